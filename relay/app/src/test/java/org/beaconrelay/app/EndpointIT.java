@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,6 +17,8 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.endpoint.pki.CertificateAuthority;
@@ -27,6 +30,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The packaged bridge and broker, each a process, with a packaged relay between them.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
@@ -154,6 +159,86 @@ final class EndpointIT {
             .containsExactly("start", "config", "ready", "drain", "stop");
         assertThat(outcome.out()).contains("\ndrain connections=1 timeout=30s\nstop took=");
         assertThat(outcome.exitCode()).isEqualTo(ExitCode.OK);
+      }
+    }
+  }
+
+  /// Neither side has sent a FIN, so neither may get one.
+  @ParameterizedTest
+  @ValueSource(strings = {"kill", "second signal", "idle timeout"})
+  void resetsTheConnectionsThatAStopCuts(String how) throws Exception {
+    String[] options = {
+      "--relay-tls=off",
+      how.equals("idle timeout") ? "--drain-idle-timeout=200ms" : "--ready=1",
+      "--drain-timeout=off"
+    };
+    try (RelayJar relay = RelayJar.ready(folder);
+        BeaconProcess bridge = startBridge(relay.address(), "--relay-tls", "off");
+        BeaconProcess broker = startBroker(relay.address(), options);
+        Socket caller = connect(broker);
+        Socket callee = accept()) {
+      assertMoved(randomBytes(1), callee, caller);
+
+      if (how.equals("kill")) {
+        broker.kill();
+        bridge.kill();
+      } else {
+        broker.terminate();
+        broker.awaitLine("drain");
+        if (how.equals("second signal")) {
+          broker.terminate();
+        }
+        assertThat(broker.awaitExitCode()).isEqualTo(ExitCode.OK);
+      }
+
+      for (Socket end : List.of(caller, callee)) {
+        assertThatExceptionOfType(SocketException.class)
+            .isThrownBy(() -> end.getInputStream().read());
+      }
+    }
+  }
+
+  /// A bridge needs descriptors to read whether a broker was revoked.
+  @Test
+  void connectionsLeaveTheBridgeSomeDescriptors() throws Exception {
+    List<String> arguments =
+        new ArrayList<>(
+            List.of("bridge", "--relay-tls=off", "--service=127.0.0.1:" + service.getLocalPort()));
+    arguments.addAll(files.options("bridge"));
+    int limit = 160 + 4 * Runtime.getRuntime().availableProcessors();
+    List<Socket> sockets = new CopyOnWriteArrayList<>();
+    try (RelayJar relay = RelayJar.ready(folder)) {
+      arguments.add("--relay=" + hostPort(relay.address()));
+      try (BeaconProcess bridge =
+              BeaconProcess.start(List.of("prlimit", "--nofile=" + limit), folder, arguments);
+          BeaconProcess broker = startBroker(relay.address(), "--relay-tls=off")) {
+        Thread.ofVirtual()
+            .start(
+                new FutureTask<>(
+                    () -> {
+                      while (true) { // until the service is closed
+                        Socket callee = accept();
+                        sockets.add(callee);
+                        callee.getOutputStream().write(1);
+                      }
+                    }));
+        assertThatExceptionOfType(SocketException.class)
+            .isThrownBy(
+                () -> {
+                  for (int i = 0; i < limit; i++) {
+                    Socket caller = connect(broker);
+                    sockets.add(caller);
+                    assertThat(caller.getInputStream().read()).isOne();
+                  }
+                });
+
+        assertThat(new File("/proc/" + bridge.figures().pid() + "/fd").list())
+            .hasSizeLessThan(limit - 16);
+        bridge.awaitErr("too many open files. Raise the limit");
+      }
+    } finally {
+      for (Socket socket : sockets) {
+        socket.close();
       }
     }
   }

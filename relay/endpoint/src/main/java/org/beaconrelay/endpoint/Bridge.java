@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.beaconrelay.endpoint.Relays.Replica;
@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 public final class Bridge implements Endpoint {
   /// The number of services that a bridge can offer.
   public static final int MAX_SERVICES = ServiceOffer.MAX_SERVICES;
+
+  /// A quarter of the links that a relay allows one address by default.
+  public static final int DEFAULT_MAX_TUNNELS_PER_BROKER = 1_024;
 
   private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(10);
 
@@ -47,6 +50,7 @@ public final class Bridge implements Endpoint {
   /// @param proxyHeader how services learn the callers' addresses, null if they do not
   /// @param pool waiting links per replica and bridge CA, at least 1
   /// @param maxConnections concurrent connections to services, at least 1
+  /// @param maxTunnelsPerBroker at least 1
   /// @param brokers decides which brokers are served
   /// @param requirePostQuantum whether brokers without a post-quantum key exchange are refused
   public record Settings(
@@ -58,6 +62,7 @@ public final class Bridge implements Endpoint {
       @Nullable CallerProxyHeader proxyHeader,
       int pool,
       int maxConnections,
+      int maxTunnelsPerBroker,
       BrokerRules brokers,
       boolean requirePostQuantum) {
     /// The same settings with another identity and other rules for brokers.
@@ -71,6 +76,7 @@ public final class Bridge implements Endpoint {
           proxyHeader,
           pool,
           maxConnections,
+          maxTunnelsPerBroker,
           rules,
           requirePostQuantum);
     }
@@ -80,6 +86,7 @@ public final class Bridge implements Endpoint {
   private final EventRecord events;
   private final Relays relays;
   private final ServiceConnector services;
+  private final BrokerQuotas quotas;
   private final EventLoopGroup loops = EndpointLoops.start("beacon-bridge");
   private final List<BridgeLinks> links = new ArrayList<>();
   private final List<Thread> tasks = new CopyOnWriteArrayList<>();
@@ -92,8 +99,10 @@ public final class Bridge implements Endpoint {
     this.services =
         new ServiceConnector(
             settings.services(), settings.proxyHeader(), settings.maxConnections(), events);
+    this.quotas = new BrokerQuotas(settings, events);
     for (EndpointIdentity identity : settings.identities()) {
-      links.add(new BridgeLinks(settings, identity, loops, services, relays, events, shares));
+      links.add(
+          new BridgeLinks(settings, identity, loops, services, quotas, relays, events, shares));
     }
   }
 
@@ -112,7 +121,9 @@ public final class Bridge implements Endpoint {
     Bridge bridge = new Bridge(settings, observer, shares);
     bridge.repeat("beacon-bridge", bridge::lookUp);
     if (settings.brokers().issuesCertificates()) {
-      bridge.repeat("beacon-bridge-brokers", bridge::checkBrokers);
+      bridge.repeat("beacon-bridge-brokers", () -> bridge.checkBrokers(AccessChecks::check));
+      bridge.repeat(
+          "beacon-bridge-unchecked", () -> bridge.checkBrokers(AccessChecks::endUnchecked));
     }
     return bridge;
   }
@@ -128,8 +139,8 @@ public final class Bridge implements Endpoint {
         });
   }
 
-  private Duration checkBrokers() {
-    links.forEach(BridgeLinks::checkBrokers);
+  private Duration checkBrokers(Consumer<AccessChecks> check) {
+    links.stream().map(BridgeLinks::access).forEach(check);
     return BROKER_CHECK_INTERVAL;
   }
 
@@ -137,6 +148,7 @@ public final class Bridge implements Endpoint {
     List<Replica> replicas = relays.lookUp();
     links.forEach(each -> each.follow(replicas));
     links.forEach(BridgeLinks::retireExpiring);
+    quotas.forgetUnused();
     relays.reportNews();
     return replicas.isEmpty() ? FIRST_LOOKUP_INTERVAL : LOOKUP_INTERVAL;
   }
@@ -219,15 +231,21 @@ public final class Bridge implements Endpoint {
   }
 
   @Override
+  public void resetQuiet(Duration time) {
+    services.resetQuiet(time);
+  }
+
+  @Override
   public void drain(Duration atMost) throws InterruptedException {
     stopListening();
-    services.endIdle();
-    long dueNs = System.nanoTime() + (atMost.isZero() ? Waits.FOREVER : atMost).toNanos();
-    services.awaitNone(Duration.ofNanos(dueNs - System.nanoTime()));
-    // The end of an answer may still be on its way to a slow caller.
-    for (Channel channel : tunnels()) {
-      channel.closeFuture().await(Math.max(0, dueNs - System.nanoTime()), TimeUnit.NANOSECONDS);
-    }
+    // The end of an answer may still be on its way when the service has closed its socket.
+    Waits.until(
+        () ->
+            loops.isShuttingDown()
+                || (openConnections() == 0
+                    && quotas.sharedConnections() == 0
+                    && tunnels().isEmpty()),
+        atMost);
     close();
   }
 
@@ -236,7 +254,7 @@ public final class Bridge implements Endpoint {
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
     if (loops.isShuttingDown()) {
       return;
     }

@@ -2,6 +2,7 @@ package org.beaconrelay.endpoint;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
+import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -11,14 +12,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.beaconrelay.endpoint.Relays.Replica;
-import org.beaconrelay.endpoint.session.WindowBudget;
 import org.beaconrelay.endpoint.tunnel.AcceptedTunnel;
 import org.beaconrelay.endpoint.tunnel.BridgeTunnel;
+import org.beaconrelay.endpoint.tunnel.CertificateExpiry;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
-import org.beaconrelay.endpoint.tunnel.DenyReason;
+import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.endpoint.tunnel.SharedBridgeTunnel;
+import org.beaconrelay.protocol.EnrolmentMark;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.Role;
 
@@ -28,6 +33,15 @@ import org.beaconrelay.protocol.Role;
 /// **Thread:** any. **Owns:** its links, and one virtual thread per waiting link.
 final class BridgeLinks {
   private static final Duration RENEWAL_INTERVAL = Duration.ofMillis(400);
+
+  /// How long a shared tunnel may be without a HELLO, and how long an enrolment may take.
+  private static final long GREETING_TIMEOUT_S = 10;
+
+  /// A broker keeps so many idle tunnels also while the relay allows the bridge no further link.
+  private static final int KEPT_IDLE_TUNNELS = 8;
+
+  /// How long a broker has to close an idle tunnel itself.
+  private static final long RETIRE_TIMEOUT_S = 2;
 
   private final Bridge.Settings settings;
   private final InfoHash infoHash;
@@ -41,6 +55,8 @@ final class BridgeLinks {
   private final Map<AcceptedTunnel, BrokerGuest> brokers = new ConcurrentHashMap<>();
 
   private final BridgeSessions sessions;
+  private final BrokerQuotas quotas;
+  private final AccessChecks access;
   private final Map<Replica, WaitingPool> pools = new HashMap<>();
   private List<Replica> replicas = List.of();
   private boolean stopped;
@@ -55,6 +71,7 @@ final class BridgeLinks {
       EndpointIdentity identity,
       EventLoopGroup loops,
       ServiceConnector services,
+      BrokerQuotas quotas,
       Relays relays,
       EventRecord events,
       boolean shares)
@@ -64,9 +81,9 @@ final class BridgeLinks {
     this.services = services;
     this.relays = relays;
     this.events = events;
-    this.sessions =
-        new BridgeSessions(
-            brokers, new WindowBudget(TcpOptions.WINDOWS_BYTES), events, this::onLost);
+    this.sessions = new BridgeSessions(brokers, events, this::onLost);
+    this.quotas = quotas;
+    this.access = new AccessChecks(brokers, sessions, events);
     this.endToEnd =
         new EndToEndTls(
             Role.BRIDGE,
@@ -129,9 +146,15 @@ final class BridgeLinks {
   }
 
   private void receive(DialledLink link, UnprovedLinks unproved) {
-    BrokerGuest broker = new BrokerGuest(settings.brokers(), services, events);
-    BridgeTunnel single = new BridgeTunnel(link.channel(), broker);
     SharedBridgeTunnel shared = new SharedBridgeTunnel(link.channel(), sessions);
+    BrokerGuest broker =
+        new BrokerGuest(
+            settings.brokers(),
+            services,
+            events,
+            link.channel(),
+            () -> sessions.hasStopped(shared));
+    BridgeTunnel single = new BridgeTunnel(link.channel(), broker);
     try {
       AcceptedTunnel tunnel = unproved.secure(link, single, shared) ? shared : single;
       brokers.put(tunnel, broker);
@@ -146,14 +169,48 @@ final class BridgeLinks {
   }
 
   private void admit(AcceptedTunnel tunnel, BrokerGuest broker) throws IOException {
+    X509Certificate shown = EndToEndTls.peerOf(tunnel.channel());
+    boolean enrols = EnrolmentMark.isOn(shown);
+    if (enrols && tunnel instanceof SharedBridgeTunnel) {
+      throw new IOException("it asked for a session with a certificate that is only for enrolment");
+    }
+    BrokerQuota quota = quotas.add(tunnel, infoHash, shown);
+    if (quota == null) {
+      tunnel.reset();
+      throw new IOException(
+          enrols
+              ? "too many enrolments use its invitation at the same time"
+              : "it has %d tunnels. %s"
+                  .formatted(settings.maxTunnelsPerBroker(), BrokerQuota.ADVICE));
+    }
+    resetIf(
+        tunnel,
+        GREETING_TIMEOUT_S,
+        () -> enrols || (tunnel instanceof SharedBridgeTunnel shared && !shared.hasSession()));
     try {
-      tunnel.offer(broker.admit(EndToEndTls.peerOf(tunnel.channel())));
-      if (isStopped()) {
-        tunnel.stop(); // it can have begun after the others were stopped
+      ServiceOffer offer = broker.admit(shown, quota);
+      if (isStopped() && tunnel instanceof SharedBridgeTunnel) {
+        tunnel.stop(); // before HELLO is answered
+      }
+      tunnel.offer(offer);
+      if (isStopped() && tunnel instanceof BridgeTunnel) {
+        tunnel.stop(); // after SERVICES, which must be the first frame
       }
     } catch (DeniedException e) {
-      deny(tunnel, e);
+      events.onProblem(String.valueOf(e.getMessage()));
+      tunnel.deny(e.reason());
     }
+  }
+
+  private static void resetIf(AcceptedTunnel tunnel, long afterS, BooleanSupplier condition) {
+    Runnable check =
+        () -> {
+          if (condition.getAsBoolean()) {
+            tunnel.reset();
+          }
+        };
+    ScheduledFuture<?> due = tunnel.channel().eventLoop().schedule(check, afterS, TimeUnit.SECONDS);
+    tunnel.channel().closeFuture().addListener(_ -> due.cancel(false));
   }
 
   private void forget(AcceptedTunnel tunnel) {
@@ -163,33 +220,31 @@ final class BridgeLinks {
 
   /// A relay stops soon. Lets the brokers continue through another one while it still works.
   void onDraining(Replica relay) {
-    brokers.keySet().stream()
-        .filter(tunnel -> relay.equals(tunnel.channel().attr(Relays.LEADS_TO).get()))
-        .forEach(tunnel -> tunnel.retire(true));
+    through(relay).forEach(tunnel -> tunnel.retire(true));
   }
 
-  /// Ends the tunnels of brokers that are no longer allowed to connect.
-  void checkBrokers() {
-    brokers.forEach(
-        (tunnel, broker) -> {
-          try {
-            broker.check();
-          } catch (DeniedException e) {
-            if (e.reason() == DenyReason.EXPIRED && sessions.hasNewer(tunnel)) {
-              tunnel.channel().close(); // its connections continue with the new certificate
-            } else {
-              deny(tunnel, e);
-            }
-          } catch (IOException e) {
-            events.onProblem("cannot check the certificate of a broker: " + ErrorText.of(e));
-          }
-        });
+  private Stream<AcceptedTunnel> through(Replica relay) {
+    return brokers.keySet().stream()
+        .filter(tunnel -> relay.equals(tunnel.channel().attr(Relays.LEADS_TO).get()));
   }
 
-  private void deny(AcceptedTunnel tunnel, DeniedException problem) {
-    events.onProblem(String.valueOf(problem.getMessage()));
-    sessions.end(tunnel);
-    tunnel.deny(problem.reason());
+  /// A relay allows this bridge no further link. The broker with the most idle tunnels there has to
+  /// give up half of them, so that others can connect.
+  void onAddressLimit(Replica relay) {
+    List<AcceptedTunnel> most =
+        quotas.mostOf(through(relay).filter(AcceptedTunnel::isIdle).collect(Collectors.toSet()));
+    most.stream()
+        .skip(Math.max(KEPT_IDLE_TUNNELS, most.size() / 2))
+        .forEach(BridgeLinks::closeIdle);
+  }
+
+  private static void closeIdle(AcceptedTunnel tunnel) {
+    tunnel.retire(false);
+    resetIf(tunnel, RETIRE_TIMEOUT_S, tunnel::isIdle);
+  }
+
+  AccessChecks access() {
+    return access;
   }
 
   // ---- state
@@ -223,11 +278,15 @@ final class BridgeLinks {
     dialler.renew(identity, trust);
   }
 
-  /// Retires the tunnels with a certificate that expires soon.
+  /// Retires the tunnels with a certificate that expires soon, and closes those that are of no use
+  /// any more.
   void retireExpiring() {
     brokers.keySet().stream()
         .filter(tunnel -> EndToEndTls.isExpiring(tunnel.channel()))
         .forEach(tunnel -> tunnel.retire(false));
+    brokers.keySet().stream()
+        .filter(tunnel -> CertificateExpiry.hasPassed(tunnel.channel()) && tunnel.isIdle())
+        .forEach(BridgeLinks::closeIdle);
   }
 
   // ---- shutdown
@@ -263,6 +322,7 @@ final class BridgeLinks {
         shared.quit();
       }
     }
+    sessions.close();
     return closing;
   }
 }

@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.beaconrelay.endpoint.session.BridgeSession;
 import org.beaconrelay.endpoint.session.Connection;
-import org.beaconrelay.endpoint.session.WindowBudget;
 import org.beaconrelay.endpoint.tunnel.AcceptedTunnel;
 import org.beaconrelay.endpoint.tunnel.BridgeTunnel;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
@@ -31,21 +31,22 @@ final class BridgeSessions implements SharedBridgeTunnel.Owner {
   private static final int TICKS_PER_CHECK = 5;
   private static final int TICKS_PER_CALL = 3;
 
+  /// How long an OPEN can be on its way after the bridge has sent STOP.
+  private static final long STOP_TIMEOUT_MS = 5_000;
+
   /// How long a broker that has other sessions can take to continue one.
   private static final long REPLACED_TIMEOUT_MS = 30_000;
 
-  private final class Entry implements BridgeSession.Services {
+  private final class Entry {
     final SessionId id;
     final EventLoop loop;
-    final BridgeSession session =
-        new BridgeSession(
-            BrokerSessions.PATIENCE.toMillis(),
-            BrokerSessions.nowMs(),
-            budget,
-            events.moves(),
-            this);
+    final BridgeSession session;
+    final BrokerQuota quota;
     final Set<SharedBridgeTunnel> tunnels = ConcurrentHashMap.newKeySet();
+
+    /// That of its newest tunnel.
     volatile BrokerGuest guest;
+
     volatile boolean inUse = true;
     private final ScheduledFuture<?> ticking;
     private int ticks;
@@ -56,6 +57,14 @@ final class BridgeSessions implements SharedBridgeTunnel.Owner {
       this.id = id;
       this.loop = loop;
       this.guest = guest;
+      this.quota = guest.quota();
+      this.session =
+          new BridgeSession(
+              BrokerSessions.PATIENCE.toMillis(),
+              BrokerSessions.nowMs(),
+              quota.budget(),
+              events.moves(),
+              events::onProblem);
       this.ticking = loop.scheduleAtFixedRate(this::tick, TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
     }
 
@@ -68,10 +77,8 @@ final class BridgeSessions implements SharedBridgeTunnel.Owner {
       if (lostTicks % TICKS_PER_CALL == TICKS_PER_CALL - 1) {
         onLost.run();
       }
-      if (stopping
-          && session.size() == 0
-          && tunnels.stream().allMatch(SharedBridgeTunnel::hasStopped)) {
-        tunnels.forEach(SharedBridgeTunnel::quit);
+      if (session.size() == 0 && tunnels.stream().allMatch(BridgeSessions.this::hasStopped)) {
+        quitTunnels();
       }
       if (lostTicks * TICK_MS > REPLACED_TIMEOUT_MS && isReplaced()) {
         end();
@@ -91,14 +98,21 @@ final class BridgeSessions implements SharedBridgeTunnel.Owner {
     }
 
     void end() {
-      sessions.remove(id);
-      ticking.cancel(false);
-      session.close();
+      if (sessions.remove(id, this)) {
+        ticking.cancel(false);
+        session.close();
+        quota.removeSession();
+        quitTunnels();
+      }
     }
 
-    @Override
-    public void connect(Connection connection, byte[] request) throws IOException {
-      guest.connect(
+    private void quitTunnels() {
+      tunnels.stream().filter(SharedTunnel::hasSession).forEach(SharedTunnel::quit);
+    }
+
+    /// @param access that of the tunnel that has brought the OPEN
+    void connect(BrokerGuest access, Connection connection, byte[] request) throws IOException {
+      access.connect(
           OpenRequest.read(Unpooled.wrappedBuffer(request)),
           loop,
           new BridgeTunnel.Answer() {
@@ -117,22 +131,17 @@ final class BridgeSessions implements SharedBridgeTunnel.Owner {
   }
 
   private final Map<AcceptedTunnel, BrokerGuest> brokers;
-  private final WindowBudget budget;
   private final EventRecord events;
   private final Runnable onLost;
-  private volatile boolean stopping;
+  private volatile @Nullable Long stopDueMs;
   private final Map<SessionId, Entry> sessions = new ConcurrentHashMap<>();
 
   /// @param brokers those that were admitted, by their tunnels
   /// @param onLost runs twice a second while connections have no tunnel, so that their broker finds
   ///   this bridge again
-  BridgeSessions(
-      Map<AcceptedTunnel, BrokerGuest> brokers,
-      WindowBudget budget,
-      EventRecord events,
-      Runnable onLost) {
+  BridgeSessions(Map<AcceptedTunnel, BrokerGuest> brokers, EventRecord events, Runnable onLost) {
+
     this.brokers = brokers;
-    this.budget = budget;
     this.events = events;
     this.onLost = onLost;
   }
@@ -147,6 +156,12 @@ final class BridgeSessions implements SharedBridgeTunnel.Owner {
     Entry known = find(wanted, guest);
     Entry entry = known;
     if (entry == null) {
+      if (!guest.quota().addSession()) {
+        events.onProblem(
+            "rejected %s: it has too many sessions. %s".formatted(guest, BrokerQuota.ADVICE));
+        tunnel.channel().close();
+        return;
+      }
       entry = new Entry(SessionId.random(), tunnel.channel().eventLoop(), guest);
       sessions.put(entry.id, entry);
     }
@@ -154,7 +169,12 @@ final class BridgeSessions implements SharedBridgeTunnel.Owner {
     chosen.guest = guest;
     chosen.tunnels.add(tunnel);
     tunnel.channel().closeFuture().addListener(_ -> chosen.tunnels.remove(tunnel));
-    tunnel.welcome(chosen.session, chosen.loop, chosen.id, known != null);
+    tunnel.welcome(
+        chosen.session,
+        (connection, request) -> chosen.connect(guest, connection, request),
+        chosen.loop,
+        chosen.id,
+        known != null);
   }
 
   /// Only the same broker can continue a session.
@@ -170,14 +190,19 @@ final class BridgeSessions implements SharedBridgeTunnel.Owner {
 
   @Override
   public void onQuit(SharedBridgeTunnel tunnel) {
-    end(tunnel);
+    sessions.values().stream().filter(entry -> entry.tunnels.contains(tunnel)).forEach(Entry::end);
     tunnel.channel().close();
   }
 
-  /// Ends the session of a tunnel, with all connections.
-  void end(AcceptedTunnel tunnel) {
+  /// The access of each session, also of those without a tunnel.
+  Stream<BrokerGuest> guests() {
+    return sessions.values().stream().map(entry -> entry.guest);
+  }
+
+  /// Ends the sessions that depend on this access, with their connections and tunnels.
+  void end(BrokerGuest guest) {
     sessions.values().stream()
-        .filter(entry -> entry.tunnels.contains(tunnel))
+        .filter(entry -> entry.guest == guest)
         .forEach(entry -> entry.loop.execute(entry::end));
   }
 
@@ -205,6 +230,19 @@ final class BridgeSessions implements SharedBridgeTunnel.Owner {
 
   /// Ends each session as soon as it has no connection. The tunnels are told to begin none.
   void stop() {
-    stopping = true;
+    if (stopDueMs == null) {
+      stopDueMs = BrokerSessions.nowMs() + STOP_TIMEOUT_MS;
+    }
+  }
+
+  /// Whether the bridge stops, and the broker has confirmed that or has had the time to.
+  boolean hasStopped(SharedBridgeTunnel tunnel) {
+    Long dueMs = stopDueMs;
+    return dueMs != null && (tunnel.hasStopped() || BrokerSessions.nowMs() >= dueMs);
+  }
+
+  /// Ends all sessions, also those without a tunnel.
+  void close() {
+    sessions.values().forEach(entry -> entry.loop.execute(entry::end));
   }
 }

@@ -287,15 +287,21 @@ public final class Broker implements Endpoint {
   }
 
   @Override
+  public void resetQuiet(Duration time) {
+    callers.forEach(caller -> PlainSide.resetWhenQuiet(caller, time));
+  }
+
+  @Override
   public void drain(Duration atMost) throws InterruptedException {
     listeners.forEach(Channel::close);
-    callers.forEach(caller -> PlainSide.of(caller).endWhenIdle(true));
-    callers.newCloseFuture().await((atMost.isZero() ? Waits.FOREVER : atMost).toMillis());
+    Waits.until(
+        () -> loops.isShuttingDown() || (callers.isEmpty() && tunnels.sharedConnections() == 0),
+        atMost);
     close();
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
     if (loops.isShuttingDown()) {
       return;
     }

@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,8 +22,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.beaconrelay.endpoint.session.BrokerSession;
 import org.beaconrelay.endpoint.session.Connection;
-import org.beaconrelay.endpoint.session.WindowBudget;
+import org.beaconrelay.endpoint.session.MemoryBudget;
+import org.beaconrelay.endpoint.session.PeerBudget;
+import org.beaconrelay.endpoint.session.ProtocolException;
 import org.beaconrelay.endpoint.tunnel.Call;
+import org.beaconrelay.endpoint.tunnel.CertificateExpiry;
 import org.beaconrelay.endpoint.tunnel.SessionId;
 import org.beaconrelay.endpoint.tunnel.SharedBrokerTunnel;
 import org.beaconrelay.endpoint.tunnel.SharedSide;
@@ -52,12 +56,19 @@ final class BrokerSessions implements SharedBrokerTunnel.Owner {
   /// How long a session keeps more tunnels than it needs, or all of them through one relay.
   private static final int SURPLUS_CHECKS = 10;
 
+  /// A tunnel that was opened just before a renewal is replaced so long before it expires.
+  private static final Duration LAST_EXPIRY_MARGIN = Duration.ofSeconds(3);
+
   /// OPEN is sent after this time at the latest, so that the caller's first bytes travel with it.
   private static final long FIRST_BYTES_TIMEOUT_US = 500;
 
   private static final class Entry {
     final BrokerSession session;
     final Set<SharedBrokerTunnel> tunnels = new HashSet<>();
+
+    /// Tunnels that have asked for this session, and wait for the answer. The session must stay:
+    /// the bridge may continue it, and starts no connection number twice.
+    final Set<SharedBrokerTunnel> greeting = new HashSet<>();
 
     /// The bridge stops, and takes no further connections.
     boolean stopping;
@@ -67,6 +78,19 @@ final class BrokerSessions implements SharedBrokerTunnel.Owner {
 
     Entry(BrokerSession session) {
       this.session = session;
+    }
+
+    boolean takesCallers() {
+      return !stopping && session.hasNumbers();
+    }
+
+    /// Whether its connections have no tunnel, or only one that retires.
+    boolean needsTunnel() {
+      return tunnels.isEmpty() && session.size() > 0;
+    }
+
+    boolean isUnused() {
+      return !session.hasTunnel() && session.size() == 0 && greeting.isEmpty();
     }
   }
 
@@ -119,7 +143,7 @@ final class BrokerSessions implements SharedBrokerTunnel.Owner {
     /// The session for new callers: the last one that has a tunnel.
     private @Nullable Entry newest() {
       return sessions.sequencedValues().reversed().stream()
-          .filter(entry -> !entry.stopping && entry.session.hasTunnel())
+          .filter(entry -> !entry.stopping && entry.session.canBegin())
           .findFirst()
           .orElse(null);
     }
@@ -127,14 +151,16 @@ final class BrokerSessions implements SharedBrokerTunnel.Owner {
     /// Updates what other threads may know.
     void count() {
       openSessions = sessions.size();
-      List<Entry> current = sessions.values().stream().filter(entry -> !entry.stopping).toList();
+      List<Entry> current = sessions.values().stream().filter(Entry::takesCallers).toList();
       int openTunnels = current.stream().mapToInt(entry -> entry.tunnels.size()).sum();
-      usable = openTunnels > 0 || newest() != null; // also through a relay that stops
+      usable =
+          current.stream()
+                  .flatMap(entry -> entry.tunnels.stream())
+                  .anyMatch(SharedTunnel::isCertified)
+              || newest() != null; // also through a relay that stops
       int own = current.stream().mapToInt(entry -> entry.session.ownTunnels()).sum();
       // Several bridges can wait at a relay, so it can take some tunnels to find a certain one.
-      boolean lost =
-          sessions.values().stream()
-              .anyMatch(entry -> entry.tunnels.isEmpty() && entry.session.size() > 0);
+      boolean lost = sessions.values().stream().anyMatch(Entry::needsTunnel);
       bridgeStops =
           sessions.values().stream().anyMatch(entry -> entry.stopping && !entry.tunnels.isEmpty());
       int missing = bridges.tunnelsPerLoop() + own + wantedOwn + wantedOther - openTunnels;
@@ -147,23 +173,37 @@ final class BrokerSessions implements SharedBrokerTunnel.Owner {
       for (Entry entry : List.copyOf(sessions.values())) {
         entry.session.onTime(nowMs());
         if (checks) {
-          SharedTunnel.checkPaths(entry.tunnels);
+          check(entry);
         }
       }
       if (checks) {
-        wantedOwn = sessions.values().stream().mapToInt(entry -> entry.session.findLarge()).sum();
+        wantedOwn =
+            sessions.values().stream()
+                .filter(Entry::takesCallers)
+                .mapToInt(entry -> entry.session.findLarge())
+                .sum();
         retireSurplus();
         forgetLost();
       }
       boolean onlyOneRelay = bridges.tunnelsPerLoop() > 1 && addresses(loop).size() == 1;
       wantedOther = onlyOneRelay && ticks % (TICKS_PER_CHECK * SURPLUS_CHECKS) == 0 ? 1 : 0;
-      sessions.values().removeIf(entry -> entry.tunnels.isEmpty() && entry.session.size() == 0);
+      sessions.values().removeIf(Entry::isUnused);
       seeksLost = ticks % TICKS_PER_SEEK == 0;
       count();
       if (checks || (seeksLost && missingTunnels > 0)) {
         pool.search(); // another event loop can need its first one
       }
       seeksLost = false; // else the next search would begin at once
+    }
+
+    private void check(Entry entry) {
+      SharedTunnel.checkPaths(entry.tunnels);
+      boolean isFinished = !entry.takesCallers() && entry.session.size() == 0;
+      for (SharedBrokerTunnel tunnel : entry.tunnels) {
+        if (isFinished || CertificateExpiry.isWithin(tunnel.channel(), LAST_EXPIRY_MARGIN)) {
+          tunnel.retire();
+        }
+      }
     }
 
     private void forgetLost() {
@@ -210,8 +250,10 @@ final class BrokerSessions implements SharedBrokerTunnel.Owner {
   private final Bridges bridges;
   private final EventRecord events;
   private final List<Home> homes = new ArrayList<>();
-  private final WindowBudget budget = new WindowBudget(TcpOptions.WINDOWS_BYTES);
-  private final Set<SharedBrokerTunnel> open = ConcurrentHashMap.newKeySet();
+  private final PeerBudget budget = new PeerBudget(MemoryBudget.ofProcess(), Integer.MAX_VALUE);
+
+  /// All tunnels with their sessions, also those that retire.
+  private final Map<SharedBrokerTunnel, Entry> open = new ConcurrentHashMap<>();
 
   /// Those that lead through a relay that stops.
   private final Set<SharedBrokerTunnel> leaving = ConcurrentHashMap.newKeySet();
@@ -251,6 +293,11 @@ final class BrokerSessions implements SharedBrokerTunnel.Owner {
     return homes.stream().mapToInt(home -> home.openSessions).sum();
   }
 
+  /// See [MemoryBudget#connections].
+  int connections() {
+    return budget.connections();
+  }
+
   void connect(Call call) {
     Home home =
         homes.stream()
@@ -279,7 +326,7 @@ final class BrokerSessions implements SharedBrokerTunnel.Owner {
 
   /// The addresses to which the tunnels of an event loop lead.
   Set<SocketAddress> addresses(EventLoop loop) {
-    return open.stream()
+    return open.keySet().stream()
         .map(SharedBrokerTunnel::channel)
         .filter(channel -> channel.eventLoop().equals(loop))
         .map(Channel::remoteAddress)
@@ -287,27 +334,49 @@ final class BrokerSessions implements SharedBrokerTunnel.Owner {
   }
 
   List<Channel> channels() {
-    return open.stream().map(SharedBrokerTunnel::channel).toList();
+    return open.keySet().stream().map(SharedBrokerTunnel::channel).toList();
   }
 
   // ---- tunnels, each on its event loop
 
   @Override
   public Collection<SessionId> wanted(SharedBrokerTunnel tunnel) {
-    return List.copyOf(homeOf(tunnel).sessions.sequencedKeySet().reversed());
+    List<SessionId> wanted = new ArrayList<>(); // the bridge continues the first one that it knows
+    List<SessionId> others = new ArrayList<>();
+    homeOf(tunnel)
+        .sessions
+        .reversed()
+        .forEach(
+            (id, entry) -> {
+              if (entry.needsTunnel() || entry.session.hasNumbers()) {
+                (entry.needsTunnel() ? wanted : others).add(id);
+                entry.greeting.add(tunnel);
+              }
+            });
+    wanted.addAll(others);
+    return wanted;
   }
 
   @Override
-  public BrokerSession onHello(SharedBrokerTunnel tunnel, SessionId id, boolean continues) {
+  public BrokerSession onHello(SharedBrokerTunnel tunnel, SessionId id, boolean continues)
+      throws ProtocolException {
     Home home = homeOf(tunnel);
     home.start();
-    Entry entry = continues ? home.sessions.get(id) : null;
+    home.sessions.values().forEach(each -> each.greeting.remove(tunnel));
+    Entry entry = home.sessions.get(id);
+    if (continues != (entry != null)) {
+      throw new ProtocolException("the bridge named a wrong session in its HELLO");
+    }
     if (entry == null) {
-      entry = new Entry(new BrokerSession(PATIENCE.toMillis(), nowMs(), budget, events.moves()));
+      entry =
+          new Entry(
+              new BrokerSession(
+                  PATIENCE.toMillis(), nowMs(), budget, events.moves(), events::onProblem));
       home.sessions.put(id, entry);
     }
     entry.tunnels.add(tunnel);
-    open.add(tunnel);
+    open.put(tunnel, entry);
+    tunnel.chargeTo(budget);
     home.count();
     return entry.session;
   }
@@ -315,8 +384,7 @@ final class BrokerSessions implements SharedBrokerTunnel.Owner {
   @Override
   public void onClose(SharedBrokerTunnel tunnel, boolean relayStops) {
     Home home = homeOf(tunnel);
-    if (relayStops) {
-      leaving.add(tunnel);
+    if (relayStops && leaving.add(tunnel)) {
       home.loop.schedule(() -> leave(tunnel), OTHER_RELAY_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     }
     for (Entry entry : home.sessions.values()) {
@@ -346,8 +414,9 @@ final class BrokerSessions implements SharedBrokerTunnel.Owner {
 
   @Override
   public void onStop(SharedBrokerTunnel tunnel) {
-    for (Entry entry : homeOf(tunnel).sessions.values()) {
-      entry.stopping |= entry.tunnels.contains(tunnel);
+    Entry entry = open.get(tunnel);
+    if (entry != null) {
+      entry.stopping = true;
     }
     homeOf(tunnel).count();
     pool.search();
@@ -355,11 +424,10 @@ final class BrokerSessions implements SharedBrokerTunnel.Owner {
 
   @Override
   public void onQuit(SharedBrokerTunnel tunnel) {
-    for (Entry entry : List.copyOf(homeOf(tunnel).sessions.values())) {
-      if (entry.tunnels.contains(tunnel)) {
-        entry.session.close();
-        entry.stopping = true;
-      }
+    Entry entry = open.get(tunnel);
+    if (entry != null) {
+      entry.session.close();
+      entry.stopping = true;
     }
     tunnel.channel().close();
   }
@@ -370,6 +438,7 @@ final class BrokerSessions implements SharedBrokerTunnel.Owner {
     open.remove(tunnel);
     Home home = homeOf(tunnel);
     home.sessions.values().forEach(entry -> entry.tunnels.remove(tunnel));
+    home.sessions.values().forEach(entry -> entry.greeting.remove(tunnel));
     if (tunnel.failure() != null) {
       bridges.onLost(tunnel.channel().remoteAddress());
     }
@@ -380,7 +449,7 @@ final class BrokerSessions implements SharedBrokerTunnel.Owner {
 
   /// Lets the connections of tunnels continue in new ones if a certificate expires soon.
   void retireExpiring() {
-    open.stream()
+    open.keySet().stream()
         .filter(tunnel -> EndToEndTls.isExpiring(tunnel.channel()))
         .forEach(tunnel -> tunnel.retire(false));
   }
@@ -389,7 +458,12 @@ final class BrokerSessions implements SharedBrokerTunnel.Owner {
   void close() {
     events.losses().stop();
     List<Channel> closing = channels();
-    open.forEach(SharedBrokerTunnel::quit);
+    open.keySet().forEach(SharedBrokerTunnel::quit);
     EndpointLoops.awaitClosed(closing);
+    for (Home home : homes) {
+      if (home.openSessions > 0) {
+        home.loop.execute(() -> home.sessions.values().forEach(entry -> entry.session.close()));
+      }
+    }
   }
 }

@@ -52,7 +52,7 @@ public record CallerProxyHeader(int version, Predicate<InetAddress> callers) {
     } else {
       write(caller, targetOf(caller, service.remoteAddress()), header);
     }
-    service.writeAndFlush(header);
+    service.writeAndFlush(header, service.voidPromise()); // so that PlainSide sees a reset
   }
 
   /// Services often trust loopback and their own host, so no broker may claim to be there.

@@ -66,11 +66,4 @@ final class ConnectionLimit {
   void leave() {
     room.release();
   }
-
-  /// Waits until no connection is open.
-  void awaitNone(Duration atMost) throws InterruptedException {
-    if (room.tryAcquire(limit, atMost.toMillis(), TimeUnit.MILLISECONDS)) {
-      room.release(limit);
-    }
-  }
 }

@@ -63,6 +63,9 @@ final class DialledLink implements AutoCloseable {
                   @Override
                   protected void initChannel(Channel channel) {
                     TcpOptions.apply(channel);
+                    if (dialler.role() == Role.BRIDGE) {
+                      channel.pipeline().addFirst(DescriptorReserve.FOR_LINKS);
+                    }
                     if (replica.proxy() != null) {
                       channel
                           .pipeline()
@@ -243,6 +246,7 @@ final class DialledLink implements AutoCloseable {
               .submit(
                   () -> {
                     EndToEndTls.check(channel, tls);
+                    endToEnd.recordExpiry(channel);
                     return true;
                   }),
           endToEnd.timeout());

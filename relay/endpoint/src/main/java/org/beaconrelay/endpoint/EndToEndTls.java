@@ -11,20 +11,20 @@ import io.netty.internal.tcnative.SSL;
 import io.netty.util.AttributeKey;
 import java.io.EOFException;
 import java.io.IOException;
+import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.beaconrelay.endpoint.pki.OwnKeyManager;
+import org.beaconrelay.endpoint.tunnel.CertificateExpiry;
 import org.beaconrelay.protocol.Role;
 
 /// The mutual TLS 1.3 connection between bridge and broker, of which the relay sees only
@@ -62,6 +62,7 @@ final class EndToEndTls {
   private static final Duration EXPIRY_MARGIN = Duration.ofMinutes(1);
 
   private final Role role;
+  private final X509Certificate bridgeCa;
   private final InstantSource clock;
   private final Duration timeout;
   private final boolean mayEnrol;
@@ -86,6 +87,7 @@ final class EndToEndTls {
     this.mayEnrol = mayEnrol;
     this.requirePostQuantum = requirePostQuantum;
     this.role = role;
+    this.bridgeCa = identity.bridgeCa();
     this.clock = clock;
     this.timeout = role == Role.BRIDGE ? BRIDGE_TIMEOUT : BROKER_TIMEOUT;
     this.context = newContext(identity);
@@ -138,21 +140,20 @@ final class EndToEndTls {
 
   /// Whether a tunnel has a certificate that expires within a minute.
   static boolean isExpiring(Channel channel) {
-    if (!(channel.pipeline().get(HANDLER) instanceof SslHandler tls)) {
-      return false;
-    }
-    Instant limit = Instant.now().plus(EXPIRY_MARGIN);
-    SSLSession session = tls.engine().getSession();
-    try {
-      return Stream.of(session.getPeerCertificates(), session.getLocalCertificates())
-          .flatMap(Arrays::stream)
-          .anyMatch(
-              certificate ->
-                  certificate instanceof X509Certificate x509
-                      && x509.getNotAfter().toInstant().isBefore(limit));
-    } catch (SSLPeerUnverifiedException e) {
-      return false; // the handshake is not done
-    }
+    return CertificateExpiry.isWithin(channel, EXPIRY_MARGIN);
+  }
+
+  /// Sets the [CertificateExpiry] of a tunnel after its handshake, on its event loop.
+  void recordExpiry(Channel channel) throws IOException {
+    X509Certificate peer = peerOf(channel);
+    SSLSession session = ((SslHandler) channel.pipeline().get(HANDLER)).engine().getSession();
+    Certificate[] shown = session.getLocalCertificates(); // null if a bridge has not asked for it
+    CertificateExpiry.set(
+        channel,
+        Stream.of(bridgeCa, peer, shown == null ? expiring : (X509Certificate) shown[0])
+            .map(certificate -> certificate.getNotAfter().toInstant())
+            .min(Instant::compareTo)
+            .orElseThrow());
   }
 
   /// How tunnels have agreed on their keys: the names of TLS, with the number of tunnels.

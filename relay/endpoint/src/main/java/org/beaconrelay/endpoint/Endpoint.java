@@ -35,13 +35,16 @@ public interface Endpoint extends AutoCloseable {
   /// Takes no more callers, because another process does. Open connections continue.
   void stopListening();
 
-  /// Accepts no more connections, and waits for the open ones to finish. Ends idle ones.
+  /// Resets each open connection as soon as it has carried no data for this time.
+  void resetQuiet(Duration time);
+
+  /// Accepts no more connections, and waits for the open ones to finish.
   ///
   /// @param atMost open connections are reset after this time; [Duration#ZERO]: never
   /// @throws InterruptedException if the thread is interrupted while it waits
   void drain(Duration atMost) throws InterruptedException;
 
-  /// Resets all connections and stops. Idempotent.
+  /// Resets all connections and stops, also during a [#drain]. Idempotent.
   @Override
   void close();
 }

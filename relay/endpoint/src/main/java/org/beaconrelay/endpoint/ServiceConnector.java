@@ -20,12 +20,11 @@ import org.jspecify.annotations.Nullable;
 /// **Thread:** any.
 final class ServiceConnector {
   /// How long a connection waits for another one to end while the limit is reached.
-  private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(30);
+  static final Duration WAIT_TIMEOUT = Duration.ofSeconds(30);
 
   private final List<ServiceDialler> services;
   private final ServiceOffer offer;
   private final @Nullable CallerProxyHeader proxyHeader;
-  private final int maxConnections;
   private final ConnectionLimit limit;
   private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
   private final EventRecord events;
@@ -38,7 +37,6 @@ final class ServiceConnector {
     this.services = services.stream().map(service -> new ServiceDialler(service, events)).toList();
     this.offer = new ServiceOffer(services.stream().map(NamedService::offeredName).toList());
     this.proxyHeader = proxyHeader;
-    this.maxConnections = maxConnections;
     this.limit = new ConnectionLimit(maxConnections, WAIT_TIMEOUT, events);
     this.events = events;
   }
@@ -61,16 +59,9 @@ final class ServiceConnector {
     return limit.open();
   }
 
-  /// Waits until no connection is open.
-  ///
-  /// @throws InterruptedException if the thread is interrupted while it waits
-  void awaitNone(Duration atMost) throws InterruptedException {
-    limit.awaitNone(atMost);
-  }
-
-  /// Ends each connection as soon as it is idle.
-  void endIdle() {
-    connections.forEach(connection -> PlainSide.of(connection).endWhenIdle(false));
+  /// See [Endpoint#resetQuiet].
+  void resetQuiet(Duration time) {
+    connections.forEach(connection -> PlainSide.resetWhenQuiet(connection, time));
   }
 
   void close() {
@@ -81,7 +72,11 @@ final class ServiceConnector {
   ///
   /// @param allowed the services that the broker may use
   void connect(
-      OpenRequest request, ServiceOffer allowed, EventLoop loop, BridgeTunnel.Answer answer) {
+      OpenRequest request,
+      ServiceOffer allowed,
+      BrokerQuota quota,
+      EventLoop loop,
+      BridgeTunnel.Answer answer) {
     ServiceDialler service = find(request.service(), allowed);
     if (service == null) {
       events.onRefused(CallerRefusal.UNKNOWN_SERVICE);
@@ -91,7 +86,7 @@ final class ServiceConnector {
               + " must offer the same services");
       answer.onRefused(RefuseReason.UNKNOWN_SERVICE);
     } else {
-      Thread.ofVirtual().start(() -> connect(service, request.caller(), loop, answer));
+      Thread.ofVirtual().start(() -> connect(service, request.caller(), quota, loop, answer));
     }
   }
 
@@ -106,9 +101,11 @@ final class ServiceConnector {
   private void connect(
       ServiceDialler service,
       @Nullable InetSocketAddress caller,
+      BrokerQuota quota,
       EventLoop loop,
       BridgeTunnel.Answer answer) {
-    if (!awaitRoom()) {
+    Runnable leave = awaitRoom(quota);
+    if (leave == null) {
       loop.execute(() -> answer.onRefused(RefuseReason.TOO_MANY_CONNECTIONS));
       return;
     }
@@ -117,14 +114,14 @@ final class ServiceConnector {
         loop,
         connection -> {
           if (connection == null) {
-            limit.leave();
+            leave.run();
             events.onRefused(CallerRefusal.SERVICE_UNREACHABLE);
             answer.onRefused(RefuseReason.SERVICE_UNREACHABLE);
             return;
           }
           events.onOpened();
           connections.add(connection);
-          connection.closeFuture().addListener(_ -> limit.leave());
+          connection.closeFuture().addListener(_ -> leave.run());
           if (proxyHeader != null) {
             proxyHeader.send(connection, shownCaller);
           }
@@ -132,10 +129,12 @@ final class ServiceConnector {
         });
   }
 
-  private boolean awaitRoom() {
+  /// @return gives the room back; null if there is none
+  private @Nullable Runnable awaitRoom(BrokerQuota quota) {
     try {
-      if (limit.enter() == null) {
-        return true;
+      Runnable leave = quota.enter(limit);
+      if (leave != null) {
+        return leave;
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -144,10 +143,10 @@ final class ServiceConnector {
     events.onProblem(
         "refused a connection: %d are open, and it has waited %d s, or %d others wait. %s"
             .formatted(
-                maxConnections,
+                limit.open(),
                 WAIT_TIMEOUT.toSeconds(),
                 ConnectionLimit.MAX_WAITING,
                 ConnectionLimit.ADVICE));
-    return false;
+    return null;
   }
 }

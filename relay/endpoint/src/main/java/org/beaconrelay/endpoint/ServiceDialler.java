@@ -24,6 +24,7 @@ import java.util.function.LongSupplier;
 import org.beaconrelay.endpoint.PeerStatus.Peer;
 import org.beaconrelay.endpoint.PeerStatus.State;
 import org.beaconrelay.endpoint.tunnel.PlainSide;
+import org.beaconrelay.endpoint.tunnel.Resets;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.jspecify.annotations.Nullable;
 
@@ -119,6 +120,7 @@ final class ServiceDialler {
                   protected void initChannel(Channel channel) {
                     TcpOptions.apply(channel);
                     PlainSide.addTo(channel);
+                    channel.pipeline().addFirst(DescriptorReserve.FOR_SERVICES);
                   }
                 })
             .connect(address);
@@ -175,6 +177,7 @@ final class ServiceDialler {
         loop,
         connection -> {
           if (connection != null) {
+            Resets.setOnClose(connection, false);
             connection.close();
           }
         });

@@ -15,9 +15,6 @@ final class TcpOptions {
   private static final int KEEPALIVE_INTERVAL_S = 10;
   private static final int KEEPALIVE_COUNT = 3;
 
-  /// What the sessions may buffer above the first windows of their connections.
-  static final long WINDOWS_BYTES = 32 << 20;
-
   /// What all connections together may keep for readers that stand still. The first ones get more
   /// than their part, so it can be exceeded, but not by much.
   private static final int SEND_BUFFERS_BYTES = 24 << 20;

@@ -290,6 +290,11 @@ final class TunnelPool implements BrokerTunnel.Owner {
         .toList();
   }
 
+  /// The number of connections in shared tunnels.
+  int sharedConnections() {
+    return sessions.connections();
+  }
+
   int sessions() {
     return sessions.size();
   }

@@ -146,6 +146,8 @@ final class WaitingPool {
       Duration pause = backoff.afterRejection(e);
       if (e.reason() == RejectReason.DRAINING) {
         bridge.onDraining(replica);
+      } else if (e.reason() == RejectReason.ADDRESS_LIMIT && waiting.isEmpty()) {
+        bridge.onAddressLimit(replica);
       }
       if (e.reason() != RejectReason.WAIT_TIMEOUT) {
         onFailure(e.getMessage());

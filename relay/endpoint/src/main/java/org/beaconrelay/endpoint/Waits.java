@@ -10,12 +10,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 
 /// Waits for other threads, and for the time.
 final class Waits {
   /// Long enough for every wait that only the peer ends.
   static final Duration FOREVER = Duration.ofDays(10_000);
 
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
   private Waits() {}
@@ -30,6 +32,16 @@ final class Waits {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;
+    }
+  }
+
+  /// Waits until a condition holds.
+  ///
+  /// @param atMost [Duration#ZERO] for no limit
+  static void until(BooleanSupplier condition, Duration atMost) throws InterruptedException {
+    long dueNs = System.nanoTime() + (atMost.isZero() ? FOREVER : atMost).toNanos();
+    while (!condition.getAsBoolean() && System.nanoTime() - dueNs < 0) {
+      Thread.sleep(POLL_INTERVAL);
     }
   }
 

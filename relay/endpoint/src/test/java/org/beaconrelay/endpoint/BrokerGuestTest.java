@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.beaconrelay.endpoint.pki.CertificateAuthority;
+import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.beaconrelay.endpoint.tunnel.BridgeTunnel;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
 import org.beaconrelay.endpoint.tunnel.PlainSide;
@@ -28,6 +29,9 @@ final class BrokerGuestTest {
           null,
           1,
           events);
+
+  private final BrokerQuota quota =
+      new BrokerQuota(1, 1, MemoryBudget.ofProcess(), () -> false, events);
 
   private static BrokerRules onlyVault() {
     return new BrokerRules() {
@@ -69,12 +73,14 @@ final class BrokerGuestTest {
 
   @Test
   void anInvitationOpensNothing() throws Exception {
-    BrokerGuest guest = new BrokerGuest(onlyVault(), services, events);
+    BrokerGuest guest =
+        new BrokerGuest(onlyVault(), services, events, new EmbeddedChannel(), () -> false);
     assertThat(open(guest, "vault")).containsExactly(RefuseReason.NOT_ALLOWED);
 
     KeyPair keys = CertificateAuthority.newKeys();
     CertificateAuthority ca = EndpointFixture.IDENTITIES.ca();
-    ServiceOffer told = guest.admit(ca.issueEnrolment("12ab", keys.getPublic(), Identities.DAY));
+    ServiceOffer told =
+        guest.admit(ca.issueEnrolment("12ab", keys.getPublic(), Identities.DAY), quota);
     assertThat(told.acceptsNewKey()).isTrue();
     assertThat(open(guest, "vault")).containsExactly(RefuseReason.NOT_ALLOWED);
     assertThat(open(guest, "new-key")).containsExactly(RefuseReason.NOT_ALLOWED);
@@ -83,8 +89,9 @@ final class BrokerGuestTest {
 
   @Test
   void aBrokerGetsOnlyItsServices() throws Exception {
-    BrokerGuest guest = new BrokerGuest(onlyVault(), services, events);
-    assertThat(guest.admit(EndpointFixture.IDENTITIES.broker().certificate()).names())
+    BrokerGuest guest =
+        new BrokerGuest(onlyVault(), services, events, new EmbeddedChannel(), () -> false);
+    assertThat(guest.admit(EndpointFixture.IDENTITIES.broker().certificate(), quota).names())
         .containsExactly("vault");
     assertThat(open(guest, "db")).containsExactly(RefuseReason.UNKNOWN_SERVICE);
   }

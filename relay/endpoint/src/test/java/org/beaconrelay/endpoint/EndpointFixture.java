@@ -87,6 +87,7 @@ final class EndpointFixture implements AutoCloseable {
         proxyHeader,
         pool,
         maxConnections,
+        Bridge.DEFAULT_MAX_TUNNELS_PER_BROKER,
         BrokerRules.CERTIFICATE_IS_ENOUGH,
         false);
   }

@@ -25,15 +25,20 @@ import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.endpoint.tunnel.Tunnel;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.Patience;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Peers that have proved their identity, and then break the protocol of the tunnel.
+/// Peers that have proved their identity, and then break the protocol of the tunnel, in both of its
+/// versions.
 @ExtendWith(LeakCheck.class)
 final class HostileTunnelIT {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+  @Nested
+  final class SecondVersion extends HostileSharedTunnels {}
 
   private static byte[] join(byte[]... parts) {
     ByteBuffer all = ByteBuffer.allocate(1 << 10);

@@ -5,44 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.net.Socket;
-import java.security.cert.X509Certificate;
+import java.net.SocketException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
-import org.beaconrelay.endpoint.tunnel.DeniedException;
-import org.beaconrelay.endpoint.tunnel.DenyReason;
+import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Brokers that are revoked while they are connected.
 @ExtendWith(LeakCheck.class)
 final class RevocationIT {
-  /// Serves all brokers until they are revoked.
-  private static final class Rules implements BrokerRules {
-    private volatile boolean revoked;
-
-    @Override
-    public boolean issuesCertificates() {
-      return true;
-    }
-
-    @Override
-    public Guest admit(X509Certificate certificate) throws IOException {
-      if (revoked) {
-        throw new DeniedException("broker eu-1", DenyReason.REVOKED);
-      }
-      return new Guest("eu-1", Set.of());
-    }
-
-    @Override
-    public byte[] certify(X509Certificate certificate, byte[] request) throws IOException {
-      throw new IOException("not part of this test");
-    }
-  }
-
   @Test
   void endsConnectionsWhileTheBridgeDrains() throws Exception {
-    Rules rules = new Rules();
+    ChangingRules rules = new ChangingRules();
     try (RelayFixture relay = RelayFixture.start(true);
         TestServer service = TestServer.start(TestServer::echo);
         EndpointFixture rig =
@@ -68,10 +43,59 @@ final class RevocationIT {
       caller.getOutputStream().write('y');
       assertThat(caller.getInputStream().read()).isEqualTo('y');
 
-      rules.revoked = true;
+      rules.revoke();
       assertThatThrownBy(() -> caller.getInputStream().read()).isInstanceOf(IOException.class);
       rig.bridgeSaid.awaitProblem("the bridge denies access to broker eu-1: it was revoked");
       drain.join();
+    }
+  }
+
+  @Test
+  void endsConnectionsThatHaveNoTunnel() throws Exception {
+    ChangingRules rules = new ChangingRules();
+    try (RawRig rig = new RawRig()) {
+      Bridge bridge = rig.startBridge(TestServer.start(TestServer::echo), rules);
+      try (RawPeer broker = rig.rawSession()) {
+        assertThat(broker.reachesService(1)).isTrue();
+      }
+      Patience.until(EndpointFixture.WAIT, "no tunnel", () -> bridge.status().tunnels() == 0);
+
+      rules.revoke();
+
+      rig.said.awaitProblem("it was revoked");
+      Patience.until(EndpointFixture.WAIT, "no connection", () -> bridge.openConnections() == 0);
+    }
+  }
+
+  @Test
+  void anotherBrokerOfTheSameNameContinuesNoSession() throws Exception {
+    Identities identities = EndpointFixture.IDENTITIES;
+    try (RawRig rig = new RawRig()) {
+      rig.startBridge(TestServer.start(TestServer::echo), new ChangingRules());
+      byte[] id = rig.rawBroker(identities.broker()).greet();
+
+      assertThat(rig.rawBroker(identities.broker()).greet(id)).isEqualTo(id);
+      assertThat(rig.rawBroker(identities.ca().issueBroker(Identities.DAY)).greet(id))
+          .isNotEqualTo(id);
+    }
+  }
+
+  @Test
+  void accessEndsIfTheRecordStaysUnreadable() throws Exception {
+    ChangingRules rules = new ChangingRules();
+    try (RawRig rig = new RawRig()) {
+      Bridge bridge = rig.startBridge(TestServer.start(TestServer::echo), rules);
+      Socket caller = rig.call(rig.startBroker());
+      Patience.until(EndpointFixture.WAIT, "a connection", () -> bridge.openConnections() == 1);
+
+      rules.makeUnreadable();
+
+      rig.said.awaitProblem("cannot check the certificate of a broker");
+      caller.getOutputStream().write('x');
+      assertThat(caller.getInputStream().read()).isEqualTo('x');
+      caller.setSoTimeout(50_000);
+      assertThatThrownBy(() -> caller.getInputStream().read()).isInstanceOf(SocketException.class);
+      rig.said.awaitProblem("its record could not be read for 30 s");
     }
   }
 }

@@ -27,6 +27,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.beaconrelay.endpoint.tunnel.BridgeTunnel;
 import org.beaconrelay.endpoint.tunnel.BrokerTunnel;
 import org.beaconrelay.endpoint.tunnel.Call;
@@ -59,12 +60,16 @@ final class TunnelRig implements BrokerTunnel.Owner, AutoCloseable {
   private final Deque<Call> waiting = new ArrayDeque<>();
   private final RecordingObserver said = new RecordingObserver();
   private final ServiceConnector services;
+  private final BrokerQuota quota;
   private final Channel bridge;
   private final Channel broker;
   private volatile SocketAddress bridgeAddress;
   private volatile boolean closed;
 
   private TunnelRig(HostPort service, int maxConnections) throws IOException {
+    this.quota =
+        new BrokerQuota(
+            1, maxConnections, MemoryBudget.ofProcess(), () -> false, new EventRecord(said));
     this.services =
         new ServiceConnector(
             EndpointFixture.services(service), null, maxConnections, new EventRecord(said));
@@ -116,6 +121,7 @@ final class TunnelRig implements BrokerTunnel.Owner, AutoCloseable {
     services.connect(
         request,
         services.offer(),
+        quota,
         loop,
         new BridgeTunnel.Answer() {
           @Override

@@ -126,6 +126,7 @@ final class Demo {
         null,
         POOL,
         POOL * 2,
+        Bridge.DEFAULT_MAX_TUNNELS_PER_BROKER,
         BrokerRules.CERTIFICATE_IS_ENOUGH,
         false);
   }

@@ -34,6 +34,7 @@ record BridgeConfig(EndpointConfig endpoint, Bridge.Settings settings) implement
     List<NamedService> services = services(values);
     CallerProxyHeader proxyHeader = proxyHeader(values);
     int pool = values.get(BridgeOptions.POOL);
+    int maxTunnels = values.get(BridgeOptions.MAX_TUNNELS_PER_BROKER);
     values.get(BridgeOptions.CERTIFICATE_LIFETIME);
     return endpoint == null || services == null
         ? null
@@ -48,6 +49,7 @@ record BridgeConfig(EndpointConfig endpoint, Bridge.Settings settings) implement
                 proxyHeader,
                 pool,
                 endpoint.maxConnections(),
+                maxTunnels,
                 BrokerRules.CERTIFICATE_IS_ENOUGH,
                 endpoint.requirePostQuantum()));
   }

@@ -13,6 +13,7 @@ import org.beaconrelay.app.supervisor.ExpiryWarnings;
 import org.beaconrelay.app.supervisor.FileWatch;
 import org.beaconrelay.app.supervisor.Notifier;
 import org.beaconrelay.app.supervisor.Predecessor;
+import org.beaconrelay.app.supervisor.Signals;
 import org.beaconrelay.app.supervisor.Succession;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.KeyValueLine;
@@ -91,6 +92,7 @@ final class EndpointProcess implements EndpointObserver {
       return ExitCode.UNAVAILABLE;
     }
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(started), "beacon-stop"));
+    Signals.onSecondStop(started.endpoint()::close);
     Endpoint endpoint = started.endpoint();
     IdentityKeeper keeper =
         started.identity() == null ? null : IdentityKeeper.start(config, started.identity(), this);
@@ -236,6 +238,9 @@ final class EndpointProcess implements EndpointObserver {
               .add("connections", started.endpoint().openConnections())
               .add("timeout", Durations.format(config.drainTimeout())));
       long startNs = System.nanoTime();
+      if (!config.drainIdleTimeout().isZero()) {
+        started.endpoint().resetQuiet(config.drainIdleTimeout());
+      }
       started.endpoint().drain(config.drainTimeout());
       problems.tellRest();
       terminal.announce(

@@ -2,6 +2,7 @@ package org.beaconrelay.app.options;
 
 import static org.beaconrelay.app.options.OptionGroup.CONNECTIONS;
 import static org.beaconrelay.app.options.OptionGroup.IDENTITY;
+import static org.beaconrelay.app.options.OptionGroup.LIMITS;
 
 import java.time.Duration;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.Optional;
 import org.beaconrelay.app.values.AddressRanges;
 import org.beaconrelay.app.values.ServiceAddresses;
 import org.beaconrelay.app.values.ValueType;
+import org.beaconrelay.endpoint.Bridge;
 import org.beaconrelay.endpoint.NamedService;
 import org.beaconrelay.server.settings.AddressRange;
 
@@ -58,6 +60,16 @@ public final class BridgeOptions {
           .help(
               "With `--identity`: how long the certificates of this bridge and its brokers are"
                   + " valid. They are renewed at half of that.");
+
+  public static final Option<Integer> MAX_TUNNELS_PER_BROKER =
+      ALL.add(
+              LIMITS,
+              "max-tunnels-per-broker",
+              ValueType.count(4, 100_000),
+              Bridge.DEFAULT_MAX_TUNNELS_PER_BROKER)
+          .help(
+              "Tunnels of one broker. All processes with the same invitation, or the same subject"
+                  + " in their certificates, count as one broker.");
 
   private BridgeOptions() {}
 }

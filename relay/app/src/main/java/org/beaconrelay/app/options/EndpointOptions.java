@@ -107,7 +107,18 @@ public final class EndpointOptions {
               Duration.ofSeconds(30))
           .help(
               "After SIGTERM or SIGINT: how long open connections may continue before they are"
-                  + " reset.");
+                  + " reset. A second signal resets them at once.");
+
+  public static final Option<Duration> DRAIN_IDLE_TIMEOUT =
+      ALL.add(
+              TIMES,
+              "drain-idle-timeout",
+              ValueType.time(Duration.ZERO, Durations.MAX).orOff(Duration.ZERO),
+              Duration.ZERO)
+          .help(
+              "After SIGTERM or SIGINT: resets connections that carry no data for so long. Pools of"
+                  + " idle connections then do not delay the stop, but long polls and open"
+                  + " transactions end too.");
 
   public static final Option<Duration> FINISH_TIMEOUT =
       ALL.add(

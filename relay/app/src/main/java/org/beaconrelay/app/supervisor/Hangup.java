@@ -1,6 +1,5 @@
 package org.beaconrelay.app.supervisor;
 
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -17,36 +16,10 @@ public final class Hangup {
 
   /// Makes this process receive SIGHUP. Under nohup it is ignored until then.
   public static void receive() {
-    try {
-      if (isIgnored(handle())) {
-        SignalActions.restoreDefault(SIGHUP); // else the JVM leaves it ignored
-        handle();
-      }
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("jdk.unsupported lacks sun.misc.Signal", e);
+    if (!Signals.handle("HUP", RECEIVED::release)) {
+      SignalActions.restoreDefault(SIGHUP);
+      Signals.handle("HUP", RECEIVED::release);
     }
-  }
-
-  /// Uses reflection, because the compiler's warning about `sun.misc` cannot be suppressed.
-  ///
-  /// @return the previous handler
-  private static Object handle() throws ReflectiveOperationException {
-    Class<?> signal = Class.forName("sun.misc.Signal");
-    Class<?> handler = Class.forName("sun.misc.SignalHandler");
-    Object own =
-        Proxy.newProxyInstance(
-            handler.getClassLoader(),
-            new Class<?>[] {handler},
-            (_, _, _) -> {
-              RECEIVED.release();
-              return null;
-            });
-    Object hangup = signal.getConstructor(String.class).newInstance("HUP");
-    return signal.getMethod("handle", signal, handler).invoke(null, hangup, own);
-  }
-
-  private static boolean isIgnored(Object previous) throws ReflectiveOperationException {
-    return previous.equals(Class.forName("sun.misc.SignalHandler").getField("SIG_IGN").get(null));
   }
 
   /// Waits for SIGHUP. Signals that have arrived since the last call count as one.

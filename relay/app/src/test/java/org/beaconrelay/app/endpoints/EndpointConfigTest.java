@@ -168,9 +168,11 @@ final class EndpointConfigTest {
             ("config relay=relay.example.com:443(flag) relay-pin=%s(flag) relay-ca=none"
                     + " relay-tls=on proxy=off identity=none ca=%s(flag) cert=%s(flag)"
                     + " key=%s(flag) show-names=off require-post-quantum=off"
-                    + " max-connections=10000 drain-timeout=30s finish-timeout=1d admin=off"
+                    + " max-connections=10000 drain-timeout=30s drain-idle-timeout=off"
+                    + " finish-timeout=1d admin=off"
                     + " service=127.0.0.1:8200(flag) pool=4 send-proxy=off"
-                    + " caller-addresses=off certificate-lifetime=7d log-level=info")
+                    + " caller-addresses=off certificate-lifetime=7d"
+                    + " max-tunnels-per-broker=1024 log-level=info")
                 .formatted(PIN, file("ca.pem"), file("bridge.pem"), file("bridge.key")));
     OptionValues broker = broker();
     BrokerConfig.read(broker);

@@ -6,6 +6,7 @@ import static java.util.Comparator.comparingInt;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The broker's end. It decides which tunnel carries a connection.
@@ -22,19 +23,19 @@ public final class BrokerSession extends Session {
 
   private final Set<Connection> large = new LinkedHashSet<>();
   private int lastNumber;
-  private int oldest = 1;
 
   /// @param patienceMs how long a connection can be without a tunnel
   /// @param startMs see [#onTime]
-  public BrokerSession(long patienceMs, long startMs, WindowBudget budget, Moves moves) {
-    super(patienceMs, startMs, budget, moves);
+  public BrokerSession(
+      long patienceMs, long startMs, PeerBudget budget, Moves moves, Consumer<String> problems) {
+    super(patienceMs, startMs, budget, moves, problems);
   }
 
   /// Begins a connection. It starts when there is a tunnel. [#connect] has to follow.
   ///
   /// @param request what the bridge needs to know
   public Connection begin(byte[] request) {
-    Connection connection = new Connection(++lastNumber, request, budget);
+    Connection connection = new Connection(++lastNumber, request, budget, nowMs);
     connections.put(connection.number, connection);
     onOrphan(connection);
     return connection;
@@ -43,6 +44,11 @@ public final class BrokerSession extends Session {
   /// Whether it has numbers for further connections.
   public boolean hasNumbers() {
     return lastNumber < Integer.MAX_VALUE;
+  }
+
+  /// Whether a connection can begin at once.
+  public boolean canBegin() {
+    return hasNumbers() && tunnels.stream().anyMatch(tunnel -> tunnel.output.isCertified());
   }
 
   /// A tunnel to the bridge of this session is ready.
@@ -102,7 +108,13 @@ public final class BrokerSession extends Session {
     super.onOrphan(connection);
     SessionTunnel tunnel = leastUsed();
     if (tunnel == null) {
-      tunnel = tunnels.stream().min(comparing(each -> each.retiring)).orElse(null);
+      tunnel =
+          tunnels.stream()
+              .filter(each -> connection.attempt > 0 || each.output.isCertified())
+              .min(
+                  comparing((SessionTunnel each) -> !each.output.isCertified())
+                      .thenComparing(each -> each.retiring))
+              .orElse(null);
     }
     if (tunnel != null) {
       open(connection, tunnel);
@@ -122,7 +134,7 @@ public final class BrokerSession extends Session {
   /// no other.
   private @Nullable SessionTunnel leastUsed() {
     return tunnels.stream()
-        .filter(this::isShared)
+        .filter(tunnel -> isShared(tunnel) && tunnel.output.isCertified())
         .min(comparingInt(SessionTunnel::size))
         .orElse(null);
   }
@@ -173,19 +185,11 @@ public final class BrokerSession extends Session {
         connection.attempt,
         connection.received,
         limit,
-        oldest(),
+        connections.sequencedKeySet().getFirst(),
         connection.isAborted(),
         connection.request);
     in.offer(connection);
     in.pump();
-  }
-
-  /// The smallest number that is open.
-  private int oldest() {
-    while (!connections.containsKey(oldest)) {
-      oldest++;
-    }
-    return oldest;
   }
 
   public void receiveOpened(SessionTunnel from, int number, int attempt, long received, long limit)
@@ -203,7 +207,6 @@ public final class BrokerSession extends Session {
     connection.ready = true;
     SessionTunnel left = connection.completeLeaving();
     afterDelivery(connection); // the caller can have taken what the bridge waits for
-    connection.adjustReading();
     if (left != null && left.leaving == 0 && left.retiring) {
       empty(left);
     }
@@ -212,6 +215,11 @@ public final class BrokerSession extends Session {
   public void receiveGone(SessionTunnel from, int number, int attempt) {
     Connection connection = connections.get(number);
     if (connection != null && connection.tunnel == from && connection.attempt == attempt) {
+      if (!connection.wasWhole() && !connection.isAborted()) {
+        problems.accept(
+            "closed a connection: the bridge has ended it, or has no room for it. See the bridge's"
+                + " log");
+      }
       lose(connection);
     }
   }

@@ -1,7 +1,6 @@
 package org.beaconrelay.endpoint.session;
 
 import io.netty.buffer.ByteBuf;
-import java.util.ArrayDeque;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -10,12 +9,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** that of its session.
 public final class Connection {
-  /// How far a new connection may send before the peer has answered. No connection has less.
+  /// How far a new connection may send before the peer has answered.
   static final int FIRST_WINDOW_BYTES = 1 << 14;
 
-  /// So much is received at most without a confirmation, because the sender limits what is on the
-  /// way.
-  private static final int CONFIRM_BYTES = 1 << 15;
+  /// CONFIRM is sent after this many bytes at the latest, because the sender has to keep them.
+  private static final int CONFIRM_BYTES = 1 << 18;
 
   /// What waits for its turn while the tunnel is slow, of all connections together.
   private static final int UNSENT_BYTES = 1 << 23;
@@ -26,18 +24,12 @@ public final class Connection {
   /// A socket is not read for less, because the peer soon allows more.
   private static final int MIN_READ_BYTES = 1 << 10;
 
-  private static final int SMALL_BYTES = 1 << 11;
-  private static final int COLLECTING_BYTES = 1 << 14;
-
-  /// Enough for 80 MB/s if the peer is 100 ms away.
-  private static final int MAX_WINDOW_BYTES = 1 << 23;
-
   final int number;
 
   /// What the bridge needs to start it.
   final byte[] request;
 
-  private final WindowBudget budget;
+  private final PeerBudget budget;
   @Nullable Plain plain;
   @Nullable SessionTunnel tunnel;
 
@@ -60,8 +52,7 @@ public final class Connection {
   boolean queued;
 
   // Towards the peer. A position is the number of bytes before it.
-  private final ArrayDeque<ByteBuf> unconfirmed = new ArrayDeque<>(0);
-  private final ArrayDeque<ByteBuf> unsent = new ArrayDeque<>(0);
+  private final SendBuffer sendBuffer;
   private long confirmed;
   private long sent;
   private long highestSent;
@@ -75,24 +66,24 @@ public final class Connection {
   private int reason;
 
   // From the peer.
-  private final ArrayDeque<ByteBuf> untaken = new ArrayDeque<>(0);
+  private final ReceiveBuffer untaken;
+  private final ReceiveWindow window;
   long received;
   private long taken;
   private @Nullable Last receivedLast;
   private int receivedReason;
   private boolean deaf;
-  private int windowBytes = FIRST_WINDOW_BYTES;
   private long toldReceived;
   private long movedBefore;
-  private long toldLimit = FIRST_WINDOW_BYTES;
 
-  Connection(int number, byte[] request, WindowBudget budget) {
+  Connection(int number, byte[] request, PeerBudget budget, long nowMs) {
     this.number = number;
     this.request = request;
     this.budget = budget;
-    budget.onOpened();
-    growWindow();
-    growWindow();
+    budget.countConnections(1);
+    this.sendBuffer = new SendBuffer(budget);
+    this.untaken = new ReceiveBuffer(budget);
+    this.window = new ReceiveWindow(budget, nowMs);
   }
 
   /// The peer knows of the move, or no longer needs to.
@@ -115,7 +106,7 @@ public final class Connection {
       return 0;
     }
     int most = Math.clamp(budget.partOf(UNSENT_BYTES), MIN_UNSENT_BYTES, MAX_UNSENT_BYTES);
-    int room = (int) Math.min(limit - end, most - (end - sent));
+    int room = (int) Math.min(Math.min(limit - end, most - (end - sent)), sendBuffer.roomBytes());
     return room < MIN_READ_BYTES ? 0 : room;
   }
 
@@ -129,12 +120,9 @@ public final class Connection {
   /// @param data released when the peer has received it
   void add(ByteBuf data) {
     if (last == null) {
-      end += data.readableBytes();
-      if (unsent.isEmpty() || data.readableBytes() > SMALL_BYTES) {
-        unsent.add(data);
-      } else {
-        collect(unsent, data);
-      }
+      int length = data.readableBytes();
+      sendBuffer.add(data);
+      end += length;
     } else {
       data.release();
     }
@@ -156,7 +144,7 @@ public final class Connection {
   /// The socket was reset: what still comes for it is discarded.
   void abort(Last how, int why) {
     deaf = true;
-    release(untaken);
+    untaken.clear();
     taken = received;
     finish(how, why);
   }
@@ -187,15 +175,8 @@ public final class Connection {
       Last next = sent < end ? Last.END : Objects.requireNonNull(last);
       output.last(number, from, received, next, reason);
     } else {
-      ByteBuf first = unsent.removeFirst();
-      length = (int) Math.min(Math.min(first.readableBytes(), sendableBytes()), atMost);
-      ByteBuf part = first;
-      if (length < first.readableBytes()) {
-        part = first.readRetainedSlice(length);
-        unsent.addFirst(first);
-      }
-      unconfirmed.addLast(part);
-      output.data(number, from, received, part.retainedDuplicate());
+      length =
+          sendBuffer.send(output, number, from, received, (int) Math.min(sendableBytes(), atMost));
       sent += length;
     }
     highestSent = Math.max(highestSent, sent);
@@ -207,18 +188,9 @@ public final class Connection {
     if (position > highestSent) {
       throw new ProtocolException("the peer confirmed more than it was sent");
     }
-    while (confirmed < position) {
-      ArrayDeque<ByteBuf> oldest = unconfirmed.isEmpty() ? unsent : unconfirmed;
-      ByteBuf data = oldest.peekFirst();
-      if (data == null) {
-        confirmed++; // the last one
-      } else if (data.readableBytes() <= position - confirmed) {
-        confirmed += data.readableBytes();
-        oldest.removeFirst().release();
-      } else {
-        data.skipBytes((int) (position - confirmed));
-        confirmed = position;
-      }
+    if (position > confirmed) {
+      sendBuffer.discard(position - confirmed);
+      confirmed = position;
     }
     sent = Math.max(sent, confirmed);
   }
@@ -229,9 +201,7 @@ public final class Connection {
 
   /// Continues behind what the peer has received, in another tunnel.
   void rewind() {
-    for (ByteBuf data = unconfirmed.pollLast(); data != null; data = unconfirmed.pollLast()) {
-      unsent.addFirst(data);
-    }
+    sendBuffer.rewind();
     sent = confirmed;
   }
 
@@ -240,36 +210,20 @@ public final class Connection {
   /// @param data released when the socket has taken it
   void receive(ByteBuf data) throws ProtocolException {
     int length = data.readableBytes();
-    if (receivedLast != null || received + length > toldLimit) {
+    if (receivedLast != null || received + length > window.limit()) {
       data.release();
       throw new ProtocolException(
           receivedLast == null
               ? "the peer sent more than it was allowed to"
               : "the peer sent data behind the end of connection " + number);
     }
-    received += length;
     if (deaf) {
-      taken = received;
+      taken += length;
       data.release();
-    } else if (untaken.isEmpty() && plain != null && plain.canTakeMore() && !budget.isCrowded()) {
-      untaken.add(data);
     } else {
-      collect(untaken, data);
+      untaken.add(data, plain != null && plain.canTakeMore(), window.limit() - received);
     }
-  }
-
-  /// Copies data that can have to wait, because it keeps a buffer of several times its size.
-  private static void collect(ArrayDeque<ByteBuf> queue, ByteBuf data) {
-    while (data.isReadable()) {
-      ByteBuf tail = queue.peekLast();
-      if (tail == null || !tail.isWritable()) {
-        int length = tail == null ? data.readableBytes() : COLLECTING_BYTES;
-        tail = data.alloc().ioBuffer(length, length);
-        queue.add(tail);
-      }
-      tail.writeBytes(data, Math.min(data.readableBytes(), tail.writableBytes()));
-    }
-    data.release();
+    received += length; // last, so that the peer sends again what could not be stored
   }
 
   void receiveLast(Last how, int why) throws ProtocolException {
@@ -287,13 +241,13 @@ public final class Connection {
   /// Gives the socket what it takes.
   void deliver() {
     Plain to = plain;
-    if (to == null || deaf || taken == received) {
+    if (deaf) {
       return;
     }
-    while (!untaken.isEmpty() && to.canTakeMore()) {
-      ByteBuf data = untaken.removeFirst();
-      taken += data.readableBytes();
-      to.write(data);
+    boolean hasMore = taken < received;
+    taken += untaken.deliver(to);
+    if (to == null || !hasMore) {
+      return;
     }
     to.flush();
     if (receivedLast != null && untaken.isEmpty()) {
@@ -302,7 +256,19 @@ public final class Connection {
         abort(Last.RESET, 0);
       }
       to.end(receivedLast, receivedReason);
+    } else if (receivedLast != null && receivedLast.aborts()) {
+      to.expectReset();
     }
+  }
+
+  /// Whether received data waits because the socket takes no more.
+  boolean isBlocked() {
+    return !untaken.isEmpty();
+  }
+
+  /// Whether it holds received data that the kernel has not taken.
+  boolean holdsReceived() {
+    return untaken.holdsMemory();
   }
 
   /// Processes the positions of a frame, which has only their lower halves.
@@ -320,29 +286,20 @@ public final class Connection {
   /// How far the peer may send. It counts as told.
   long tellLimit() {
     toldReceived = received;
-    toldLimit = Math.max(toldLimit, taken + windowBytes);
-    return toldLimit;
+    return window.advertise(taken);
   }
 
   /// Whether the peer should know soon how much was received, or how far it may send.
   boolean hasNews() {
-    return toldReceived != received || taken + windowBytes > toldLimit;
+    return toldReceived != received || window.canAdvance(taken);
   }
 
-  /// Whether the peer may soon have to wait for a CONFIRM. If the socket has taken everything, the
-  /// window is what limits the connection, and grows.
-  boolean hasUrgentNews() {
-    boolean isLimited = taken + windowBytes - toldLimit >= windowBytes / 2;
-    if (isLimited && untaken.isEmpty()) {
-      growWindow();
-    }
-    return isLimited || received - toldReceived >= Math.max(CONFIRM_BYTES, windowBytes / 4);
-  }
-
-  private void growWindow() {
-    if (windowBytes < MAX_WINDOW_BYTES && budget.lend(windowBytes)) {
-      windowBytes *= 2;
-    }
+  /// Adapts the window to what the socket has taken.
+  ///
+  /// @return whether the peer needs a CONFIRM now
+  boolean updateWindow(long nowMs) {
+    return window.resize(taken, !deaf && untaken.isEmpty(), nowMs)
+        || received - toldReceived >= CONFIRM_BYTES;
   }
 
   /// How many positions have moved since the last call, in both directions.
@@ -372,8 +329,7 @@ public final class Connection {
 
   void settle() {
     settled = true;
-    release(unconfirmed);
-    release(unsent);
+    sendBuffer.discard(Long.MAX_VALUE);
     sent = end;
     confirmed = end;
   }
@@ -386,14 +342,8 @@ public final class Connection {
   /// Releases all data.
   void close() {
     settle();
-    release(untaken);
-    budget.onClosed();
-    budget.giveBack(windowBytes - FIRST_WINDOW_BYTES);
-    windowBytes = FIRST_WINDOW_BYTES;
-  }
-
-  private static void release(ArrayDeque<ByteBuf> all) {
-    all.forEach(ByteBuf::release);
-    all.clear();
+    untaken.clear();
+    window.close();
+    budget.countConnections(-1);
   }
 }

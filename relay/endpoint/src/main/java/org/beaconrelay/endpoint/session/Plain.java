@@ -11,6 +11,9 @@ public interface Plain {
   /// @param data released by this method
   void write(ByteBuf data);
 
+  /// How much of what was written the kernel has not taken yet.
+  long pendingBytes();
+
   void flush();
 
   /// Reads from the socket, or stops that.
@@ -23,6 +26,10 @@ public interface Plain {
   /// @param last an abort ends both directions
   /// @param reason of [Last#REFUSED], else 0
   void end(Last last, int reason);
+
+  /// The peer has aborted the connection, but data still waits for the socket. If the socket stops
+  /// taking it, it has to reset itself and call [Session#onReset]. Idempotent.
+  void expectReset();
 
   /// The connection was lost. The socket is reset.
   void lose();

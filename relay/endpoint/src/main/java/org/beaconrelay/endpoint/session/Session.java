@@ -3,9 +3,12 @@ package org.beaconrelay.endpoint.session;
 import io.netty.buffer.ByteBuf;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// One end of a session: the connections between a broker process and a bridge process, and the
@@ -13,7 +16,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** confined to one.
 public abstract class Session {
-  final Map<Integer, Connection> connections = new HashMap<>();
+  /// The oldest first.
+  final SequencedMap<Integer, Connection> connections = new LinkedHashMap<>();
+
   final Set<SessionTunnel> tunnels = new HashSet<>();
 
   /// Those that may have news for the peer, because most connections are idle.
@@ -23,13 +28,17 @@ public abstract class Session {
   private final Map<Connection, Long> moving = new HashMap<>();
 
   private final long patienceMs;
-  final WindowBudget budget;
+  final PeerBudget budget;
+  final Consumer<String> problems;
   private final Moves moves;
   long nowMs;
 
   /// @param patienceMs how long a connection can be without a tunnel
   /// @param startMs see [#onTime]
-  Session(long patienceMs, long startMs, WindowBudget budget, Moves moves) {
+  /// @param problems gets a message for each connection that this end resets or refuses
+  Session(
+      long patienceMs, long startMs, PeerBudget budget, Moves moves, Consumer<String> problems) {
+    this.problems = problems;
     this.patienceMs = patienceMs;
     this.nowMs = startMs;
     this.budget = budget;
@@ -41,7 +50,7 @@ public abstract class Session {
     return connections.size();
   }
 
-  /// See [WindowBudget#partOf].
+  /// See [PeerBudget#partOf].
   public int partOf(int totalBytes) {
     return budget.partOf(totalBytes);
   }
@@ -67,6 +76,8 @@ public abstract class Session {
   }
 
   /// The socket has sent something.
+  ///
+  /// @param data all bytes in front of its reader index are headroom
   public void onData(Connection connection, ByteBuf data) {
     connection.add(data);
     offer(connection);
@@ -159,6 +170,12 @@ public abstract class Session {
       }
     }
     owing.clear();
+    if (budget.isExhausted()) {
+      connections.values().stream()
+          .filter(Connection::holdsReceived)
+          .toList()
+          .forEach(this::resetIfOutOfMemory);
+    }
     if (tunnels.isEmpty() || !moving.isEmpty()) { // else each has a tunnel
       for (Connection connection : List.copyOf(connections.values())) {
         if (connection.isOrphan() && nowMs - connection.orphanedMs >= patienceMs) {
@@ -201,6 +218,21 @@ public abstract class Session {
     connection.receive(part);
     connection.deliver();
     afterDelivery(connection);
+    if (connection.isBlocked()) {
+      resetIfOutOfMemory(connection);
+    }
+  }
+
+  /// Windows promise more than there is, because most of them are never filled.
+  private void resetIfOutOfMemory(Connection connection) {
+    if (budget.isExhausted()) {
+      problems.accept(
+          "closed a connection: its reader is too slow, and the memory for buffers is used up");
+      onReset(connection);
+      if (connection.plain != null) {
+        connection.plain.lose();
+      }
+    }
   }
 
   /// An END, RESET or REFUSED.
@@ -236,13 +268,12 @@ public abstract class Session {
   void afterDelivery(Connection connection) {
     SessionTunnel tunnel = connection.tunnel;
     if (tunnel != null && connection.ready) {
-      if (connection.hasUrgentNews()) {
+      if (connection.updateWindow(nowMs)) {
         confirm(connection, tunnel);
       } else if (connection.hasNews()) {
         owing.add(connection);
       }
-      tunnel.offer(connection);
-      tunnel.pump();
+      resume(connection); // DATA confirms, too
     }
     endIfOver(connection);
   }

@@ -1,8 +1,8 @@
 package org.beaconrelay.endpoint.session;
 
-import java.util.ArrayDeque;
 import java.util.HashSet;
-import java.util.Queue;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -41,8 +41,8 @@ public final class SessionTunnel {
   /// yet.
   int leaving;
 
-  private final Queue<Connection> turns = new ArrayDeque<>();
-  private final Queue<Connection> smallTurns = new ArrayDeque<>();
+  private final SequencedSet<Connection> turns = new LinkedHashSet<>();
+  private final SequencedSet<Connection> smallTurns = new LinkedHashSet<>();
   private int smallInARow;
   private long sentBytes;
   private long arrivedBytes;
@@ -74,7 +74,11 @@ public final class SessionTunnel {
       connection.rewind();
       connection.tunnel = null;
       connection.ready = false;
-      connection.queued = false;
+      if (connection.queued) { // else a peer that repeats OPEN would fill the queues
+        connection.queued = false;
+        turns.remove(connection);
+        smallTurns.remove(connection);
+      }
     }
   }
 
@@ -89,7 +93,8 @@ public final class SessionTunnel {
   private @Nullable Connection next() {
     boolean small = turns.isEmpty() || (!smallTurns.isEmpty() && smallInARow < SMALL_TURNS);
     smallInARow = small ? smallInARow + 1 : 0;
-    return (small ? smallTurns : turns).poll();
+    SequencedSet<Connection> queue = small ? smallTurns : turns;
+    return queue.isEmpty() ? null : queue.removeFirst();
   }
 
   /// So many bytes of DATA have arrived at the peer.
@@ -114,14 +119,13 @@ public final class SessionTunnel {
       if (next == null) {
         return;
       }
-      if (next.tunnel == this) { // else it has moved
-        next.queued = false;
-        if (next.hasToSend()) {
-          sentBytes += next.send(output, TURN_BYTES);
-          next.adjustReading();
-        }
-        offer(next);
+
+      next.queued = false;
+      if (next.hasToSend()) {
+        sentBytes += next.send(output, TURN_BYTES);
+        next.adjustReading();
       }
+      offer(next);
     }
   }
 }

@@ -26,7 +26,8 @@ public interface TunnelOutput {
   void gone(int number, int attempt);
 
   /// @param data released by this method
-  void data(int number, long position, long received, ByteBuf data);
+  /// @param headroomBytes how many bytes in front of the data this method may overwrite
+  void data(int number, long position, long received, ByteBuf data, int headroomBytes);
 
   /// @param reason of [Last#REFUSED], else 0
   void last(int number, long position, long received, Last last, int reason);
@@ -38,6 +39,9 @@ public interface TunnelOutput {
 
   /// Whether the tunnel takes more DATA. After a `false`, [SessionTunnel#pump] has to be called.
   boolean canTakeMore();
+
+  /// Whether its certificates are valid now, so that a connection may begin here.
+  boolean isCertified();
 
   void flush();
 

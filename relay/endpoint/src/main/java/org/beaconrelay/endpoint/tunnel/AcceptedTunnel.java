@@ -1,6 +1,7 @@
 package org.beaconrelay.endpoint.tunnel;
 
 import io.netty.channel.Channel;
+import org.beaconrelay.endpoint.session.PeerBudget;
 import org.jspecify.annotations.Nullable;
 
 /// The bridge's end of a tunnel, of either version of the protocol. Any thread may call its
@@ -21,6 +22,15 @@ public sealed interface AcceptedTunnel permits BridgeTunnel, SharedBridgeTunnel 
   ///
   /// @param relayStops whether this is because the relay stops
   void retire(boolean relayStops);
+
+  /// Counts the frames that the broker does not read towards its budget.
+  void chargeTo(PeerBudget broker);
+
+  /// Whether it carries no connection. On another thread than its own, this is an estimate.
+  boolean isIdle();
+
+  /// Closes the link with a reset.
+  void reset();
 
   /// Why it has ended, if there was a problem.
   @Nullable Throwable failure();

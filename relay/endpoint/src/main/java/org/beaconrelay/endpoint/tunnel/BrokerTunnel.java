@@ -98,6 +98,9 @@ public final class BrokerTunnel extends Tunnel implements OpenedTunnel {
       owner.onIdle(this); // the caller has gone
       return;
     }
+    if (CertificateExpiry.hasPassed(channel())) {
+      close();
+    }
     if (closing || !channel().isActive()) {
       owner.onNotStarted(next);
       return;

@@ -5,10 +5,13 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.handler.codec.DecoderException;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
+import org.beaconrelay.endpoint.session.PeerBudget;
+import org.beaconrelay.endpoint.session.ProtocolException;
 import org.jspecify.annotations.Nullable;
 
 /// One end of a tunnel, of either version of the protocol: it reads and writes frames, and knows
@@ -21,9 +24,24 @@ abstract class FrameHandler<T extends Enum<T>> extends ChannelInboundHandlerAdap
     implements FrameReader.Sink<T> {
   private static final long DENIED_TIMEOUT_S = 1;
 
+  /// The TLS keys of a tunnel never change, so it is replaced after so many bytes. RFC 8446,
+  /// section 5.5, allows about 360 GiB for each key of AES-GCM.
+  private static final long MAX_CARRIED_BYTES = 64L << 30;
+
+  /// Much more than the data that waits in a tunnel. Only answers to frames can exceed it.
+  static final long MAX_UNREAD_BYTES = 1 << 20;
+
+  /// The same while the peer has exhausted its budget.
+  private static final long MAX_UNREAD_BYTES_OVER_BUDGET = 1 << 14;
+
+  private static final String UNREAD = "the peer does not read the answers to its frames";
+
   private final Channel channel;
   private final FrameReader<T> reader;
   private volatile @Nullable Throwable failure;
+  private volatile @Nullable PeerBudget budget;
+  private long chargedBytes;
+  private long carriedBytes;
 
   /// @param channel its pipeline decrypts what this handler gets
   /// @param types see [FrameReader]
@@ -44,12 +62,59 @@ abstract class FrameHandler<T extends Enum<T>> extends ChannelInboundHandlerAdap
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) throws IOException {
     ByteBuf bytes = (ByteBuf) message;
+    countCarried(bytes);
     try {
       if (failure == null) { // else the peer has broken the protocol
         reader.read(bytes);
       }
     } finally {
       bytes.release();
+    }
+  }
+
+  private void countCarried(ByteBuf bytes) {
+    carriedBytes += bytes.readableBytes();
+    if (carriedBytes >= MAX_CARRIED_BYTES) {
+      carriedBytes = 0;
+      retire();
+    }
+  }
+
+  /// Lets another tunnel replace this one, without an effect on connections. Any thread.
+  public abstract void retire();
+
+  /// How much was written to a channel that the kernel has not taken yet.
+  static long pendingBytes(Channel channel) {
+    ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer(); // null after a FIN
+    return pending == null ? 0 : pending.totalPendingWriteBytes();
+  }
+
+  /// Counts the frames that the peer does not read towards its budget. Any thread.
+  public final void chargeTo(PeerBudget peer) {
+    budget = peer;
+    channel.closeFuture().addListener(_ -> charge(0));
+  }
+
+  /// Fails if the peer sends frames, but does not read the answers.
+  ///
+  /// @param mostBytes that may wait in the channel
+  final void checkUnread(long mostBytes) throws ProtocolException {
+    if (pendingBytes(channel) > mostBytes) {
+      throw new ProtocolException(UNREAD);
+    }
+  }
+
+  /// Updates the budget after a flush, and ends the tunnel if it is exhausted.
+  final void charge(long unreadBytes) {
+    PeerBudget peer = budget;
+    if (peer == null) {
+      return;
+    }
+    boolean grows = unreadBytes > chargedBytes;
+    peer.hold(unreadBytes - chargedBytes);
+    chargedBytes = unreadBytes;
+    if (grows && unreadBytes > MAX_UNREAD_BYTES_OVER_BUDGET && peer.isExhausted()) {
+      fail(new ProtocolException(UNREAD));
     }
   }
 
@@ -87,13 +152,19 @@ abstract class FrameHandler<T extends Enum<T>> extends ChannelInboundHandlerAdap
     return to.writeByte(type.ordinal() + 1).writeMedium(payloadLength).writeInt(number);
   }
 
+  /// On the heap: if direct memory ran out here, a frame would be missing in a tunnel that goes on.
+  static ByteBuf newFrame(int length) {
+    return Unpooled.wrappedBuffer(new byte[length]).clear();
+  }
+
   final ByteBuf header(T type, int payloadLength, int number) {
-    ByteBuf frame = channel.alloc().ioBuffer(FrameType.HEADER_LENGTH + payloadLength);
+    ByteBuf frame = newFrame(FrameType.HEADER_LENGTH + payloadLength);
     return writeHeader(frame, type, payloadLength, number);
   }
 
   /// Sends a frame with the next flush.
   final void write(ByteBuf frame) {
+    countCarried(frame);
     channel.write(frame, channel.voidPromise());
   }
 

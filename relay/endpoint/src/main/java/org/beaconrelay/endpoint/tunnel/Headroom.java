@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
+import java.util.function.IntSupplier;
 
 /// Allocates receive buffers with room for the header of a frame, so that data needs no copy to
 /// become a frame.
@@ -23,11 +24,11 @@ public final class Headroom implements RecvByteBufAllocator {
   private final RecvByteBufAllocator sizes =
       new AdaptiveRecvByteBufAllocator(MIN_BYTES, INITIAL_BYTES, FrameType.MAX_PAYLOAD_BYTES);
 
-  private int mostBytes = MAX_BYTES;
+  private final IntSupplier creditBytes;
 
-  /// Reads at most so much at a time.
-  void limit(int bytes) {
-    mostBytes = Math.min(bytes, MAX_BYTES);
+  /// @param creditBytes how much may be read at the moment
+  Headroom(IntSupplier creditBytes) {
+    this.creditBytes = creditBytes;
   }
 
   @Override
@@ -44,7 +45,8 @@ public final class Headroom implements RecvByteBufAllocator {
     @Override
     public ByteBuf allocate(ByteBufAllocator allocator) {
       // Netty can read once more after it was told to stop, and takes an empty buffer for a FIN.
-      int length = BYTES + Math.max(MIN_BYTES, Math.min(guess(), mostBytes));
+      int length =
+          BYTES + Math.clamp(Math.min(guess(), creditBytes.getAsInt()), MIN_BYTES, MAX_BYTES);
       return allocator.ioBuffer(length, length).setIndex(BYTES, BYTES);
     }
 

@@ -5,20 +5,26 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.ChannelOutputShutdownException;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.channel.unix.Errors;
 import io.netty.channel.unix.Errors.NativeIoException;
+import io.netty.channel.unix.IntegerUnixChannelOption;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The connection outside the tunnel: from a caller to the broker, or from the bridge to the
-/// service. It forwards data, FIN and reset unchanged in both directions.
+/// service. It forwards data, FIN and reset unchanged in both directions. Until the peer's FIN has
+/// arrived, every way to close the socket sends a reset, also the death of the process.
 ///
 /// Its channel needs `ALLOW_HALF_CLOSURE`, and `AUTO_CLOSE` off: a service may answer and close
 /// before it has read everything, and the answer must still arrive.
@@ -26,12 +32,16 @@ import org.jspecify.annotations.Nullable;
 /// **Thread:** the event loop of its channel, which is also the tunnel's.
 public final class PlainSide extends ChannelInboundHandlerAdapter {
   /// How long the remaining data can still be sent or read after the peer has aborted.
-  private static final long LAST_DATA_TIMEOUT_S = 5;
+  private static final Duration LAST_DATA_TIMEOUT = Duration.ofSeconds(5);
 
   static final int ALL = Integer.MAX_VALUE;
 
   /// A pause of this length counts as the end of an answer.
-  private static final long SILENCE_S = 1;
+  private static final Duration SILENCE = Duration.ofSeconds(1);
+
+  /// SOL_SOCKET and SO_ERROR of socket(7). Reading it clears the error.
+  private static final ChannelOption<Integer> SO_ERROR =
+      new IntegerUnixChannelOption("SO_ERROR", 1, 4);
 
   /// The direction to the channel.
   private enum Output {
@@ -50,7 +60,6 @@ public final class PlainSide extends ChannelInboundHandlerAdapter {
   }
 
   private final Channel channel;
-  private final Headroom receiveBuffers = new Headroom();
   private final Queue<ByteBuf> early = new ArrayDeque<>();
   private @Nullable Peer tunnel;
   private boolean inputEnded;
@@ -59,7 +68,9 @@ public final class PlainSide extends ChannelInboundHandlerAdapter {
   private boolean wasReset;
   private boolean closesAfterAnswer;
   private Latest latest = Latest.NOTHING;
-  private boolean active;
+  private boolean expectsReset;
+  private long reads;
+  private long writes;
 
   /// The connection that this side belongs to.
   interface Peer {
@@ -87,7 +98,8 @@ public final class PlainSide extends ChannelInboundHandlerAdapter {
   public static PlainSide addTo(Channel channel) {
     PlainSide side = new PlainSide(channel);
     channel.config().setAutoRead(false);
-    channel.config().setRecvByteBufAllocator(side.receiveBuffers);
+    channel.config().setRecvByteBufAllocator(new Headroom(side::creditBytes));
+    Resets.setOnClose(channel, true);
     channel.pipeline().addLast(side);
     return side;
   }
@@ -130,20 +142,24 @@ public final class PlainSide extends ChannelInboundHandlerAdapter {
 
   // ---- from the channel to the tunnel
 
+  private int creditBytes() {
+    return tunnel == null || inputEnded ? ALL : tunnel.readableBytes();
+  }
+
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     ByteBuf data = (ByteBuf) message;
     if (inputEnded) {
       data.release();
     } else if (tunnel == null) {
-      early.add(data); // Netty reads what came before a FIN even without auto-read
+      early.add(data); // Netty can read once more after it was told to stop
     } else if (closesAfterAnswer) {
       data.release();
       tunnel.sendReset();
       reset();
     } else {
       latest = Latest.READ;
-      active = true;
+      reads++;
       tunnel.sendData(data);
     }
   }
@@ -165,6 +181,9 @@ public final class PlainSide extends ChannelInboundHandlerAdapter {
   @Override
   public void channelInactive(ChannelHandlerContext context) {
     releaseEarly();
+    if (inputEnded && output == Output.OPEN && tunnel != null) {
+      tunnel.sendReset(); // nothing takes what the peer still sends
+    }
     onInputEnd(false);
   }
 
@@ -199,14 +218,38 @@ public final class PlainSide extends ChannelInboundHandlerAdapter {
   /// the unread data is complete.
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable problem) {
-    outputBroken = true;
+    if (!(problem instanceof IOException)) {
+      resetBoth(); // data can be lost, for instance because an allocation has failed
+      context.fireExceptionCaught(problem);
+      return;
+    }
     Throwable cause =
         problem instanceof ChannelOutputShutdownException ? problem.getCause() : problem;
-    wasReset |=
+    onBroken(
         !(cause instanceof NativeIoException error
-            && error.expectedErr() == Errors.ERRNO_EPIPE_NEGATIVE);
-    if (inputEnded && tunnel != null) {
+            && error.expectedErr() == Errors.ERRNO_EPIPE_NEGATIVE));
+  }
+
+  /// The socket has an error while it is not read. EPIPE alone changes nothing: all data has
+  /// arrived, and a host that has forgotten a closed socket answers keepalive probes with a reset.
+  public void onPendingError() {
+    int error = channel.config().getOption(SO_ERROR);
+    if (error != 0 && -error != Errors.ERRNO_EPIPE_NEGATIVE) {
+      onBroken(true);
+    }
+  }
+
+  /// The socket takes nothing any more. What it has received is passed on while the peer takes it.
+  private void onBroken(boolean isReset) {
+    boolean isFirst = !outputBroken;
+    outputBroken = true;
+    wasReset |= isReset;
+    if (tunnel == null) {
+      onInputEnd(false);
+    } else if (inputEnded) {
       closeBroken(tunnel);
+    } else if (isFirst) {
+      afterSilence(LAST_DATA_TIMEOUT, () -> reads, () -> true, this::resetBoth);
     }
   }
 
@@ -234,7 +277,7 @@ public final class PlainSide extends ChannelInboundHandlerAdapter {
 
   void write(ByteBuf data) {
     latest = Latest.WRITTEN;
-    active = true;
+    writes++;
     if (outputBroken) {
       data.release();
     } else {
@@ -253,11 +296,8 @@ public final class PlainSide extends ChannelInboundHandlerAdapter {
     channel.flush();
   }
 
-  /// Reads from the channel, or stops that.
-  ///
-  /// @param atMostBytes until the next call
+  /// Reads from the channel, or stops that if there is no credit.
   void setReading(int atMostBytes) {
-    receiveBuffers.limit(atMostBytes);
     channel.config().setAutoRead(atMostBytes > 0);
   }
 
@@ -267,6 +307,7 @@ public final class PlainSide extends ChannelInboundHandlerAdapter {
     afterLastData(
         () -> {
           output = Output.SHUT;
+          Resets.setOnClose(channel, false);
           ((DuplexChannel) channel).shutdownOutput();
           closeIfEnded();
         });
@@ -278,10 +319,19 @@ public final class PlainSide extends ChannelInboundHandlerAdapter {
     inputEnded = true; // what this side still sends is discarded
     if (output != Output.OPEN) {
       setReading(ALL);
-      channel.eventLoop().schedule(() -> channel.close(), LAST_DATA_TIMEOUT_S, TimeUnit.SECONDS);
+
     } else {
       afterLastData(this::reset);
-      channel.eventLoop().schedule(this::reset, LAST_DATA_TIMEOUT_S, TimeUnit.SECONDS);
+    }
+    afterSilence(LAST_DATA_TIMEOUT, () -> writes, () -> true, channel::close);
+  }
+
+  /// The peer has aborted the connection, but data still waits. The socket gets that only while it
+  /// keeps reading.
+  void expectReset() {
+    if (!expectsReset) {
+      expectsReset = true;
+      afterSilence(LAST_DATA_TIMEOUT, () -> writes, () -> true, this::resetBoth);
     }
   }
 
@@ -290,36 +340,57 @@ public final class PlainSide extends ChannelInboundHandlerAdapter {
   /// so that it can try again.
   void closeAfterAnswer() {
     closesAfterAnswer = true;
-    afterSilence(() -> latest == Latest.WRITTEN, this::reset);
+    afterSilence(SILENCE, this::transfers, () -> latest == Latest.WRITTEN, this::reset);
   }
 
-  /// Ends the connection as soon as it is idle: the service has sent the last bytes, a moment ago.
+  /// Resets the connection when it has been quiet for so long, unless back-pressure is the reason.
   /// Any thread.
-  ///
-  /// @param isCaller whether this is the side of the caller, not of the service
-  public void endWhenIdle(boolean isCaller) {
-    Latest question = isCaller ? Latest.READ : Latest.WRITTEN;
-    BooleanSupplier isAnswered = () -> tunnel != null && latest != question;
-    channel.eventLoop().execute(() -> afterSilence(isAnswered, this::endBoth));
+  public static void resetWhenQuiet(Channel channel, Duration time) {
+    PlainSide side = channel.pipeline().get(PlainSide.class);
+    if (side != null && channel.isRegistered()) { // else it is closing, or has just come
+      channel
+          .eventLoop()
+          .execute(
+              () -> side.afterSilence(time, side::transfers, side::isUnblocked, side::resetBoth));
+    }
   }
 
-  private void endBoth() {
-    onInputEnd(true);
-    end();
+  private long transfers() {
+    return reads + writes;
   }
 
-  /// Runs `action` after the first silence in which `condition` holds.
-  private void afterSilence(BooleanSupplier condition, Runnable action) {
-    active = false;
+  private boolean isUnblocked() {
+    return (inputEnded || channel.config().isAutoRead()) && FrameHandler.pendingBytes(channel) == 0;
+  }
+
+  private void resetBoth() {
+    inputEnded = true;
+    if (tunnel != null) {
+      tunnel.sendReset();
+    }
+    reset();
+  }
+
+  /// Runs `action` after the first interval without progress in which `condition` holds, unless the
+  /// channel closes before.
+  private void afterSilence(
+      Duration interval, LongSupplier progress, BooleanSupplier condition, Runnable action) {
+    if (!channel.isOpen()) {
+      return;
+    }
+    long before = progress.getAsLong();
     Runnable check =
         () -> {
-          if (!active && condition.getAsBoolean()) {
+          if (channel.isOpen()
+              && channel.eventLoop().inEventLoop()
+              && progress.getAsLong() == before
+              && condition.getAsBoolean()) {
             action.run();
-          } else if (channel.isOpen()) {
-            afterSilence(condition, action);
+          } else {
+            afterSilence(interval, progress, condition, action);
           }
         };
-    channel.eventLoop().schedule(check, SILENCE_S, TimeUnit.SECONDS);
+    channel.eventLoop().schedule(check, interval.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /// The tunnel carries another connection from now on, or has ended.

@@ -7,8 +7,7 @@ public enum RefuseReason {
   UNKNOWN_SERVICE("the bridge offers no service of this name"),
   SERVICE_UNREACHABLE("the bridge cannot reach the service. See the bridge's log"),
   TOO_MANY_CONNECTIONS("the bridge has as many connections as its --max-connections allows"),
-  NOT_ALLOWED(
-      "the broker has only an invitation, or may use none of the services that the bridge offers");
+  NOT_ALLOWED("the bridge does not allow this connection. See the bridge's log");
 
   private static final RefuseReason[] REASONS = values();
 

@@ -18,12 +18,21 @@ public final class Resets {
     }
   }
 
-  /// Netty sets options of closed channels too. Another connection may have the same descriptor by
-  /// then, and would end with a reset. Only the event loop closes channels, so it can check.
+  /// Sets whether close(2) sends a reset. That also holds if the process is killed. Call it on the
+  /// event loop of the channel, or before it has one.
+  public static void setOnClose(Channel channel, boolean resets) {
+    // Netty sets options of closed channels too. Another connection may have the same descriptor by
+    // then. Only the event loop closes channels, so it can check.
+    if (channel.isOpen()) {
+      channel.config().setOption(ChannelOption.SO_LINGER, resets ? 0 : -1);
+    }
+  }
+
   private static void resetIfOpen(Channel channel) {
     if (channel.isOpen()) {
-      channel.config().setOption(ChannelOption.SO_LINGER, 0);
-      channel.close();
+      setOnClose(channel, true);
+      // Not through the pipeline: TLS would wait for seconds to send its close_notify.
+      channel.unsafe().close(channel.newPromise());
     }
   }
 }

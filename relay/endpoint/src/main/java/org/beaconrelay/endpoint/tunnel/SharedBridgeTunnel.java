@@ -6,6 +6,7 @@ import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.beaconrelay.endpoint.session.BridgeSession;
 import org.beaconrelay.endpoint.session.ProtocolException;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,7 @@ public final class SharedBridgeTunnel extends SharedTunnel implements AcceptedTu
   }
 
   private final Owner owner;
+  private BridgeSession.@Nullable Services services;
   private boolean admitted;
   private volatile boolean stops;
   private volatile boolean stopped;
@@ -62,22 +64,31 @@ public final class SharedBridgeTunnel extends SharedTunnel implements AcceptedTu
   ///
   /// @param loop the thread of the session
   /// @param continues whether the broker knows the session
-  public void welcome(BridgeSession session, EventLoop loop, SessionId id, boolean continues) {
+  /// @param access decides about each connection that begins in this tunnel
+  public void welcome(
+      BridgeSession session,
+      BridgeSession.Services access,
+      EventLoop loop,
+      SessionId id,
+      boolean continues) {
     LoopChange.move(
         channel(),
         loop,
         () -> {
-          if (hasEnded()) {
-            return; // it would stay in the session
+          if (hasEnded() || session.isClosed()) {
+            channel().close();
+            return;
           }
+          services = access;
           join(session);
           session.add(tunnel());
           ByteBuf hello = header(SharedFrame.HELLO, SessionId.LENGTH + 1, 0);
           id.write(hello);
-          channel().writeAndFlush(hello.writeBoolean(continues));
+          write(hello.writeBoolean(continues));
           if (stops) {
-            stop();
+            sendStop(); // in the same TLS record, so that the broker begins nothing in between
           }
+          channel().flush();
         });
   }
 
@@ -103,9 +114,18 @@ public final class SharedBridgeTunnel extends SharedTunnel implements AcceptedTu
         byte[] request = new byte[in.readableBytes()];
         in.readBytes(request);
         ((BridgeSession) session())
-            .receiveOpen(tunnel(), number, attempt, received, limit, oldest, aborted, request);
+            .receiveOpen(
+                tunnel(),
+                number,
+                attempt,
+                received,
+                limit,
+                oldest,
+                aborted,
+                request,
+                Objects.requireNonNull(services));
       }
-      case PONG -> stopped = stopped || number == STOP_PING;
+      case PONG -> stopped = stopped || (stops && number == STOP_PING);
       case QUIT -> owner.onQuit(this);
       default -> throw new ProtocolException("the broker sent %s".formatted(type));
     }
@@ -115,10 +135,14 @@ public final class SharedBridgeTunnel extends SharedTunnel implements AcceptedTu
   public void stop() {
     stops = true;
     if (hasSession()) { // else it follows the HELLO
-      send(SharedFrame.STOP, 0);
-      send(SharedFrame.PING, STOP_PING);
-      channel().flush();
+      execute(this::sendStop);
     }
+  }
+
+  private void sendStop() {
+    send(SharedFrame.STOP, 0);
+    send(SharedFrame.PING, STOP_PING);
+    channel().flush();
   }
 
   /// Whether the broker knows that it may begin no further connection. Before that, one can be on

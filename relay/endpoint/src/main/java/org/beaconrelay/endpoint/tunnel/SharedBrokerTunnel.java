@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.beaconrelay.endpoint.session.BrokerSession;
+import org.beaconrelay.endpoint.session.Last;
 import org.beaconrelay.endpoint.session.ProtocolException;
 
 /// The broker's end of a shared tunnel. The event loop of its channel is that of its session.
@@ -24,7 +25,8 @@ public final class SharedBrokerTunnel extends SharedTunnel implements OpenedTunn
     /// The bridge has said which session the tunnel belongs to.
     ///
     /// @param continues whether the bridge still knows the session
-    BrokerSession onHello(SharedBrokerTunnel tunnel, SessionId id, boolean continues);
+    BrokerSession onHello(SharedBrokerTunnel tunnel, SessionId id, boolean continues)
+        throws ProtocolException;
 
     /// The connections have to continue in another tunnel.
     ///
@@ -81,6 +83,7 @@ public final class SharedBrokerTunnel extends SharedTunnel implements OpenedTunn
           brokerSession()
               .receiveOpened(tunnel(), number, in.readInt(), in.readLong(), in.readLong());
       case GONE -> brokerSession().receiveGone(tunnel(), number, in.readInt());
+      case REFUSED -> receiveLast(number, in, Last.REFUSED);
       case STOP -> owner.onStop(this);
       case PONG -> {}
       case QUIT -> owner.onQuit(this);

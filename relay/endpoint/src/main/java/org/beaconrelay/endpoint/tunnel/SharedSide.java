@@ -41,8 +41,8 @@ public final class SharedSide implements Plain, PlainSide.Peer {
   public static void join(
       Session session, Connection connection, PlainSide side, Consumer<RefuseReason> onRefused) {
     SharedSide joined = new SharedSide(session, connection, side, onRefused);
+    side.channel().config().setWriteBufferWaterMark(NOTHING);
     if (session.connect(connection, joined)) {
-      side.channel().config().setWriteBufferWaterMark(NOTHING);
       side.attach(joined);
     }
   }
@@ -52,7 +52,12 @@ public final class SharedSide implements Plain, PlainSide.Peer {
   @Override
   public boolean canTakeMore() {
     int most = Math.min(MAX_WRITE_BYTES, session.partOf(WRITE_BYTES));
-    return side.canTakeMore() || side.channel().bytesBeforeWritable() < most;
+    return side.canTakeMore() || pendingBytes() < most;
+  }
+
+  @Override
+  public long pendingBytes() {
+    return FrameHandler.pendingBytes(side.channel());
   }
 
   @Override
@@ -91,6 +96,11 @@ public final class SharedSide implements Plain, PlainSide.Peer {
       onRefused.accept(RefuseReason.orUnknown(reason));
     }
     side.abort();
+  }
+
+  @Override
+  public void expectReset() {
+    side.expectReset();
   }
 
   @Override

@@ -36,6 +36,9 @@ public abstract class SharedTunnel extends FrameHandler<SharedFrame> implements 
 
   private static final int RELAY_STOPS = 1;
 
+  /// What each connection can add to the unread frames, when all of them move or end at once.
+  private static final long UNREAD_BYTES_PER_CONNECTION = 256;
+
   /// With less, large transfers stop and start more often, which costs processor time.
   private static final WriteBufferWaterMark SEND_BUFFER =
       new WriteBufferWaterMark(128 << 10, 384 << 10);
@@ -43,6 +46,7 @@ public abstract class SharedTunnel extends FrameHandler<SharedFrame> implements 
   private final SessionTunnel tunnel = new SessionTunnel(this);
   private volatile @Nullable Session session;
   private @Nullable Connection receiving;
+  private int mostConnections;
   private boolean flushing;
   private boolean closing;
   private boolean ended;
@@ -60,6 +64,11 @@ public abstract class SharedTunnel extends FrameHandler<SharedFrame> implements 
     return tunnel;
   }
 
+  /// Whether it carries no connection.
+  public boolean isIdle() {
+    return tunnel.size() == 0;
+  }
+
   /// Lets the tunnel carry connections. Call it before anything of a connection arrives.
   void join(Session to) {
     session = to;
@@ -75,7 +84,7 @@ public abstract class SharedTunnel extends FrameHandler<SharedFrame> implements 
   }
 
   /// Whether it carries connections. Any thread.
-  final boolean hasSession() {
+  public final boolean hasSession() {
     return session != null;
   }
 
@@ -102,11 +111,12 @@ public abstract class SharedTunnel extends FrameHandler<SharedFrame> implements 
     if (session == null && !isFirst(type)) {
       throw new ProtocolException("the peer sent %s before its HELLO".formatted(type));
     }
+    mostConnections = Math.max(mostConnections, tunnel.size());
+    checkUnread(MAX_UNREAD_BYTES + mostConnections * UNREAD_BYTES_PER_CONNECTION);
     switch (type) {
       case DATA -> receiving = session().receiveHeader(tunnel, number, in.readInt(), in.readInt());
       case END -> receiveLast(number, in, Last.END);
       case RESET -> receiveLast(number, in, Last.RESET);
-      case REFUSED -> receiveLast(number, in, Last.REFUSED);
       case CONFIRM -> session().receiveConfirm(tunnel, number, in.readLong(), in.readLong());
       case ARRIVED -> tunnel.onArrived(in.readLong());
       case PING -> send(SharedFrame.PONG, number);
@@ -122,7 +132,7 @@ public abstract class SharedTunnel extends FrameHandler<SharedFrame> implements 
     };
   }
 
-  private void receiveLast(int number, ByteBuf in, Last last) throws IOException {
+  final void receiveLast(int number, ByteBuf in, Last last) throws IOException {
     int position = in.readInt();
     int received = in.readInt();
     int reason = last == Last.REFUSED ? in.readUnsignedByte() : 0;
@@ -184,11 +194,11 @@ public abstract class SharedTunnel extends FrameHandler<SharedFrame> implements 
   }
 
   @Override
-  public void data(int number, long position, long received, ByteBuf data) {
+  public void data(int number, long position, long received, ByteBuf data, int headroomBytes) {
     awaitsConfirm = true;
     int length = data.readableBytes();
-    boolean hasRoom = data.readerIndex() == Headroom.BYTES; // nothing else is in front of it
-    ByteBuf header = hasRoom ? data.setIndex(0, 0) : channel().alloc().ioBuffer(Headroom.BYTES);
+    boolean hasRoom = headroomBytes == Headroom.BYTES;
+    ByteBuf header = hasRoom ? data.setIndex(0, 0) : newFrame(Headroom.BYTES);
     writeHeader(header, SharedFrame.DATA, SharedFrame.POSITIONS_LENGTH + length, number)
         .writeInt((int) position)
         .writeInt((int) received);
@@ -228,20 +238,30 @@ public abstract class SharedTunnel extends FrameHandler<SharedFrame> implements 
     return channel().isWritable();
   }
 
+  @Override
+  public boolean isCertified() {
+    return !CertificateExpiry.hasPassed(channel());
+  }
+
   /// Sends what was written, at the end of this turn of the event loop: a burst of callers needs
   /// one TLS record and one system call, not one each.
   @Override
   public void flush() {
     if (session == null) {
-      channel().flush(); // it can still move to another event loop
+      flushNow(); // it can still move to another event loop
     } else if (!flushing) {
       flushing = true;
       execute(
           () -> {
             flushing = false;
-            channel().flush();
+            flushNow();
           });
     }
+  }
+
+  private void flushNow() {
+    channel().flush();
+    charge(pendingBytes(channel()));
   }
 
   @Override
@@ -286,13 +306,18 @@ public abstract class SharedTunnel extends FrameHandler<SharedFrame> implements 
 
   // ---- the end
 
+  @Override
+  public void retire() {
+    retire(false);
+  }
+
   /// Lets the connections continue in another tunnel, and ends this one. Any thread.
   ///
   /// @param relayStops whether this is because the relay stops
   public void retire(boolean relayStops) {
     execute(
         () -> {
-          if (!closing && !ended) {
+          if (!closing && !ended && session != null) {
             closing = true;
             send(SharedFrame.CLOSE, relayStops ? RELAY_STOPS : 0);
             channel().flush();
@@ -322,6 +347,9 @@ public abstract class SharedTunnel extends FrameHandler<SharedFrame> implements 
   @Override
   final void fail(Throwable problem) {
     super.fail(problem);
+    if (pendingBytes(channel()) > 0) {
+      reset(); // a close would keep the unread frames for seconds
+    }
     close();
   }
 

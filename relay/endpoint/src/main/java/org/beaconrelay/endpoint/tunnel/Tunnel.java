@@ -19,12 +19,8 @@ public abstract class Tunnel extends FrameHandler<FrameType> implements PlainSid
   /// of it may be stuck.
   private static final long RESET_TIMEOUT_S = 1;
 
-  /// Much more than the data that waits in a tunnel. Only answers to frames can exceed it.
-  private static final long MAX_UNREAD_BYTES = 1 << 20;
-
-  /// What [Channel#bytesBeforeWritable] returns after this end has sent its FIN. Frames can still
-  /// arrive.
-  private static final long SENDS_NO_MORE = Long.MAX_VALUE;
+  /// The memory of an answer that waits: its TLS record, and Netty's entry for it.
+  private static final long ANSWER_BYTES = 128;
 
   static final long EVERYTHING = -1;
 
@@ -42,11 +38,17 @@ public abstract class Tunnel extends FrameHandler<FrameType> implements PlainSid
   /// Whether something was received since this was last set to `false`.
   boolean active;
 
-  private boolean inUse;
+  private volatile boolean inUse;
+  private long unreadAnswers;
   private int dataNumber;
 
   Tunnel(Channel channel) {
     super(channel, FrameType.values(), FrameType.DATA, 0);
+  }
+
+  /// Whether it carries no connection. Any thread.
+  public boolean isIdle() {
+    return !inUse;
   }
 
   /// A connection begins.
@@ -77,6 +79,9 @@ public abstract class Tunnel extends FrameHandler<FrameType> implements PlainSid
       side.flush();
     }
     flushTunnel();
+    // The data of a connection does not count, because a caller may read slowly.
+    unreadAnswers = Math.min(unreadAnswers, pendingBytes(channel()) / ANSWER_BYTES);
+    charge(unreadAnswers * ANSWER_BYTES);
   }
 
   @Override
@@ -107,10 +112,8 @@ public abstract class Tunnel extends FrameHandler<FrameType> implements PlainSid
       dataNumber = number;
       return;
     }
-    long unreadBytes = channel().bytesBeforeWritable();
-    if (unreadBytes > MAX_UNREAD_BYTES && unreadBytes != SENDS_NO_MORE) {
-      throw new ProtocolException("the peer does not read the answers to its frames");
-    }
+    checkUnread(MAX_UNREAD_BYTES);
+    unreadAnswers++;
     if (state.receive(type, number)) {
       switch (type) {
         case PING -> onPing(number);
@@ -260,12 +263,13 @@ public abstract class Tunnel extends FrameHandler<FrameType> implements PlainSid
   // ---- the end
 
   /// Ends the tunnel after its current connection. Any thread.
+  @Override
   public void retire() {
     execute(this::close);
   }
 
   /// Announces that no further connection begins. The tunnel ends after the current one.
-  private void close() {
+  final void close() {
     if (!closing) {
       closing = true;
       state.close();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
 import java.lang.reflect.Proxy;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /// What a broker counts when connections need another tunnel.
@@ -12,7 +13,8 @@ final class MovesTest {
 
   private final Moves moves = new Moves();
   private final BrokerSession broker =
-      new BrokerSession(PATIENCE_MS, 0, new WindowBudget(0), moves);
+      new BrokerSession(
+          PATIENCE_MS, 0, new PeerBudget(new MemoryBudget(1 << 30), 10), moves, _ -> {});
   private final SessionTunnel first = newTunnel();
   private final SessionTunnel second = newTunnel();
 
@@ -22,7 +24,9 @@ final class MovesTest {
         Proxy.newProxyInstance(
             type.getClassLoader(),
             new Class<?>[] {type},
-            (_, method, _) -> method.getReturnType() == boolean.class ? true : null));
+            (_, method, _) ->
+                Map.<Class<?>, Object>of(boolean.class, true, long.class, 0L)
+                    .get(method.getReturnType())));
   }
 
   private static SessionTunnel newTunnel() {

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// virtual clock. Tunnels die at any moment, and each end notices at its own time.
 final class World {
   private static final int MAX_STEPS = 400_000;
+  private static final int HEADROOM_BYTES = 16;
   private static final int MAX_FRAMES = 6;
   private static final long PATIENCE_MS = 60_000;
 
@@ -85,6 +86,14 @@ final class World {
     }
 
     @Override
+    public long pendingBytes() {
+      return buffered;
+    }
+
+    @Override
+    public void expectReset() {}
+
+    @Override
     public void lose() {
       lost = true;
       closed = true;
@@ -114,7 +123,8 @@ final class World {
       } else if (reading && (written < total || isEndless)) {
         int left = isEndless ? Integer.MAX_VALUE : total - written;
         int length = Math.min(left, 1 + random.nextInt(9_000));
-        ByteBuf data = memory.heapBuffer(length);
+        ByteBuf data =
+            memory.heapBuffer(HEADROOM_BYTES + length).setIndex(HEADROOM_BYTES, HEADROOM_BYTES);
         for (int i = 0; i < length; i++) {
           data.writeByte(byteAt(id, isCaller, written++));
         }
@@ -189,7 +199,17 @@ final class World {
         byte[] request) {
       SessionTunnel to = peer().tunnel;
       send(
-          () -> bridge.receiveOpen(to, number, attempt, received, limit, oldest, aborted, request));
+          () ->
+              bridge.receiveOpen(
+                  to,
+                  number,
+                  attempt,
+                  received,
+                  limit,
+                  oldest,
+                  aborted,
+                  request,
+                  (connection, _) -> connect(connection)));
     }
 
     @Override
@@ -205,7 +225,8 @@ final class World {
     }
 
     @Override
-    public void data(int number, long position, long received, ByteBuf data) {
+    public void data(int number, long position, long received, ByteBuf data, int headroomBytes) {
+      data.setZero(0, headroomBytes); // as the header of the frame would
       ByteBuf copy = data.copy();
       data.release();
       if (isCut(this)) {
@@ -264,6 +285,11 @@ final class World {
     public void flush() {}
 
     @Override
+    public boolean isCertified() {
+      return true;
+    }
+
+    @Override
     public void close() {
       notice();
     }
@@ -303,11 +329,13 @@ final class World {
   private final long seed;
   private final Random random;
   private final UnpooledByteBufAllocator memory = new UnpooledByteBufAllocator(false);
-  private final WindowBudget budget = new WindowBudget(1 << 20);
+  private final MemoryBudget process = new MemoryBudget(8 << 20);
+  private final PeerBudget budget = new PeerBudget(process, 100);
   private final Moves moves = new Moves();
-  private final BrokerSession broker = new BrokerSession(PATIENCE_MS, 0, budget, moves);
+  private final BrokerSession broker =
+      new BrokerSession(PATIENCE_MS, 0, budget, moves, problem -> require(false, problem));
   private final BridgeSession bridge =
-      new BridgeSession(PATIENCE_MS, 0, budget, moves, (connection, _) -> connect(connection));
+      new BridgeSession(PATIENCE_MS, 0, budget, moves, problem -> require(false, problem));
   private final List<Link> links = new ArrayList<>();
   private final Map<Integer, Socket> callers = new HashMap<>();
   private final Map<Integer, Socket> services = new HashMap<>();
@@ -390,6 +418,7 @@ final class World {
     }
     callers.forEach(this::check);
     require(!moves.isWaiting(), "a connection that is over still waits for a tunnel");
+    require(process.heldBytes.get() == 0 && process.senders.get() == 0, "the budget leaks");
     inTransit.forEach(ByteBuf::release);
     require(memory.metric().usedHeapMemory() == 0, "bytes leak", memory.metric().usedHeapMemory());
   }

@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Random;
 import org.beaconrelay.endpoint.session.BridgeSession;
 import org.beaconrelay.endpoint.session.BrokerSession;
+import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.beaconrelay.endpoint.session.Moves;
-import org.beaconrelay.endpoint.session.WindowBudget;
+import org.beaconrelay.endpoint.session.PeerBudget;
 import org.beaconrelay.testing.Seeded;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -28,11 +29,13 @@ final class HostileFramesTest {
   /// A bridge whose services never answer.
   private static final class OneBridge implements SharedBridgeTunnel.Owner {
     final BridgeSession session =
-        new BridgeSession(PATIENCE_MS, 0, new WindowBudget(1 << 20), new Moves(), (_, _) -> {});
+        new BridgeSession(
+            PATIENCE_MS, 0, new PeerBudget(new MemoryBudget(1 << 20), 10), new Moves(), _ -> {});
 
     @Override
     public void onHello(SharedBridgeTunnel tunnel, List<SessionId> wanted) {
-      tunnel.welcome(session, tunnel.channel().eventLoop(), SessionId.random(), false);
+      tunnel.welcome(
+          session, (_, _) -> {}, tunnel.channel().eventLoop(), SessionId.random(), false);
     }
 
     @Override
@@ -47,7 +50,8 @@ final class HostileFramesTest {
   /// A broker with a caller for each number up to 3.
   private static final class OneBroker implements SharedBrokerTunnel.Owner {
     final BrokerSession session =
-        new BrokerSession(PATIENCE_MS, 0, new WindowBudget(1 << 20), new Moves());
+        new BrokerSession(
+            PATIENCE_MS, 0, new PeerBudget(new MemoryBudget(1 << 20), 10), new Moves(), _ -> {});
 
     @Override
     public Collection<SessionId> wanted(SharedBrokerTunnel tunnel) {

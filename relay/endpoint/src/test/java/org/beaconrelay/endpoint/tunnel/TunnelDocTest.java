@@ -16,10 +16,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
 import org.beaconrelay.endpoint.session.BridgeSession;
+import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.beaconrelay.endpoint.session.Moves;
-import org.beaconrelay.endpoint.session.WindowBudget;
+import org.beaconrelay.endpoint.session.PeerBudget;
 import org.junit.jupiter.api.Test;
 
 /// Compares a tunnel with its example in docs/protocol.md.
@@ -85,16 +85,16 @@ final class TunnelDocTest {
     @Override
     public void onHello(SharedBridgeTunnel tunnel, List<SessionId> wanted) {
       assertThat(wanted).isEmpty();
-      AtomicReference<BridgeSession> session = new AtomicReference<>();
-      session.set(
+      BridgeSession session =
           new BridgeSession(
-              60_000,
-              0,
-              new WindowBudget(1 << 20),
-              new Moves(),
-              (connection, _) ->
-                  SharedSide.join(session.get(), connection, PlainSide.addTo(service), _ -> {})));
-      tunnel.welcome(session.get(), tunnel.channel().eventLoop(), SessionId.random(), false);
+              60_000, 0, new PeerBudget(new MemoryBudget(1 << 20), 1), new Moves(), _ -> {});
+      tunnel.welcome(
+          session,
+          (connection, _) ->
+              SharedSide.join(session, connection, PlainSide.addTo(service), _ -> {}),
+          tunnel.channel().eventLoop(),
+          SessionId.random(),
+          false);
     }
 
     @Override

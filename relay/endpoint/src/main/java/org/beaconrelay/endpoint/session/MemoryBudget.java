@@ -1,0 +1,56 @@
+package org.beaconrelay.endpoint.session;
+
+import io.netty.util.internal.PlatformDependent;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// The memory for buffers that all peers of a process share. Each peer uses it through a
+/// [PeerBudget].
+///
+/// **Thread:** any.
+public final class MemoryBudget {
+  /// When the part for the first large windows is used up, a connection gets this fraction of the
+  /// rest. So the hundredth one still gets a useful window.
+  private static final int SMALL_WINDOW_DIVISOR = 96;
+
+  final long limitBytes;
+
+  /// What connections can borrow for larger windows, and separately for unconfirmed data.
+  final long poolBytes;
+
+  final AtomicLong heldBytes = new AtomicLong();
+  final AtomicLong sendBytes = new AtomicLong();
+  final AtomicInteger senders = new AtomicInteger();
+  final AtomicInteger connections = new AtomicInteger();
+  final AtomicInteger peers = new AtomicInteger();
+  private long lentBytes;
+
+  /// @param limitBytes above this, peers that hold more than an equal part lose connections
+  public MemoryBudget(long limitBytes) {
+    this.limitBytes = limitBytes;
+    this.poolBytes = limitBytes / 8 * 3;
+  }
+
+  /// Leaves a third of the JVM's direct memory to TLS, new links and the allocator's overhead.
+  public static MemoryBudget ofProcess() {
+    return new MemoryBudget(PlatformDependent.maxDirectMemory() / 3 * 2);
+  }
+
+  /// The number of connections in all sessions. A connection can outlive its socket, until the peer
+  /// has confirmed its last bytes.
+  public int connections() {
+    return connections.get();
+  }
+
+  /// Changes how much a receive window has borrowed.
+  ///
+  /// @param promisedBytes what it has to keep, because the peer may send it already
+  /// @return how much it has now
+  synchronized int borrow(int ownBytes, int wantedBytes, int promisedBytes) {
+    long free = poolBytes - lentBytes + ownBytes;
+    long most = Math.max((free - poolBytes / 3 * 2) / 2, free / SMALL_WINDOW_DIVISOR);
+    int granted = (int) Math.max(promisedBytes, Math.min(wantedBytes, most));
+    lentBytes += granted - ownBytes;
+    return granted;
+  }
+}

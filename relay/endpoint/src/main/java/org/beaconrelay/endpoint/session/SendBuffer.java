@@ -1,0 +1,122 @@
+package org.beaconrelay.endpoint.session;
+
+import io.netty.buffer.ByteBuf;
+import java.util.ArrayDeque;
+
+/// The bytes of a connection that the peer has not confirmed yet.
+///
+/// **Thread:** that of its session.
+final class SendBuffer {
+  /// Reads of this size are copied together while they wait, because each keeps a larger buffer.
+  private static final int SMALL_BYTES = 1 << 11;
+
+  private static final int COLLECTING_BYTES = 1 << 13;
+
+  private static final class Chunk {
+    /// Its reader index is at the first unconfirmed byte.
+    final ByteBuf data;
+
+    /// The index of the first unsent byte.
+    int sendIndex;
+
+    /// Whether a header may be written in front of the data. That is possible once: a tunnel can
+    /// still hold the first header when the data is sent again.
+    boolean hasHeadroom;
+
+    Chunk(ByteBuf data, boolean hasHeadroom) {
+      this.data = data;
+      this.sendIndex = data.readerIndex();
+      this.hasHeadroom = hasHeadroom;
+    }
+  }
+
+  private final PeerBudget budget;
+  private final ArrayDeque<Chunk> sent = new ArrayDeque<>(0);
+
+  /// The first one can be partly sent.
+  private final ArrayDeque<Chunk> unsent = new ArrayDeque<>(0);
+
+  private int heldBytes;
+
+  SendBuffer(PeerBudget budget) {
+    this.budget = budget;
+  }
+
+  /// How much more the budget allows it to hold.
+  long roomBytes() {
+    return budget.maxSendBytes(heldBytes) - heldBytes;
+  }
+
+  /// Stores all of the data, or nothing if an allocation fails.
+  ///
+  /// @param data as read from the socket, with headroom; released by this buffer
+  void add(ByteBuf data) {
+    Chunk tail = unsent.peekLast();
+    if (tail == null || data.readableBytes() > SMALL_BYTES) {
+      append(new Chunk(data, true));
+      return;
+    }
+    try {
+      if (!tail.data.isWritable(data.readableBytes())) {
+        tail = new Chunk(data.alloc().ioBuffer(COLLECTING_BYTES, COLLECTING_BYTES), false);
+        append(tail);
+      }
+      tail.data.writeBytes(data);
+    } finally {
+      data.release();
+    }
+  }
+
+  private void append(Chunk chunk) {
+    unsent.add(chunk);
+    count(chunk.data.capacity());
+  }
+
+  /// Sends one DATA frame. There must be unsent bytes.
+  ///
+  /// @return how many bytes it has
+  int send(TunnelOutput output, int number, long position, long received, int atMostBytes) {
+    Chunk chunk = unsent.getFirst();
+    int from = chunk.sendIndex;
+    int length = Math.min(chunk.data.writerIndex() - from, atMostBytes);
+    int headroom = chunk.hasHeadroom ? from : 0;
+    chunk.hasHeadroom = false;
+    chunk.sendIndex += length;
+    if (chunk.sendIndex == chunk.data.writerIndex()) {
+      sent.add(unsent.removeFirst());
+    }
+    ByteBuf part = chunk.data.retainedSlice(from - headroom, headroom + length);
+    output.data(number, position, received, part.skipBytes(headroom), headroom);
+    return length;
+  }
+
+  /// Forgets the oldest bytes, or all if it has fewer.
+  void discard(long bytes) {
+    long left = bytes;
+    while (left > 0 && heldBytes > 0) {
+      ArrayDeque<Chunk> oldest = sent.isEmpty() ? unsent : sent;
+      Chunk chunk = oldest.getFirst();
+      int length = (int) Math.min(left, chunk.data.readableBytes());
+      left -= length;
+      chunk.data.skipBytes(length);
+      chunk.sendIndex = Math.max(chunk.sendIndex, chunk.data.readerIndex());
+      if (!chunk.data.isReadable()) {
+        count(-chunk.data.capacity());
+        oldest.removeFirst().data.release();
+      }
+    }
+  }
+
+  /// Makes all bytes unsent again.
+  void rewind() {
+    while (!sent.isEmpty()) {
+      unsent.addFirst(sent.removeLast());
+    }
+    unsent.forEach(chunk -> chunk.sendIndex = chunk.data.readerIndex());
+  }
+
+  private void count(int changeBytes) {
+    budget.holdForSending(heldBytes, heldBytes + changeBytes);
+    heldBytes += changeBytes;
+  }
+}

@@ -1,0 +1,116 @@
+package org.beaconrelay.endpoint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.beaconrelay.endpoint.EndpointFixture.IDENTITIES;
+import static org.beaconrelay.endpoint.EndpointFixture.WAIT;
+import static org.beaconrelay.endpoint.RawPeer.FIRST_LIMIT;
+import static org.beaconrelay.endpoint.RawPeer.open;
+
+import java.io.IOException;
+import java.security.KeyPair;
+import java.util.List;
+import org.beaconrelay.endpoint.pki.CertificateAuthority;
+import org.beaconrelay.endpoint.pki.KeyedCertificate;
+import org.beaconrelay.protocol.Role;
+import org.beaconrelay.testing.Patience;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// One broker cannot use up what other brokers need to connect.
+@ExtendWith(LeakCheck.class)
+final class BrokerLimitsIT {
+  private static final KeyedCertificate OTHER = IDENTITIES.ca().issueBroker(Identities.DAY);
+
+  private static KeyedCertificate invitation() {
+    KeyPair keys = CertificateAuthority.newKeys();
+    return new KeyedCertificate(
+        keys.getPrivate(),
+        List.of(IDENTITIES.ca().issueEnrolment("12ab", keys.getPublic(), Identities.DAY)));
+  }
+
+  @Test
+  void anEnrolmentCertificateGetsNoSession() throws Exception {
+    try (RawRig rig = new RawRig()) {
+      rig.startBridge(TestServer.start(TestServer::echo), new ChangingRules());
+
+      assertThatThrownBy(() -> rig.rawSession(invitation())).isInstanceOf(IOException.class);
+
+      rig.said.awaitProblem("a certificate that is only for enrolment");
+    }
+  }
+
+  @Test
+  void helloAndEnrolmentHaveADeadline() throws Exception {
+    try (RawRig rig = new RawRig()) {
+      rig.startBridge(TestServer.start(TestServer::echo), new ChangingRules());
+      RawPeer silent = rig.rawBroker(OTHER);
+      RawPeer enrolling = rig.connect(Role.BROKER, invitation(), EndToEndTls.ALPN);
+
+      silent.assertIsClosed();
+      enrolling.assertIsClosed();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {EndToEndTls.ALPN, EndToEndTls.SHARED_ALPN})
+  void limitsTheTunnelsOfEachBroker(String protocol) throws Exception {
+    try (RawRig rig = new RawRig()) {
+      rig.startBridge(TestServer.start(TestServer::echo), new ChangingRules(), 10, 2);
+      for (int i = 0; i < 2; i++) {
+        rig.connect(Role.BROKER, IDENTITIES.broker(), protocol).frames().receive();
+      }
+
+      assertThatThrownBy(rig::rawSession).isInstanceOf(IOException.class);
+
+      rig.said.awaitProblem("it has 2 tunnels. Raise --max-tunnels-per-broker");
+      assertThat(rig.rawSession(OTHER).reachesService(1)).isTrue();
+    }
+  }
+
+  @Test
+  void limitsTheSessionsOfEachBroker() throws Exception {
+    try (RawRig rig = new RawRig()) {
+      Bridge bridge =
+          rig.startBridge(TestServer.start(TestServer::echo), new ChangingRules(), 10, 2);
+      for (int i = 0; i < 4; i++) {
+        rig.rawSession().close();
+        Patience.until(WAIT, "no tunnel", () -> bridge.status().tunnels() == 0);
+      }
+
+      assertThatThrownBy(rig::rawSession).isInstanceOf(IOException.class);
+
+      rig.said.awaitProblem("it has too many sessions");
+      assertThat(rig.rawSession(OTHER).reachesService(1)).isTrue();
+    }
+  }
+
+  @Test
+  void idleTunnelsGiveWayWhenTheRelayAllowsNoMoreLinks() throws Exception {
+    try (RawRig rig = new RawRig(RelayFixture.withAddressLimit(12))) {
+      rig.startBridge(TestServer.start(TestServer::echo));
+      for (int i = 0; i < 12; i++) {
+        rig.connect(Role.BROKER, IDENTITIES.broker(), EndToEndTls.ALPN).frames().receive();
+      }
+
+      assertThat(rig.rawSession(OTHER).reachesService(1)).isTrue();
+    }
+  }
+
+  @Test
+  void aBrokerLeavesATenthOfTheConnectionsToOthers() throws Exception {
+    try (RawRig rig = new RawRig()) {
+      rig.startBridge(TestServer.start(TestServer::echo), new ChangingRules(), 10, 2);
+      RawPeer other = rig.rawSession(OTHER);
+      RawPeer greedy = rig.rawSession();
+      for (int number = 1; number <= 11; number++) {
+        greedy.send(open(number, FIRST_LIMIT));
+      }
+      rig.said.awaitProblem("connections are open, so others wait");
+
+      assertThat(other.reachesService(1)).isTrue();
+    }
+  }
+}

@@ -1,0 +1,35 @@
+package org.beaconrelay.endpoint;
+
+import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.util.Set;
+import org.beaconrelay.endpoint.tunnel.DeniedException;
+import org.beaconrelay.endpoint.tunnel.DenyReason;
+import org.jspecify.annotations.Nullable;
+
+/// Rules for invited brokers that a test can change. All brokers have the same name.
+final class ChangingRules implements BrokerRules {
+  private volatile @Nullable IOException failure;
+
+  void revoke() {
+    failure = new DeniedException("broker eu-1", DenyReason.REVOKED);
+  }
+
+  void makeUnreadable() {
+    failure = new IOException("too many open files");
+  }
+
+  @Override
+  public boolean issuesCertificates() {
+    return true;
+  }
+
+  @Override
+  public Guest admit(X509Certificate certificate) throws IOException {
+    IOException problem = failure;
+    if (problem != null) {
+      throw problem;
+    }
+    return new Guest("eu-1", Set.of());
+  }
+}

@@ -1,0 +1,109 @@
+package org.beaconrelay.endpoint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.beaconrelay.endpoint.EndpointFixture.WAIT;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import org.beaconrelay.testing.Patience;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A FIN means that the other side has sent one, and a reset arrives also at a side that does not
+/// read.
+@ParameterizedClass(name = "shared tunnels: {0}")
+@ValueSource(booleans = {true, false})
+@ExtendWith(LeakCheck.class)
+final class EndingsIT {
+  private final BlockingQueue<Socket> atService = new LinkedBlockingQueue<>();
+  @Parameter private boolean shares;
+
+  /// Sends until all buffers on the way are full.
+  private static void fill(Socket socket) throws InterruptedException {
+    AtomicLong pieces = new AtomicLong();
+    Thread.ofVirtual()
+        .start(
+            () -> {
+              try {
+                while (true) {
+                  socket.getOutputStream().write(new byte[1 << 14]);
+                  pieces.incrementAndGet();
+                }
+              } catch (IOException e) {
+                // The test has closed the socket.
+              }
+            });
+    for (long before = -1; pieces.get() != before; Thread.sleep(500)) {
+      before = pieces.get();
+    }
+  }
+
+  @Test
+  void aResetReachesASideThatDoesNotRead() throws Exception {
+    try (RelayFixture relay = RelayFixture.withoutProof();
+        TestServer service = TestServer.handingOver(atService);
+        EndpointFixture rig = EndpointFixture.start(relay, service, 2, shares);
+        Socket uploader = rig.call();
+        Socket stalledService = atService.take();
+        Socket stalledCaller = rig.call();
+        Socket sender = atService.take()) {
+      fill(uploader);
+      fill(sender);
+
+      TestSockets.reset(uploader);
+      TestSockets.reset(sender);
+
+      Patience.until(
+          WAIT.multipliedBy(2),
+          "no connection",
+          () -> rig.bridge.openConnections() + rig.broker.openConnections() == 0);
+      for (Socket stalled : List.of(stalledService, stalledCaller)) {
+        assertThatThrownBy(
+                () -> stalled.getInputStream().transferTo(OutputStream.nullOutputStream()))
+            .isInstanceOf(SocketException.class);
+      }
+    }
+  }
+
+  @Test
+  void aDrainLeavesAQuietConnectionOpen() throws Exception {
+    try (RelayFixture relay = RelayFixture.withoutProof();
+        TestServer service = TestServer.handingOver(atService);
+        EndpointFixture rig = EndpointFixture.start(relay, service, 2, shares);
+        ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+        Socket caller = rig.call();
+        Socket callee = atService.take()) {
+      callee.getOutputStream().write(1);
+      assertThat(caller.getInputStream().read()).isOne();
+      for (Endpoint endpoint : List.of(rig.bridge, rig.broker)) {
+        threads.submit(
+            () -> {
+              endpoint.drain(WAIT);
+              return true;
+            });
+      }
+
+      caller.setSoTimeout(2_500);
+      assertThatThrownBy(() -> caller.getInputStream().read())
+          .isInstanceOf(SocketTimeoutException.class);
+
+      caller.setSoTimeout(0);
+      callee.getOutputStream().write(2);
+      callee.shutdownOutput();
+      assertThat(caller.getInputStream().readAllBytes()).containsExactly(2);
+    }
+  }
+}

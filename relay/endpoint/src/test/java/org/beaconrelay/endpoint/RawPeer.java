@@ -1,0 +1,167 @@
+package org.beaconrelay.endpoint;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
+import org.beaconrelay.client.RelayLink;
+import org.beaconrelay.endpoint.pki.KeyedCertificate;
+import org.beaconrelay.protocol.Announce;
+import org.beaconrelay.protocol.Role;
+
+/// The test as a bridge or broker with a genuine certificate. It speaks `beacon-tunnel/2` frame by
+/// frame, through a plain relay that demands no proof.
+record RawPeer(Socket link, RawTunnel frames) implements AutoCloseable {
+  static final int HELLO = 1;
+  static final int SERVICES = 2;
+  static final int OPEN = 3;
+  static final int OPENED = 4;
+  static final int GONE = 5;
+  static final int DATA = 6;
+  static final int END = 7;
+  static final int RESET = 8;
+  static final int REFUSED = 9;
+  static final int CONFIRM = 10;
+  static final int PING = 12;
+  static final int PONG = 13;
+  static final int CLOSE = 14;
+  static final int STOP = 15;
+  static final int QUIT = 16;
+  static final int FIRST_LIMIT = 1 << 14;
+  static final int ID_LENGTH = 16;
+
+  /// Pairs with an endpoint of the other role, and does the end-to-end handshake.
+  static RawPeer connect(RelayFixture relay, Role role, KeyedCertificate own, String protocol)
+      throws Exception {
+    EndpointIdentity identity = EndpointFixture.IDENTITIES.identity(own);
+    InetAddress otherHost =
+        InetAddress.ofLiteral("127.0.0." + ThreadLocalRandom.current().nextInt(2, 255));
+    Socket link = new Socket(InetAddress.getLoopbackAddress(), relay.port(), otherHost, 0);
+    try {
+      link.setSoTimeout((int) EndpointFixture.WAIT.toMillis());
+      link.setTcpNoDelay(true);
+      new RelayLink(link)
+          .awaitPaired(
+              new Announce(role, false, identity.infoHash(), 0),
+              (nonce, bound) -> identity.proofSigner().prove(role, nonce, bound),
+              () -> {});
+      link.setSoTimeout((int) EndpointFixture.WAIT.toMillis());
+      SSLContext context = SSLContext.getInstance("TLSv1.3");
+      context.init(
+          new KeyManager[] {own.keyManager()},
+          new TrustManager[] {
+            new CounterpartCheck(
+                identity.bridgeCa(), role.counterpart(), InstantSource.system(), false)
+          },
+          null);
+      SSLSocket tls = (SSLSocket) context.getSocketFactory().createSocket(link, null, 0, true);
+      tls.setUseClientMode(role == Role.BROKER);
+      SSLParameters parameters = tls.getSSLParameters();
+      parameters.setApplicationProtocols(new String[] {protocol});
+      parameters.setNeedClientAuth(true);
+      tls.setSSLParameters(parameters);
+      tls.startHandshake();
+      return new RawPeer(link, RawTunnel.on(tls));
+    } catch (IOException e) {
+      link.close();
+      throw e;
+    }
+  }
+
+  /// A frame whose payload consists of bytes, ints, longs and arrays of bytes.
+  static byte[] frame(int type, int number, Object... fields) {
+    ByteBuf payload = Unpooled.buffer();
+    for (Object field : fields) {
+      switch (field) {
+        case Byte value -> payload.writeByte(value);
+        case Integer value -> payload.writeInt(value);
+        case Long value -> payload.writeLong(value);
+        default -> payload.writeBytes((byte[]) field);
+      }
+    }
+    return RawTunnel.frame(type, payload.readableBytes(), number, ByteBufUtil.getBytes(payload));
+  }
+
+  /// The first OPEN of a connection to the only service.
+  static byte[] open(int number, long limit) {
+    return frame(OPEN, number, 1, 0L, limit, 1, (byte) 0, new byte[2]);
+  }
+
+  static byte[] join(byte[]... frames) {
+    return ByteBufUtil.getBytes(Unpooled.wrappedBuffer(frames));
+  }
+
+  /// Sends frames with one write.
+  void send(byte[]... all) throws IOException {
+    frames.out().write(join(all));
+  }
+
+  /// As a broker: asks for a session, and returns the id of the one that it gets.
+  byte[] greet(byte... wanted) throws IOException {
+    send(frame(HELLO, 0, (Object) wanted));
+    return Arrays.copyOf(await(HELLO).payload(), ID_LENGTH);
+  }
+
+  /// As a bridge: offers one service, and names the session.
+  void welcome(byte[] id, boolean continues) throws IOException {
+    send(frame(SERVICES, 0, (byte) 0), frame(HELLO, 0, id, (byte) (continues ? 1 : 0)));
+  }
+
+  /// Receives frames until one has one of these types. Shows that the path is alive meanwhile, but
+  /// does not confirm a STOP.
+  RawTunnel.Frame await(Integer... types) throws IOException {
+    long dueNs = System.nanoTime() + EndpointFixture.WAIT.toNanos();
+    while (System.nanoTime() - dueNs < 0) {
+      RawTunnel.Frame frame = frames.receive();
+      if (List.of(types).contains(frame.type())) {
+        return frame;
+      }
+      if (frame.type() == PING) {
+        send(frame(PONG, 0));
+      }
+    }
+    throw new SocketTimeoutException("no frame of the types " + List.of(types));
+  }
+
+  /// Returns the frames that arrive until the endpoint has processed everything that was sent.
+  List<RawTunnel.Frame> sync() throws IOException {
+    send(frame(PING, 0));
+    List<RawTunnel.Frame> all = new ArrayList<>();
+    for (RawTunnel.Frame next = frames.receive(); next.type() != PONG; next = frames.receive()) {
+      all.add(next);
+    }
+    return all;
+  }
+
+  /// As a broker: whether a new connection reaches a service that echoes.
+  boolean reachesService(int number) throws IOException {
+    send(open(number, FIRST_LIMIT), frame(DATA, number, 0, 0, (byte) 1));
+    return await(DATA, REFUSED, GONE).type() == DATA;
+  }
+
+  void assertIsClosed() {
+    assertThatThrownBy(this::await)
+        .isInstanceOf(IOException.class)
+        .isNotInstanceOf(SocketTimeoutException.class);
+  }
+
+  @Override
+  public void close() throws IOException {
+    link.close();
+  }
+}

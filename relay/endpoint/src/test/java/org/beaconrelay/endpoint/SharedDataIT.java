@@ -1,0 +1,214 @@
+package org.beaconrelay.endpoint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.beaconrelay.endpoint.EndpointFixture.WAIT;
+import static org.beaconrelay.endpoint.RawPeer.CLOSE;
+import static org.beaconrelay.endpoint.RawPeer.CONFIRM;
+import static org.beaconrelay.endpoint.RawPeer.DATA;
+import static org.beaconrelay.endpoint.RawPeer.END;
+import static org.beaconrelay.endpoint.RawPeer.FIRST_LIMIT;
+import static org.beaconrelay.endpoint.RawPeer.GONE;
+import static org.beaconrelay.endpoint.RawPeer.HELLO;
+import static org.beaconrelay.endpoint.RawPeer.ID_LENGTH;
+import static org.beaconrelay.endpoint.RawPeer.OPEN;
+import static org.beaconrelay.endpoint.RawPeer.OPENED;
+import static org.beaconrelay.endpoint.RawPeer.RESET;
+import static org.beaconrelay.endpoint.RawPeer.frame;
+import static org.beaconrelay.endpoint.RawPeer.open;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.beaconrelay.endpoint.tunnel.SharedTunnel;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// The bytes, windows and numbers of connections in shared tunnels, frame by frame.
+@ExtendWith(LeakCheck.class)
+final class SharedDataIT {
+  private final BlockingQueue<Socket> atService = new LinkedBlockingQueue<>();
+
+  private static void receive(RawPeer from, ByteArrayOutputStream into, int untilBytes)
+      throws IOException {
+    while (into.size() < untilBytes) {
+      byte[] payload = from.await(DATA).payload();
+      into.write(payload, 8, payload.length - 8);
+    }
+  }
+
+  /// The limit cuts a buffer after 16 bytes, which is also the length of a header.
+  @Test
+  void noHeaderOverwritesData() throws Exception {
+    byte[] answer = new byte[30_000];
+    new Random(1).nextBytes(answer);
+    try (RawRig rig = new RawRig()) {
+      rig.startBridge(TestServer.handingOver(atService));
+      RawPeer broker = rig.rawSession();
+      broker.send(open(1, FIRST_LIMIT));
+      ByteArrayOutputStream received = new ByteArrayOutputStream();
+      try (Socket service = atService.take()) {
+        service.getOutputStream().write(answer, 0, FIRST_LIMIT);
+        receive(broker, received, FIRST_LIMIT);
+        service.getOutputStream().write(answer, FIRST_LIMIT, answer.length - FIRST_LIMIT);
+      }
+      broker.sync();
+
+      broker.send(frame(CONFIRM, 1, 0L, FIRST_LIMIT + 512 + 16L), frame(CONFIRM, 1, 0L, 1L << 20));
+
+      receive(broker, received, answer.length);
+      assertThat(Arrays.mismatch(received.toByteArray(), answer)).isEqualTo(-1);
+    }
+  }
+
+  @Test
+  void dataInFrontOfAFinStaysInTheKernelUntilThereIsCredit() throws Exception {
+    try (RawRig rig = new RawRig()) {
+      rig.startBridge(TestServer.handingOver(atService));
+      RawPeer broker = rig.rawSession();
+      broker.send(open(1, FIRST_LIMIT));
+      Socket service = atService.take();
+      ByteArrayOutputStream received = new ByteArrayOutputStream();
+      service.getOutputStream().write(new byte[FIRST_LIMIT + 10_000]);
+      service.shutdownOutput();
+      receive(broker, received, FIRST_LIMIT);
+      broker.sync();
+
+      assertThat(unreadByPeerOf(service)).isGreaterThanOrEqualTo(10_000);
+
+      broker.send(frame(CONFIRM, 1, 0L, 1L << 20));
+      receive(broker, received, FIRST_LIMIT + 10_000);
+      assertThat(broker.await(END, RESET).type()).isEqualTo(END);
+    }
+  }
+
+  private static long unreadByPeerOf(Socket socket) throws IOException {
+    Pattern line =
+        Pattern.compile(
+            ":%04X \\w+:%04X \\w+ \\w+:(\\w+)".formatted(socket.getPort(), socket.getLocalPort()));
+    Matcher found = line.matcher(Files.readString(Path.of("/proc/net/tcp")));
+    if (!found.find()) {
+      assertThat(found.reset(Files.readString(Path.of("/proc/net/tcp6"))).find()).isTrue();
+    }
+    return Long.parseLong(found.group(1), 16);
+  }
+
+  /// Data arrives in small pieces, as it does over a long path.
+  @Test
+  void theWindowGrowsWhileTheServiceKeepsUp() throws Exception {
+    try (RawRig rig = new RawRig()) {
+      rig.startBridge(TestServer.start(TestServer::readAll));
+      RawPeer broker = rig.rawSession();
+      broker.send(open(1, FIRST_LIMIT));
+      long limit = FIRST_LIMIT;
+      int sent = 0;
+      while (limit - sent < 2 << 20) {
+        assertThat(sent).as("bytes with a window of %d", limit - sent).isLessThan(16 << 20);
+        if (limit - sent >= 8_192) {
+          broker.send(frame(DATA, 1, sent, 0, new byte[8_192]));
+          sent += 8_192;
+        }
+        for (RawTunnel.Frame answer : broker.sync()) {
+          if (answer.type() == CONFIRM || answer.type() == OPENED) {
+            limit = ByteBuffer.wrap(answer.payload()).getLong(answer.payload().length - Long.BYTES);
+          }
+        }
+      }
+    }
+  }
+
+  @Test
+  void numbersGoOnIfASessionBecomesEmptyDuringHello() throws Exception {
+    try (RawRig rig = new RawRig()) {
+      Broker broker = rig.startBroker();
+      rig.call(broker);
+      RawPeer first = rig.rawBridge();
+      first.welcome(new byte[ID_LENGTH], false);
+      assertThat(first.await(OPEN).number()).isEqualTo(1);
+      first.send(frame(CLOSE, 0));
+      RawPeer second = rig.rawBridge();
+      assertThat(second.await(HELLO).payload()).isEqualTo(new byte[ID_LENGTH]);
+      first.send(frame(GONE, 1, 1));
+      first.assertIsClosed(); // in the tick that also forgets empty sessions
+
+      second.welcome(new byte[ID_LENGTH], true);
+      second.sync();
+      rig.call(broker);
+
+      assertThat(second.await(OPEN).number()).isEqualTo(2);
+      rig.said.awaitProblem("closed a connection: the bridge has ended it");
+    }
+  }
+
+  // ---- counters that no test can reach by counting
+
+  private static Field field(Object of, String name) {
+    Field field =
+        Stream.<Class<?>>iterate(of.getClass(), Objects::nonNull, Class::getSuperclass)
+            .flatMap(type -> Arrays.stream(type.getDeclaredFields()))
+            .filter(each -> each.getName().equals(name))
+            .findFirst()
+            .orElseThrow();
+    field.setAccessible(true);
+    return field;
+  }
+
+  private static List<SharedTunnel> tunnelsOf(Broker broker) throws IllegalAccessException {
+    TunnelPool pool = (TunnelPool) field(broker, "tunnels").get(broker);
+    return pool.channels().stream().map(link -> link.pipeline().get(SharedTunnel.class)).toList();
+  }
+
+  private static void assertEchoes(Socket caller) throws IOException {
+    caller.getOutputStream().write('x');
+    assertThat(caller.getInputStream().read()).isEqualTo('x');
+  }
+
+  @Test
+  void aSessionWithoutNumbersIsReplacedAndKeepsItsConnections() throws Exception {
+    try (RawRig rig = new RawRig()) {
+      rig.startBridge(TestServer.start(TestServer::echo));
+      Broker broker = rig.startBroker();
+      Socket old = rig.call(broker);
+      assertEchoes(old);
+      SharedTunnel tunnel = tunnelsOf(broker).getFirst();
+      Object session = field(tunnel, "session").get(tunnel);
+      field(session, "lastNumber").setInt(session, Integer.MAX_VALUE - 2);
+
+      for (int i = 0; i < 10; i++) {
+        assertEchoes(rig.call(broker));
+      }
+      tunnel.reset();
+
+      assertEchoes(old);
+    }
+  }
+
+  @Test
+  void aTunnelIsReplacedAfter64GiB() throws Exception {
+    try (RawRig rig = new RawRig()) {
+      rig.startBridge(TestServer.start(TestServer::echo));
+      Broker broker = rig.startBroker();
+      Socket caller = rig.call(broker);
+      assertEchoes(caller);
+      SharedTunnel tunnel = tunnelsOf(broker).getFirst();
+      field(tunnel, "carriedBytes").setLong(tunnel, (64L << 30) - 1);
+
+      assertEchoes(caller);
+
+      assertThat(tunnel.channel().closeFuture().await(WAIT.toMillis())).isTrue();
+      assertEchoes(caller);
+    }
+  }
+}

@@ -1,0 +1,157 @@
+package org.beaconrelay.endpoint.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.netty.buffer.AbstractByteBufAllocator;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.UnpooledHeapByteBuf;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// What connections keep, and what happens if there is no memory for it.
+final class BuffersTest {
+  private static final int MIB = 1 << 20;
+  private static final int HEADROOM = 16;
+
+  /// Fails as the JVM does when direct memory runs out.
+  private static final class Memory extends AbstractByteBufAllocator {
+    boolean isFull;
+
+    @Override
+    protected ByteBuf newHeapBuffer(int initialCapacity, int maxCapacity) {
+      if (isFull) {
+        throw new OutOfMemoryError();
+      }
+      return new UnpooledHeapByteBuf(this, initialCapacity, maxCapacity);
+    }
+
+    @Override
+    protected ByteBuf newDirectBuffer(int initialCapacity, int maxCapacity) {
+      return newHeapBuffer(initialCapacity, maxCapacity);
+    }
+
+    @Override
+    public boolean isDirectBufferPooled() {
+      return false;
+    }
+  }
+
+  private final Memory memory = new Memory();
+  private final MemoryBudget process = new MemoryBudget(128 * MIB);
+  private final PeerBudget peer = new PeerBudget(process, 10_000);
+  private final List<Object> headrooms = new ArrayList<>();
+  private final TunnelOutput output =
+      (TunnelOutput)
+          Proxy.newProxyInstance(
+              getClass().getClassLoader(),
+              new Class<?>[] {TunnelOutput.class},
+              (_, method, arguments) ->
+                  !method.getName().equals("data") || headrooms.add(arguments[4]));
+
+  private ByteBuf read(int length) {
+    return memory.heapBuffer(HEADROOM + length).setIndex(HEADROOM, HEADROOM + length);
+  }
+
+  private Connection newConnection(PeerBudget of) {
+    return new Connection(1, new byte[0], of, 0);
+  }
+
+  @Test
+  void onlyTheFirstFrameOfAReadGetsItsHeadroom() {
+    SendBuffer buffer = new SendBuffer(peer);
+    buffer.add(read(100));
+    buffer.add(read(100)); // is copied
+
+    for (int length : List.of(16, 84, 16, 84)) {
+      assertThat(buffer.send(output, 1, 0, 0, length)).isEqualTo(length);
+    }
+    buffer.rewind();
+    buffer.send(output, 1, 0, 0, 100);
+
+    assertThat(headrooms).containsExactly(HEADROOM, 0, 0, 0, 0);
+  }
+
+  @Test
+  void bytesThatCannotBeStoredDoNotCount() {
+    Connection connection = newConnection(peer);
+    connection.add(read(100));
+    ByteBuf out = read(100);
+    ByteBuf in = read(100);
+    memory.isFull = true;
+
+    assertThatThrownBy(() -> connection.add(out)).isInstanceOf(OutOfMemoryError.class);
+    assertThatThrownBy(() -> connection.receive(in)).isInstanceOf(OutOfMemoryError.class);
+
+    assertThat(connection.unsentBytes()).isEqualTo(100);
+    assertThat(connection.received).isZero();
+    assertThat(out.refCnt() + in.refCnt()).isZero();
+  }
+
+  /// @return the window after a fast transfer, which then keeps it
+  private long windowAfterTransfer() {
+    ReceiveWindow window = new ReceiveWindow(peer, 0);
+    for (long taken = 0; taken < 10 * MIB; taken += 1 << 14) {
+      window.resize(taken, true, 0);
+      window.advertise(taken);
+    }
+    return window.limit() - 10 * MIB;
+  }
+
+  @Test
+  void idleConnectionsReserveNothing() {
+    IntStream.range(0, 5_000).forEach(_ -> newConnection(peer).tellLimit());
+    assertThat(windowAfterTransfer()).isGreaterThan(7 * MIB);
+  }
+
+  @Test
+  void pooledConnectionsLeaveAUsefulWindow() {
+    long total = IntStream.range(0, 100).mapToLong(_ -> windowAfterTransfer()).sum();
+    assertThat(total).isLessThan(process.poolBytes);
+    assertThat(windowAfterTransfer()).isGreaterThan(150_000);
+  }
+
+  @Test
+  void aPeerThatConfirmsNothingLeavesRoomForOthers() {
+    for (int i = 0; i < 1_000; i++) {
+      Connection connection = newConnection(peer);
+      connection.raiseLimit(Long.MAX_VALUE);
+      while (connection.readableBytes() > 0) {
+        connection.add(read(connection.readableBytes()));
+        connection.send(output, MIB);
+      }
+    }
+    assertThat(process.heldBytes.get()).isLessThan(process.limitBytes / 3 * 2);
+    assertThat(newConnection(new PeerBudget(process, 1)).readableBytes()).isPositive();
+  }
+
+  @Test
+  void onlyThePeerThatUsesUpTheMemoryLosesConnections() throws IOException {
+    MemoryBudget small = new MemoryBudget(MIB);
+    List<Connection> greedy = fill(new PeerBudget(small, 1_000), 100);
+    List<Connection> modest = fill(new PeerBudget(small, 1_000), 3);
+
+    assertThat(greedy).anyMatch(Connection::isAborted);
+    assertThat(modest).hasSize(3).noneMatch(Connection::isAborted);
+    assertThat(small.heldBytes.get()).isLessThanOrEqualTo(MIB + 3L * Connection.FIRST_WINDOW_BYTES);
+  }
+
+  /// Fills the first windows of connections whose service does not answer.
+  private List<Connection> fill(PeerBudget budget, int count) throws IOException {
+    BridgeSession session = new BridgeSession(1, 0, budget, new Moves(), _ -> {});
+    SessionTunnel tunnel = new SessionTunnel(output);
+    List<Connection> all = new ArrayList<>();
+    for (int number = 1; number <= count; number++) {
+      session.receiveOpen(
+          tunnel, number, 1, 0, 0, 1, false, new byte[0], (opened, _) -> all.add(opened));
+    }
+    for (Connection connection : all) {
+      session.receiveData(tunnel, connection, read(Connection.FIRST_WINDOW_BYTES));
+    }
+    return all;
+  }
+}
