@@ -41,6 +41,10 @@ final class ReleaseIT {
         mkdir "$folder"
         tar -xf "$0" -C "$folder"
         ln -s "$folder"/*/bin/beacon link
+        if [ "$(id -u)" = 0 ]; then # the copy for root would stay in its real home
+          chown -R 47110 .
+          exec setpriv --reuid 47110 ./link version
+        fi
         ./link version
         """;
     assertThat(run("bash", "-euc", script, release.archive().toString()).lines())
