@@ -1,0 +1,44 @@
+package org.beaconrelay.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Root runs no installed file that another user can change, and writes nothing in the directory of
+/// a service. The scripts of the packages run in a chroot, without systemd.
+final class RootSafetyIT {
+  private static Release release;
+
+  @TempDir private Path folder;
+
+  @BeforeAll
+  static void make() throws IOException, InterruptedException {
+    assumeThat(Run.of(Release.PROJECT, "sh", "-c", "chroot / true").exitCode())
+        .as("exit code of `chroot`, which needs root")
+        .isZero();
+    release = Release.make();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "installs-for-root",
+        "installs-for-all-to-read-but-no-keys",
+        "runs-only-installed-files",
+        "upgrade-repairs-modes",
+        "debian-package-reuses-no-foreign-folder",
+        "launcher-uses-no-foreign-cache",
+        "stop-follows-no-link"
+      })
+  void holds(String name) throws Exception {
+    String script = Path.of("src/test/resources/root-safety").toAbsolutePath().toString();
+    Run run = Run.of(folder, script, release.tree().toString(), name);
+    assertThat(run.exitCode()).as("%s: %s", name, run.output()).isZero();
+  }
+}
