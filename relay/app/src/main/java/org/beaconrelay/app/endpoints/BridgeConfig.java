@@ -123,25 +123,24 @@ record BridgeConfig(EndpointConfig endpoint, Bridge.Settings settings) implement
       throws IOException {
     Duration lifetime = endpoint.values().get(BridgeOptions.CERTIFICATE_LIFETIME);
     BridgeFolder folder = open(directory);
-    saveRelay(folder, directory, terminal);
+    RelayPublisher publisher =
+        new RelayPublisher(folder, endpoint, e -> warnUnsaved(e, directory, terminal));
+    publisher.propose();
     InvitationWarnings.start(folder, terminal);
     EndpointIdentity identity = folder.newBridgeIdentity(lifetime);
     BrokerRules brokers =
         new InvitedBrokers(folder, lifetime, InstantSource.system(), terminal::inform);
-    Bridge bridge = start(settings.with(identity, brokers), observer);
+    Bridge bridge = start(settings.with(identity, brokers), publisher.observer(observer));
+    publisher.follow(bridge, observer::onReady);
     return new EndpointProcess.Running(
         () -> ready, bridge, new InvitingBridge(bridge, folder, lifetime, identity));
   }
 
   /// A bridge does not need what it saves there, so a full disk does not keep it from starting.
-  private void saveRelay(BridgeFolder folder, Path directory, Terminal terminal) {
-    try {
-      folder.setRelay(RelayDefaults.of(endpoint));
-    } catch (IOException e) {
-      terminal.warn(
-          "--identity %s: cannot save the new relay options: %s. New invitations have the old ones, or are refused if there are none. Restart the bridge when the directory can be written"
-              .formatted(directory, IoProblems.text(e)));
-    }
+  private static void warnUnsaved(IOException e, Path directory, Terminal terminal) {
+    terminal.warn(
+        "--identity %s: cannot save the new relay options: %s. New invitations have the old ones, or are refused if there are none. Restart the bridge when the directory can be written"
+            .formatted(directory, IoProblems.text(e)));
   }
 
   private static BridgeFolder open(Path directory) throws IOException {

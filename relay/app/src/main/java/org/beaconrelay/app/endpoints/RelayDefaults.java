@@ -12,6 +12,7 @@ import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.terminal.Quoted;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.app.values.ValueType;
+import org.beaconrelay.endpoint.HostPort;
 
 /// The relay options that a bridge passes on to its brokers.
 final class RelayDefaults {
@@ -26,8 +27,13 @@ final class RelayDefaults {
   /// Returns the relay options of a bridge that its brokers need too. `--relay-ca` is not included,
   /// because it names a local file.
   static Map<String, String> of(EndpointConfig bridge) {
+    return of(bridge, bridge.relays());
+  }
+
+  /// The same with only some of its relays.
+  static Map<String, String> of(EndpointConfig bridge, List<HostPort> relays) {
     Map<String, String> defaults = new LinkedHashMap<>();
-    defaults.put(EndpointOptions.RELAYS.key(), bridge.relayText());
+    defaults.put(EndpointOptions.RELAYS.key(), EndpointOptions.RELAYS.type().format(relays));
     List<String> pins = bridge.values().find(EndpointOptions.RELAY_PIN);
     if (pins != null) {
       defaults.put(EndpointOptions.RELAY_PIN.key(), String.join(",", pins));

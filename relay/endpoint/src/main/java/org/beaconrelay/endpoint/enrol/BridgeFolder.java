@@ -22,6 +22,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -52,6 +53,9 @@ public final class BridgeFolder {
   private static final String CA = "bridge-ca.pem";
   private static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
+
+  /// Begins the file `relay` until a bridge has connected. Earlier versions skip it as a comment.
+  private static final String UNTRIED = "# no bridge has connected yet\n";
 
   private final Path directory;
   private final CertificateAuthority authority;
@@ -135,15 +139,34 @@ public final class BridgeFolder {
   }
 
   /// Saves how brokers reach the relay: see [Invitation#relay]. Writes nothing if that is known.
+  ///
+  /// @param settings with which a bridge has connected
   public void setRelay(Map<String, String> settings) throws IOException {
-    String text =
-        settings.entrySet().stream()
-            .map(setting -> setting + "\n")
-            .sorted()
-            .collect(Collectors.joining());
-    if (!text.equals(readRelay())) {
+    String text = textOf(settings);
+    writeRelay(text, saved -> !saved.equals(text));
+  }
+
+  /// Saves untried settings, unless a bridge of this identity has ever connected. So brokers can be
+  /// invited before the relay runs.
+  public void proposeRelay(Map<String, String> settings) throws IOException {
+    String text = UNTRIED + textOf(settings);
+    writeRelay(
+        text, saved -> saved.isEmpty() || (saved.startsWith(UNTRIED) && !saved.equals(text)));
+  }
+
+  private static String textOf(Map<String, String> settings) {
+    return settings.entrySet().stream()
+        .map(setting -> setting + "\n")
+        .sorted()
+        .collect(Collectors.joining());
+  }
+
+  private void writeRelay(String text, Predicate<String> replaces) throws IOException {
+    if (replaces.test(readRelay())) { // first without the lock, which needs a writable disk
       try (Change _ = new Change(directory)) {
-        SecretFile.write(directory.resolve("relay"), text);
+        if (replaces.test(readRelay())) {
+          SecretFile.write(directory.resolve("relay"), text);
+        }
       }
     }
   }
@@ -153,7 +176,8 @@ public final class BridgeFolder {
     return Files.exists(file) ? SecretFile.read(file) : "";
   }
 
-  SequencedMap<String, String> relay() throws IOException {
+  /// How brokers reach the relay; empty if no bridge has started yet.
+  public SequencedMap<String, String> relay() throws IOException {
     Properties settings = new Properties();
     settings.load(new StringReader(readRelay()));
     SequencedMap<String, String> sorted = new TreeMap<>();

@@ -1,0 +1,106 @@
+package org.beaconrelay.app.endpoints;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import org.beaconrelay.app.options.EndpointOptions;
+import org.beaconrelay.endpoint.Bridge;
+import org.beaconrelay.endpoint.EndpointObserver;
+import org.beaconrelay.endpoint.HostPort;
+import org.beaconrelay.endpoint.PeerStatus;
+import org.beaconrelay.endpoint.enrol.BridgeFolder;
+
+/// Saves the relay options of a bridge for its brokers, when they have connected. All bridges of
+/// the directory hand out what is saved there, so wrong options would reach the brokers.
+///
+/// **Thread:** confined to one at a time. **Owns:** a virtual thread.
+final class RelayPublisher {
+  private final BridgeFolder folder;
+  private final EndpointConfig config;
+  private final Consumer<IOException> onFailure;
+  private final Semaphore changes = new Semaphore(0);
+
+  /// The relays to which this process has ever connected.
+  private final Set<String> connected = new HashSet<>();
+
+  RelayPublisher(BridgeFolder folder, EndpointConfig config, Consumer<IOException> onFailure) {
+    this.folder = folder;
+    this.config = config;
+    this.onFailure = onFailure;
+  }
+
+  /// See [BridgeFolder#proposeRelay].
+  void propose() {
+    try {
+      folder.proposeRelay(RelayDefaults.of(config));
+    } catch (IOException e) {
+      onFailure.accept(e);
+    }
+  }
+
+  /// Returns the observer for the bridge. It passes on all events except `onReady`: see [#follow].
+  EndpointObserver observer(EndpointObserver next) {
+    return new EndpointObserver() {
+      @Override
+      public void onReady() {}
+
+      @Override
+      public void onChange(boolean isLost, String change) {
+        changes.release();
+        next.onChange(isLost, change);
+      }
+
+      @Override
+      public void onProblem(String problem) {
+        next.onProblem(problem);
+      }
+    };
+  }
+
+  /// Publishes each relay when the bridge has connected to it.
+  ///
+  /// @param onReady runs after the first one, so that an invitation after `ready` has these options
+  void follow(Bridge bridge, Runnable onReady) {
+    Thread.ofVirtual().name("beacon-bridge-publisher").start(() -> run(bridge, onReady));
+  }
+
+  private void run(Bridge bridge, Runnable onReady) {
+    while (connected.isEmpty()) {
+      publish(awaitChange(bridge));
+    }
+    onReady.run();
+    while (true) {
+      publish(awaitChange(bridge));
+    }
+  }
+
+  /// @return the relays that are connected then
+  private List<String> awaitChange(Bridge bridge) {
+    changes.acquireUninterruptibly();
+    return bridge.status().relays().stream()
+        .filter(PeerStatus::isConnected)
+        .map(relay -> relay.peer().name())
+        .toList();
+  }
+
+  /// Saves the options if one of these relays is connected for the first time. A configured relay
+  /// that is published already stays, because it may only be down.
+  void publish(List<String> connectedNow) {
+    if (!connected.addAll(connectedNow)) {
+      return;
+    }
+    try {
+      String published = folder.relay().getOrDefault(EndpointOptions.RELAYS.key(), "");
+      Set<String> known = new HashSet<>(connected);
+      known.addAll(List.of(published.split(",", -1)));
+      List<HostPort> relays =
+          config.relays().stream().filter(relay -> known.contains(relay.toString())).toList();
+      folder.setRelay(RelayDefaults.of(config, relays));
+    } catch (IOException e) {
+      onFailure.accept(e);
+    }
+  }
+}
