@@ -34,6 +34,8 @@ final class BridgeSearch {
   /// replaces are back earlier.
   private static final long NO_BRIDGE_AFTER_MS = 1_000;
 
+  private static final String UNRESOLVED = "the name of the relay cannot be resolved";
+
   private final Bridges bridges;
   private final EventLoop loop;
   private final BrokerTunnel.Owner owner;
@@ -83,6 +85,25 @@ final class BridgeSearch {
     }
   }
 
+  /// Tries each relay once, and waits only briefly for a bridge there.
+  ///
+  /// @throws IOException the last failure, if no bridge was found
+  OpenedTunnel findOnce() throws IOException {
+    List<Replica> untried = bridges.inOrder(bridges.relays().lookUp(), Set.of());
+    IOException problem = new IOException(UNRESOLVED);
+    while (!untried.isEmpty() && !Thread.currentThread().isInterrupted()) {
+      try {
+        return pairAtOneOf(untried, WAIT_AT_ONE_OF_MANY);
+      } catch (RejectedException e) {
+        boolean isAlone = e.reason() == RejectReason.WAIT_TIMEOUT;
+        problem = isAlone ? new NoBridgeException(WAIT_AT_ONE_OF_MANY, e) : e;
+      } catch (IOException e) {
+        problem = e;
+      }
+    }
+    throw falseBridge == null ? problem : falseBridge;
+  }
+
   private OpenedTunnel tryUntilDue() throws IOException {
     Set<SocketAddress> used = sessions == null ? Set.of() : sessions.addresses(loop);
     Backoff backoff = new Backoff(ThreadLocalRandom.current());
@@ -94,7 +115,7 @@ final class BridgeSearch {
       Duration atOne = untried.size() == 1 ? waitTimeout : WAIT_AT_ONE_OF_MANY;
       Duration pause = Backoff.MAX_REQUESTED;
       if (untried.isEmpty()) {
-        problem = new IOException("the name of the relay cannot be resolved");
+        problem = new IOException(UNRESOLVED);
         pause = backoff.afterFailure(Duration.ZERO);
       }
       while (!untried.isEmpty()) {

@@ -108,6 +108,10 @@ final class Bridges {
         enrols);
   }
 
+  Access access() {
+    return access;
+  }
+
   /// Uses this access for new tunnels, also one of another bridge CA.
   synchronized void use(Access next) {
     access = next;

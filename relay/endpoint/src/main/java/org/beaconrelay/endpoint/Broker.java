@@ -21,6 +21,7 @@ import org.beaconrelay.endpoint.tunnel.BridgeTunnel;
 import org.beaconrelay.endpoint.tunnel.BrokerTunnel;
 import org.beaconrelay.endpoint.tunnel.Call;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
+import org.beaconrelay.endpoint.tunnel.OpenedTunnel;
 import org.beaconrelay.endpoint.tunnel.PlainSide;
 import org.beaconrelay.protocol.Role;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +53,25 @@ public final class Broker implements Endpoint {
       Duration waitTimeout,
       int ready,
       int maxConnections,
-      boolean requirePostQuantum) {}
+      boolean requirePostQuantum) {
+    private Settings with(
+        List<HostPort> relays,
+        Map<HostPort, HttpProxy> proxies,
+        RelayTrust trust,
+        EndpointIdentity identity) {
+      return new Settings(
+          relays,
+          proxies,
+          trust,
+          identity,
+          listen,
+          socketAccess,
+          waitTimeout,
+          ready,
+          maxConnections,
+          requirePostQuantum);
+    }
+  }
 
   private final Settings settings;
   private final EventRecord events;
@@ -62,6 +81,7 @@ public final class Broker implements Endpoint {
   private final ConnectionLimit limit;
   private final Bridges bridges;
   private final TunnelPool tunnels;
+  private final RelayProbe probe = new RelayProbe(loops);
 
   private Broker(Settings settings, EndpointObserver observer, boolean shares) throws IOException {
     this.settings = settings;
@@ -200,22 +220,44 @@ public final class Broker implements Endpoint {
   /// @throws IOException if no bridge answers
   public byte[] certify(EndpointIdentity enrolment, RelayTrust trust, Request request)
       throws IOException {
+    return ask(newEnrolmentSearch(enrolment, trust).find(), request);
+  }
+
+  /// Like [#certify(EndpointIdentity, RelayTrust, Request)], but tries each relay only once.
+  public byte[] certifyOnce(EndpointIdentity enrolment, RelayTrust trust, Request request)
+      throws IOException {
+    return ask(newEnrolmentSearch(enrolment, trust).findOnce(), request);
+  }
+
+  private BridgeSearch newEnrolmentSearch(EndpointIdentity enrolment, RelayTrust trust)
+      throws IOException {
+    return new BridgeSearch(
+        bridges, loops.next(), new EnrolmentTunnel(), null, bridges.newAccess(enrolment, trust));
+  }
+
+  private static byte[] ask(OpenedTunnel found, Request request) throws IOException {
     // TLS offers no other version of the protocol for this certificate.
-    BrokerTunnel tunnel =
-        (BrokerTunnel)
-            new BridgeSearch(
-                    bridges,
-                    loops.next(),
-                    new EnrolmentTunnel(),
-                    null,
-                    bridges.newAccess(enrolment, trust))
-                .find();
+    BrokerTunnel tunnel = (BrokerTunnel) found;
     try {
       boolean acceptsNewKey = tunnel.offer().resultNow().acceptsNewKey();
       return Waits.await(tunnel.certify(request.create(acceptsNewKey)), CERTIFY_TIMEOUT);
     } finally {
       tunnel.retire();
     }
+  }
+
+  /// Checks that other relay settings lead to a bridge. Callers and [#status] are not affected.
+  /// Blocks.
+  ///
+  /// @param enrolment an identity with an enrolment certificate
+  /// @throws IOException if no bridge has proved its identity at any of these relays
+  public void probe(
+      List<HostPort> relays,
+      Map<HostPort, HttpProxy> proxies,
+      EndpointIdentity enrolment,
+      RelayTrust trust)
+      throws IOException {
+    probe.check(settings.with(relays, proxies, trust, enrolment));
   }
 
   /// Replaces the certificates, like [#renew(EndpointIdentity, RelayTrust)], and the relays.

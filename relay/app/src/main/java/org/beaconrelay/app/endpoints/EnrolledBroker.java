@@ -16,8 +16,19 @@ record EnrolledBroker(Broker broker, BrokerMembership membership) implements Kep
 
   @Override
   public void renew(EndpointConfig config) throws IOException {
+    // A long search at a relay that is gone would delay the move to the next one.
+    boolean mayMove = membership.nextRelay() != null;
     membership.renew(
-        (shown, request) -> broker.certify(shown, config.trust(), request), InstantSource.system());
+        (shown, request) ->
+            mayMove
+                ? broker.certifyOnce(shown, config.trust(), request)
+                : broker.certify(shown, config.trust(), request),
+        InstantSource.system());
+  }
+
+  /// See [Broker#probe].
+  void probe(EndpointConfig config) throws IOException {
+    broker.probe(config.relays(), config.proxies(), membership.enrolmentIdentity(), config.trust());
   }
 
   @Override

@@ -4,22 +4,27 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.supervisor.FileWatch;
+import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.endpoint.EndpointObserver;
 
-/// Renews the certificate of a [KeptIdentity] at half of its life, while the endpoint runs.
+/// Renews the certificate of a [KeptIdentity] at half of its life, while the endpoint runs. Moves a
+/// broker to the relay options that came with a certificate, as soon as they work.
 ///
-/// **Thread:** any. **Owns:** a virtual thread.
+/// **Thread:** any. **Owns:** a virtual thread for each of these tasks.
 final class IdentityKeeper implements FileWatch.Reader {
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
+  private static final Duration PROBE_PAUSE = Duration.ofSeconds(5);
 
   /// Spreads the renewals of brokers that started together.
   private static final double JITTER = 0.1;
@@ -27,10 +32,10 @@ final class IdentityKeeper implements FileWatch.Reader {
   private final KeptIdentity identity;
   private final EndpointObserver observer;
   private final OptionValues given;
-  private final Thread renewals;
+  private final List<Thread> threads = new ArrayList<>();
   private EndpointConfig config;
 
-  /// Whether the endpoint does not use the latest certificate yet.
+  /// Whether the endpoint does not use the latest certificate or relay options yet.
   private boolean isUnused;
 
   private IdentityKeeper(EndpointConfig config, KeptIdentity identity, EndpointObserver observer) {
@@ -38,14 +43,17 @@ final class IdentityKeeper implements FileWatch.Reader {
     this.given = config.values();
     this.identity = identity;
     this.observer = observer;
-    this.renewals = Thread.ofVirtual().name("beacon-identity").unstarted(this::run);
+    threads.add(Thread.ofVirtual().name("beacon-identity").unstarted(this::run));
+    if (identity instanceof EnrolledBroker broker) {
+      threads.add(Thread.ofVirtual().name("beacon-next-relay").unstarted(() -> follow(broker)));
+    }
   }
 
   /// Starts to renew the certificate.
   static IdentityKeeper start(
       EndpointConfig config, KeptIdentity identity, EndpointObserver observer) {
     IdentityKeeper keeper = new IdentityKeeper(config, identity, observer);
-    keeper.renewals.start();
+    keeper.threads.forEach(Thread::start);
     return keeper;
   }
 
@@ -60,7 +68,7 @@ final class IdentityKeeper implements FileWatch.Reader {
 
   /// Stops renewing the certificate, because another process does that now.
   void stop() {
-    renewals.interrupt();
+    threads.forEach(Thread::interrupt);
   }
 
   private void run() {
@@ -72,9 +80,7 @@ final class IdentityKeeper implements FileWatch.Reader {
           renew();
           pause = FIRST_PAUSE;
         } catch (IOException | BadValueException | RuntimeException e) {
-          observer.onProblem(
-              "cannot get a new certificate: "
-                  + Objects.requireNonNullElse(e.getMessage(), e.toString()));
+          observer.onProblem("cannot get a new certificate: " + textOf(e));
           Thread.sleep(pause);
           Duration next = pause.multipliedBy(2);
           pause = next.compareTo(LONGEST_PAUSE) < 0 ? next : LONGEST_PAUSE;
@@ -97,17 +103,61 @@ final class IdentityKeeper implements FileWatch.Reader {
 
   private synchronized void renew() throws IOException, BadValueException {
     if (!isUnused) {
-      identity.renew(config);
-      isUnused = true;
+      Map<String, String> relay = identity.relay();
+      try {
+        identity.renew(config);
+        isUnused = true;
+      } finally {
+        // Even a failed renewal loads the options that another broker has saved in the directory.
+        isUnused |= !relay.equals(identity.relay());
+        notifyAll();
+      }
     }
     read();
   }
 
-  /// Reads the options and the file of `--relay-ca` again, and uses what has changed.
-  @Override
-  public synchronized void read() throws BadValueException {
+  private void follow(EnrolledBroker broker) {
+    try {
+      while (true) {
+        try {
+          moveToNextRelay(broker);
+        } catch (IOException | BadValueException | RuntimeException e) {
+          observer.onProblem(
+              "the new relay options from the bridge do not work, so the old ones stay in use: "
+                  + textOf(e));
+          Thread.sleep(PROBE_PAUSE);
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// Waits for new relay options, and uses them if they lead to a bridge.
+  private synchronized void moveToNextRelay(EnrolledBroker broker)
+      throws IOException, BadValueException, InterruptedException {
+    Map<String, String> next = broker.membership().nextRelay();
+    while (next == null) {
+      wait();
+      next = broker.membership().nextRelay();
+    }
+    broker.probe(configWith(next));
+    try {
+      broker.membership().useNextRelay();
+    } catch (IOException e) {
+      observer.onProblem("cannot save the new relay options to --identity: " + IoProblems.text(e));
+    }
+    read();
+    observer.onChange(false, "the new relay options work, and are in use: " + config.relayText());
+  }
+
+  private static String textOf(Exception e) {
+    return Objects.requireNonNullElse(e.getMessage(), e.toString());
+  }
+
+  private EndpointConfig configWith(Map<String, String> relay) throws BadValueException {
     OptionValues values = given.again();
-    RelayDefaults.add(values, identity.relay());
+    RelayDefaults.add(values, relay);
     values.warnings().stream()
         .filter(warning -> !given.warnings().contains(warning)) // else the start has shown it
         .forEach(observer::onProblem);
@@ -115,6 +165,13 @@ final class IdentityKeeper implements FileWatch.Reader {
     if (next == null || !values.problems().isEmpty()) {
       throw new BadValueException(String.join("; ", values.problems().lines()));
     }
+    return next;
+  }
+
+  /// Reads the options and the file of `--relay-ca` again, and uses what has changed.
+  @Override
+  public synchronized void read() throws BadValueException {
+    EndpointConfig next = configWith(identity.relay());
     try {
       identity.use(next);
     } catch (IOException | IllegalArgumentException e) {

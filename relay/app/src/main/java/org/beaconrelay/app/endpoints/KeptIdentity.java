@@ -16,7 +16,7 @@ interface KeptIdentity {
   /// @param config the latest one
   void renew(EndpointConfig config) throws IOException;
 
-  /// The relay options that came with the latest certificate.
+  /// The relay options from the bridge that are in use.
   Map<String, String> relay();
 
   /// Switches the endpoint to the latest certificate, and to the relay settings in `config`.

@@ -37,6 +37,9 @@ import org.jspecify.annotations.Nullable;
 /// first key with [#keep] before its first use, because an invitation belongs to the first key that
 /// uses it.
 ///
+/// Relay options that come with a certificate can be wrong. They replace the old ones only with
+/// [#useNextRelay].
+///
 /// **Thread:** confined to one at a time.
 public final class BrokerMembership {
   private static final String FILE = "broker";
@@ -55,14 +58,28 @@ public final class BrokerMembership {
   /// @param origin SHA-256 of the public key in the original invitation
   /// @param keys of the certificate, or of the first request
   /// @param nextKeys of a renewal whose answer has not arrived; null if there is none
+  /// @param enrolment has the relay options in use. Earlier versions read only these.
+  /// @param issuedRelay the latest relay options from the bridge
   private record State(
       String origin,
       KeyPair keys,
       @Nullable KeyPair nextKeys,
       Invitation enrolment,
-      @Nullable X509Certificate certificate) {
+      @Nullable X509Certificate certificate,
+      SequencedMap<String, String> issuedRelay) {
     KeyPair requestedKeys() {
       return nextKeys == null ? keys : nextKeys;
+    }
+
+    State withIssuedRelayInUse() {
+      Invitation moved =
+          new Invitation(
+              issuedRelay,
+              enrolment.bridgeCa(),
+              enrolment.certificate(),
+              enrolment.key(),
+              enrolment.reusable());
+      return new State(origin, keys, nextKeys, moved, certificate, issuedRelay);
     }
   }
 
@@ -96,7 +113,13 @@ public final class BrokerMembership {
     }
     return new BrokerMembership(
         directory,
-        new State(originOf(invitation), CertificateAuthority.newKeys(), null, invitation, null));
+        new State(
+            originOf(invitation),
+            CertificateAuthority.newKeys(),
+            null,
+            invitation,
+            null,
+            invitation.relay()));
   }
 
   private static String originOf(Invitation invitation) {
@@ -110,12 +133,16 @@ public final class BrokerMembership {
       Properties values = new Properties();
       values.load(new StringReader(SecretFile.read(directory.resolve(FILE))));
       byte[] answer = bytes(values, "certificate");
+      IssuedCertificates issued = answer.length == 0 ? null : IssuedCertificates.parse(answer);
+      Invitation enrolment =
+          Invitation.parse(Objects.requireNonNull(values.getProperty("enrolment")));
       return new State(
           Objects.requireNonNull(values.getProperty("origin")),
           readKeys(values, ""),
           values.containsKey(NEXT + "public-key") ? readKeys(values, NEXT) : null,
-          Invitation.parse(Objects.requireNonNull(values.getProperty("enrolment"))),
-          answer.length == 0 ? null : IssuedCertificates.parse(answer).certificate());
+          enrolment,
+          issued == null ? null : issued.certificate(),
+          issued == null ? enrolment.relay() : issued.relay());
     } catch (NoSuchFileException _) {
       return null;
     } catch (IOException | GeneralSecurityException | RuntimeException e) {
@@ -160,15 +187,20 @@ public final class BrokerMembership {
   ///
   /// @return whether the file has this identity
   private boolean reload(Path from) {
+    State saved = readOwn(from);
+    if (saved != null) {
+      state = saved;
+    }
+    return saved != null;
+  }
+
+  /// @return null if the file does not have this identity
+  private @Nullable State readOwn(Path from) {
     try {
       State saved = read(from);
-      if (saved == null || !saved.origin().equals(state.origin())) {
-        return false;
-      }
-      state = saved;
-      return true;
+      return saved != null && saved.origin().equals(state.origin()) ? saved : null;
     } catch (PkiException e) {
-      return false; // the next write replaces the damaged file
+      return null; // the next write replaces the damaged file
     }
   }
 
@@ -194,8 +226,7 @@ public final class BrokerMembership {
                 certificate == null
                     ? ""
                     : base64(
-                        new IssuedCertificates(state.enrolment().relay(), certificate, null)
-                            .toBytes()))
+                        new IssuedCertificates(state.issuedRelay(), certificate, null).toBytes()))
         + textOf("", state.keys())
         + (state.nextKeys() == null ? "" : textOf(NEXT, state.nextKeys()));
   }
@@ -213,12 +244,36 @@ public final class BrokerMembership {
     return Base64.getEncoder().encodeToString(bytes);
   }
 
-  // ---- certificates
+  // ---- the relay
 
   /// Options that say where the relay is: see [Invitation#relay].
   public SequencedMap<String, String> relay() {
     return state.enrolment().relay();
   }
+
+  /// Other options that the bridge has sent, and that have not worked yet; null if there are none.
+  public @Nullable SequencedMap<String, String> nextRelay() {
+    return state.issuedRelay().equals(relay()) ? null : state.issuedRelay();
+  }
+
+  /// Replaces [#relay] with [#nextRelay]. Call it when those options have led to a bridge.
+  ///
+  /// @throws IOException if that cannot be saved; they are replaced in memory anyway
+  public void useNextRelay() throws IOException {
+    state = state.withIssuedRelayInUse();
+    if (directory == null) {
+      return;
+    }
+    try (FileChannel channel = openLock(directory)) {
+      lock(channel);
+      State saved = readOwn(directory); // another broker can have saved a newer key
+      if (saved != null && saved.issuedRelay().equals(relay())) {
+        SecretFile.write(directory.resolve(FILE), textOf(saved.withIssuedRelayInUse()));
+      }
+    }
+  }
+
+  // ---- certificates
 
   /// Whether a restart needs a new invitation.
   public boolean isLostAtEnd() {
@@ -245,7 +300,7 @@ public final class BrokerMembership {
   }
 
   /// The identity with which a certificate is requested.
-  EndpointIdentity enrolmentIdentity() {
+  public EndpointIdentity enrolmentIdentity() {
     return state.enrolment().identity();
   }
 
@@ -299,7 +354,8 @@ public final class BrokerMembership {
               state.keys(),
               CertificateAuthority.newKeys(),
               state.enrolment(),
-              state.certificate()));
+              state.certificate(),
+              state.issuedRelay()));
     }
     return CertificateRequest.make(state.requestedKeys());
   }
@@ -321,8 +377,8 @@ public final class BrokerMembership {
     X509Certificate next = issued.enrolment();
     Invitation enrolment =
         next == null
-            ? new Invitation(issued.relay(), old.bridgeCa(), old.certificate(), old.key(), true)
-            : new Invitation(issued.relay(), old.bridgeCa(), next, keys.getPrivate(), false);
-    save(new State(state.origin(), keys, null, enrolment, issued.certificate()));
+            ? new Invitation(old.relay(), old.bridgeCa(), old.certificate(), old.key(), true)
+            : new Invitation(old.relay(), old.bridgeCa(), next, keys.getPrivate(), false);
+    save(new State(state.origin(), keys, null, enrolment, issued.certificate(), issued.relay()));
   }
 }

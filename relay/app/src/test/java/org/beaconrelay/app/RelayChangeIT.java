@@ -1,0 +1,121 @@
+package org.beaconrelay.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.beaconrelay.endpoint.enrol.BridgeFolder;
+import org.beaconrelay.endpoint.enrol.BrokerMembership;
+import org.beaconrelay.endpoint.enrol.Invitation;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Wrong relay options at a bridge do not cut off its brokers.
+@Timeout(180)
+final class RelayChangeIT {
+  private static final String WRONG_PIN = "12".repeat(32);
+
+  @TempDir private Path folder;
+  private final List<BeaconProcess> started = new ArrayList<>();
+  private SteadyRequests requests;
+  private String address;
+  private String pin;
+
+  @BeforeEach
+  void startRelay() throws Exception {
+    requests = SteadyRequests.open();
+    RelayJar relay = RelayJar.readyWithTls(folder);
+    started.add(relay);
+    address = "127.0.0.1:" + relay.address().getPort();
+    pin = relay.readyLine().certificateSha256();
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    for (BeaconProcess process : started) {
+      process.kill();
+    }
+    requests.close();
+  }
+
+  private BeaconProcess start(String role, String... options) throws IOException {
+    List<String> arguments = new ArrayList<>(List.of(role, "--identity=" + folder.resolve(role)));
+    arguments.addAll(List.of(options));
+    started.add(BeaconProcess.start(List.of(), folder, arguments));
+    return started.getLast();
+  }
+
+  private BeaconProcess startBridge(String pins) throws IOException {
+    return start(
+        "bridge", "--relay=" + address, "--relay-pin=" + pins, "--service=" + requests.service());
+  }
+
+  private BeaconProcess startBroker(Invitation invitation) throws IOException {
+    return start("broker", "--invite=" + invitation.toText(), "--listen=127.0.0.1:0");
+  }
+
+  private BridgeFolder bridgeFolder() throws Exception {
+    return BridgeFolder.open(folder.resolve("bridge"), InstantSource.system());
+  }
+
+  private Invitation invite() throws Exception {
+    return bridgeFolder()
+        .invite(UUID.randomUUID().toString(), new TreeSet<>(), false, Duration.ofHours(1));
+  }
+
+  private static void assertServes(BeaconProcess broker) throws IOException {
+    InetSocketAddress listen = broker.awaitReady().address();
+    try (Socket caller = new Socket(listen.getAddress(), listen.getPort())) {
+      caller.setSoTimeout(90_000);
+      caller.getOutputStream().write("0\n".getBytes(StandardCharsets.US_ASCII));
+      assertThat(caller.getInputStream()).hasContent("done");
+    }
+  }
+
+  @Test
+  void aBridgePublishesOnlyOptionsThatHaveConnected() throws Exception {
+    startBridge(pin).awaitReady();
+    startBridge(WRONG_PIN).awaitErr("no connection to relay");
+    assertThat(invite().relay()).containsEntry("relay-pin", pin);
+  }
+
+  @Test
+  void aBrokerKeepsItsOptionsUntilTheNewOnesWork() throws Exception {
+    startBridge(pin).awaitReady();
+    Invitation invitation = invite();
+    RelayJar next = RelayJar.readyWithTls(folder);
+    started.add(next);
+    address = "127.0.0.1:" + next.address().getPort();
+    pin = next.readyLine().certificateSha256();
+    // No bridge is there yet. Earlier versions publish such options.
+    Map<String, String> moved = Map.of("relay", address, "relay-pin", pin);
+    bridgeFolder().setRelay(moved);
+
+    BeaconProcess broker = startBroker(invitation);
+    assertServes(broker);
+    broker.kill();
+    BeaconProcess again = startBroker(invitation);
+    assertServes(again);
+
+    started.getFirst().kill();
+    startBridge(pin);
+    again.awaitErr("the new relay options work");
+    assertServes(again);
+    assertThat(BrokerMembership.open(folder.resolve("broker"), null, Instant.now()).relay())
+        .isEqualTo(moved);
+  }
+}
