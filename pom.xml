@@ -302,6 +302,8 @@
               <!-- Not by invokedynamic: the classes that it makes at run time would be a part of each start. -->
               <arg>-XDstringConcat=inline</arg>
               <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:AssertsEnabled=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters -Xep:EnumOrdinal:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:MissingSummary:OFF</arg>
+              <!-- Each javac ends before the optimizing compiler pays off. -->
+              <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
