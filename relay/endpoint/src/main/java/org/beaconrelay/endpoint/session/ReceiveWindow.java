@@ -1,7 +1,7 @@
 package org.beaconrelay.endpoint.session;
 
 /// How far the peer of a connection may send beyond what the socket has taken. A new window borrows
-/// nothing. It doubles when the socket takes a quarter of it quickly, and otherwise shrinks.
+/// nothing. It grows by four times what the socket takes quickly, and otherwise shrinks.
 ///
 /// **Thread:** that of its session.
 final class ReceiveWindow {
@@ -43,10 +43,11 @@ final class ReceiveWindow {
   /// @param keepsUp whether the socket has taken everything that has arrived
   /// @return whether the peer needs the new limit now
   boolean resize(long taken, boolean keepsUp, long nowMs) {
-    if (taken - takenAtResize < bytes / 4) {
+    long progress = taken - takenAtResize;
+    if (progress < bytes / 4) {
       return false;
     }
-    int wanted = keepsUp ? Math.min(2 * bytes, MAX_BYTES) : bytes;
+    int wanted = keepsUp ? (int) Math.min(bytes + 4 * progress, MAX_BYTES) : bytes;
     if (nowMs - resizedMs > QUICK_MS || budget.isTight()) {
       wanted = 0;
     }
