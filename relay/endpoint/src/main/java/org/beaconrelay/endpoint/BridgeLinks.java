@@ -180,8 +180,7 @@ final class BridgeLinks {
       throw new IOException(
           enrols
               ? "too many enrolments use its invitation at the same time"
-              : "it has %d tunnels. %s"
-                  .formatted(settings.maxTunnelsPerBroker(), BrokerQuota.ADVICE));
+              : "it has too many tunnels. " + BrokerQuota.ADVICE);
     }
     resetIf(
         tunnel,
@@ -285,6 +284,7 @@ final class BridgeLinks {
         .filter(tunnel -> EndToEndTls.isExpiring(tunnel.channel()))
         .forEach(tunnel -> tunnel.retire(false));
     brokers.keySet().stream()
+        .filter(SharedBridgeTunnel.class::isInstance) // the others close after their last bytes
         .filter(tunnel -> CertificateExpiry.hasPassed(tunnel.channel()) && tunnel.isIdle())
         .forEach(BridgeLinks::closeIdle);
   }

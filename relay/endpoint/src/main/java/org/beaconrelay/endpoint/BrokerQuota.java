@@ -28,6 +28,15 @@ final class BrokerQuota {
   /// The fraction of the connections that a broker has to leave to others.
   private static final int RESERVE_DIVISOR = 10;
 
+  /// A broker that cannot share tunnels needs one for each connection, and may have more of those.
+  private static final int UNSHARED_FACTOR = 3;
+
+  /// The room for one connection.
+  ///
+  /// @param isBorrowed whether it is part of the reserve for other brokers
+  /// @param leave gives it back
+  record Room(boolean isBorrowed, Runnable leave) {}
+
   private final int maxTunnels;
   private final PeerBudget budget;
   private final ConnectionLimit share;
@@ -83,10 +92,12 @@ final class BrokerQuota {
     return true;
   }
 
-  /// A broker that cannot share tunnels needs one for each connection. Those count as connections.
   private boolean hasAllTunnels() {
-    return tunnels.size() >= maxTunnels
-        && tunnels.stream()
+    if (tunnels.size() < maxTunnels) {
+      return false;
+    }
+    return tunnels.size() >= UNSHARED_FACTOR * maxTunnels
+        || tunnels.stream()
                 .filter(tunnel -> tunnel instanceof SharedBridgeTunnel || tunnel.isIdle())
                 .count()
             >= maxTunnels;
@@ -107,23 +118,26 @@ final class BrokerQuota {
 
   /// Waits until both the broker's share and the bridge have room for a connection. Blocks.
   ///
-  /// @return gives the room back; null if there is none
-  @Nullable Runnable enter(ConnectionLimit bridge) throws InterruptedException {
-    if (!share.tryEnter()) {
-      if (!hasRivals.getAsBoolean()) {
-        return bridge.enter() == null ? bridge::leave : null;
-      }
-      if (share.enter() != null) {
-        return null;
-      }
-    }
-    if (bridge.enter() != null) {
-      share.leave();
+  /// @return null if there is none
+  @Nullable Room enter(ConnectionLimit bridge) throws InterruptedException {
+    boolean hasShare = hasRivals.getAsBoolean();
+    if (hasShare && share.enter() != null) {
       return null;
     }
-    return () -> {
-      bridge.leave();
-      share.leave();
-    };
+    if (bridge.enter() != null) {
+      if (hasShare) {
+        share.leave();
+      }
+      return null;
+    }
+    if (!hasShare && !share.tryEnter()) {
+      return new Room(true, bridge::leave);
+    }
+    return new Room(
+        false,
+        () -> {
+          share.leave();
+          bridge.leave();
+        });
   }
 }

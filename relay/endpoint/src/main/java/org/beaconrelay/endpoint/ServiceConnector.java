@@ -1,5 +1,6 @@
 package org.beaconrelay.endpoint;
 
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
@@ -8,10 +9,15 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.beaconrelay.endpoint.tunnel.BridgeTunnel;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
 import org.beaconrelay.endpoint.tunnel.PlainSide;
 import org.beaconrelay.endpoint.tunnel.RefuseReason;
+import org.beaconrelay.endpoint.tunnel.Resets;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,12 +28,18 @@ final class ServiceConnector {
   /// How long a connection waits for another one to end while the limit is reached.
   static final Duration WAIT_TIMEOUT = Duration.ofSeconds(30);
 
+  /// How long it waits before it displaces a connection in the reserve.
+  private static final long RECLAIM_AFTER_S = 5;
+
   private final List<ServiceDialler> services;
   private final ServiceOffer offer;
   private final @Nullable CallerProxyHeader proxyHeader;
   private final ConnectionLimit limit;
   private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
   private final EventRecord events;
+
+  /// Connections beyond the share of their broker, which was the only one when they began.
+  private final Map<Channel, BrokerQuota> borrowed = new ConcurrentHashMap<>();
 
   ServiceConnector(
       List<NamedService> services,
@@ -104,8 +116,16 @@ final class ServiceConnector {
       BrokerQuota quota,
       EventLoop loop,
       BridgeTunnel.Answer answer) {
-    Runnable leave = awaitRoom(quota);
-    if (leave == null) {
+    Future<?> reclaiming =
+        borrowed.isEmpty()
+            ? null
+            : loop.scheduleAtFixedRate(
+                () -> reclaimFor(quota), RECLAIM_AFTER_S, RECLAIM_AFTER_S, TimeUnit.SECONDS);
+    BrokerQuota.Room room = awaitRoom(quota);
+    if (reclaiming != null) {
+      reclaiming.cancel(false);
+    }
+    if (room == null) {
       loop.execute(() -> answer.onRefused(RefuseReason.TOO_MANY_CONNECTIONS));
       return;
     }
@@ -114,14 +134,18 @@ final class ServiceConnector {
         loop,
         connection -> {
           if (connection == null) {
-            leave.run();
+            room.leave().run();
             events.onRefused(CallerRefusal.SERVICE_UNREACHABLE);
             answer.onRefused(RefuseReason.SERVICE_UNREACHABLE);
             return;
           }
           events.onOpened();
           connections.add(connection);
-          connection.closeFuture().addListener(_ -> leave.run());
+          if (room.isBorrowed()) {
+            borrowed.put(connection, quota);
+            connection.closeFuture().addListener(_ -> borrowed.remove(connection));
+          }
+          connection.closeFuture().addListener(_ -> room.leave().run());
           if (proxyHeader != null) {
             proxyHeader.send(connection, shownCaller);
           }
@@ -129,12 +153,25 @@ final class ServiceConnector {
         });
   }
 
-  /// @return gives the room back; null if there is none
-  private @Nullable Runnable awaitRoom(BrokerQuota quota) {
+  /// Resets a connection that another broker has in the reserve.
+  private void reclaimFor(BrokerQuota waiting) {
+    for (Map.Entry<Channel, BrokerQuota> each : borrowed.entrySet()) {
+      if (each.getValue() != waiting && borrowed.remove(each.getKey()) != null) {
+        events.onProblem(
+            "closed a connection: its broker has left no room for others. "
+                + ConnectionLimit.ADVICE);
+        Resets.reset(each.getKey());
+        return;
+      }
+    }
+  }
+
+  /// @return null if there is none
+  private BrokerQuota.@Nullable Room awaitRoom(BrokerQuota quota) {
     try {
-      Runnable leave = quota.enter(limit);
-      if (leave != null) {
-        return leave;
+      BrokerQuota.Room room = quota.enter(limit);
+      if (room != null) {
+        return room;
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

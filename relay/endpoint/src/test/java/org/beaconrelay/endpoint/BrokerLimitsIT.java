@@ -17,6 +17,7 @@ import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// One broker cannot use up what other brokers need to connect.
@@ -65,7 +66,7 @@ final class BrokerLimitsIT {
 
       assertThatThrownBy(rig::rawSession).isInstanceOf(IOException.class);
 
-      rig.said.awaitProblem("it has 2 tunnels. Raise --max-tunnels-per-broker");
+      rig.said.awaitProblem("it has too many tunnels. Raise --max-tunnels-per-broker");
       assertThat(rig.rawSession(OTHER).reachesService(1)).isTrue();
     }
   }
@@ -111,6 +112,36 @@ final class BrokerLimitsIT {
       rig.said.awaitProblem("connections are open, so others wait");
 
       assertThat(other.reachesService(1)).isTrue();
+    }
+  }
+
+  @Test
+  void aBrokerThatWasAloneGivesTheReserveBack() throws Exception {
+    try (RawRig rig = new RawRig()) {
+      rig.startBridge(TestServer.start(TestServer::echo), new ChangingRules(), 10, 2);
+      RawPeer greedy = rig.rawSession();
+      for (int number = 1; number <= 10; number++) {
+        assertThat(greedy.reachesService(number)).isTrue();
+      }
+
+      assertThat(rig.rawSession(OTHER).reachesService(1)).isTrue();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 6", "false, 2"})
+  void limitsUnsharedTunnelsThatHaveSentAnOpen(boolean isConnected, int allowed) throws Exception {
+    try (RawRig rig = new RawRig()) {
+      rig.startBridge(TestServer.start(TestServer::echo), new ChangingRules(), 10, 2);
+      for (int i = 0; i < allowed; i++) {
+        RawTunnel tunnel = rig.connect(Role.BROKER, IDENTITIES.broker(), EndToEndTls.ALPN).frames();
+        tunnel.await(RawTunnel.SERVICES);
+        tunnel.send(RawTunnel.OPEN, 1, isConnected ? new byte[2] : new byte[] {1, 'x', 0});
+        tunnel.send(RawTunnel.DATA, 1, (byte) 1);
+        tunnel.await(isConnected ? RawTunnel.DATA : RawTunnel.REFUSED);
+      }
+
+      assertThatThrownBy(rig::rawSession).isInstanceOf(IOException.class);
     }
   }
 }

@@ -20,7 +20,7 @@ public final class MemoryBudget {
 
   final AtomicLong heldBytes = new AtomicLong();
   final AtomicLong sendBytes = new AtomicLong();
-  final AtomicInteger senders = new AtomicInteger();
+  final AtomicInteger sendingPeers = new AtomicInteger();
   final AtomicInteger connections = new AtomicInteger();
   final AtomicInteger peers = new AtomicInteger();
   private long lentBytes;

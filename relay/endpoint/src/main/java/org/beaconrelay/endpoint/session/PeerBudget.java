@@ -14,7 +14,7 @@ public final class PeerBudget {
   /// The range of what a connection may keep for sending when the pool is empty.
   private static final int MIN_SEND_BYTES = 1 << 11;
 
-  private static final int MAX_SEND_BYTES = 1 << 19;
+  private static final int MAX_SEND_BYTES = 1 << 20;
 
   /// More than the largest window, because buffers are not always full.
   private static final int MAX_POOLED_SEND_BYTES = 12 << 20;
@@ -27,6 +27,9 @@ public final class PeerBudget {
   private final int maxConnections;
   private final AtomicInteger connections = new AtomicInteger();
   private final AtomicLong heldBytes = new AtomicLong();
+
+  /// The connections whose send buffer is not empty.
+  private final AtomicInteger senders = new AtomicInteger();
 
   /// @param maxConnections that the peer may begin, including refused ones until it confirms that
   public PeerBudget(MemoryBudget process, int maxConnections) {
@@ -81,7 +84,11 @@ public final class PeerBudget {
   void holdForSending(int oldBytes, int newBytes) {
     hold((long) newBytes - oldBytes);
     process.sendBytes.addAndGet((long) newBytes - oldBytes);
-    process.senders.addAndGet(Integer.signum(newBytes) - Integer.signum(oldBytes));
+    int change = Integer.signum(newBytes) - Integer.signum(oldBytes);
+    if (change != 0) {
+      int before = senders.getAndAdd(change);
+      process.sendingPeers.addAndGet(Integer.signum(before + change) - Integer.signum(before));
+    }
   }
 
   /// Whether the process is out of memory, and this peer holds more than an equal part.
@@ -103,7 +110,12 @@ public final class PeerBudget {
     if (isExhausted()) {
       return MIN_SEND_BYTES;
     }
-    long part = process.limitBytes / 16 / Math.max(1, process.senders.get());
+    // By peers first, so that one which empties the pool does not slow down the others.
+    long part =
+        process.limitBytes
+            / 16
+            / Math.max(1, process.sendingPeers.get())
+            / Math.max(1, senders.get());
     long free = process.poolBytes - process.sendBytes.get() + ownBytes;
     return Math.max(
         Math.clamp(part, MIN_SEND_BYTES, MAX_SEND_BYTES),

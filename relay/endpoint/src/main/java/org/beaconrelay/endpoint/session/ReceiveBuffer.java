@@ -12,9 +12,6 @@ import org.jspecify.annotations.Nullable;
 final class ReceiveBuffer {
   private static final int COLLECTING_BYTES = 1 << 14;
 
-  /// A slice is copied if it would keep a buffer of more than this many times its size.
-  private static final int MAX_WASTE_FACTOR = 4;
-
   private final PeerBudget budget;
   private final ArrayDeque<ByteBuf> queue = new ArrayDeque<>(0);
   private long queuedBytes;
@@ -40,11 +37,7 @@ final class ReceiveBuffer {
   /// @param isTakenAtOnce whether the socket takes data at the moment
   /// @param creditBytes how much the peer may send, this data included
   void add(ByteBuf data, boolean isTakenAtOnce, long creditBytes) {
-    ByteBuf whole = Objects.requireNonNullElse(data.unwrap(), data);
-    if (isTakenAtOnce
-        && queue.isEmpty()
-        && !budget.isCrowded()
-        && whole.capacity() <= MAX_WASTE_FACTOR * data.readableBytes()) {
+    if (isTakenAtOnce && queue.isEmpty() && !budget.isCrowded() && !Slices.isWasteful(data)) {
       append(data);
       return;
     }

@@ -23,7 +23,7 @@ public sealed interface AcceptedTunnel permits BridgeTunnel, SharedBridgeTunnel 
   /// @param relayStops whether this is because the relay stops
   void retire(boolean relayStops);
 
-  /// Counts the frames that the broker does not read towards its budget.
+  /// Counts what waits in this tunnel towards the budget of the broker.
   void chargeTo(PeerBudget broker);
 
   /// Whether it carries no connection. On another thread than its own, this is an estimate.

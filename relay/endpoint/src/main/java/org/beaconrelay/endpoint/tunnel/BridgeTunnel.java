@@ -7,9 +7,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.Queue;
 import org.beaconrelay.endpoint.session.ProtocolException;
+import org.jspecify.annotations.Nullable;
 
 /// The bridge's end of a tunnel.
 public final class BridgeTunnel extends Tunnel implements AcceptedTunnel {
@@ -52,8 +51,7 @@ public final class BridgeTunnel extends Tunnel implements AcceptedTunnel {
   private static final int MAX_EARLY_BYTES = 1 << 17;
 
   private final Services services;
-  private final Queue<ByteBuf> early = new ArrayDeque<>();
-  private int earlyBytes;
+  private @Nullable ByteBuf early;
   private boolean earlyEnd;
   private boolean asked;
   private int attempts;
@@ -116,7 +114,6 @@ public final class BridgeTunnel extends Tunnel implements AcceptedTunnel {
     }
     attempts++;
     int number = state.number();
-    earlyBytes = 0;
     earlyEnd = false;
     asked = false;
     services.connect(
@@ -149,8 +146,10 @@ public final class BridgeTunnel extends Tunnel implements AcceptedTunnel {
       send(FrameType.PONG, state.number());
       flushTunnel();
     }
-    for (ByteBuf data = early.poll(); data != null; data = early.poll()) {
-      service.write(data);
+    ByteBuf first = early;
+    early = null;
+    if (first != null) {
+      service.write(first);
     }
     service.flush();
     if (earlyEnd) {
@@ -167,22 +166,33 @@ public final class BridgeTunnel extends Tunnel implements AcceptedTunnel {
   }
 
   private void stopWaiting() {
-    early.forEach(ByteBuf::release);
-    early.clear();
+    if (early != null) {
+      early.release();
+      early = null;
+    }
     channel().config().setAutoRead(true);
   }
 
+  /// Copies the data, because each part keeps a larger buffer alive.
   @Override
   void onEarlyData(ByteBuf part) {
-    if (state.maySend()) {
-      early.add(part);
-      earlyBytes += part.readableBytes();
-      if (earlyBytes > MAX_EARLY_BYTES) {
-        channel().config().setAutoRead(false);
+    try {
+      if (state.maySend()) { // else the caller did not know yet that it was refused
+        if (early == null) {
+          early = channel().alloc().ioBuffer(part.readableBytes());
+        }
+        if (early.writeBytes(part).readableBytes() > MAX_EARLY_BYTES) {
+          channel().config().setAutoRead(false);
+        }
       }
-    } else {
-      part.release(); // the caller did not know yet that it was refused
+    } finally {
+      part.release();
     }
+  }
+
+  @Override
+  int earlyBytes() {
+    return early == null ? 0 : early.capacity();
   }
 
   /// The broker ends tunnels that do not answer, so it gets an answer also while the service is

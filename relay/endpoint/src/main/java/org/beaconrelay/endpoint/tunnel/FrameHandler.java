@@ -5,7 +5,6 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.handler.codec.DecoderException;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
@@ -32,9 +31,7 @@ abstract class FrameHandler<T extends Enum<T>> extends ChannelInboundHandlerAdap
   static final long MAX_UNREAD_BYTES = 1 << 20;
 
   /// The same while the peer has exhausted its budget.
-  private static final long MAX_UNREAD_BYTES_OVER_BUDGET = 1 << 14;
-
-  private static final String UNREAD = "the peer does not read the answers to its frames";
+  private static final long MAX_UNREAD_BYTES_OVER_BUDGET = 1 << 12;
 
   private final Channel channel;
   private final FrameReader<T> reader;
@@ -83,13 +80,7 @@ abstract class FrameHandler<T extends Enum<T>> extends ChannelInboundHandlerAdap
   /// Lets another tunnel replace this one, without an effect on connections. Any thread.
   public abstract void retire();
 
-  /// How much was written to a channel that the kernel has not taken yet.
-  static long pendingBytes(Channel channel) {
-    ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer(); // null after a FIN
-    return pending == null ? 0 : pending.totalPendingWriteBytes();
-  }
-
-  /// Counts the frames that the peer does not read towards its budget. Any thread.
+  /// Counts what waits in this tunnel towards the budget of the peer. Any thread.
   public final void chargeTo(PeerBudget peer) {
     budget = peer;
     channel.closeFuture().addListener(_ -> charge(0));
@@ -99,8 +90,8 @@ abstract class FrameHandler<T extends Enum<T>> extends ChannelInboundHandlerAdap
   ///
   /// @param mostBytes that may wait in the channel
   final void checkUnread(long mostBytes) throws ProtocolException {
-    if (pendingBytes(channel) > mostBytes) {
-      throw new ProtocolException(UNREAD);
+    if (Backlog.bytes(channel) > mostBytes) {
+      throw new ProtocolException("the peer does not read the answers to its frames");
     }
   }
 
@@ -114,7 +105,7 @@ abstract class FrameHandler<T extends Enum<T>> extends ChannelInboundHandlerAdap
     peer.hold(unreadBytes - chargedBytes);
     chargedBytes = unreadBytes;
     if (grows && unreadBytes > MAX_UNREAD_BYTES_OVER_BUDGET && peer.isExhausted()) {
-      fail(new ProtocolException(UNREAD));
+      fail(new ProtocolException("its data is not read, and the memory for buffers is used up"));
     }
   }
 

@@ -360,7 +360,7 @@ public final class PlainSide extends ChannelInboundHandlerAdapter {
   }
 
   private boolean isUnblocked() {
-    return (inputEnded || channel.config().isAutoRead()) && FrameHandler.pendingBytes(channel) == 0;
+    return (inputEnded || channel.config().isAutoRead()) && Backlog.bytes(channel) == 0;
   }
 
   private void resetBoth() {

@@ -57,7 +57,7 @@ public final class SharedSide implements Plain, PlainSide.Peer {
 
   @Override
   public long pendingBytes() {
-    return FrameHandler.pendingBytes(side.channel());
+    return Backlog.bytes(side.channel());
   }
 
   @Override

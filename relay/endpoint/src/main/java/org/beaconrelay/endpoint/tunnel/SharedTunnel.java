@@ -261,7 +261,7 @@ public abstract class SharedTunnel extends FrameHandler<SharedFrame> implements 
 
   private void flushNow() {
     channel().flush();
-    charge(pendingBytes(channel()));
+    charge(Backlog.costBytes(channel()));
   }
 
   @Override
@@ -347,7 +347,7 @@ public abstract class SharedTunnel extends FrameHandler<SharedFrame> implements 
   @Override
   final void fail(Throwable problem) {
     super.fail(problem);
-    if (pendingBytes(channel()) > 0) {
+    if (Backlog.bytes(channel()) > 0) {
       reset(); // a close would keep the unread frames for seconds
     }
     close();

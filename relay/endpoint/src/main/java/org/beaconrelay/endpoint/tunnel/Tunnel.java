@@ -6,6 +6,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
 import org.beaconrelay.endpoint.session.ProtocolException;
+import org.beaconrelay.endpoint.session.Slices;
 import org.jspecify.annotations.Nullable;
 
 /// One end of a tunnel that carries one connection after the other, `beacon-tunnel/1`: for
@@ -19,15 +20,12 @@ public abstract class Tunnel extends FrameHandler<FrameType> implements PlainSid
   /// of it may be stuck.
   private static final long RESET_TIMEOUT_S = 1;
 
-  /// The memory of an answer that waits: its TLS record, and Netty's entry for it.
-  private static final long ANSWER_BYTES = 128;
-
   static final long EVERYTHING = -1;
 
   final TunnelState state = new TunnelState();
 
   /// The socket of the current connection.
-  @Nullable PlainSide side;
+  volatile @Nullable PlainSide side;
 
   /// The bytes that the peer has sent of the current connection, and one more after its END.
   long receivedBytes;
@@ -38,17 +36,17 @@ public abstract class Tunnel extends FrameHandler<FrameType> implements PlainSid
   /// Whether something was received since this was last set to `false`.
   boolean active;
 
-  private volatile boolean inUse;
-  private long unreadAnswers;
+  private boolean inUse;
   private int dataNumber;
 
   Tunnel(Channel channel) {
     super(channel, FrameType.values(), FrameType.DATA, 0);
   }
 
-  /// Whether it carries no connection. Any thread.
+  /// Whether it has no open socket of a caller or service. Any thread.
   public boolean isIdle() {
-    return !inUse;
+    PlainSide current = side;
+    return current == null || !current.channel().isOpen();
   }
 
   /// A connection begins.
@@ -79,9 +77,6 @@ public abstract class Tunnel extends FrameHandler<FrameType> implements PlainSid
       side.flush();
     }
     flushTunnel();
-    // The data of a connection does not count, because a caller may read slowly.
-    unreadAnswers = Math.min(unreadAnswers, pendingBytes(channel()) / ANSWER_BYTES);
-    charge(unreadAnswers * ANSWER_BYTES);
   }
 
   @Override
@@ -102,7 +97,7 @@ public abstract class Tunnel extends FrameHandler<FrameType> implements PlainSid
       onEarlyData(part);
     } else {
       onAnswer();
-      side.write(part);
+      side.write(Slices.compact(part));
     }
   }
 
@@ -113,7 +108,7 @@ public abstract class Tunnel extends FrameHandler<FrameType> implements PlainSid
       return;
     }
     checkUnread(MAX_UNREAD_BYTES);
-    unreadAnswers++;
+
     if (state.receive(type, number)) {
       switch (type) {
         case PING -> onPing(number);
@@ -230,6 +225,20 @@ public abstract class Tunnel extends FrameHandler<FrameType> implements PlainSid
   @Override
   public void flushTunnel() {
     channel().flush();
+    chargeBuffers();
+  }
+
+  private void chargeBuffers() {
+    if (channel().isOpen()) {
+      charge(
+          Backlog.costBytes(channel())
+              + (side == null ? earlyBytes() : Backlog.costBytes(side.channel())));
+    }
+  }
+
+  /// The memory of the data that waits until the service is connected.
+  int earlyBytes() {
+    return 0;
   }
 
   private void endConnectionIfOver() {

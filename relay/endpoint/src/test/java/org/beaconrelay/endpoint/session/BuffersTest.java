@@ -125,8 +125,10 @@ final class BuffersTest {
         connection.send(output, MIB);
       }
     }
-    assertThat(process.heldBytes.get()).isLessThan(process.limitBytes / 3 * 2);
-    assertThat(newConnection(new PeerBudget(process, 1)).readableBytes()).isPositive();
+    assertThat(process.heldBytes.get()).isLessThan(process.limitBytes / 4 * 3);
+    assertThat(new PeerBudget(process, 1).maxSendBytes(0))
+        .as("more than a peer receives between two confirmations")
+        .isGreaterThanOrEqualTo(MIB);
   }
 
   @Test

@@ -418,7 +418,7 @@ final class World {
     }
     callers.forEach(this::check);
     require(!moves.isWaiting(), "a connection that is over still waits for a tunnel");
-    require(process.heldBytes.get() == 0 && process.senders.get() == 0, "the budget leaks");
+    require(process.heldBytes.get() == 0 && process.sendingPeers.get() == 0, "the budget leaks");
     inTransit.forEach(ByteBuf::release);
     require(memory.metric().usedHeapMemory() == 0, "bytes leak", memory.metric().usedHeapMemory());
   }

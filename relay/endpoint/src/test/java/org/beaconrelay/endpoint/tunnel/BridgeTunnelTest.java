@@ -10,6 +10,8 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import org.beaconrelay.endpoint.session.MemoryBudget;
+import org.beaconrelay.endpoint.session.PeerBudget;
 import org.beaconrelay.endpoint.session.ProtocolException;
 import org.junit.jupiter.api.Test;
 
@@ -52,5 +54,24 @@ final class BridgeTunnelTest {
     tunnel.channelRead(context, bytes("0600000000000000"));
 
     assertThat(tunnel.failure()).isNull();
+  }
+
+  @Test
+  void earlyDataKeepsNoLargerBufferAndCountsTowardsTheBudget() {
+    EmbeddedChannel link = new EmbeddedChannel();
+    BridgeTunnel tunnel = new BridgeTunnel(link, (_, _, _) -> {});
+    link.pipeline().addLast(tunnel);
+    PeerBudget budget = new PeerBudget(new MemoryBudget(1 << 14), 1);
+    tunnel.chargeTo(budget);
+    ByteBuf first = FrameHandler.writeHeader(Unpooled.buffer(), FrameType.OPEN, 2, 1).writeZero(2);
+
+    link.writeInbound(FrameHandler.writeHeader(first, FrameType.DATA, 1, 1).writeZero(1));
+    assertThat(first.refCnt()).isZero();
+    assertThat(tunnel.failure()).isNull();
+
+    link.writeInbound(
+        FrameHandler.writeHeader(Unpooled.buffer(), FrameType.DATA, 1 << 15, 1).writeZero(1 << 15));
+    assertThat(tunnel.failure()).hasMessageContaining("the memory for buffers is used up");
+    assertThat(budget.isExhausted()).isFalse();
   }
 }
