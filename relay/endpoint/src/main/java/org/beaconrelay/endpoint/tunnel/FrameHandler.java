@@ -33,12 +33,18 @@ abstract class FrameHandler<T extends Enum<T>> extends ChannelInboundHandlerAdap
   /// The same while the peer has exhausted its budget.
   private static final long MAX_UNREAD_BYTES_OVER_BUDGET = 1 << 12;
 
+  /// Unread answers count several times: TLS puts them into buffers of twice their size.
+  private static final int CONTROL_WEIGHT = 3;
+
   private final Channel channel;
   private final FrameReader<T> reader;
   private volatile @Nullable Throwable failure;
   private volatile @Nullable PeerBudget budget;
   private long chargedBytes;
   private long carriedBytes;
+
+  /// At most so much of the channel's backlog is frames other than DATA.
+  private long controlBytes;
 
   /// @param channel its pipeline decrypts what this handler gets
   /// @param types see [FrameReader]
@@ -96,11 +102,18 @@ abstract class FrameHandler<T extends Enum<T>> extends ChannelInboundHandlerAdap
   }
 
   /// Updates the budget after a flush, and ends the tunnel if it is exhausted.
-  final void charge(long unreadBytes) {
+  ///
+  /// @param otherBytes what the tunnel holds outside its channel
+  final void charge(long otherBytes) {
     PeerBudget peer = budget;
     if (peer == null) {
       return;
     }
+    controlBytes = Math.min(controlBytes, Backlog.bytes(channel));
+    long unreadBytes =
+        channel.isOpen()
+            ? otherBytes + Backlog.costBytes(channel) + CONTROL_WEIGHT * controlBytes
+            : 0;
     boolean grows = unreadBytes > chargedBytes;
     peer.hold(unreadBytes - chargedBytes);
     chargedBytes = unreadBytes;
@@ -150,6 +163,7 @@ abstract class FrameHandler<T extends Enum<T>> extends ChannelInboundHandlerAdap
 
   final ByteBuf header(T type, int payloadLength, int number) {
     ByteBuf frame = newFrame(FrameType.HEADER_LENGTH + payloadLength);
+    controlBytes += frame.capacity();
     return writeHeader(frame, type, payloadLength, number);
   }
 

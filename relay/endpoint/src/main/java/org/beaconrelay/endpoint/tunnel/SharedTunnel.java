@@ -261,7 +261,7 @@ public abstract class SharedTunnel extends FrameHandler<SharedFrame> implements 
 
   private void flushNow() {
     channel().flush();
-    charge(Backlog.costBytes(channel()));
+    charge(0);
   }
 
   @Override

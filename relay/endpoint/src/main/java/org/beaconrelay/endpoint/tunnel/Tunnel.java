@@ -225,15 +225,7 @@ public abstract class Tunnel extends FrameHandler<FrameType> implements PlainSid
   @Override
   public void flushTunnel() {
     channel().flush();
-    chargeBuffers();
-  }
-
-  private void chargeBuffers() {
-    if (channel().isOpen()) {
-      charge(
-          Backlog.costBytes(channel())
-              + (side == null ? earlyBytes() : Backlog.costBytes(side.channel())));
-    }
+    charge(side == null ? earlyBytes() : Backlog.costBytes(side.channel()));
   }
 
   /// The memory of the data that waits until the service is connected.
@@ -301,7 +293,7 @@ public abstract class Tunnel extends FrameHandler<FrameType> implements PlainSid
     super.fail(problem);
     boolean cutsConnection = inUse;
     end();
-    if (cutsConnection) {
+    if (cutsConnection || Backlog.bytes(channel()) > 0) {
       reset();
     } else {
       channel().close(); // a reset could destroy a TLS alert on its way to the peer
