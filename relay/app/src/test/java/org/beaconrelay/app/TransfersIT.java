@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +24,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.beaconrelay.testing.Seeded;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,13 +65,7 @@ final class TransfersIT {
                 "broker",
                 roundTripMs == 0 ? relay.address().getPort() : path.port(),
                 "--listen=127.0.0.1:0")) {
-      threads.submit(
-          () -> {
-            while (true) { // until the service is closed
-              Socket socket = service.accept();
-              threads.submit(() -> serve(socket));
-            }
-          });
+      acceptAll(service, threads);
       bridge.awaitReady();
       InetSocketAddress address = broker.awaitReady().address();
 
@@ -80,6 +79,63 @@ final class TransfersIT {
         assertThat(caller.get()).as("whole transfers").isEqualTo(TRANSFERS / CALLERS);
       }
     }
+  }
+
+  /// Unix sockets hold little, so the broker has to keep the rest within its real limit of memory.
+  @Test
+  void readersThatStandStillLoseNothing(Random random) throws Exception {
+    random.nextBytes(content);
+    int length = 420_000;
+    EndpointFiles files = EndpointFiles.make(folder);
+    Path socket = folder.resolve("broker.sock");
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+        ServerSocket service = new ServerSocket(0, 1_024, InetAddress.getLoopbackAddress());
+        RelayJar relay = RelayJar.ready(folder);
+        BeaconProcess bridge =
+            start(
+                files,
+                "bridge",
+                relay.address().getPort(),
+                "--service=127.0.0.1:" + service.getLocalPort());
+        BeaconProcess broker =
+            start(files, "broker", relay.address().getPort(), "--listen=unix:" + socket)) {
+      acceptAll(service, threads);
+      bridge.awaitReady();
+      broker.awaitReady();
+      List<InputStream> answers = new ArrayList<>();
+      for (int i = 0; i < 1_500; i++) {
+        SocketChannel caller = SocketChannel.open(UnixDomainSocketAddress.of(socket));
+        caller.write(ByteBuffer.wrap(request(0, length, false)));
+        answers.add(Channels.newInputStream(caller));
+        assertThat((byte) answers.getLast().read()).isEqualTo(content[0]);
+      }
+
+      for (InputStream answer : answers) {
+        try (answer) {
+          byte[] rest = answer.readAllBytes();
+          assertThat(Arrays.mismatch(rest, 0, rest.length, content, 1, length)).isEqualTo(-1);
+        }
+      }
+      assertThat(broker.err()).doesNotContain("memory");
+    }
+  }
+
+  private static byte[] request(int offset, int length, boolean uploads) {
+    return ByteBuffer.allocate(9)
+        .putInt(offset)
+        .putInt(length)
+        .put((byte) (uploads ? 1 : 0))
+        .array();
+  }
+
+  private void acceptAll(ServerSocket service, ExecutorService threads) {
+    threads.submit(
+        () -> {
+          while (true) { // until the service is closed
+            Socket socket = service.accept();
+            threads.submit(() -> serve(socket));
+          }
+        });
   }
 
   private BeaconProcess start(EndpointFiles files, String role, int relayPort, String option)
@@ -104,14 +160,7 @@ final class TransfersIT {
     int length = random.nextInt(MAX_BYTES >> random.nextInt(14));
     try (Socket socket = new Socket(broker.getAddress(), broker.getPort())) {
       socket.setSoTimeout(TIMEOUT_MS);
-      socket
-          .getOutputStream()
-          .write(
-              ByteBuffer.allocate(9)
-                  .putInt(offset)
-                  .putInt(length)
-                  .put((byte) (uploads ? 1 : 0))
-                  .array());
+      socket.getOutputStream().write(request(offset, length, uploads));
       if (!uploads) {
         return receive(socket, offset, length);
       }

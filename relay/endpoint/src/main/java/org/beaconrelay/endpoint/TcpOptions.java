@@ -1,5 +1,7 @@
 package org.beaconrelay.endpoint;
 
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
@@ -24,11 +26,26 @@ final class TcpOptions {
 
   private static final int MIN_SEND_BUFFER_BYTES = 16 << 10;
 
+  /// With Netty's default allocator, the buffers of readers that stand still keep chunks of several
+  /// times their size, which no budget sees. This one has few arenas and no caches for threads, so
+  /// its overhead does not grow with the number of processors.
+  private static final ByteBufAllocator BUFFERS =
+      new PooledByteBufAllocator(
+          /* preferDirect= */ true,
+          /* nHeapArena= */ 0,
+          /* nDirectArena= */ Math.min(4, Runtime.getRuntime().availableProcessors()),
+          PooledByteBufAllocator.defaultPageSize(),
+          PooledByteBufAllocator.defaultMaxOrder(),
+          /* smallCacheSize= */ 0,
+          /* normalCacheSize= */ 0,
+          /* useCacheForAllThreads= */ false);
+
   private static final AtomicInteger OPEN = new AtomicInteger();
 
   private TcpOptions() {}
 
   static void apply(Channel channel) {
+    channel.config().setAllocator(BUFFERS);
     channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     channel.config().setOption(ChannelOption.AUTO_CLOSE, false);
     channel.config().setOption(ChannelOption.WRITE_BUFFER_WATER_MARK, newSendBuffer(channel));

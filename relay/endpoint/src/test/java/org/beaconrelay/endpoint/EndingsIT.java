@@ -106,4 +106,31 @@ final class EndingsIT {
       assertThat(caller.getInputStream().readAllBytes()).containsExactly(2);
     }
   }
+
+  /// It reads for longer than a reset waits for a stalled reader.
+  @Test
+  void aSlowReaderGetsTheDataInFrontOfAReset() throws Exception {
+    int length = 400_000;
+    try (RelayFixture relay = RelayFixture.withoutProof();
+        TestServer service = TestServer.handingOver(atService);
+        EndpointFixture rig = EndpointFixture.start(relay, service, 2, shares);
+        Socket caller = new Socket()) {
+      caller.setReceiveBufferSize(1 << 14);
+      caller.connect(rig.broker.address());
+      Socket callee = atService.take();
+      callee.setSendBufferSize(1 << 12);
+      callee
+          .getOutputStream()
+          .write(new byte[length + 100_000]); // its own reset can discard the last ones
+      TestSockets.reset(callee);
+
+      for (int i = 0; i < 40; i++) {
+        assertThat(caller.getInputStream().readNBytes(length / 40)).hasSize(length / 40);
+        Thread.sleep(150);
+      }
+
+      assertThatThrownBy(() -> caller.getInputStream().readAllBytes())
+          .isInstanceOf(SocketException.class);
+    }
+  }
 }

@@ -72,6 +72,10 @@ public final class Connection {
   private long taken;
   private @Nullable Last receivedLast;
   private int receivedReason;
+
+  /// Whether a reset has followed an END that the socket has not got yet.
+  private boolean hasSkippedEnd;
+
   private boolean deaf;
   private long toldReceived;
   private long movedBefore;
@@ -108,6 +112,11 @@ public final class Connection {
     int most = Math.clamp(budget.partOf(UNSENT_BYTES), MIN_UNSENT_BYTES, MAX_UNSENT_BYTES);
     int room = (int) Math.min(Math.min(limit - end, most - (end - sent)), sendBuffer.roomBytes());
     return room < MIN_READ_BYTES ? 0 : room;
+  }
+
+  /// Whether both ends use the same tunnel.
+  public boolean isReady() {
+    return ready;
   }
 
   /// Reads from the socket, or stops reading.
@@ -221,7 +230,7 @@ public final class Connection {
       taken += length;
       data.release();
     } else {
-      untaken.add(data, plain != null && plain.canTakeMore(), window.limit() - received);
+      untaken.add(data, plain != null && plain.canTakeMore());
     }
     received += length; // last, so that the peer sends again what could not be stored
   }
@@ -230,6 +239,7 @@ public final class Connection {
     if (receivedLast != null && (receivedLast.aborts() || !how.aborts())) {
       throw new ProtocolException("the peer ended connection %d twice".formatted(number));
     }
+    hasSkippedEnd = receivedLast != null && taken < received;
     received++;
     receivedLast = how;
     receivedReason = why;
@@ -254,6 +264,9 @@ public final class Connection {
       taken = received;
       if (receivedLast.aborts()) {
         abort(Last.RESET, 0);
+      }
+      if (hasSkippedEnd) {
+        to.end(Last.END, 0);
       }
       to.end(receivedLast, receivedReason);
     } else if (receivedLast != null && receivedLast.aborts()) {

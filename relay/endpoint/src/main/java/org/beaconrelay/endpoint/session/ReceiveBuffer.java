@@ -1,8 +1,11 @@
 package org.beaconrelay.endpoint.session;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -10,11 +13,19 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** that of its session.
 final class ReceiveBuffer {
-  private static final int COLLECTING_BYTES = 1 << 14;
+  /// Copies have one of three sizes, which the allocator has no need to round up. So the budget
+  /// counts what they really take.
+  private static final int SMALL_BLOCK_BYTES = 1 << 9;
+
+  private static final int BLOCK_BYTES = 1 << 12;
+  private static final int LARGE_BLOCK_BYTES = 1 << 14;
 
   private final PeerBudget budget;
   private final ArrayDeque<ByteBuf> queue = new ArrayDeque<>(0);
   private long queuedBytes;
+
+  /// The socket keeps this whole buffer while any byte is pending.
+  private int lastWrittenBytes;
 
   /// What the budget has counted. It includes what the socket has not given to the kernel yet.
   private long heldBytes;
@@ -35,28 +46,46 @@ final class ReceiveBuffer {
   ///
   /// @param data a slice of what a tunnel has read; released by this buffer
   /// @param isTakenAtOnce whether the socket takes data at the moment
-  /// @param creditBytes how much the peer may send, this data included
-  void add(ByteBuf data, boolean isTakenAtOnce, long creditBytes) {
+  void add(ByteBuf data, boolean isTakenAtOnce) {
     if (isTakenAtOnce && queue.isEmpty() && !budget.isCrowded() && !Slices.isWasteful(data)) {
       append(data);
       return;
     }
     try {
-      copy(data, queue.isEmpty() ? 0 : (int) Math.min(COLLECTING_BYTES, creditBytes));
+      copy(data);
     } finally {
       data.release();
     }
   }
 
-  private void copy(ByteBuf data, int minCapacity) {
+  private void copy(ByteBuf data) {
     ByteBuf tail = Objects.requireNonNullElse(queue.peekLast(), Unpooled.EMPTY_BUFFER);
-    int rest = data.readableBytes() - tail.writableBytes();
-    if (rest > 0) {
-      int capacity = Math.max(rest, minCapacity);
-      append(data.alloc().ioBuffer(capacity, capacity));
-      tail.writeBytes(data, tail.writableBytes());
+    List<ByteBuf> blocks = allocate(data.alloc(), data.readableBytes() - tail.writableBytes());
+    fill(tail, data);
+    for (ByteBuf block : blocks) {
+      append(fill(block, data));
     }
-    queue.getLast().writeBytes(data);
+  }
+
+  private static ByteBuf fill(ByteBuf block, ByteBuf from) {
+    return block.writeBytes(from, Math.min(block.writableBytes(), from.readableBytes()));
+  }
+
+  private List<ByteBuf> allocate(ByteBufAllocator allocator, int bytes) {
+    int size = bytes > LARGE_BLOCK_BYTES ? LARGE_BLOCK_BYTES : BLOCK_BYTES;
+    if (queue.isEmpty() && bytes <= SMALL_BLOCK_BYTES) {
+      size = SMALL_BLOCK_BYTES;
+    }
+    List<ByteBuf> blocks = new ArrayList<>();
+    try {
+      while (blocks.size() * size < bytes) {
+        blocks.add(allocator.ioBuffer(size, size));
+      }
+      return blocks;
+    } catch (OutOfMemoryError e) {
+      blocks.forEach(ByteBuf::release);
+      throw e;
+    }
   }
 
   private void append(ByteBuf data) {
@@ -72,11 +101,13 @@ final class ReceiveBuffer {
     long taken = 0;
     while (socket != null && !queue.isEmpty() && socket.canTakeMore()) {
       ByteBuf data = queue.removeFirst();
-      queuedBytes -= data.capacity();
+      lastWrittenBytes = data.capacity();
+      queuedBytes -= lastWrittenBytes;
       taken += data.readableBytes();
       socket.write(data);
     }
-    count(queuedBytes + (socket == null ? 0 : socket.pendingBytes()));
+    long pendingBytes = socket == null ? 0 : socket.pendingBytes();
+    count(queuedBytes + (pendingBytes == 0 ? 0 : Math.max(pendingBytes, lastWrittenBytes)));
     return taken;
   }
 

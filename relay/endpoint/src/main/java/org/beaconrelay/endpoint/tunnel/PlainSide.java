@@ -31,8 +31,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** the event loop of its channel, which is also the tunnel's.
 public final class PlainSide extends ChannelInboundHandlerAdapter {
-  /// How long the remaining data can still be sent or read after the peer has aborted.
+  /// How long the data in front of a reset can stand still before it is discarded.
   private static final Duration LAST_DATA_TIMEOUT = Duration.ofSeconds(5);
+
+  /// The same if it is complete, because a FIN came before the reset.
+  private static final Duration COMPLETE_DATA_TIMEOUT = Duration.ofSeconds(30);
 
   static final int ALL = Integer.MAX_VALUE;
 
@@ -88,6 +91,11 @@ public final class PlainSide extends ChannelInboundHandlerAdapter {
     void onWritable(boolean writable);
 
     void flushTunnel();
+
+    /// False while the connection waits for another tunnel.
+    default boolean hasPath() {
+      return true;
+    }
   }
 
   private PlainSide(Channel channel) {
@@ -133,7 +141,9 @@ public final class PlainSide extends ChannelInboundHandlerAdapter {
     for (ByteBuf data = early.poll(); data != null; data = early.poll()) {
       to.sendData(data);
     }
-    if (inputEnded) {
+    if (wasReset) {
+      to.sendReset();
+    } else if (inputEnded) {
       to.sendEnd();
     } else {
       setReading(to.readableBytes());
@@ -199,6 +209,7 @@ public final class PlainSide extends ChannelInboundHandlerAdapter {
     }
     inputEnded = true;
     if (!complete) {
+      wasReset = true;
       if (to != null) {
         to.sendReset();
       }
@@ -249,7 +260,11 @@ public final class PlainSide extends ChannelInboundHandlerAdapter {
     } else if (inputEnded) {
       closeBroken(tunnel);
     } else if (isFirst) {
-      afterSilence(LAST_DATA_TIMEOUT, () -> reads, () -> true, this::resetBoth);
+      afterSilence(
+          isReset ? LAST_DATA_TIMEOUT : COMPLETE_DATA_TIMEOUT,
+          () -> reads,
+          tunnel::hasPath,
+          this::resetBoth);
     }
   }
 
@@ -321,9 +336,28 @@ public final class PlainSide extends ChannelInboundHandlerAdapter {
       setReading(ALL);
 
     } else {
-      afterLastData(this::reset);
+      afterLastData(() -> resetWhenSent(1));
     }
-    afterSilence(LAST_DATA_TIMEOUT, () -> writes, () -> true, channel::close);
+    afterSilence(LAST_DATA_TIMEOUT, this::outputProgress, () -> true, channel::close);
+  }
+
+  /// A reset discards the kernel's send queue.
+  private void resetWhenSent(long pauseMs) {
+    if (Backlog.kernelBytes(channel) == 0) {
+      reset();
+    } else {
+      channel
+          .eventLoop()
+          .schedule(
+              () -> resetWhenSent(Math.min(2 * pauseMs, SILENCE.toMillis())),
+              pauseMs,
+              TimeUnit.MILLISECONDS);
+    }
+  }
+
+  /// A number that changes whenever the other end of the socket takes data.
+  private long outputProgress() {
+    return (writes << Integer.SIZE) + Backlog.bytes(channel) + Backlog.kernelBytes(channel);
   }
 
   /// The peer has aborted the connection, but data still waits. The socket gets that only while it
@@ -331,7 +365,7 @@ public final class PlainSide extends ChannelInboundHandlerAdapter {
   void expectReset() {
     if (!expectsReset) {
       expectsReset = true;
-      afterSilence(LAST_DATA_TIMEOUT, () -> writes, () -> true, this::resetBoth);
+      afterSilence(LAST_DATA_TIMEOUT, this::outputProgress, () -> true, this::resetBoth);
     }
   }
 
@@ -343,15 +377,14 @@ public final class PlainSide extends ChannelInboundHandlerAdapter {
     afterSilence(SILENCE, this::transfers, () -> latest == Latest.WRITTEN, this::reset);
   }
 
-  /// Resets the connection when it has been quiet for so long, unless back-pressure is the reason.
+  /// Resets the connection when it has been quiet for so long, unless data waits or it is ending.
   /// Any thread.
   public static void resetWhenQuiet(Channel channel, Duration time) {
     PlainSide side = channel.pipeline().get(PlainSide.class);
     if (side != null && channel.isRegistered()) { // else it is closing, or has just come
       channel
           .eventLoop()
-          .execute(
-              () -> side.afterSilence(time, side::transfers, side::isUnblocked, side::resetBoth));
+          .execute(() -> side.afterSilence(time, side::transfers, side::isIdle, side::resetBoth));
     }
   }
 
@@ -359,11 +392,15 @@ public final class PlainSide extends ChannelInboundHandlerAdapter {
     return reads + writes;
   }
 
-  private boolean isUnblocked() {
-    return (inputEnded || channel.config().isAutoRead()) && Backlog.bytes(channel) == 0;
+  private boolean isIdle() {
+    return !inputEnded
+        && output == Output.OPEN
+        && channel.config().isAutoRead()
+        && Backlog.bytes(channel) + Backlog.kernelBytes(channel) == 0;
   }
 
   private void resetBoth() {
+    wasReset = true;
     inputEnded = true;
     if (tunnel != null) {
       tunnel.sendReset();

@@ -148,4 +148,9 @@ public final class SharedSide implements Plain, PlainSide.Peer {
   public void flushTunnel() {
     session.flush(connection);
   }
+
+  @Override
+  public boolean hasPath() {
+    return connection.isReady();
+  }
 }

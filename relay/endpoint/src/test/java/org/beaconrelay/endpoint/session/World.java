@@ -39,6 +39,7 @@ final class World {
 
     @Nullable Connection connection;
     @Nullable Last heard;
+    boolean heardEnd;
     boolean reading = true;
     boolean closed;
     boolean lost;
@@ -82,6 +83,7 @@ final class World {
     @Override
     public void end(Last last, int reason) {
       heard = last;
+      heardEnd |= last == Last.END;
       closed |= last.aborts();
     }
 
@@ -503,6 +505,7 @@ final class World {
       require(service.heard == Last.END && service.got == caller.total, caller, service);
     } else if (!caller.hasReset) {
       require(caller.heard != null && hearsReset(caller, service), caller, service);
+      require(caller.heardEnd == service.hasEnded, "wrong end", caller, service);
       require(caller.got == service.written, "lost before a reset", caller, service);
     }
   }
