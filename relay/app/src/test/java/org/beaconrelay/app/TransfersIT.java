@@ -83,6 +83,7 @@ final class TransfersIT {
 
   /// Unix sockets hold little, so the broker has to keep the rest within its real limit of memory.
   @Test
+  @Timeout(value = 5, unit = TimeUnit.MINUTES)
   void readersThatStandStillLoseNothing(Random random) throws Exception {
     random.nextBytes(content);
     int length = 420_000;
@@ -103,12 +104,15 @@ final class TransfersIT {
       bridge.awaitReady();
       broker.awaitReady();
       List<InputStream> answers = new ArrayList<>();
-      for (int i = 0; i < 1_500; i++) {
+      for (int i = 0; i < 2_000; i++) {
         SocketChannel caller = SocketChannel.open(UnixDomainSocketAddress.of(socket));
         caller.write(ByteBuffer.wrap(request(0, length, false)));
         answers.add(Channels.newInputStream(caller));
-        assertThat((byte) answers.getLast().read()).isEqualTo(content[0]);
       }
+      for (InputStream answer : answers) {
+        assertThat((byte) answer.read()).isEqualTo(content[0]);
+      }
+      Thread.sleep(4_000); // while the windows fill
 
       for (InputStream answer : answers) {
         try (answer) {

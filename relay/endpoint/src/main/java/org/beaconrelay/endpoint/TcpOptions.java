@@ -27,8 +27,8 @@ final class TcpOptions {
   private static final int MIN_SEND_BUFFER_BYTES = 16 << 10;
 
   /// With Netty's default allocator, the buffers of readers that stand still keep chunks of several
-  /// times their size, which no budget sees. This one has few arenas and no caches for threads, so
-  /// its overhead does not grow with the number of processors.
+  /// times their size, which no budget sees. This one has few arenas and small caches, so its
+  /// overhead does not grow with the number of processors.
   private static final ByteBufAllocator BUFFERS =
       new PooledByteBufAllocator(
           /* preferDirect= */ true,
@@ -36,7 +36,7 @@ final class TcpOptions {
           /* nDirectArena= */ Math.min(4, Runtime.getRuntime().availableProcessors()),
           PooledByteBufAllocator.defaultPageSize(),
           PooledByteBufAllocator.defaultMaxOrder(),
-          /* smallCacheSize= */ 0,
+          /* smallCacheSize= */ 16 / Runtime.getRuntime().availableProcessors(),
           /* normalCacheSize= */ 0,
           /* useCacheForAllThreads= */ false);
 

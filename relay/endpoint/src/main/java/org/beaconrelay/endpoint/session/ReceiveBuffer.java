@@ -47,7 +47,10 @@ final class ReceiveBuffer {
   /// @param data a slice of what a tunnel has read; released by this buffer
   /// @param isTakenAtOnce whether the socket takes data at the moment
   void add(ByteBuf data, boolean isTakenAtOnce) {
-    if (isTakenAtOnce && queue.isEmpty() && !budget.isCrowded() && !Slices.isWasteful(data)) {
+    if (isTakenAtOnce
+        && queue.isEmpty()
+        && !budget.isCrowded()
+        && (heldBytes == 0 || !Slices.isWasteful(data))) {
       append(data);
       return;
     }
