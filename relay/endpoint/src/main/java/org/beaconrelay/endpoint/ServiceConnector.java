@@ -155,7 +155,7 @@ final class ServiceConnector {
 
   /// Resets a connection that another broker has in the reserve.
   private void reclaimFor(BrokerQuota waiting) {
-    for (Map.Entry<Channel, BrokerQuota> each : borrowed.entrySet()) {
+    for (Map.Entry<Channel, BrokerQuota> each : List.copyOf(borrowed.entrySet())) {
       if (each.getValue() != waiting && borrowed.remove(each.getKey()) != null) {
         events.onProblem(
             "closed a connection: its broker has left no room for others. "
