@@ -28,8 +28,9 @@ final class BrokerQuota {
   /// The fraction of the connections that a broker has to leave to others.
   private static final int RESERVE_DIVISOR = 10;
 
-  /// A broker that cannot share tunnels needs one for each connection, and may have more of those.
-  private static final int UNSHARED_FACTOR = 3;
+  /// Tunnels that take no further caller have a higher limit: a retiring one ends only when its
+  /// successor is there, and a broker that cannot share tunnels needs one for each connection.
+  private static final int TOTAL_FACTOR = 3;
 
   /// The room for one connection.
   ///
@@ -96,11 +97,14 @@ final class BrokerQuota {
     if (tunnels.size() < maxTunnels) {
       return false;
     }
-    return tunnels.size() >= UNSHARED_FACTOR * maxTunnels
-        || tunnels.stream()
-                .filter(tunnel -> tunnel instanceof SharedBridgeTunnel || tunnel.isIdle())
-                .count()
-            >= maxTunnels;
+    return tunnels.size() >= TOTAL_FACTOR * maxTunnels
+        || tunnels.stream().filter(BrokerQuota::takesCallers).count() >= maxTunnels;
+  }
+
+  private static boolean takesCallers(AcceptedTunnel tunnel) {
+    return tunnel instanceof SharedBridgeTunnel shared
+        ? !shared.isRetiring() && !EndToEndTls.isExpiring(shared.channel())
+        : tunnel.isIdle();
   }
 
   /// Counts a session. There can be twice as many as tunnels, because the sessions of a killed

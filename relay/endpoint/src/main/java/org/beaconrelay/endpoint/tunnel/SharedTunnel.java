@@ -48,7 +48,7 @@ public abstract class SharedTunnel extends FrameHandler<SharedFrame> implements 
   private @Nullable Connection receiving;
   private int mostConnections;
   private boolean flushing;
-  private boolean closing;
+  private volatile boolean closing;
   private boolean ended;
   private long receivedNs = System.nanoTime();
   private boolean awaitsConfirm;
@@ -324,6 +324,11 @@ public abstract class SharedTunnel extends FrameHandler<SharedFrame> implements 
             onClose(relayStops);
           }
         });
+  }
+
+  /// Whether this end has asked for another tunnel. Any thread.
+  public final boolean isRetiring() {
+    return closing;
   }
 
   /// Ends the session with all its connections, and this tunnel. Any thread.
