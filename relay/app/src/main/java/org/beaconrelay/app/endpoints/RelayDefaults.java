@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionValues;
@@ -42,6 +44,20 @@ final class RelayDefaults {
       defaults.put(EndpointOptions.RELAY_TLS.key(), "off");
     }
     return defaults;
+  }
+
+  /// Adds the relays and pins of earlier options, unless those trust relays in another way.
+  static Map<String, String> merge(Map<String, String> options, Map<String, String> earlier) {
+    if (!options.keySet().equals(earlier.keySet())) {
+      return options;
+    }
+    Map<String, String> merged = new LinkedHashMap<>(options);
+    merged.replaceAll(
+        (key, values) ->
+            Stream.of((earlier.get(key) + "," + values).split(",", -1))
+                .distinct()
+                .collect(Collectors.joining(",")));
+    return merged;
   }
 
   /// Adds the options that a broker was not given. If it was given one for trust in the relay, only

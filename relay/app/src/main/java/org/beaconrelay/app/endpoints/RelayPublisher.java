@@ -3,10 +3,10 @@ package org.beaconrelay.app.endpoints;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
-import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.endpoint.Bridge;
 import org.beaconrelay.endpoint.EndpointObserver;
 import org.beaconrelay.endpoint.HostPort;
@@ -86,19 +86,18 @@ final class RelayPublisher {
         .toList();
   }
 
-  /// Saves the options if one of these relays is connected for the first time. A configured relay
-  /// that is published already stays, because it may only be down.
+  /// Saves the options if one of these relays is connected for the first time. Nothing is withdrawn
+  /// until all relays have connected: the others may be down, or have a wrong port or pin.
   void publish(List<String> connectedNow) {
     if (!connected.addAll(connectedNow)) {
       return;
     }
+    List<HostPort> working =
+        config.relays().stream().filter(relay -> connected.contains(relay.toString())).toList();
+    Map<String, String> options = RelayDefaults.of(config, working);
     try {
-      String published = folder.relay().getOrDefault(EndpointOptions.RELAYS.key(), "");
-      Set<String> known = new HashSet<>(connected);
-      known.addAll(List.of(published.split(",", -1)));
-      List<HostPort> relays =
-          config.relays().stream().filter(relay -> known.contains(relay.toString())).toList();
-      folder.setRelay(RelayDefaults.of(config, relays));
+      boolean isComplete = working.equals(config.relays());
+      folder.setRelay(isComplete ? options : RelayDefaults.merge(options, folder.relay()));
     } catch (IOException e) {
       onFailure.accept(e);
     }

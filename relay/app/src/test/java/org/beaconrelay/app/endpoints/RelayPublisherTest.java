@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.beaconrelay.app.options.BridgeOptions;
@@ -23,8 +24,12 @@ final class RelayPublisherTest {
     return BridgeFolder.openOrCreate(directory, InstantSource.system());
   }
 
-  private RelayPublisher start(String relays) throws Exception {
-    OptionValues values = Flags.values(BridgeOptions.ALL, "--relay", relays, "--identity", "x");
+  private RelayPublisher start(String relays, String... pins) throws Exception {
+    List<String> flags = new ArrayList<>(List.of("--relay", relays, "--identity", "x"));
+    if (pins.length > 0) {
+      flags.addAll(List.of("--relay-pin", String.join(",", pins)));
+    }
+    OptionValues values = Flags.values(BridgeOptions.ALL, flags.toArray(String[]::new));
     EndpointConfig config = Objects.requireNonNull(EndpointConfig.read(values, Role.BRIDGE));
     RelayPublisher publisher = new RelayPublisher(folder(), config, Assertions::fail);
     publisher.propose();
@@ -51,9 +56,36 @@ final class RelayPublisherTest {
     start("a:1").publish(List.of("a:1"));
     RelayPublisher bridge = start("[::1]:1,wrong:1,c:1");
     bridge.publish(List.of("c:1"));
-    assertPublished("c:1");
+    assertPublished("a:1,c:1");
     bridge.publish(List.of("[::1]:1"));
-    assertPublished("[::1]:1,c:1");
+    assertPublished("a:1,c:1,[::1]:1");
+  }
+
+  /// The relay that does not connect may be the old one with a typing error.
+  @Test
+  void withdrawsRelaysAndPinsWhenAllRelaysHaveConnected() throws Exception {
+    String a = "a".repeat(64);
+    String b = "b".repeat(64);
+    String c = "c".repeat(64);
+    start("a:1,b:1", a, b).publish(List.of("a:1", "b:1"));
+    RelayPublisher bridge = start("a:1,b:2", a, c);
+
+    bridge.publish(List.of("a:1"));
+    assertThat(folder().relay())
+        .containsEntry("relay", "a:1,b:1")
+        .containsEntry("relay-pin", String.join(",", a, b, c));
+
+    bridge.publish(List.of("b:2"));
+    assertThat(folder().relay())
+        .containsEntry("relay", "a:1,b:2")
+        .containsEntry("relay-pin", String.join(",", a, c));
+  }
+
+  @Test
+  void keepsNoPinIfTheBridgeHasNone() throws Exception {
+    start("a:1", "a".repeat(64)).publish(List.of("a:1"));
+    start("a:1,down:1").publish(List.of("a:1"));
+    assertPublished("a:1");
   }
 
   @Test
