@@ -377,8 +377,8 @@ public final class PlainSide extends ChannelInboundHandlerAdapter {
     afterSilence(SILENCE, this::transfers, () -> latest == Latest.WRITTEN, this::reset);
   }
 
-  /// Resets the connection when it has been quiet for so long, unless data waits or it is ending.
-  /// Any thread.
+  /// Resets the connection when it has been quiet for so long, unless data waits or the socket has
+  /// sent its FIN. Any thread.
   public static void resetWhenQuiet(Channel channel, Duration time) {
     PlainSide side = channel.pipeline().get(PlainSide.class);
     if (side != null && channel.isRegistered()) { // else it is closing, or has just come
@@ -394,7 +394,7 @@ public final class PlainSide extends ChannelInboundHandlerAdapter {
 
   private boolean isIdle() {
     return !inputEnded
-        && output == Output.OPEN
+        && output != Output.ENDING
         && channel.config().isAutoRead()
         && Backlog.bytes(channel) + Backlog.kernelBytes(channel) == 0;
   }

@@ -90,6 +90,16 @@ final class PlainSideTest {
     assertThat(sent).containsOnly("RESET");
   }
 
+  /// As in a pool, after the service has closed a connection that was not used.
+  @Test
+  void aConnectionThatHasGotItsEndCanBeIdle() {
+    side.attach(tunnel);
+    side.end();
+    PlainSide.resetWhenQuiet(socket, Duration.ofSeconds(1));
+    passAMinute();
+    assertThat(socket.isOpen()).isFalse();
+  }
+
   @Test
   void aConnectionWhoseAnswerIsOnItsWayIsNotIdle() {
     side.attach(tunnel);
