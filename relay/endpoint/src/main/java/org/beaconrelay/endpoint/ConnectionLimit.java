@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Limits the number of concurrent connections of an endpoint. Further ones wait until another one
-/// has ended.
+/// has ended, and enter in the order of their arrival.
 ///
 /// **Thread:** any.
 final class ConnectionLimit {
@@ -26,7 +26,7 @@ final class ConnectionLimit {
     this.limit = limit;
     this.waitTimeout = waitTimeout;
     this.events = events;
-    this.room = new Semaphore(limit);
+    this.room = new Semaphore(limit, true);
   }
 
   int open() {
@@ -46,7 +46,7 @@ final class ConnectionLimit {
   ///
   /// @return null if it is within the limit, otherwise why not
   @Nullable String enter() throws InterruptedException {
-    if (room.tryAcquire()) {
+    if (tryEnter()) {
       return null;
     }
     if (!waitingRoom.tryAcquire()) {
