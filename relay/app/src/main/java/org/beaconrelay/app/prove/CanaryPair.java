@@ -75,7 +75,10 @@ final class CanaryPair implements AutoCloseable {
             List.of(
                 () -> pair.send(pair.bridge, minBytes), () -> pair.send(pair.broker, minBytes)));
     pair.receiving =
-        start(List.of(() -> pair.receive(pair.broker), () -> pair.receive(pair.bridge)));
+        start(
+            List.of(
+                () -> receive(pair.broker.getInputStream(), pair.batch),
+                () -> receive(pair.bridge.getInputStream(), pair.batch)));
     return pair;
   }
 
@@ -137,13 +140,16 @@ final class CanaryPair implements AutoCloseable {
     return sentBytes;
   }
 
-  private long receive(CountingSocket socket) throws IOException {
-    InputStream in = socket.getInputStream();
+  /// Reads to the end, and returns the number of bytes.
+  ///
+  /// @throws IOException unless they are whole batches
+  static long receive(InputStream in, byte[] batch) throws IOException {
     byte[] received = new byte[batch.length];
     long receivedBytes = 0;
-    while (in.readNBytes(received, 0, received.length) == received.length) {
-      requireSent(received, batch);
-      receivedBytes += received.length;
+    int length;
+    while ((length = in.readNBytes(received, 0, received.length)) > 0) {
+      requireSent(length == batch.length ? received : Arrays.copyOf(received, length), batch);
+      receivedBytes += length;
     }
     return receivedBytes;
   }
