@@ -1,6 +1,7 @@
 package org.beaconrelay.perf.compare;
 
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -11,7 +12,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.beaconrelay.perf.MeasuredProcess;
 import org.beaconrelay.perf.pairs.ForwardedPairs;
@@ -28,6 +31,10 @@ public record Contender(
   private static final int STOP_TIMEOUT_S = 5;
   private static final int POLL_MS = 20;
   private static final String OUTPUT = "output.log";
+  private static final int FIRST_PORT = 10_000;
+  private static final int PORTS = 20_000;
+  private static final AtomicInteger nextPort =
+      new AtomicInteger(ThreadLocalRandom.current().nextInt(PORTS));
 
   /// Starts the relay, and waits until a pair can be opened through it.
   ///
@@ -81,10 +88,18 @@ public record Contender(
     }
   }
 
+  /// Never the same one twice, and below the ports that Linux gives to other sockets meanwhile
+  /// (ip_local_port_range, ip(7)).
   private static InetSocketAddress freeAddress() throws IOException {
-    try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return (InetSocketAddress) probe.getLocalSocketAddress();
+    for (int tries = 0; tries < PORTS; tries++) {
+      int port = FIRST_PORT + nextPort.getAndIncrement() % PORTS;
+      try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+        return (InetSocketAddress) probe.getLocalSocketAddress();
+      } catch (BindException _) {
+        // in use: try the next
+      }
     }
+    throw new IOException("no free port from %d on".formatted(FIRST_PORT));
   }
 
   private void awaitReady() throws IOException, InterruptedException {
