@@ -6,7 +6,13 @@ on:
 permissions: {}
 
 jobs:
+  test:
+    uses: ./.github/workflows/test.yml
+    permissions:
+      contents: read
+
   build:
+    needs: test
     strategy:
       matrix:
         # Each architecture on a machine of its own, because a class-data archive is made by the runtime that uses it.

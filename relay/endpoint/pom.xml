@@ -12,6 +12,11 @@
 
   <name>Beacon Relay: bridge, broker, certificates</name>
 
+  <properties>
+    <!-- Tracks every buffer for BufferLeaks, and records only where it was allocated. -->
+    <test.moduleArgs>-Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Djunit.jupiter.extensions.autodetection.enabled=true</test.moduleArgs>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.beaconrelay</groupId>

@@ -103,42 +103,38 @@
     </dependency>
   </dependencies>
 
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <executions>
-          <!-- Repeats the tests that depend on the transport, with io_uring. -->
-          <execution>
-            <id>io_uring</id>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
-            <configuration>
-              <systemPropertyVariables>
-                <beacon.transport>IO_URING</beacon.transport>
-              </systemPropertyVariables>
-              <reportNameSuffix>io_uring</reportNameSuffix>
-              <excludes>
-                <exclude>**/WakeUpAllocationIT*</exclude>
-                <!-- These are about what is decided after a message was read, or within TLS. -->
-                <exclude>**/AccessIT*</exclude>
-                <exclude>**/AdmissionIT*</exclude>
-                <exclude>**/CensusIT*</exclude>
-                <exclude>**/ClientCertificateIT*</exclude>
-                <exclude>**/HostileTlsIT*</exclude>
-                <exclude>**/LimitIT*</exclude>
-                <exclude>**/LinkRecordIT*</exclude>
-                <exclude>**/Proof*IT*</exclude>
-                <exclude>**/RelayAddressIT*</exclude>
-                <exclude>**/TlsAbuseIT*</exclude>
-              </excludes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
+  <profiles>
+    <profile>
+      <id>ci</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <!-- Repeats the integration tests with io_uring. -->
+              <execution>
+                <id>io_uring</id>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+                <configuration>
+                  <systemPropertyVariables>
+                    <beacon.transport>IO_URING</beacon.transport>
+                  </systemPropertyVariables>
+                  <reportNameSuffix>io_uring</reportNameSuffix>
+                  <excludes>
+                    <!-- No fuzz target has a transport. -->
+                    <exclude>**/FuzzIT*</exclude>
+                    <exclude>**/WakeUpAllocationIT*</exclude>
+                  </excludes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

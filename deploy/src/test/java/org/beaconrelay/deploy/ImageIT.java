@@ -6,14 +6,20 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
+import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Relay, bridge and broker run from the container image, and a client downloads a file through
 /// them.
+@Needs(
+    value = {"podman", "runc", "iptables", "catatonit", "python3", "curl"},
+    root = true)
+@Tag("system")
 final class ImageIT {
   private static final String FILE = "http://127.0.0.1:9002/file";
 

@@ -1,7 +1,6 @@
 package org.beaconrelay.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,13 +16,8 @@ record Podman(Path folder, String image) implements AutoCloseable {
   private static final String NAMESPACE = "beacon-image";
 
   static Podman start(Path folder, Release release) throws IOException, InterruptedException {
-    for (String tool : List.of("podman", "runc", "iptables", "catatonit")) {
-      assumeThat(Run.of(folder, "which", tool).exitCode()).as("which " + tool).isZero();
-    }
     removeNetwork(folder); // if an earlier run was killed
-    assumeThat(Run.of(folder, "ip", "netns", "add", NAMESPACE).exitCode())
-        .as("ip netns add, which needs root")
-        .isZero();
+    assertThat(Run.of(folder, "ip", "netns", "add", NAMESPACE).exitCode()).isZero();
     Podman podman = new Podman(folder, "localhost/beacon:" + release.version());
     podman.runInNetwork("ip", "link", "set", "lo", "up");
     podman.run("load", "--input=" + release.image());

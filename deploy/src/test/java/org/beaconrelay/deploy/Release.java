@@ -1,7 +1,6 @@
 package org.beaconrelay.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +17,7 @@ record Release(Path tree) {
 
   /// Makes them, unless they are up to date.
   static Release make() throws IOException, InterruptedException {
-    assumeThat(PROJECT.resolve("relay/app/target/beacon.jar")).as("packaged program").exists();
+    assertThat(PROJECT.resolve("relay/app/target/beacon.jar")).as("packaged program").exists();
     Run assemble = Run.of(PROJECT, "deploy/assemble", ARCHITECTURE);
     assertThat(assemble.exitCode()).as(assemble.output()).isZero();
     try (Stream<Path> trees = Files.list(PROJECT.resolve("target/release/" + ARCHITECTURE))) {

@@ -1,7 +1,6 @@
 package org.beaconrelay.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,11 +8,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.stream.Stream;
+import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The packages as people use them.
+@Needs({"dpkg-deb", "python3", "unzip", "openssl"})
 final class ReleaseIT {
   private static Release release;
 
@@ -55,10 +56,8 @@ final class ReleaseIT {
 
   /// The demo runs relay, bridge and broker.
   @Test
+  @Needs(value = "unshare", root = true)
   void debianPackageNeedsNothingButLibcAndShell() throws Exception {
-    assumeThat(Run.of(folder, "unshare", "--mount", "true").exitCode())
-        .as("exit code of `unshare --mount`, which needs root")
-        .isZero();
     Path root = Files.createDirectory(folder.resolve("root"));
     run("dpkg-deb", "--extract", release.debianPackage().toString(), root.toString());
 

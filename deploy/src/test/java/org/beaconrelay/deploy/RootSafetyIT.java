@@ -1,10 +1,10 @@
 package org.beaconrelay.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,6 +12,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Root runs no installed file that another user can change, and writes nothing in the directory of
 /// a service. The scripts of the packages run in a chroot, without systemd.
+@Needs(
+    value = {"dpkg-deb", "python3", "unzip"},
+    root = true)
 final class RootSafetyIT {
   private static Release release;
 
@@ -19,9 +22,6 @@ final class RootSafetyIT {
 
   @BeforeAll
   static void make() throws IOException, InterruptedException {
-    assumeThat(Run.of(Release.PROJECT, "sh", "-c", "chroot / true").exitCode())
-        .as("exit code of `chroot`, which needs root")
-        .isZero();
     release = Release.make();
   }
 

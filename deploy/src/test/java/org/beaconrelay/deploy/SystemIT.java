@@ -1,10 +1,11 @@
 package org.beaconrelay.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.beaconrelay.testing.Needs;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -15,34 +16,29 @@ final class SystemIT {
     assertThat(run.exitCode()).as(run.output()).isZero();
   }
 
-  private static void assumeRootAnd(String... tools) throws IOException, InterruptedException {
-    assumeThat(Run.of(Release.PROJECT, "id", "-u").output()).as("id -u").isEqualTo("0\n");
-    for (String tool : tools) {
-      assumeThat(Run.of(Release.PROJECT, "which", tool).exitCode()).as("which " + tool).isZero();
-    }
-  }
-
   /// The systemd units pair, restart after a kill, reload, keep a download through a restart of the
   /// relay, and write nothing outside their own folders. No service can read the files of another.
   /// They survive a rollback to a package in which all share a user, and the upgrade from there.
   @Test
   @Timeout(600) // the script bounds itself
+  @Needs(
+      value = {"mmdebstrap", "systemd-nspawn"},
+      root = true)
   void unitsWorkInDebian() throws Exception {
-    assumeRootAnd("mmdebstrap", "systemd-nspawn");
     check("boot/run", Release.make().debianPackage());
   }
 
   /// The archive needs no other program, and can be installed twice.
   @Test
+  @Needs(value = "mmdebstrap", root = true)
   void archiveWorksInAMinimalDebian() throws Exception {
-    assumeRootAnd("mmdebstrap");
     check("boot/minimal", Release.make().archive());
   }
 
   /// The charts install a relay, a bridge and a broker. An upgrade of each fails no request.
   @Test
-  void chartsWorkInKubernetes() throws Exception {
-    assumeRootAnd(
+  @Needs(
+      value = {
         "containerd",
         "runc",
         "podman",
@@ -53,7 +49,11 @@ final class SystemIT {
         "helm",
         "etcd",
         "coredns",
-        "cnitool");
+        "cnitool"
+      },
+      root = true)
+  @Tag("system")
+  void chartsWorkInKubernetes() throws Exception {
     check("cluster/run", Release.make().image());
   }
 }

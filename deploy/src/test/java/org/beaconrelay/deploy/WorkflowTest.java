@@ -20,6 +20,8 @@ final class WorkflowTest {
               .filter(Files::isRegularFile)
               .flatMap(WorkflowTest::lines)
               .filter(line -> line.matches("[\\s-]*[\"']?uses\\b.*"))
+              .filter(
+                  line -> !line.matches(" *uses: \\./\\.github/workflows/\\w+\\.yml")) // our own
               .toList();
       assertThat(uses)
           .isNotEmpty()

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.List;
+import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.Test;
 
 /// Short runs of the Python tools.
+@Needs("python3")
 final class PythonToolsIT {
   private static List<String> rows(String... command) throws IOException, InterruptedException {
     Process tool =

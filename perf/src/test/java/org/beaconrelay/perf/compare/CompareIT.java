@@ -2,7 +2,6 @@ package org.beaconrelay.perf.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,28 +9,24 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.beaconrelay.perf.Figure;
 import org.beaconrelay.perf.MeasuredRun;
 import org.beaconrelay.perf.MeasuredRuns;
 import org.beaconrelay.perf.ToolCommand;
 import org.beaconrelay.perf.load.LoadRunner;
 import org.beaconrelay.perf.load.Scenario;
+import org.beaconrelay.testing.Needs;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Every contender, with each kind of load.
+@Tag("slow")
 final class CompareIT {
   private static final Path PEERS = Path.of("peers");
   private static final Map<String, String> BRIEFLY = Map.of("warmup", "0.5s", "duration", "1s");
-
-  private static void assumeInstalled(String program) {
-    assumeThat(Stream.of("/usr/bin", "/usr/sbin").map(folder -> Path.of(folder, program)))
-        .as(program + " is installed")
-        .anyMatch(Files::exists);
-  }
 
   private static Map<Figure, Double> run(
       Contender contender, String scenario, Map<String, String> changes)
@@ -42,9 +37,9 @@ final class CompareIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"beacon-epoll, java", "haproxy, haproxy", "nginx, nginx", "go, go"})
-  void runsTheSameLoadThroughEachContender(String name, String program) throws Exception {
-    assumeInstalled(program);
+  @ValueSource(strings = {"beacon-epoll", "haproxy", "nginx", "go"})
+  @Needs({"haproxy", "nginx", "go"})
+  void runsTheSameLoadThroughEachContender(String name) throws Exception {
     try (Contender relay = Contender.start(PEERS, name, List.of(), Duration.ZERO)) {
       for (String scenario : List.of("bulk-both", "messages", "churn", "connections")) {
         assertThat(run(relay, scenario, BRIEFLY)).as(scenario).containsKey(Figure.MEMORY);
@@ -53,9 +48,9 @@ final class CompareIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"chain-beacon, java", "chain-stunnel, stunnel", "chain-ssh, sshd"})
-  void runsTheSameLoadThroughEachChain(String name, String program) throws Exception {
-    assumeInstalled(program);
+  @ValueSource(strings = {"chain-beacon", "chain-stunnel", "chain-ssh"})
+  @Needs({"haproxy", "stunnel", "sshd"})
+  void runsTheSameLoadThroughEachChain(String name) throws Exception {
     try (Contender chain = Contender.start(PEERS, name, List.of(), Duration.ZERO)) {
       for (String scenario : List.of("bulk", "requests", "connections")) {
         assertThat(run(chain, scenario, BRIEFLY)).as(scenario).containsKey(Figure.MEMORY);

@@ -19,12 +19,14 @@ import org.beaconrelay.perf.ToolCommand;
 import org.beaconrelay.perf.compare.Contender;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Loads against the packaged relay.
+@Tag("slow")
 final class LoadIT {
   private Contender relay;
 

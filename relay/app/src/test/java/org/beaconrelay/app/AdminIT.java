@@ -38,13 +38,16 @@ import org.beaconrelay.testing.InfoHashes;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.TestLink;
 import org.beaconrelay.testing.TestPair;
+import org.beaconrelay.testing.Tools;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The admin port of the packaged relay.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("slow")
 final class AdminIT {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final Pattern LABEL = Pattern.compile("[{,]([a-z_]+)=");
@@ -347,7 +350,7 @@ final class AdminIT {
   @Test
   void disclosesTheNumberOfUnwrittenRecords() throws Exception {
     Path log = folder.resolve("fifo");
-    Programs.run(folder, Programs.find("mkfifo"), "-m", "600", log.toString());
+    Programs.run(folder, Tools.find("mkfifo"), "-m", "600", log.toString());
     try (RelayJar relay = relay("--connection-log", log.toString())) {
       assertThat(disclose(relay).out()).endsWith("\nIt keeps nothing about closed ones.");
       TestPair.open(relay.address()).close();

@@ -15,6 +15,7 @@ import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.server.Addresses;
 import org.beaconrelay.testing.InfoHashes;
+import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.TestLink;
 import org.beaconrelay.testing.TestPair;
 import org.junit.jupiter.api.Test;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The status page in a browser.
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Needs("chromium")
 final class AdminPageIT {
   private static final String POLLED_TWICE = "document.documentElement?.dataset.polls >= 2";
 

@@ -1,7 +1,6 @@
 package org.beaconrelay.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -52,7 +51,7 @@ class BeaconProcess implements AutoCloseable {
   }
 
   private static ProcessBuilder command(List<String> launcher, List<String> arguments) {
-    assumeThat(JAR).as("the packaged program").exists();
+    assertThat(JAR).as("the packaged program").exists();
     Path config = JAR.resolve("../../../../native-config").normalize();
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -121,7 +120,8 @@ class BeaconProcess implements AutoCloseable {
   ///
   /// @param name as kill(1) takes it: `HUP`
   void signal(String name) throws IOException, InterruptedException {
-    Process kill = new ProcessBuilder("kill", "-" + name, String.valueOf(process.pid())).start();
+    Process kill =
+        new ProcessBuilder("sh", "-c", "kill -s %s %d".formatted(name, process.pid())).start();
     assertThat(kill.waitFor()).isZero();
   }
 

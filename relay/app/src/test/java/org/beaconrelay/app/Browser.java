@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.beaconrelay.testing.Patience;
+import org.beaconrelay.testing.Tools;
 import org.jspecify.annotations.Nullable;
 
 /// A page in Chromium without a window, controlled through the DevTools protocol.
@@ -43,7 +44,7 @@ final class Browser implements AutoCloseable {
   Browser(Path folder, URI page, String... options) throws Exception {
     Path profile = Files.createTempDirectory(folder, "profile");
     log = profile.resolve("messages");
-    List<String> command = new ArrayList<>(List.of(Programs.find("chromium")));
+    List<String> command = new ArrayList<>(List.of(Tools.find("chromium")));
     command.addAll(
         List.of(
             "--headless",

@@ -1,7 +1,6 @@
 package org.beaconrelay.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,10 +9,12 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The class-data archive that the launcher makes for the packaged program.
+@Tag("slow")
 final class ClassDataArchiveIT {
   private static final Path CONFIG = Path.of("../../native-config").toAbsolutePath().normalize();
   private static final Path JAR = Path.of("target/beacon.jar").toAbsolutePath().normalize();
@@ -23,7 +24,7 @@ final class ClassDataArchiveIT {
 
   @BeforeAll
   static void makeArchive() throws IOException, InterruptedException {
-    assumeThat(JAR).as("the packaged program").exists();
+    assertThat(JAR).as("the packaged program").exists();
     Programs.run(folder, CONFIG.resolve("archive-classes").toString());
   }
 

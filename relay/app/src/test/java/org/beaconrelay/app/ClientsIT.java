@@ -22,10 +22,13 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSocket;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.endpoint.pki.SelfSigned;
+import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.StablePorts;
+import org.beaconrelay.testing.Tools;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The recipes of docs/clients.md: unmodified clients check the certificate of a service, whose
 /// only name is that of the service, while they connect to a broker.
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Tag("slow")
 final class ClientsIT {
   private static final String NAME = "store.example.com";
   private static final int GSS_REQUEST = 80_877_104;
@@ -58,7 +62,7 @@ final class ClientsIT {
   }
 
   private String run(String... command) throws Exception {
-    command[0] = Programs.find(command[0]);
+    command[0] = Tools.find(command[0]);
     return Programs.run(folder, command);
   }
 
@@ -101,7 +105,7 @@ final class ClientsIT {
         Programs.startServer(
             folder,
             port,
-            Programs.find("nginx"),
+            Tools.find("nginx"),
             "-p",
             folder + "/",
             "-c",
@@ -114,6 +118,7 @@ final class ClientsIT {
   // ---- HTTP
 
   @Test
+  @Needs({"curl", "nginx"})
   void curlConnectsToTheBrokerAndAsksForTheService() throws Exception {
     int service = startNginx();
     try (ThroughRelay way = ThroughRelay.to(service, folder)) {
@@ -144,6 +149,7 @@ final class ClientsIT {
   }
 
   @Test
+  @Needs("nginx")
   void javaReadsNamesFromAHostsFile() throws Exception {
     int service = startNginx();
     KeyStore trusted = KeyStore.getInstance("PKCS12");
@@ -212,8 +218,8 @@ final class ClientsIT {
   }
 
   @Test
+  @Needs("psql")
   void psqlVerifiesTheNameOfTheService() throws Exception {
-    Programs.find("psql");
     try (ServerSocket service = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
         ThroughRelay way = ThroughRelay.to(service.getLocalPort(), folder)) {
       FutureTask<Void> serving =
@@ -238,8 +244,9 @@ final class ClientsIT {
   // ---- Vault
 
   @Test
+  @Needs("vault")
   void vaultChecksTheNameOfItsVariable() throws Exception {
-    String vault = Programs.find("vault");
+    String vault = Tools.find("vault");
     int service = StablePorts.next();
     Files.writeString(
         folder.resolve("vault.hcl"),

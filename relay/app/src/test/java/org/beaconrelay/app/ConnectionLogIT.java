@@ -2,7 +2,6 @@ package org.beaconrelay.app;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,10 +26,13 @@ import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.InfoHashes;
+import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.TestLink;
 import org.beaconrelay.testing.TestPair;
+import org.beaconrelay.testing.Tools;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// The connection log of the packaged relay.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("slow")
 final class ConnectionLogIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -324,11 +327,12 @@ final class ConnectionLogIT {
 
   /// A limit on the file size acts like a disk that accepts only part of a batch.
   @Test
+  @Needs("prlimit")
   void writesOnlyWholeLinesWhenTheDiskFillsUp() throws Exception {
     int pairs = 20;
     try (RelayJar relay = relay()) {
       Programs.run(
-          temporary, Programs.find("prlimit"), "--pid=" + relay.figures().pid(), "--fsize=5000");
+          temporary, Tools.find("prlimit"), "--pid=" + relay.figures().pid(), "--fsize=5000");
       for (int i = 0; i < pairs; i++) {
         try (TestPair pair = TestPair.open(relay.address())) {
           pair.exchange();
@@ -354,7 +358,7 @@ final class ConnectionLogIT {
 
   @Test
   void survivesAPipeWithoutReader() throws Exception {
-    Programs.run(folder, Programs.find("mkfifo"), "-m", "600", log.toString());
+    Programs.run(folder, Tools.find("mkfifo"), "-m", "600", log.toString());
     try (RelayJar relay = relay()) {
       for (int i = 0; i < 10; i++) {
         try (TestPair pair = TestPair.open(relay.address())) {
@@ -496,7 +500,7 @@ final class ConnectionLogIT {
     Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("r-xr-xr-x"));
     List<String> withoutPrivileges =
         System.getProperty("user.name").equals("root")
-            ? List.of(Programs.find("setpriv"), "--bounding-set=-all", "--inh-caps=-all")
+            ? List.of(Tools.find("setpriv"), "--bounding-set=-all", "--inh-caps=-all")
             : List.of();
     try (RelayJar relay =
         RelayJar.startBy(
@@ -516,8 +520,8 @@ final class ConnectionLogIT {
   }
 
   @Test
+  @Needs(value = "setpriv", root = true)
   void saysThatTheLogMayNotBeRead() throws Exception {
-    assumeThat(Files.getAttribute(folder, "unix:uid")).as("the user; this needs root").isEqualTo(0);
     Path closed = Files.createDirectory(folder.resolve("closed"));
     Files.setPosixFilePermissions(closed, PosixFilePermissions.fromString("rwx------"));
     for (Path open : List.of(temporary, folder)) {

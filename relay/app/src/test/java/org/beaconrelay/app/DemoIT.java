@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.testing.Patience;
+import org.beaconrelay.testing.Tools;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,9 +43,10 @@ final class DemoIT {
   }
 
   @Test
+  @Tag("slow")
   void leavesNoProcessBehind() throws Exception {
     String variable = "DEMO_FOLDER=" + folder; // inherited by all its processes
-    List<String> launcher = List.of(Programs.find("env"), variable);
+    List<String> launcher = List.of(Tools.find("env"), variable);
     try (BeaconProcess demo = BeaconProcess.start(launcher, folder, List.of("demo"))) {
       Patience.until(Duration.ofSeconds(20), "a process of the demo", () -> isAnyWith(variable));
       demo.awaitEnd();

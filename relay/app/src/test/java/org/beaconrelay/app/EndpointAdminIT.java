@@ -22,12 +22,14 @@ import org.beaconrelay.app.admin.ProcessMetrics;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The admin port of the packaged bridge and broker, and `beacon status`.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("slow")
 final class EndpointAdminIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -24,9 +24,11 @@ import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.endpoint.pki.CertificateAuthority;
 import org.beaconrelay.endpoint.pki.SelfSigned;
 import org.beaconrelay.endpoint.pki.Validity;
+import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.StablePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// The packaged bridge and broker, each a process, with a packaged relay between them.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("slow")
 final class EndpointIT {
   private static final int LENGTH = 1 << 20;
   private static final int TIMEOUT_MS = 30_000;
@@ -200,6 +203,7 @@ final class EndpointIT {
 
   /// A bridge needs descriptors to read whether a broker was revoked.
   @Test
+  @Needs("prlimit")
   void connectionsLeaveTheBridgeSomeDescriptors() throws Exception {
     List<String> arguments =
         new ArrayList<>(
@@ -353,6 +357,7 @@ final class EndpointIT {
   }
 
   @Test
+  @Needs("openssl")
   void showsNamesToTheRelayOnlyIfAllowed() throws Exception {
     TestPki.create(folder)
         .issue("bridge", "extendedKeyUsage=serverAuth", "subjectAltName=DNS:store.prod.svc");

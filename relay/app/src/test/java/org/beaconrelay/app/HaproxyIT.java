@@ -13,10 +13,12 @@ import java.time.Duration;
 import java.util.List;
 import org.beaconrelay.app.log.JsonLine;
 import org.beaconrelay.protocol.RejectReason;
+import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.StablePorts;
 import org.beaconrelay.testing.TestLink;
 import org.beaconrelay.testing.TestPair;
+import org.beaconrelay.testing.Tools;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// HAProxy in front of the relay passes on the addresses of clients with the PROXY protocol.
 @Timeout(120)
+@Needs("haproxy")
 final class HaproxyIT {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
   @TempDir private Path folder;
@@ -32,7 +35,7 @@ final class HaproxyIT {
   @ValueSource(
       strings = {"send-proxy", "send-proxy-v2", "send-proxy-v2 proxy-v2-options unique-id"})
   void usesTheAddressesOfTheClients(String option) throws Exception {
-    String haproxy = Programs.find("haproxy");
+    String haproxy = Tools.find("haproxy");
     Path log = folder.resolve("connections.log");
     try (RelayJar relay =
         RelayJar.ready(

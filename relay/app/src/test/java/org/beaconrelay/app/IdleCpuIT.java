@@ -14,12 +14,14 @@ import org.beaconrelay.server.link.Waiting;
 import org.beaconrelay.testing.InfoHashes;
 import org.beaconrelay.testing.TestLink;
 import org.beaconrelay.testing.TestPair;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// An idle relay uses almost no CPU time, whatever state its links are in.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("slow")
 final class IdleCpuIT {
   private static final int PAIRS = 500;
   private static final int OF_EACH_KIND = 20;

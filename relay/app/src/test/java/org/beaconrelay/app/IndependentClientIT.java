@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.testing.InfoHashes;
+import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Endpoints that share no code with the relay: Python's ssl, which is OpenSSL, on a socket and on
 /// memory BIOs (docs/protocol.md, section 6).
+@Needs("python3")
 final class IndependentClientIT {
   private static final Path PROGRAM =
       Path.of("../testing/src/main/python/tls_endpoint.py").toAbsolutePath().normalize();

@@ -1,7 +1,6 @@
 package org.beaconrelay.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -15,9 +14,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `-Dbeacon.seconds=600` renews certificates for ten minutes under load, and `-Dbeacon.rounds=100`
 /// kills the broker a hundred times.
 @Timeout(value = 1, unit = TimeUnit.HOURS)
+@Tag("slow")
 final class InvitationIT {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final int SERVICE_USER = 47_110;
@@ -149,8 +151,8 @@ final class InvitationIT {
 
   /// Root works on the identity of a service whose user it is not.
   @Test
+  @Needs(value = "setpriv", root = true)
   void rootActsAsTheOwnerOfTheIdentity() throws Exception {
-    assumeThat(Files.getAttribute(folder, "unix:uid")).as("the user; this needs root").isEqualTo(0);
     Path bridge = Files.createDirectory(folder.resolve("bridge"));
     Files.setAttribute(bridge, "unix:uid", SERVICE_USER);
     startBridge();
@@ -174,8 +176,8 @@ final class InvitationIT {
 
   /// Such as the directory of a service, which belongs to its user.
   @Test
+  @Needs(value = "setpriv", root = true)
   void saysThatTheIdentityMayNotBeRead() throws Exception {
-    assumeThat(Files.getAttribute(folder, "unix:uid")).as("the user; this needs root").isEqualTo(0);
     startBridge();
     Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
     List<String> somebody = List.of("setpriv", "--reuid=" + SERVICE_USER, "--clear-groups");

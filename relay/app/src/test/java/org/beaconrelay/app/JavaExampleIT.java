@@ -7,10 +7,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The program of docs/java-library.md, as it is printed there, with the library alone.
+@Tag("slow")
 final class JavaExampleIT {
   private static final String JAVA =
       Path.of(System.getProperty("java.home"), "bin/java").toString();

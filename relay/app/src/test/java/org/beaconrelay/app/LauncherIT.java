@@ -1,16 +1,17 @@
 package org.beaconrelay.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// `beacon` of a checkout whose folder has a space, a colon and an umlaut in its name.
+@Tag("slow")
 final class LauncherIT {
   private static final Path ROOT = ProjectFiles.root().toAbsolutePath().normalize();
 
@@ -22,7 +23,7 @@ final class LauncherIT {
   /// Without sources. The jar comes last, so that it counts as built.
   @BeforeAll
   static void copyCheckout() throws Exception {
-    assumeThat(ROOT.resolve("relay/app/target/beacon.jar")).as("the packaged program").exists();
+    assertThat(ROOT.resolve("relay/app/target/beacon.jar")).as("the packaged program").exists();
     EndpointFiles.make(parent);
     run(
         """

@@ -1,7 +1,6 @@
 package org.beaconrelay.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
@@ -17,16 +16,18 @@ import java.util.jar.JarOutputStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import javax.tools.ToolProvider;
+import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Programs that were written for the first release of the Java library still compile and run.
+@Needs("git")
 final class LibraryApiIT {
   private static final String FIRST_RELEASE = "aa1252a4d158470a505fee6c0a38d82c25db2c21";
 
   @TempDir private Path folder;
 
-  /// Compiles the sources of the first release. Skips the test in a checkout without history.
+  /// Compiles the sources of the first release.
   private Path firstRelease() throws Exception {
     Path sources = Files.createDirectory(folder.resolve("sources"));
     Process git =
@@ -55,7 +56,7 @@ final class LibraryApiIT {
     try (Stream<Path> files = Files.walk(sources)) {
       files.map(Path::toString).filter(file -> file.endsWith(".java")).forEach(arguments::add);
     }
-    assumeThat(arguments).as("the first release is in the history").hasSizeGreaterThan(6);
+    assertThat(arguments).as("the first release is in the history").hasSizeGreaterThan(6);
     assertThat(
             ToolProvider.getSystemJavaCompiler()
                 .run(null, null, null, arguments.toArray(String[]::new)))

@@ -13,15 +13,18 @@ import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.InfoHashes;
+import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.SourceAddresses;
 import org.beaconrelay.testing.TestLink;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The limits and access lists of the packaged relay.
 @Timeout(120)
+@Tag("slow")
 final class LimitsIT {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -91,6 +94,9 @@ final class LimitsIT {
   }
 
   @Test
+  @Needs(
+      value = {"ip", "sysctl"},
+      root = true)
   void rejectsDeniedNetworks() throws Exception {
     InetAddress denied = SourceAddresses.next().getAddress();
     try (RelayJar relay =

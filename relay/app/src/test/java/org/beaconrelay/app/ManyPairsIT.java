@@ -1,7 +1,6 @@
 package org.beaconrelay.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.InfoHashes;
+import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.ProcessFigures;
 import org.beaconrelay.testing.TestLink;
 import org.beaconrelay.testing.TestPair;
@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// As many pairs as the usual descriptor limit allows, and then more links.
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Needs("prlimit")
 final class ManyPairsIT {
   private static final int DESCRIPTOR_LIMIT = 20_000;
   private static final int PAIRS = 9_000;
@@ -30,7 +31,7 @@ final class ManyPairsIT {
 
   @Test
   void servesNineThousandPairsUnderTheUsualLimit() throws Exception {
-    assumeThat(ProcessFigures.ofThis().maxDescriptors())
+    assertThat(ProcessFigures.ofThis().maxDescriptors())
         .as("the descriptor limit of this test")
         .isGreaterThanOrEqualTo(DESCRIPTOR_LIMIT);
     List<String> limited =

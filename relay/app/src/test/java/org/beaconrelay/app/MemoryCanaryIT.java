@@ -15,6 +15,7 @@ import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.InfoHashes;
 import org.beaconrelay.testing.TestLink;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// As a control, the same search must find them in a relay that copies.
 @Timeout(120)
+@Tag("slow")
 class MemoryCanaryIT {
   private static final int CANARY_BYTES = 32;
 

@@ -4,12 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Mutual TLS 1.3 of a program that knows nothing of Beacon, end to end through a relay.
 @Timeout(180)
+@Needs("openssl")
 class MutualTlsIT {
   private static final long GIB = 1L << 30;
 

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -16,6 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A network that silently drops all packets for a while.
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Needs(
+    value = {"ip", "sysctl", "python3", "curl"},
+    root = true)
 final class NetworkLossIT {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
   private static final int CUT_SECONDS = 20;

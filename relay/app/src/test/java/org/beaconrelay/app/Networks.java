@@ -1,10 +1,9 @@
 package org.beaconrelay.app;
 
-import static org.assertj.core.api.Assumptions.assumeThat;
-
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.beaconrelay.testing.Tools;
 
 /// Hosts with a router between them, each a network namespace, so that a test can cut the network:
 /// packets are dropped silently. Needs root; without it, the test is skipped.
@@ -25,9 +24,6 @@ final class Networks implements AutoCloseable {
   ///
   /// @param folder where commands run
   static Networks make(Path folder, String... hosts) throws Exception {
-    assumeThat(Programs.run(folder, Programs.find("id"), "-u").strip())
-        .as("the user ID: only root can make network namespaces")
-        .isEqualTo("0");
     Networks networks = new Networks(folder);
     try {
       networks.add("router");
@@ -85,7 +81,7 @@ final class Networks implements AutoCloseable {
 
   /// The prefix that makes a command run on a host.
   List<String> at(String host) {
-    return List.of(Programs.find("ip"), "netns", "exec", prefix + host);
+    return List.of(Tools.find("ip"), "netns", "exec", prefix + host);
   }
 
   /// Runs a command on a host.
@@ -118,7 +114,7 @@ final class Networks implements AutoCloseable {
   }
 
   private void ip(String... arguments) throws Exception {
-    List<String> command = new ArrayList<>(List.of(Programs.find("ip")));
+    List<String> command = new ArrayList<>(List.of(Tools.find("ip")));
     command.addAll(List.of(arguments));
     Programs.run(folder, command.toArray(String[]::new));
   }

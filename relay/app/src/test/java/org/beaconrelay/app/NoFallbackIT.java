@@ -1,19 +1,21 @@
 package org.beaconrelay.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.beaconrelay.app.terminal.ExitCode;
+import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.TestPair;
+import org.beaconrelay.testing.Tools;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// docs/trust-model.md, rule 8: where splice(2) is forbidden the relay does not quietly copy.
 @Timeout(120)
+@Needs("python3")
 final class NoFallbackIT {
   private static final Path WITHOUT_SYSCALL =
       Path.of("../testing/src/main/python/without_syscall.py").toAbsolutePath().normalize();
@@ -25,8 +27,8 @@ final class NoFallbackIT {
 
   private static List<String> withoutSplice() {
     String number = SPLICE.getOrDefault(System.getProperty("os.arch"), "");
-    assumeThat(number).as("the number of splice(2) here").isNotEmpty();
-    return List.of(Programs.find("python3"), WITHOUT_SYSCALL.toString(), number);
+    assertThat(number).as("the number of splice(2) here").isNotEmpty();
+    return List.of(Tools.find("python3"), WITHOUT_SYSCALL.toString(), number);
   }
 
   @Test

@@ -12,8 +12,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.beaconrelay.server.rendezvous.WaitingLink;
+import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.TestLink;
+import org.beaconrelay.testing.Tools;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// docs/trust-model.md, rules 1, 2 and 5, for the packaged relay with default settings: it writes
 /// down nothing about links, and forgets them once they are closed.
 @Timeout(180)
+@Tag("slow")
 final class NoTraceIT {
   private static final int ROUNDS = 10;
 
@@ -45,7 +49,7 @@ final class NoTraceIT {
 
   /// Starts the relay in a folder of its own, which is also its HOME and TMPDIR.
   private List<String> atHome() {
-    return List.of(Programs.find("env"), "--chdir=" + home, "HOME=" + home, "TMPDIR=" + home);
+    return List.of(Tools.find("env"), "--chdir=" + home, "HOME=" + home, "TMPDIR=" + home);
   }
 
   /// The same with more JVM options, after the usual ones.
@@ -53,7 +57,7 @@ final class NoTraceIT {
     List<String> launcher = new ArrayList<>(atHome());
     launcher.addAll(
         List.of(
-            Programs.find("sh"),
+            Tools.find("sh"),
             "-c",
             "java=$1 options=$2; shift 2; exec \"$java\" \"$options\" "
                 + String.join(" ", options)
@@ -99,12 +103,13 @@ final class NoTraceIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Needs("strace")
   void printsNothingAboutLinksAndWritesNoFile(boolean tls) throws Exception {
     Path calls = folder.resolve("calls");
     List<String> launcher = new ArrayList<>(atHome());
     launcher.addAll(
         List.of(
-            Programs.find("strace"),
+            Tools.find("strace"),
             "-f",
             "--seccomp-bpf",
             "-qq",

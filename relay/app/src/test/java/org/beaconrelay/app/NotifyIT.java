@@ -7,10 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.beaconrelay.app.terminal.ExitCode;
+import org.beaconrelay.testing.Needs;
+import org.beaconrelay.testing.Tools;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What services report to systemd: sd_notify(3).
+@Needs("python3")
 final class NotifyIT {
   @TempDir private Path folder;
 
@@ -50,7 +53,7 @@ final class NotifyIT {
   private static long monotonicUs() throws Exception {
     Process python =
         new ProcessBuilder(
-                Programs.find("python3"),
+                Tools.find("python3"),
                 "-c",
                 "import time; print(time.clock_gettime_ns(time.CLOCK_MONOTONIC) // 1000)")
             .start();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.beaconrelay.testing.Tools;
 
 /// Receives the state of a service, as systemd does. Line ends in messages are replaced by spaces.
 ///
@@ -25,7 +26,7 @@ public final class NotifySocket implements AutoCloseable {
   public static NotifySocket bind(String name) throws IOException {
     NotifySocket socket =
         new NotifySocket(
-            new ProcessBuilder(Programs.find("python3"), PROGRAM.toString(), name)
+            new ProcessBuilder(Tools.find("python3"), PROGRAM.toString(), name)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start());
     assertThat(socket.next()).isEqualTo("bound");

@@ -2,7 +2,6 @@ package org.beaconrelay.app;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -11,9 +10,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.beaconrelay.testing.Patience;
 
 /// Runs other programs, such as servers and clients.
@@ -21,19 +18,6 @@ public final class Programs {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private Programs() {}
-
-  /// The path of a program. If it is not installed, the test is skipped.
-  static String find(String name) {
-    String path = System.getenv().getOrDefault("PATH", "") + ":/usr/sbin:/usr/local/sbin";
-    List<String> found =
-        Stream.of(path.split(":", -1))
-            .map(directory -> Path.of(directory, name))
-            .filter(Files::isExecutable)
-            .map(Path::toString)
-            .toList();
-    assumeThat(found).as(name + " is installed").isNotEmpty();
-    return found.getFirst();
-  }
 
   /// Starts a server, and waits until it listens.
   ///

@@ -1,7 +1,6 @@
 package org.beaconrelay.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +10,9 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.beaconrelay.app.terminal.ExitCode;
+import org.beaconrelay.testing.Needs;
+import org.beaconrelay.testing.Tools;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `beacon prove` with relays for which the claims are true, and with some for which they are
 /// false.
 @Timeout(300)
+@Tag("slow")
 final class ProveIT {
   private static final Pattern VERDICT = Pattern.compile("\"verdict\": \"([A-Z ]+)\"");
   private static final Path NATIVE_CONFIG =
@@ -66,8 +69,8 @@ final class ProveIT {
   }
 
   @Test
+  @Needs("strace")
   void provesEveryClaim() throws Exception {
-    Programs.find("strace");
     Outcome outcome = prove(List.of());
     assertThat(outcome.err()).as(outcome.out()).isEmpty();
     assertThat(outcome.exitCode()).isEqualTo(ExitCode.OK);
@@ -95,8 +98,8 @@ final class ProveIT {
   }
 
   @Test
+  @Needs({"strace", "python3"})
   void detectsARelayThatCopies() throws Exception {
-    Programs.find("strace");
     Path report = folder.resolve("report.json");
     Outcome outcome =
         prove(
@@ -116,8 +119,8 @@ final class ProveIT {
   }
 
   @Test
+  @Needs("strace")
   void needsARelayThatCopiesAsControl() throws Exception {
-    Programs.find("strace");
     Outcome outcome =
         prove(List.of(), "--json", "--program", programThatReplaces("copy", "splice"));
     assertThat(outcome.exitCode()).isEqualTo(ExitCode.FAILURE);
@@ -139,12 +142,12 @@ final class ProveIT {
 
   /// An unprivileged process may read the memory of its children.
   @Test
+  @Needs(
+      value = {"strace", "setpriv"},
+      root = true)
   void needsNoPrivileges() throws Exception {
-    assumeThat(System.getProperty("user.name")).as("who runs the tests").isEqualTo("root");
-    String setpriv = Programs.find("setpriv");
-    Programs.find("strace");
+    String setpriv = Tools.find("setpriv");
     Outcome outcome = prove(List.of(setpriv, "--reuid=65534", "--regid=65534", "--clear-groups"));
-    assumeThat(outcome.err()).as("the program is readable").doesNotContain("Unable to access");
     assertThat(outcome.out()).containsPattern(" user +nobody\n").endsWith("4 of 4 claims");
     assertThat(outcome.exitCode()).isEqualTo(ExitCode.OK);
   }

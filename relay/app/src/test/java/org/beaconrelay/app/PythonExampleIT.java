@@ -6,10 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The endpoint in Python at the end of docs/protocol.md, as it is printed there.
+@Needs("python3")
 final class PythonExampleIT {
   private static final List<String> CONVERSATION =
       """

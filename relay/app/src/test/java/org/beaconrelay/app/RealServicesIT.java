@@ -6,20 +6,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.endpoint.pki.SelfSigned;
+import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.StablePorts;
+import org.beaconrelay.testing.Tools;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -29,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Unmodified services through bridge, relay and broker: nginx over HTTPS with curl, and Redis with
 /// its own client.
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Needs({"nginx", "curl", "redis-server", "redis-cli"})
 final class RealServicesIT {
   private static final long GIBIBYTE = 1L << 30;
   private static final int REQUESTS = 200;
@@ -49,7 +49,7 @@ final class RealServicesIT {
 
   /// @return its port
   private int startNginx() throws Exception {
-    String nginx = Programs.find("nginx");
+    String nginx = Tools.find("nginx");
     KeyedCertificate own =
         SelfSigned.make("store", List.of("store.example"), InstantSource.system());
     Files.writeString(folder.resolve("store.pem"), own.certificatePem());
@@ -111,7 +111,7 @@ final class RealServicesIT {
 
   private static String[] command(List<String> client, String... arguments) {
     List<String> command = new ArrayList<>(client);
-    command.set(0, Programs.find(client.getFirst()));
+    command.set(0, Tools.find(client.getFirst()));
     command.addAll(List.of(arguments));
     return command.toArray(String[]::new);
   }
@@ -119,12 +119,14 @@ final class RealServicesIT {
   @Test
   void carriesAGibibyteEachWay() throws Exception {
     int port = startNginx();
-    String sent = writeRandom(folder.resolve("www/large"));
+    Path large = writeRandom(folder.resolve("www/large"));
+    Path got = folder.resolve("got");
     try (ThroughRelay way = ThroughRelay.to(port, folder)) {
       curl(way, "--output", "got", "https://store.example/large");
-      assertThat(hashOf(folder.resolve("got"))).isEqualTo(sent);
+      assertThat(Files.mismatch(large, got)).isEqualTo(-1);
+      Files.delete(large);
       curl(way, "--upload-file", "got", "https://store.example/put");
-      assertThat(hashOf(folder.resolve("www/put"))).isEqualTo(sent);
+      assertThat(Files.mismatch(got, folder.resolve("www/put"))).isEqualTo(-1);
       assertQuiet(way);
     }
   }
@@ -165,29 +167,18 @@ final class RealServicesIT {
     }
   }
 
-  private static String writeRandom(Path file) throws Exception {
-    MessageDigest digest = MessageDigest.getInstance("SHA-256");
+  /// Random pieces of one block, because a gibibyte of random numbers takes longer than the test.
+  private static Path writeRandom(Path file) throws IOException {
     Random random = new Random(7);
-    byte[] block = new byte[1 << 20];
+    int pieceBytes = 1 << 20;
+    byte[] block = new byte[2 * pieceBytes];
+    random.nextBytes(block);
     try (OutputStream out = Files.newOutputStream(file)) {
-      for (long written = 0; written < GIBIBYTE; written += block.length) {
-        random.nextBytes(block);
-        digest.update(block);
-        out.write(block);
+      for (long written = 0; written < GIBIBYTE; written += pieceBytes) {
+        out.write(block, random.nextInt(pieceBytes), pieceBytes);
       }
     }
-    return HexFormat.of().formatHex(digest.digest());
-  }
-
-  private static String hashOf(Path file) throws Exception {
-    MessageDigest digest = MessageDigest.getInstance("SHA-256");
-    byte[] block = new byte[1 << 20];
-    try (InputStream in = Files.newInputStream(file)) {
-      for (int length = in.read(block); length >= 0; length = in.read(block)) {
-        digest.update(block, 0, length);
-      }
-    }
-    return HexFormat.of().formatHex(digest.digest());
+    return file;
   }
 
   private static void assertQuiet(ThroughRelay way) {
@@ -200,7 +191,7 @@ final class RealServicesIT {
 
   /// @return its port
   private int startRedis() throws IOException {
-    String redis = Programs.find("redis-server");
+    String redis = Tools.find("redis-server");
     int port = StablePorts.next();
     server =
         Programs.startServer(

@@ -20,12 +20,14 @@ import org.beaconrelay.endpoint.enrol.BrokerMembership;
 import org.beaconrelay.endpoint.enrol.Invitation;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Wrong relay options at a bridge do not cut off its brokers.
 @Timeout(180)
+@Tag("slow")
 final class RelayChangeIT {
   private static final String WRONG_PIN = "12".repeat(32);
 

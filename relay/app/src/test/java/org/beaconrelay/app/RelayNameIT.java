@@ -8,12 +8,14 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The host name of a relay. Here, a file replaces DNS.
 @Timeout(120)
+@Tag("slow")
 final class RelayNameIT {
   @TempDir private Path folder;
 

@@ -14,13 +14,17 @@ import org.beaconrelay.protocol.Frame;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.protocol.Role;
+import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.TestLink;
+import org.beaconrelay.testing.Tools;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The packaged relay as a process.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("slow")
 final class RelayProcessIT {
   private static final InfoHash INFO_HASH = InfoHash.ofHex("5a17".repeat(16));
   private static final InfoHash OTHER_INFO_HASH = InfoHash.ofHex("c0de".repeat(16));
@@ -130,8 +134,9 @@ final class RelayProcessIT {
   }
 
   @Test
+  @Needs("prlimit")
   void warnsOfALowDescriptorLimit() throws Exception {
-    List<String> fewDescriptors = List.of(Programs.find("prlimit"), "--nofile=4096:4096");
+    List<String> fewDescriptors = List.of(Tools.find("prlimit"), "--nofile=4096:4096");
     try (RelayJar relay = RelayJar.readyBy(fewDescriptors, folder)) {
       relay.awaitErr("beacon: warning: host: descriptor limit is 4096: ");
       relay.awaitErr(" set LimitNOFILE=1048576 (ulimit -n)");
@@ -141,10 +146,11 @@ final class RelayProcessIT {
   // ---- where a sandbox forbids a system call
 
   private static List<String> without(int syscall) {
-    return List.of(Programs.find("python3"), WITHOUT_SYSCALL.toString(), String.valueOf(syscall));
+    return List.of(Tools.find("python3"), WITHOUT_SYSCALL.toString(), String.valueOf(syscall));
   }
 
   @Test
+  @Needs("python3")
   void runsOnEpollWhereIoUringIsForbidden() throws Exception {
     try (RelayJar relay =
             RelayJar.readyBy(without(IO_URING_SETUP), folder, "--drain-timeout=100ms");
@@ -162,6 +168,7 @@ final class RelayProcessIT {
   }
 
   @Test
+  @Needs("python3")
   void saysThatIoUringIsForbidden() throws Exception {
     try (RelayJar relay =
         RelayJar.startBy(without(IO_URING_SETUP), folder, "--transport", "io_uring")) {

@@ -13,6 +13,7 @@ import java.security.cert.X509Certificate;
 import java.util.concurrent.TimeUnit;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.endpoint.RelayTrust;
+import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// The outer TLS of the packaged relay, as the openssl program sees it.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Needs("openssl")
 final class RelayTlsIT {
   @TempDir private Path folder;
 

@@ -15,10 +15,12 @@ import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.endpoint.pki.SelfSigned;
 import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// SIGHUP makes services reload their files, and never stops them.
+@Tag("slow")
 final class ReloadIT {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final Duration LIFETIME = Duration.ofDays(90);

@@ -13,12 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.testing.StablePorts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Parts that operators replace one after another, while callers continue.
 @Timeout(120)
+@Tag("slow")
 final class ReplacedPartsIT {
   @TempDir private Path folder;
 

@@ -21,6 +21,7 @@ import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.InfoHashes;
+import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.Seeded;
 import org.beaconrelay.testing.TestLink;
@@ -28,6 +29,7 @@ import org.beaconrelay.testing.TestPair;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -36,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Three relay processes that act as one. Each test leaves all three running.
 @ExtendWith(Seeded.class)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("slow")
 final class ReplicasIT {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -192,6 +195,7 @@ final class ReplicasIT {
 
   /// docs/trust-model.md, "Between replicas".
   @Test
+  @Needs("openssl")
   void tellsOtherReplicasInfoHashesButNoAddress() throws Exception {
     InfoHash infoHash = InfoHashes.random();
     byte[] wanted = new byte[InfoHash.LENGTH];

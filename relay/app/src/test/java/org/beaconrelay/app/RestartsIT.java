@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.beaconrelay.app.Deployment.LongRequest;
 import org.beaconrelay.app.Deployment.Party;
+import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 ///
 /// `-Dbeacon.rounds=200` makes this a soak test of a thousand rounds. The time until each answer is
 /// summarized in `target/restarts.txt`.
+@Needs(
+    value = {"ip", "sysctl", "python3", "curl"},
+    root = true)
 final class RestartsIT {
   private static final int ROUNDS = Integer.getInteger("beacon.rounds", 4);
 

@@ -1,18 +1,19 @@
 package org.beaconrelay.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The packaged program where /proc/sys has no files, as in gVisor.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Needs(value = "unshare", root = true)
 final class SandboxIT {
   private static final List<String> LAUNCHER =
       List.of(
@@ -22,9 +23,6 @@ final class SandboxIT {
 
   @Test
   void relayBridgeAndBrokerStart() throws Exception {
-    assumeThat(Programs.run(folder, Programs.find("id"), "-u").strip())
-        .as("the user ID: only root can hide files")
-        .isEqualTo("0");
     EndpointFiles files = EndpointFiles.make(folder);
     try (RelayJar relay = RelayJar.readyBy(LAUNCHER, folder, "--admin", "127.0.0.1:0")) {
       for (String role : List.of("bridge", "broker")) {

@@ -7,25 +7,28 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.StablePorts;
+import org.beaconrelay.testing.Tools;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Squid is the only way to the relay. It requires a login, and only it resolves the relay's name.
 @Timeout(120)
+@Needs({"squid", "openssl"})
 final class SquidIT {
   private static final String RELAY = "relay.corp.invalid";
 
   @TempDir private Path folder;
 
   private Process startSquid(int port, int relayPort) throws Exception {
-    String squid = Programs.find("squid");
+    String squid = Tools.find("squid");
     Path login = Path.of("/usr/lib/squid/basic_ncsa_auth");
     Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
     Files.writeString(
         folder.resolve("users"),
-        "jane:" + Programs.run(folder, Programs.find("openssl"), "passwd", "-apr1", "s:cr@t"));
+        "jane:" + Programs.run(folder, Tools.find("openssl"), "passwd", "-apr1", "s:cr@t"));
     Files.writeString(folder.resolve("hosts"), "127.0.0.1 %s\n".formatted(RELAY));
     Path config =
         Files.writeString(

@@ -21,12 +21,14 @@ import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.TestCertificates.Issued;
 import org.beaconrelay.testing.TestLink;
 import org.beaconrelay.testing.TestProver;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Nobody can impersonate the bridge at a relay with default settings.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("slow")
 final class StrangersIT {
   private static final int CALLERS = 100;
   private static final int TIMEOUT_MS = 10_000;

@@ -2,6 +2,7 @@ package org.beaconrelay.app;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,11 +22,13 @@ import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.StablePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A second process of each service takes over from the first one, as systemd starts it at a
 /// restart.
+@Tag("slow")
 final class SuccessionIT {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
@@ -182,7 +185,7 @@ final class SuccessionIT {
   void anOldProcessEndsWithItsService() throws Exception {
     startReady("relay");
     startReady("bridge");
-    BeaconProcess broker = startReady("broker");
+    BeaconProcess broker = startReady("broker", "--drain-timeout", "1s");
     InetSocketAddress address = broker.readyLine().address();
     try (Socket open = new Socket(address.getAddress(), address.getPort())) {
       BeaconProcess next = startReady("broker");
@@ -193,7 +196,7 @@ final class SuccessionIT {
         }
       }
       Files.delete(folder.resolve("run-broker"));
-      assertThat(open.getInputStream().read()).as("an idle connection ends").isNegative();
+      assertThatThrownBy(open.getInputStream()::read).hasMessage("Connection reset");
       assertEnds(broker);
     }
   }

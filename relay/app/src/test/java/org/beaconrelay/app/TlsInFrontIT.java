@@ -7,7 +7,9 @@ import java.util.List;
 import org.beaconrelay.endpoint.RelayTrust;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.endpoint.pki.SelfSigned;
+import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.StablePorts;
+import org.beaconrelay.testing.Tools;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// A load balancer has the certificate and terminates TLS. The relay behind it has `--tls off`.
 /// Both load balancers accept only clients that send the relay's name (SNI).
 @Timeout(120)
+@Needs({"haproxy", "nginx"})
 final class TlsInFrontIT {
   private static final String HAPROXY =
       """
@@ -70,7 +73,7 @@ final class TlsInFrontIT {
           Programs.startServer(
               folder,
               port,
-              Programs.find(program),
+              Tools.find(program),
               program.equals("haproxy") ? "-f" : "-c",
               config.toString());
       try (EchoThroughEndpoints pinned =

@@ -24,6 +24,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.beaconrelay.testing.Seeded;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -84,6 +85,7 @@ final class TransfersIT {
   /// Unix sockets hold little, so the broker has to keep the rest within its real limit of memory.
   @Test
   @Timeout(value = 5, unit = TimeUnit.MINUTES)
+  @Tag("slow")
   void readersThatStandStillLoseNothing(Random random) throws Exception {
     random.nextBytes(content);
     int length = 420_000;

@@ -11,12 +11,14 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.beaconrelay.testing.TestPair;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// All bytes that are sent before a FIN arrive before the FIN, and a reset arrives as a reset.
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("slow")
 final class TruncationIT {
   private static final int STREAMS_AT_ONCE = 12;
 

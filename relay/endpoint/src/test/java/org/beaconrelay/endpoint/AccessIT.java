@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.protocol.Role;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -32,6 +33,7 @@ final class AccessIT {
   }
 
   @Test
+  @Tag("slow")
   void theCertificateOfTheTunnelDecides() throws Exception {
     try (RawRig rig = new RawRig()) {
       rig.startBridge(TestServer.start(TestServer::echo));
@@ -51,6 +53,7 @@ final class AccessIT {
   }
 
   @Test
+  @Tag("slow")
   void aBrokerGivesNoCallerToABridgeWhoseCertificateHasExpired() throws Exception {
     try (RawRig rig = new RawRig()) {
       Broker broker = rig.startBroker();
@@ -71,6 +74,7 @@ final class AccessIT {
   }
 
   @Test
+  @Tag("slow")
   void aBridgeThatWasReplacedStartsNoConnection() throws Exception {
     try (RawRig rig = new RawRig()) {
       Bridge bridge = rig.startBridge(TestServer.start(TestServer::echo));

@@ -32,6 +32,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.Seeded;
 import org.beaconrelay.testing.StablePorts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.Parameter;
@@ -104,6 +105,7 @@ final class BridgeBrokerIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("slow")
   void carries64MebibytesEachWayAtOnce(boolean tls, Random random) throws Exception {
     byte[] piece = new byte[MIB + 1];
     random.nextBytes(piece);
@@ -260,6 +262,7 @@ final class BridgeBrokerIT {
   /// A caller that closes its socket sends a FIN, and a reset only when it gets more data. The
   /// broker can notice them one after the other or at once, so there are several callers.
   @Test
+  @Tag("slow")
   void aServiceCannotSendToCallersThatHaveClosed() throws Exception {
     int callers = 20;
     CountDownLatch stopped = new CountDownLatch(callers);
@@ -375,6 +378,7 @@ final class BridgeBrokerIT {
   }
 
   @Test
+  @Tag("slow")
   void aCallerThatDoesNotReadStopsTheService() throws Exception {
     BlockingQueue<Socket> atService = new LinkedBlockingQueue<>();
     try (RelayFixture relay = RelayFixture.start(true);
@@ -387,6 +391,7 @@ final class BridgeBrokerIT {
   }
 
   @Test
+  @Tag("slow")
   void aServiceThatDoesNotReadStopsTheCaller() throws Exception {
     BlockingQueue<Socket> atService = new LinkedBlockingQueue<>();
     try (RelayFixture relay = RelayFixture.start(true);
@@ -473,6 +478,7 @@ final class BridgeBrokerIT {
   }
 
   @Test
+  @Tag("slow")
   void aThousandConnectionsInARowLeaveNothingBehind() throws Exception {
     try (RelayFixture relay = RelayFixture.start(false);
         TestServer service = TestServer.start(TestServer::echo);

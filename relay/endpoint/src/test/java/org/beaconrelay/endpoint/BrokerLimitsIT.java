@@ -9,11 +9,13 @@ import static org.beaconrelay.endpoint.RawPeer.open;
 
 import java.io.IOException;
 import java.security.KeyPair;
+import java.time.Duration;
 import java.util.List;
 import org.beaconrelay.endpoint.pki.CertificateAuthority;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.Patience;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +46,7 @@ final class BrokerLimitsIT {
   }
 
   @Test
+  @Tag("slow")
   void helloAndEnrolmentHaveADeadline() throws Exception {
     try (RawRig rig = new RawRig()) {
       rig.startBridge(TestServer.start(TestServer::echo), new ChangingRules());
@@ -71,6 +74,22 @@ final class BrokerLimitsIT {
     }
   }
 
+  /// A tunnel with connections ends only when its successor is there.
+  @Test
+  void aBrokerAtItsLimitCanReplaceTunnelsThatExpire() throws Exception {
+    try (RawRig rig = new RawRig()) {
+      rig.startBridge(TestServer.start(TestServer::echo), new ChangingRules(), 10, 1);
+      RawPeer old = rig.rawBroker(IDENTITIES.ca().issueBroker(Duration.ofSeconds(50)));
+      byte[] id = old.greet();
+
+      RawPeer renewed = rig.rawBroker(IDENTITIES.broker());
+
+      assertThat(renewed.greet(id)).isEqualTo(id);
+      assertThat(renewed.reachesService(1)).isTrue();
+      assertThatThrownBy(rig::rawSession).isInstanceOf(IOException.class);
+    }
+  }
+
   @Test
   void limitsTheSessionsOfEachBroker() throws Exception {
     try (RawRig rig = new RawRig()) {
@@ -89,6 +108,7 @@ final class BrokerLimitsIT {
   }
 
   @Test
+  @Tag("slow")
   void idleTunnelsGiveWayWhenTheRelayAllowsNoMoreLinks() throws Exception {
     try (RawRig rig = new RawRig(RelayFixture.withAddressLimit(12))) {
       rig.startBridge(TestServer.start(TestServer::echo));
@@ -116,6 +136,7 @@ final class BrokerLimitsIT {
   }
 
   @Test
+  @Tag("slow")
   void aBrokerThatWasAloneGivesTheReserveBack() throws Exception {
     try (RawRig rig = new RawRig()) {
       rig.startBridge(TestServer.start(TestServer::echo), new ChangingRules(), 10, 2);

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.beaconrelay.testing.Patience;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -120,6 +121,7 @@ final class ConnectionLimitIT {
 
   /// A false broker could ask for any number of them through one tunnel.
   @Test
+  @Tag("slow")
   void aBridgeRefusesConnectionsWhenTooManyWait() throws Exception {
     List<Socket> callers = new ArrayList<>();
     try (RelayFixture relay = RelayFixture.start(false);

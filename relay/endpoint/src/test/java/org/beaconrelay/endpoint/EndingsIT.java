@@ -16,6 +16,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.beaconrelay.testing.Patience;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.Parameter;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ParameterizedClass(name = "shared tunnels: {0}")
 @ValueSource(booleans = {true, false})
 @ExtendWith(LeakCheck.class)
+@Tag("slow")
 final class EndingsIT {
   private final BlockingQueue<Socket> atService = new LinkedBlockingQueue<>();
   @Parameter private boolean shares;

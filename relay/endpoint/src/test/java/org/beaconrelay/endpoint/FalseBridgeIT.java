@@ -19,6 +19,7 @@ import javax.net.ssl.SSLSocket;
 import org.beaconrelay.client.RelayLink;
 import org.beaconrelay.protocol.Announce;
 import org.beaconrelay.protocol.Role;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// A relay pairs a broker with links that announce as bridges but cannot prove it.
 @ExtendWith(LeakCheck.class)
+@Tag("slow")
 final class FalseBridgeIT {
   private static final String SECRET = "the caller's secret";
 

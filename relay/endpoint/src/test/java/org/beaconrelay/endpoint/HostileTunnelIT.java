@@ -26,6 +26,7 @@ import org.beaconrelay.endpoint.tunnel.Tunnel;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Peers that have proved their identity, and then break the protocol of the tunnel, in both of its
 /// versions.
 @ExtendWith(LeakCheck.class)
+@Tag("slow")
 final class HostileTunnelIT {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 

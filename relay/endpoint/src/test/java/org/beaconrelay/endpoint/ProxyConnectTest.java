@@ -12,6 +12,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,22 +24,31 @@ final class ProxyConnectTest {
   /// The events of the next handler in the pipeline.
   private final List<String> seen = new ArrayList<>();
 
-  private EmbeddedChannel connect(String credentials) {
-    return new EmbeddedChannel(
-        new ProxyConnect(new HttpProxy(PROXY, credentials), RELAY),
-        new ChannelInboundHandlerAdapter() {
-          @Override
-          public void channelActive(ChannelHandlerContext context) {
-            seen.add("active");
-          }
+  private final List<EmbeddedChannel> channels = new ArrayList<>();
 
-          @Override
-          public void channelRead(ChannelHandlerContext context, Object message) {
-            ByteBuf bytes = (ByteBuf) message;
-            seen.add(bytes.toString(ISO_8859_1));
-            bytes.release();
-          }
-        });
+  @AfterEach
+  void releaseRequests() {
+    channels.forEach(EmbeddedChannel::releaseOutbound);
+  }
+
+  private EmbeddedChannel connect(String credentials) {
+    channels.add(
+        new EmbeddedChannel(
+            new ProxyConnect(new HttpProxy(PROXY, credentials), RELAY),
+            new ChannelInboundHandlerAdapter() {
+              @Override
+              public void channelActive(ChannelHandlerContext context) {
+                seen.add("active");
+              }
+
+              @Override
+              public void channelRead(ChannelHandlerContext context, Object message) {
+                ByteBuf bytes = (ByteBuf) message;
+                seen.add(bytes.toString(ISO_8859_1));
+                bytes.release();
+              }
+            }));
+    return channels.getLast();
   }
 
   private static String sent(EmbeddedChannel channel) {

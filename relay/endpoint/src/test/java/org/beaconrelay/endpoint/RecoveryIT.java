@@ -23,6 +23,7 @@ import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.Seeded;
 import org.beaconrelay.testing.StablePorts;
 import org.beaconrelay.testing.TestLink;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -261,6 +262,7 @@ final class RecoveryIT {
 
   /// Closes both at a random time. LeakCheck verifies that no socket or thread is left.
   @Test
+  @Tag("slow")
   void canBeClosedAtAnyMoment(Random random) throws Exception {
     try (RelayFixture relay = RelayFixture.start(true);
         TestServer service = TestServer.start(TestServer::echo)) {

@@ -14,6 +14,7 @@ import java.util.List;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.endpoint.tunnel.BrokerTunnel;
 import org.beaconrelay.protocol.Role;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Replaces the certificate of an endpoint while it runs.
@@ -83,6 +84,7 @@ final class RenewalIT {
 
   /// A tunnel ends a minute before its certificate expires, but not before there is another one.
   @Test
+  @Tag("slow")
   void connectionsStayInAnExpiringTunnelWhileNoRelayTakesLinks() throws Exception {
     KeyedCertificate expiring = IDENTITIES.ca().issueBroker(Duration.ofSeconds(62));
     try (RelayFixture relay = RelayFixture.start(true);

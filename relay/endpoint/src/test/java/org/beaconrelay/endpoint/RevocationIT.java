@@ -9,6 +9,7 @@ import java.net.SocketException;
 import java.time.Duration;
 import java.util.List;
 import org.beaconrelay.testing.Patience;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -81,6 +82,7 @@ final class RevocationIT {
   }
 
   @Test
+  @Tag("slow")
   void accessEndsIfTheRecordStaysUnreadable() throws Exception {
     ChangingRules rules = new ChangingRules();
     try (RawRig rig = new RawRig()) {

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.StablePorts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -48,6 +49,7 @@ final class StatusIT {
 
   /// Reports it once, not once for each link.
   @Test
+  @Tag("slow")
   void reportsALostRelayOnceAndItsReturn() throws Exception {
     int port = StablePorts.next();
     RelayFixture first = RelayFixture.startAt(port, false);
@@ -83,6 +85,7 @@ final class StatusIT {
   }
 
   @Test
+  @Tag("slow")
   void reportsAServiceThatIsStartedLater() throws Exception {
     TestServer gone = TestServer.startAt(StablePorts.next(), TestServer::echo);
     gone.close();
@@ -115,6 +118,7 @@ final class StatusIT {
 
   /// Its backlog is full, because it accepts nothing.
   @Test
+  @Tag("slow")
   void reportsAServiceThatHangs() throws Exception {
     List<Socket> clients = new ArrayList<>();
     try (ServerSocket hanging = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

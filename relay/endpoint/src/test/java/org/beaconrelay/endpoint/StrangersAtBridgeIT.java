@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.TestLink;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -124,6 +125,7 @@ final class StrangersAtBridgeIT {
   /// connections.
   @ParameterizedTest
   @CsvSource({"false,false", "false,true", "true,false"})
+  @Tag("slow")
   void aBrokerConnectsDespiteTwentyStrangersPerSecond(boolean proof, boolean silent)
       throws Exception {
     try (RelayFixture relay = RelayFixture.plain(proof);
@@ -171,6 +173,7 @@ final class StrangersAtBridgeIT {
   }
 
   @Test
+  @Tag("slow")
   void theServiceNeverHasMoreConnectionsThanAllowed() throws Exception {
     AtomicInteger open = new AtomicInteger();
     AtomicInteger most = new AtomicInteger();

@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.beaconrelay.server.metrics.Counter;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.Seeded;
 import org.beaconrelay.testing.StablePorts;
@@ -122,12 +123,20 @@ final class SurvivingConnectionsIT {
       List<Future<Long>> conversations = start(threads, rig, random, enough);
       Patience.until(PATIENCE, "all are open", () -> rig.bridge.openConnections() == CONNECTIONS);
       Thread.sleep(random.nextInt(1_000));
-      one.close();
-      Thread.sleep(1_000);
+      long movesBefore = rig.broker.status().sessions().moves();
+      (carriedBytes(one) > carriedBytes(other) ? one : other).close();
+      Patience.until(
+          PATIENCE,
+          "connections of the closed relay have moved",
+          () -> rig.broker.status().sessions().moves() > movesBefore);
       enough.set(true);
       assertWhole(conversations);
       assertThat(service.accepted()).isEqualTo(CONNECTIONS);
     }
+  }
+
+  private static long carriedBytes(RelayFixture relay) {
+    return relay.relay().count(Counter.BYTES_TO_BRIDGE);
   }
 
   /// Callers are spread over the event loops, so one of the two is alone on any but the first.

@@ -17,6 +17,7 @@ import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.endpoint.pki.SelfSigned;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.TestCertificates;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -204,6 +205,7 @@ final class TrustIT {
 
   @ParameterizedTest
   @EnumSource(names = {"P256", "P384", "RSA_2048"})
+  @Tag("slow")
   void trustsEveryKindOfKey(TestCertificates.KeyType keyType) throws Exception {
     TestCertificates.Issued ca = TestCertificates.ca(_ -> {});
     try (RelayFixture relay = RelayFixture.start(true);

@@ -26,12 +26,14 @@ import org.beaconrelay.endpoint.tunnel.BrokerTunnel;
 import org.beaconrelay.endpoint.tunnel.Resets;
 import org.beaconrelay.endpoint.tunnel.Tunnel;
 import org.beaconrelay.testing.Seeded;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Thousands of different connections share tunnels that are retired and cut meanwhile.
 @ExtendWith({LeakCheck.class, Seeded.class})
+@Tag("slow")
 final class TunnelIT {
   private static final int CONNECTIONS = 5_000;
   private static final int CALLERS = 32;

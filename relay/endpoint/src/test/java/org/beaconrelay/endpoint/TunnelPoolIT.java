@@ -8,6 +8,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import org.beaconrelay.testing.Patience;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -78,6 +79,7 @@ final class TunnelPoolIT {
   }
 
   @Test
+  @Tag("slow")
   void aTunnelEndsBeforeACertificateExpires() throws Exception {
     Identities all = EndpointFixture.IDENTITIES;
     EndpointIdentity expiring = all.identity(all.ca().issueBroker(Duration.ofSeconds(50)));

@@ -11,6 +11,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.beaconrelay.endpoint.tunnel.BridgeTunnel;
 import org.beaconrelay.endpoint.tunnel.BrokerTunnel;
 import org.beaconrelay.testing.Patience;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -183,6 +184,7 @@ final class TunnelRaceIT {
   }
 
   @Test
+  @Tag("slow")
   void dataOfACallerIsNotBufferedAfterAReset() throws Exception {
     BlockingQueue<RawTunnel> tunnels = new LinkedBlockingQueue<>();
     try (TestServer falseBridge = RawTunnel.falseBridge(tunnels);

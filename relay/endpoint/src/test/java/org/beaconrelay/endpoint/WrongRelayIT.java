@@ -15,6 +15,7 @@ import org.beaconrelay.protocol.Frame;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.StablePorts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -190,6 +191,7 @@ final class WrongRelayIT {
 
   /// Runs all cases in parallel, because each takes the ten seconds of the timeout.
   @Test
+  @Tag("slow")
   void timesOutOnARelayThatNeverAnswers() throws Exception {
     try (TestServer silent = TestServer.start(TestServer::readAll);
         TestServer dripping = TestServer.start(WrongRelayIT::drip);

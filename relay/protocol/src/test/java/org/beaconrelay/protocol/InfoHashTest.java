@@ -1,21 +1,12 @@
 package org.beaconrelay.protocol;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
-import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -23,21 +14,6 @@ class InfoHashTest {
   private static final String HEX =
       "0123456789abcdeffedcba98765432100f1e2d3c4b5a69788796a5b4c3d2e1f0";
   private static final InfoHash HASH = InfoHash.ofHex(HEX);
-
-  @Test
-  void isTheFingerprintThatOpensslPrints(@TempDir Path folder) throws Exception {
-    openssl(
-        folder,
-        "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes"
-            + " -keyout ca.key -out ca.pem -days 2 -subj /CN=bridge-ca");
-    String printed = openssl(folder, "x509 -in ca.pem -noout -fingerprint -sha256");
-    String fingerprint = printed.substring(printed.indexOf('=') + 1).strip().replace(":", "");
-
-    InfoHash infoHash = InfoHash.of(certificate(folder.resolve("ca.pem")));
-
-    assertThat(infoHash.toHex()).isEqualTo(fingerprint.toLowerCase(Locale.ROOT));
-    assertThat(InfoHash.ofHex(fingerprint)).isEqualTo(infoHash);
-  }
 
   @Test
   void isFourWordsInTheOrderOfTheWire() {
@@ -135,24 +111,5 @@ class InfoHashTest {
     byte[] bytes = new byte[InfoHash.LENGTH];
     hash.write(bytes, 0);
     return bytes;
-  }
-
-  private static X509Certificate certificate(Path pem) throws IOException, CertificateException {
-    try (InputStream in = Files.newInputStream(pem)) {
-      return (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
-    }
-  }
-
-  private static String openssl(Path folder, String arguments)
-      throws IOException, InterruptedException {
-    Process process =
-        new ProcessBuilder(("openssl " + arguments).split(" ", -1))
-            .directory(folder.toFile())
-            .redirectErrorStream(true)
-            .start();
-    process.getOutputStream().close();
-    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    assertThat(process.waitFor()).as("openssl %s: %s", arguments, output).isZero();
-    return output;
   }
 }

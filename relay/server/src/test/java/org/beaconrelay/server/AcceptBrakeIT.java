@@ -15,9 +15,11 @@ import org.beaconrelay.testing.InfoHashes;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.TestCertificates;
 import org.beaconrelay.testing.TestLink;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A relay that gets more links at once than it can serve.
+@Tag("slow")
 final class AcceptBrakeIT {
   private static final int MAX_PENDING = 20;
   private static final int LINKS = 3 * MAX_PENDING;

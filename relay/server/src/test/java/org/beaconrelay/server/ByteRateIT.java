@@ -10,6 +10,7 @@ import org.beaconrelay.server.settings.DataPath;
 import org.beaconrelay.testing.Seeded;
 import org.beaconrelay.testing.TestLink;
 import org.beaconrelay.testing.TestPair;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// simulated clock.
 @Timeout(120)
 @ExtendWith(Seeded.class)
+@Tag("slow")
 final class ByteRateIT {
   private static final int BYTES = 3 << 20;
   private static final long BYTES_PER_SECOND = 2 << 20;

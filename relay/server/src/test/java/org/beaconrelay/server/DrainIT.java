@@ -13,6 +13,7 @@ import org.beaconrelay.protocol.Role;
 import org.beaconrelay.server.link.CloseReason;
 import org.beaconrelay.testing.TestLink;
 import org.beaconrelay.testing.TestPair;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class DrainIT {
@@ -89,6 +90,7 @@ final class DrainIT {
   }
 
   @Test
+  @Tag("slow")
   void resetsPairsThatDoNotEndInTime() throws Exception {
     try (TestRelay relay =
         TestRelay.start(settings -> settings.drainTimeout = Duration.ofMillis(100))) {

@@ -15,6 +15,7 @@ import org.beaconrelay.server.transport.TlsServer;
 import org.beaconrelay.testing.Seeded;
 import org.beaconrelay.testing.TestProver;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// `-Dbeacon.hostile.rounds=100` runs a hundred times as many rounds.
 @ExtendWith(Seeded.class)
 @Timeout(value = 1, unit = TimeUnit.DAYS) // each read has a timeout
+@Tag("slow")
 final class HostileTlsIT {
   private static final int ROUNDS = Integer.getInteger("beacon.hostile.rounds", 1);
 

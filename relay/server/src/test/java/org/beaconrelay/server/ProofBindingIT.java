@@ -18,6 +18,7 @@ import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.server.link.CloseReason;
 import org.beaconrelay.server.transport.TlsServer;
+import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.TestCertificates;
 import org.beaconrelay.testing.TestLink;
 import org.beaconrelay.testing.TestProver;
@@ -89,6 +90,7 @@ final class ProofBindingIT {
 
   /// The certificate as another TLS library shows it.
   @Test
+  @Needs("openssl")
   void acceptsAProofMadeWithOpenssl() throws Exception {
     try (TestRelay relay = start()) {
       Process openssl =

@@ -22,6 +22,7 @@ import org.beaconrelay.testing.TestCertificates;
 import org.beaconrelay.testing.TestLink;
 import org.beaconrelay.testing.TestProver;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -371,6 +372,7 @@ final class ProofIT {
   // ---- time
 
   @Test
+  @Tag("slow")
   void timesOutInTheMiddleOfAProof() throws Exception {
     List<TestLink> links = new ArrayList<>();
     try (TestRelay relay = startPlain(settings -> settings.handshakeTimeout = SHORT)) {
@@ -393,6 +395,7 @@ final class ProofIT {
   }
 
   @Test
+  @Tag("slow")
   void timesOutInTheMiddleOfAProofInsideTls() throws Exception {
     try (TestRelay relay = startTls(settings -> settings.handshakeTimeout = SHORT);
         TestLink link = announceTls(relay, Role.BRIDGE)) {
@@ -402,6 +405,7 @@ final class ProofIT {
   }
 
   @Test
+  @Tag("slow")
   void doesNotTimeOutAProvedLink() throws Exception {
     try (TestRelay relay = startPlain(settings -> settings.handshakeTimeout = SHORT);
         TestLink silent = relay.connect();
@@ -491,6 +495,7 @@ final class ProofIT {
   }
 
   @Test
+  @Tag("slow")
   void timesOutDuringVerification() throws Exception {
     whileVerifying(
         settings -> settings.handshakeTimeout = SHORT,
@@ -520,6 +525,7 @@ final class ProofIT {
   // ---- many
 
   @Test
+  @Tag("slow")
   void servesHonestPairsInAFloodOfBadProofs() throws Exception {
     int pairs = 200;
     int forgeries = 2_000;

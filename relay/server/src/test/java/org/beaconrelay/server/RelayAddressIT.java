@@ -8,9 +8,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.server.metrics.Counter;
 import org.beaconrelay.testing.TestLink;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The address of a relay can be read from any thread while links arrive.
+@Tag("slow")
 final class RelayAddressIT {
   private static final int LINKS = 2_000;
 

@@ -16,10 +16,12 @@ import org.beaconrelay.server.link.Waiting;
 import org.beaconrelay.testing.InfoHashes;
 import org.beaconrelay.testing.TestLink;
 import org.beaconrelay.testing.TestPair;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The effect of each timeout. The tests do not check how soon it occurs, because machines can be
 /// slow.
+@Tag("slow")
 final class TimeoutIT {
   private static final Duration SHORT = Duration.ofMillis(300);
   private static final Duration LONG = Duration.ofMinutes(10);

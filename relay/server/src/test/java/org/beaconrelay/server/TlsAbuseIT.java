@@ -26,11 +26,13 @@ import org.beaconrelay.testing.InfoHashes;
 import org.beaconrelay.testing.TestLink;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Attacks on outer TLS close the attacker's link and do not affect others.
+@Tag("slow")
 final class TlsAbuseIT {
   private static final int MANY = 300;
   private static TlsServer identity;
@@ -49,11 +51,16 @@ final class TlsAbuseIT {
     }
   }
 
+  /// With a timeout that a busy machine does not reach.
   private TestRelay start() throws Exception {
+    return start(Duration.ofMinutes(1));
+  }
+
+  private TestRelay start(Duration handshakeTimeout) throws Exception {
     return TestRelay.start(
         settings -> {
           settings.outerTls = () -> identity;
-          settings.handshakeTimeout = Duration.ofMillis(1500);
+          settings.handshakeTimeout = handshakeTimeout;
         });
   }
 
@@ -126,7 +133,7 @@ final class TlsAbuseIT {
   @ValueSource(strings = {"nothing", "a byte", "half a hello", "a hello", "a hello byte by byte"})
   void endsHandshakesThatAreNeverFinished(String howFar) throws Exception {
     byte[] hello = clientHello();
-    try (TestRelay relay = start()) {
+    try (TestRelay relay = start(Duration.ofSeconds(3))) {
       HonestPair honest = new HonestPair(relay);
       for (int i = 0; i < MANY; i++) {
         TestLink link = connect(relay);

@@ -8,11 +8,13 @@ import org.beaconrelay.protocol.Announce;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.InfoHashes;
 import org.beaconrelay.testing.TestLink;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// The heap that a relay needs for a waiting link, in a JVM with the usual options.
 @Timeout(300)
+@Tag("slow")
 final class WaitingMemoryIT {
   private static final int WARM_UP_LINKS = 1_000;
   private static final int LINKS = 8_000;

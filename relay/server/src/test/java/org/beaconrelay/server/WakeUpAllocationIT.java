@@ -6,12 +6,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import org.beaconrelay.testing.TestPair;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// A shard's thread, including Netty's event loop, allocates almost nothing for a message, in a JVM
 /// with the usual options.
 @Timeout(180)
+@Tag("slow")
 final class WakeUpAllocationIT {
   private static final int MESSAGE_BYTES = 64;
   private static final int MESSAGES = 20_000;

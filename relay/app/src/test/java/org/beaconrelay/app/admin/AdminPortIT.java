@@ -23,6 +23,7 @@ import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.Seeded;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -218,11 +219,13 @@ final class AdminPortIT {
   /// The port closes the connection after a timeout, without a response.
   @ParameterizedTest
   @ValueSource(strings = {"", "GET /small HTTP/1.1\r\nHost: loc"})
+  @Tag("slow")
   void closesStalledRequests(String request) throws IOException {
     assertThat(exchange(request)).isEmpty();
   }
 
   @Test
+  @Tag("slow")
   void answersWhileManyClientsSendNothing() throws IOException {
     for (int i = 0; i < 10 * AdminPort.MAX_CONNECTIONS; i++) {
       connect().getOutputStream().write('G');

@@ -35,6 +35,7 @@ import org.beaconrelay.endpoint.pki.CertificateAuthority;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.pki.Validity;
+import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -288,6 +289,7 @@ final class EndpointConfigTest {
 
   /// The CA was renewed with its old key, so one certificate belongs to both.
   @Test
+  @Needs("openssl")
   void servesTwoCasWithOneCertificate() throws Exception {
     Path caKey = Files.writeString(folder.resolve("ca.key"), ca.own().keyPem());
     OpenSsl.run(folder, "x509 -in ca.pem -signkey " + caKey + " -days 99 -out renewed.pem");
@@ -355,6 +357,7 @@ final class EndpointConfigTest {
   }
 
   @Test
+  @Needs("openssl")
   void refusesACertificateWithoutUsage() throws Exception {
     TestPki.create(folder).issue("plain");
     assertRefused(
@@ -362,6 +365,7 @@ final class EndpointConfigTest {
   }
 
   @Test
+  @Needs("openssl")
   void refusesACertificateForBothRoles() throws Exception {
     TestPki.create(folder).issue("both", "extendedKeyUsage=serverAuth,clientAuth");
     assertRefused("both", "is not for exactly one role: its extended key usage must have either");
@@ -406,6 +410,7 @@ final class EndpointConfigTest {
   }
 
   @Test
+  @Needs("openssl")
   void warnsOfNamesThatTheRelayMustNotSee() throws Exception {
     TestPki.create(folder)
         .issue("store", "extendedKeyUsage=serverAuth", "subjectAltName=DNS:store.prod.svc");

@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.beaconrelay.testing.Patience;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class ConnectionLogTest {
@@ -116,6 +117,7 @@ final class ConnectionLogTest {
   }
 
   @Test
+  @Tag("slow")
   void dropsAndCountsRecordsWhileTheQueueIsFull() throws InterruptedException {
     CountDownLatch held = new CountDownLatch(1);
     CountDownLatch release = new CountDownLatch(1);

@@ -22,6 +22,7 @@ import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.endpoint.pki.CertificateFile;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.endpoint.pki.PrivateKeyFile;
+import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -122,6 +123,7 @@ final class PkiCommandTest {
   }
 
   @Test
+  @Needs("git")
   void keepsTheKeysOutOfGit() throws Exception {
     Files.writeString(directory.resolve(".gitignore"), "target/");
     pki();

@@ -9,12 +9,14 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import org.beaconrelay.testing.Patience;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Programs that do not respond as expected and do not exit.
 @Timeout(60)
+@Tag("slow")
 final class StuckProgramTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 

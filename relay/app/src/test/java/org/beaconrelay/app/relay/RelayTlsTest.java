@@ -1,7 +1,6 @@
 package org.beaconrelay.app.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,12 +17,14 @@ import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.RelayOptions;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.endpoint.pki.SelfSigned;
+import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The outer TLS that options and files configure. The files are made by the openssl program.
+@Needs("openssl")
 final class RelayTlsTest {
   private static final String SELF_SIGNED =
       "req -x509 -key %1$s.key -subj /CN=%1$s -days 99 -out %1$s.pem";
@@ -116,8 +117,8 @@ final class RelayTlsTest {
 
   /// Root runs the relay with the directory of a user who has put a link there.
   @Test
+  @Needs(root = true)
   void readsAKeptCertificateWithTheRightsOfItsOwner() throws Exception {
-    assumeThat(Files.getAttribute(folder, "unix:uid")).as("the user; this needs root").isEqualTo(0);
     make("new");
     Path secret = Files.writeString(folder.resolve("secret"), read("new.pem") + read("new.key"));
     Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("rw-------"));

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.beaconrelay.app.NotifySocket;
 import org.beaconrelay.app.terminal.Terminal;
+import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ final class NotifierTest {
   }
 
   @Test
+  @Needs("python3")
   void feedsTheWatchdogOnlyWhileTheEventLoopsRespond() throws Exception {
     String name = folder.resolve("notify").toString();
     AtomicInteger asked = new AtomicInteger();
@@ -55,6 +57,7 @@ final class NotifierTest {
 
   /// A relay that is not ready must not be reported as such.
   @Test
+  @Needs("python3")
   void saysNothingOfAReloadBeforeItIsReady() throws Exception {
     String name = folder.resolve("notify").toString();
     try (NotifySocket systemd = NotifySocket.bind(name)) {

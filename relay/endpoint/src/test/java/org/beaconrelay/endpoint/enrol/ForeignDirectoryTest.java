@@ -2,7 +2,6 @@ package org.beaconrelay.endpoint.enrol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,11 +19,13 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.beaconrelay.endpoint.pki.GitIgnore;
+import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Root works on the identity of a service, whose user has put symbolic links there.
+@Needs(root = true)
 final class ForeignDirectoryTest {
   private static final int ROOT = 0;
   private static final int SERVICE = 47_110;
@@ -36,7 +37,6 @@ final class ForeignDirectoryTest {
 
   @BeforeEach
   void createIdentity() throws Exception {
-    assumeThat(ownerOf(Path.of("/proc/self"))).as("the user id; this test needs root").isZero();
     // Nobody else can enter it, as with a home directory.
     identity = Files.createDirectory(folder.resolve("identity"));
     victim = Files.writeString(folder.resolve("victim"), SECRET);

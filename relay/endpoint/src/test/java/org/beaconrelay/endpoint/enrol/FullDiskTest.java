@@ -2,7 +2,6 @@ package org.beaconrelay.endpoint.enrol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -12,12 +11,14 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.TreeSet;
+import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The identity of a bridge on a disk that is full or read-only.
+@Needs(value = "mount", root = true)
 final class FullDiskTest {
   private static final Map<String, String> RELAY = Map.of("relay", "relay:443");
 
@@ -27,7 +28,7 @@ final class FullDiskTest {
   @BeforeEach
   void mountSmallDisk() throws Exception {
     mounted = run("mount", "-t", "tmpfs", "-o", "size=64k", "tmpfs", disk.toString());
-    assumeThat(mounted).as("whether this test may mount a small disk").isTrue();
+    assertThat(mounted).as("a small disk is mounted").isTrue();
     open().setRelay(RELAY);
     open().invite("broker", new TreeSet<>(), false, Duration.ofHours(1));
   }

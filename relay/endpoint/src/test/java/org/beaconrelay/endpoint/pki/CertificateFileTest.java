@@ -12,6 +12,9 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Locale;
+import org.beaconrelay.protocol.InfoHash;
+import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,6 +65,24 @@ final class CertificateFileTest {
   }
 
   @Test
+  @Needs("openssl")
+  void theInfoHashIsTheFingerprintThatOpensslPrints(@TempDir Path directory) throws Exception {
+    Openssl openssl = new Openssl(directory);
+    openssl.line(
+        "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes"
+            + " -keyout ca.key -out ca.pem -days 2 -subj /CN=bridge-ca");
+    String printed = openssl.line("x509 -in ca.pem -noout -fingerprint -sha256");
+    String fingerprint = printed.substring(printed.indexOf('=') + 1).strip().replace(":", "");
+
+    InfoHash infoHash =
+        InfoHash.of(parse(Files.readString(directory.resolve("ca.pem"))).getFirst());
+
+    assertThat(infoHash.toHex()).isEqualTo(fingerprint.toLowerCase(Locale.ROOT));
+    assertThat(InfoHash.ofHex(fingerprint)).isEqualTo(infoHash);
+  }
+
+  @Test
+  @Needs("openssl")
   void readsAChainMadeWithOpenssl(@TempDir Path directory) throws Exception {
     Openssl openssl = new Openssl(directory);
     String newKey = "req -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc ";

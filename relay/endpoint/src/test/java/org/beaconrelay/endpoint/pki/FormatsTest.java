@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,6 +66,7 @@ final class FormatsTest {
   }
 
   @Test
+  @Needs("openssl")
   void saysHowToConvertOtherFormats() throws Exception {
     Openssl openssl = new Openssl(folder);
     Files.writeString(folder.resolve("x.pem"), bridge.certificatePem());

@@ -12,11 +12,13 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Checks the created certificates with openssl.
+@Needs("openssl")
 final class MadeCertificatesTest {
   private static final InstantSource CLOCK = InstantSource.system();
   private static final Duration DAY = Duration.ofDays(1);

@@ -26,8 +26,13 @@ final class HostileFramesTest {
   private static final int FRAMES = 40;
   private static final int PATIENCE_MS = 60_000;
 
+  private static final int LONGER_THAN_A_FRAME_BYTES = 100;
+
+  /// QUIT is the only frame that ends a tunnel without a message.
+  private boolean hasQuit;
+
   /// A bridge whose services never answer.
-  private static final class OneBridge implements SharedBridgeTunnel.Owner {
+  private final class OneBridge implements SharedBridgeTunnel.Owner {
     final BridgeSession session =
         new BridgeSession(
             PATIENCE_MS, 0, new PeerBudget(new MemoryBudget(1 << 20), 10), new Moves(), _ -> {});
@@ -40,7 +45,9 @@ final class HostileFramesTest {
 
     @Override
     public void onQuit(SharedBridgeTunnel tunnel) {
+      hasQuit = true;
       session.close();
+      tunnel.channel().close();
     }
 
     @Override
@@ -48,7 +55,7 @@ final class HostileFramesTest {
   }
 
   /// A broker with a caller for each number up to 3.
-  private static final class OneBroker implements SharedBrokerTunnel.Owner {
+  private final class OneBroker implements SharedBrokerTunnel.Owner {
     final BrokerSession session =
         new BrokerSession(
             PATIENCE_MS, 0, new PeerBudget(new MemoryBudget(1 << 20), 10), new Moves(), _ -> {});
@@ -75,7 +82,9 @@ final class HostileFramesTest {
 
     @Override
     public void onQuit(SharedBrokerTunnel tunnel) {
+      hasQuit = true;
       session.close();
+      tunnel.channel().close();
     }
 
     @Override
@@ -98,8 +107,9 @@ final class HostileFramesTest {
     return frame;
   }
 
-  private static void attack(SharedTunnel tunnel, ByteBuf hello, Random random) {
+  private void attack(SharedTunnel tunnel, ByteBuf hello, Random random) {
     EmbeddedChannel link = (EmbeddedChannel) tunnel.channel();
+    hasQuit = false;
     link.pipeline().addLast(tunnel);
     if (tunnel instanceof SharedBridgeTunnel bridge) {
       bridge.offer(new ServiceOffer(List.of("")));
@@ -108,8 +118,14 @@ final class HostileFramesTest {
     for (int i = 0; i < FRAMES && link.isOpen(); i++) {
       link.writeInbound(frame(random));
     }
+    if (link.isOpen()) {
+      assertThat(tunnel.failure()).as("the failure of a tunnel that is still open").isNull();
+      link.writeInbound(Unpooled.buffer().writeZero(LONGER_THAN_A_FRAME_BYTES)); // no type is 0
+      assertThat(tunnel.failure()).as("the failure after an invalid frame").isNotNull();
+    }
     link.checkException();
-    if (tunnel.failure() != null) {
+    assertThat(link.isOpen()).isFalse();
+    if (!hasQuit) {
       assertThat(tunnel.failure()).isInstanceOf(IOException.class).message().isNotBlank();
     }
     link.finishAndReleaseAll();

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import org.beaconrelay.endpoint.session.ProtocolException;
 import org.beaconrelay.testing.Seeded;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -118,6 +119,7 @@ final class TunnelModelTest {
   }
 
   @Test
+  @Tag("slow")
   void acceptsOnlyAllowedFrames(Random random) {
     Set<Verdict> seen = EnumSet.noneOf(Verdict.class);
     for (int i = 0; i < HOSTILE_SEQUENCES; i++) {

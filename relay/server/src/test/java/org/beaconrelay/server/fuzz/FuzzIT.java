@@ -3,9 +3,9 @@ package org.beaconrelay.server.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
@@ -13,10 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
 /// Fuzzes all targets with coverage guidance for about a minute in total.
 /// `-Dbeacon.fuzz.seconds=450 -Dit.timeoutS=0` runs for an hour. See docs/decisions/0020.
 @Timeout(value = 1, unit = TimeUnit.DAYS) // a run bounds itself
-@DisabledIfSystemProperty(
-    named = "beacon.transport",
-    matches = "IO_URING",
-    disabledReason = "no target has a transport, so once is enough")
+@Tag("slow")
 final class FuzzIT {
   private static final int SECONDS_EACH = Integer.getInteger("beacon.fuzz.seconds", 6);
   private static final int SECONDS_FOR_PLANTED = 60;

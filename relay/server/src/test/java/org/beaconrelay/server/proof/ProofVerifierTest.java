@@ -30,6 +30,7 @@ import org.beaconrelay.testing.TestCertificates.Wanted;
 import org.beaconrelay.testing.TestProver;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -327,6 +328,7 @@ final class ProofVerifierTest {
   @EnumSource(
       value = KeyType.class,
       names = {"P256", "ED25519", "RSA_2048"})
+  @Tag("slow")
   void refusesAProofInWhichAnyByteIsFlipped(KeyType type) throws Exception {
     TestProver prover = prover(ca -> ca.keyType = type, leaf -> leaf.keyType = type);
     Proof proof = prover.prove(Role.BROKER, NONCE, BINDING);

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Random;
 import org.beaconrelay.server.linux.PackedAddress;
 import org.beaconrelay.testing.Seeded;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -202,6 +203,7 @@ final class ProxyHeaderTest {
   }
 
   @Test
+  @Tag("slow")
   void survivesRandomChanges(Random random) {
     for (int run = 0; run < 100_000; run++) {
       byte[] bytes = headers().get(random.nextInt(headers().size())).clone();
