@@ -40,6 +40,9 @@ final class MeasuredRelay implements AutoCloseable {
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "@" + Path.of("..", "..", "native-config", "jvm.options"),
+                // Otherwise three of four collections leave up to 5 % of garbage, which counts as
+                // used.
+                "-XX:MarkSweepDeadRatio=0",
                 "--enable-native-access=ALL-UNNAMED",
                 "-Dbeacon.transport=" + settings.transport,
                 "-cp",
