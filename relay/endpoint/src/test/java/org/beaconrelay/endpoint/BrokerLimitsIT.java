@@ -34,6 +34,14 @@ final class BrokerLimitsIT {
         List.of(IDENTITIES.ca().issueEnrolment("12ab", keys.getPublic(), Identities.DAY)));
   }
 
+  /// All of these belong to one broker.
+  private static KeyedCertificate certificate(Duration lifetime) {
+    KeyPair keys = CertificateAuthority.newKeys();
+    return new KeyedCertificate(
+        keys.getPrivate(),
+        List.of(IDENTITIES.ca().issueBroker("12ab", keys.getPublic(), lifetime)));
+  }
+
   @Test
   void anEnrolmentCertificateGetsNoSession() throws Exception {
     try (RawRig rig = new RawRig()) {
@@ -79,14 +87,15 @@ final class BrokerLimitsIT {
   void aBrokerAtItsLimitCanReplaceTunnelsThatExpire() throws Exception {
     try (RawRig rig = new RawRig()) {
       rig.startBridge(TestServer.start(TestServer::echo), new ChangingRules(), 10, 1);
-      RawPeer old = rig.rawBroker(IDENTITIES.ca().issueBroker(Duration.ofSeconds(50)));
+      RawPeer old = rig.rawBroker(certificate(Duration.ofSeconds(50)));
       byte[] id = old.greet();
 
-      RawPeer renewed = rig.rawBroker(IDENTITIES.broker());
+      RawPeer renewed = rig.rawBroker(certificate(Identities.DAY));
 
       assertThat(renewed.greet(id)).isEqualTo(id);
       assertThat(renewed.reachesService(1)).isTrue();
-      assertThatThrownBy(rig::rawSession).isInstanceOf(IOException.class);
+      assertThatThrownBy(() -> rig.rawSession(certificate(Identities.DAY)))
+          .isInstanceOf(IOException.class);
     }
   }
 
