@@ -113,6 +113,23 @@
           </execution>
         </executions>
       </plugin>
+      <!-- Tests start hundreds of processes, each with the class-data archive that the launcher uses too. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>archive-classes</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${project.basedir}/../../native-config/archive-classes</executable>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- The list of libraries for the packages, completed by deploy/sbom. -->
       <plugin>
         <groupId>org.cyclonedx</groupId>

@@ -60,6 +60,7 @@ class BeaconProcess implements AutoCloseable {
       command.add("@" + config.resolve("endpoint.options"));
     }
     command.add("-Djava.library.path=" + JAR.resolveSibling("native"));
+    command.add("-XX:SharedArchiveFile=" + JAR.resolveSibling("beacon.jsa"));
     command.addAll(List.of("-jar", JAR.toString()));
     List<String> all = new ArrayList<>(arguments);
     if (arguments.getFirst().equals("relay") && !arguments.contains("--admin")) {
