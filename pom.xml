@@ -313,6 +313,10 @@
           <configuration>
             <argLine>${test.jvmArgs} ${test.moduleArgs}</argLine>
             <useModulePath>false</useModulePath>
+            <environmentVariables>
+              <!-- As the launcher sets it: see native-config/find-java. -->
+              <LC_ALL>C.UTF-8</LC_ALL>
+            </environmentVariables>
             <forkedProcessTimeoutInSeconds>300</forkedProcessTimeoutInSeconds>
             <systemPropertyVariables>
               <junit.jupiter.execution.timeout.default>2 m</junit.jupiter.execution.timeout.default>
@@ -326,6 +330,10 @@
           <configuration>
             <argLine>${test.jvmArgs} ${test.moduleArgs} ${it.compiler}</argLine>
             <useModulePath>false</useModulePath>
+            <environmentVariables>
+              <!-- As the launcher sets it: see native-config/find-java. -->
+              <LC_ALL>C.UTF-8</LC_ALL>
+            </environmentVariables>
             <forkCount>${it.forks}</forkCount>
             <forkedProcessTimeoutInSeconds>${it.timeoutS}</forkedProcessTimeoutInSeconds>
             <systemPropertyVariables>
