@@ -23,6 +23,7 @@ import org.beaconrelay.testing.TestCertificates;
 import org.beaconrelay.testing.TestCertificates.Issued;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Which relays accept each other as members.
@@ -122,6 +123,7 @@ final class MemberConnectionTest {
 
   /// The JDK resumes sessions with the same address, and would not look at the certificate then.
   @Test
+  @Tag("slow")
   void checksTheCertificateInEveryHandshake() throws Exception {
     Instant expires = Instant.now().plusSeconds(5);
     ClusterTls expiring = tls(ca, ca, "replicas", expires);

@@ -463,6 +463,7 @@ final class BridgeBrokerIT {
   }
 
   @Test
+  @Tag("slow")
   void oneConnectionCarriesManyRequests() throws Exception {
     try (RelayFixture relay = RelayFixture.start(true);
         TestServer service = TestServer.start(TestServer::echo);

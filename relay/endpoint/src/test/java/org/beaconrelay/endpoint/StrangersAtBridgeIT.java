@@ -103,6 +103,7 @@ final class StrangersAtBridgeIT {
   }
 
   @Test
+  @Tag("slow")
   void silentStrangersDoNotCountAsConnections() throws Exception {
     List<TestLink> strangers = new ArrayList<>();
     try (RelayFixture relay = RelayFixture.withoutProof();

@@ -213,6 +213,7 @@ final class WrongRelayIT {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "WAIT_TIMEOUT")
+  @Tag("slow")
   void reportsARejectedAnnounce(RejectReason reason) throws Exception {
     try (TestServer rejecting = TestServer.start(answering(new Frame.Rejected(reason)));
         EndpointFixture rig = rigAt(rejecting, PLAIN);

@@ -33,6 +33,7 @@ import org.beaconrelay.testing.TestCertificates.Issued;
 import org.beaconrelay.testing.TestCertificates.KeyType;
 import org.beaconrelay.testing.TestLink;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -312,6 +313,7 @@ final class OuterTlsIT {
   }
 
   @Test
+  @Tag("slow")
   void sendsHandshakeTimeoutInsideTls() throws Exception {
     try (TestRelay relay = start(settings -> settings.handshakeTimeout = Duration.ofSeconds(3));
         TestLink silent = relay.connect().secure()) {

@@ -7,6 +7,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.beaconrelay.testing.ProcessFigures;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -35,6 +36,7 @@ final class SleepingLoopsTest {
   /// The CPU time has a resolution of nanoseconds, so even a short wake-up is detected.
   @ParameterizedTest
   @EnumSource(Transport.class)
+  @Tag("slow")
   void anIdleLoopNeverWakesUp(Transport transport) throws InterruptedException {
     try (EventLoops loops = TestLoops.start(transport)) {
       CountDownLatch started = new CountDownLatch(1);
