@@ -6,7 +6,7 @@ import java.util.List;
 import org.beaconrelay.testing.Tools;
 
 /// Hosts with a router between them, each a network namespace, so that a test can cut the network:
-/// packets are dropped silently. Needs root; without it, the test is skipped.
+/// packets are dropped silently. Needs root.
 ///
 /// **Owns:** the namespaces.
 final class Networks implements AutoCloseable {
