@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Limits the number of concurrent connections of an endpoint. Further ones wait until another one
-/// has ended, and enter in the order of their arrival.
+/// has ended, and enter in the order in which their threads call [#enter].
 ///
 /// **Thread:** any.
 final class ConnectionLimit {

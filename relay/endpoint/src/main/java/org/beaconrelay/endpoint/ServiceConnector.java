@@ -10,8 +10,10 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.beaconrelay.endpoint.tunnel.BridgeTunnel;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
@@ -37,6 +39,7 @@ final class ServiceConnector {
   private final ConnectionLimit limit;
   private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
   private final EventRecord events;
+  private final Set<Thread> connecting = ConcurrentHashMap.newKeySet();
 
   /// Connections beyond the share of their broker, which was the only one when they began.
   private final Map<Channel, BrokerQuota> borrowed = new ConcurrentHashMap<>();
@@ -77,6 +80,7 @@ final class ServiceConnector {
   }
 
   void close() {
+    connecting.forEach(Thread::interrupt); // first, or they would get the room of the others
     EndpointLoops.reset(connections);
   }
 
@@ -98,7 +102,21 @@ final class ServiceConnector {
               + " must offer the same services");
       answer.onRefused(RefuseReason.UNKNOWN_SERVICE);
     } else {
-      Thread.ofVirtual().start(() -> connect(service, request.caller(), quota, loop, answer));
+      Thread thread =
+          Thread.ofVirtual()
+              .name("beacon-bridge-connect")
+              .unstarted(
+                  () -> {
+                    try {
+                      connect(service, request.caller(), quota, loop, answer);
+                    } catch (InterruptedException | RejectedExecutionException _) {
+                      // The bridge stops, and ends the tunnel that waits for the answer.
+                    } finally {
+                      connecting.remove(Thread.currentThread());
+                    }
+                  });
+      connecting.add(thread);
+      thread.start();
     }
   }
 
@@ -115,7 +133,8 @@ final class ServiceConnector {
       @Nullable InetSocketAddress caller,
       BrokerQuota quota,
       EventLoop loop,
-      BridgeTunnel.Answer answer) {
+      BridgeTunnel.Answer answer)
+      throws InterruptedException {
     Future<?> reclaiming =
         borrowed.isEmpty()
             ? null
@@ -167,14 +186,10 @@ final class ServiceConnector {
   }
 
   /// @return null if there is none
-  private BrokerQuota.@Nullable Room awaitRoom(BrokerQuota quota) {
-    try {
-      BrokerQuota.Room room = quota.enter(limit);
-      if (room != null) {
-        return room;
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+  private BrokerQuota.@Nullable Room awaitRoom(BrokerQuota quota) throws InterruptedException {
+    BrokerQuota.Room room = quota.enter(limit);
+    if (room != null) {
+      return room;
     }
     events.onRefused(CallerRefusal.TOO_MANY_CONNECTIONS);
     events.onProblem(

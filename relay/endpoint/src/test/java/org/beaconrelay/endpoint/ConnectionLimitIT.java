@@ -141,6 +141,29 @@ final class ConnectionLimitIT {
     }
   }
 
+  @Test
+  void connectionsThatWaitEndWithTheirBridge() throws Exception {
+    try (RelayFixture relay = RelayFixture.start(false);
+        TestServer service = TestServer.start(TestServer::echo);
+        EndpointFixture rig = withSmallBridge(relay, service);
+        Socket first = rig.call()) {
+      assertCarries(first);
+      try (Socket _ = rig.call();
+          Socket _ = rig.call();
+          Socket _ = rig.call()) {
+        Patience.until(PATIENCE, "all wait", () -> connectingThreads() == 3);
+        rig.bridge.close();
+        Patience.until(
+            ServiceConnector.WAIT_TIMEOUT.dividedBy(2), "all end", () -> connectingThreads() == 0);
+        assertThat(service.accepted()).isEqualTo(1);
+      }
+    }
+  }
+
+  private static long connectingThreads() {
+    return LeakCheck.endpointThreads().stream().filter("beacon-bridge-connect"::equals).count();
+  }
+
   /// Its bridge serves one connection at a time.
   private static EndpointFixture withSmallBridge(RelayFixture relay, TestServer service)
       throws IOException {
