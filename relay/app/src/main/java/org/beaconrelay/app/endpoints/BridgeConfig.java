@@ -124,7 +124,8 @@ record BridgeConfig(EndpointConfig endpoint, Bridge.Settings settings) implement
     Duration lifetime = endpoint.values().get(BridgeOptions.CERTIFICATE_LIFETIME);
     BridgeFolder folder = open(directory);
     RelayPublisher publisher =
-        new RelayPublisher(folder, endpoint, e -> warnUnsaved(e, directory, terminal));
+        new RelayPublisher(
+            folder, endpoint, e -> warnUnsaved(e, directory, terminal), terminal::warn);
     publisher.propose();
     InvitationWarnings.start(folder, terminal);
     EndpointIdentity identity = folder.newBridgeIdentity(lifetime);

@@ -46,7 +46,8 @@ final class RelayDefaults {
     return defaults;
   }
 
-  /// Adds the relays and pins of earlier options, unless those trust relays in another way.
+  /// Adds the relays and pins of earlier options. If the kind of trust has changed, such as from a
+  /// pin to a CA, only the new options count.
   static Map<String, String> merge(Map<String, String> options, Map<String, String> earlier) {
     if (!options.keySet().equals(earlier.keySet())) {
       return options;

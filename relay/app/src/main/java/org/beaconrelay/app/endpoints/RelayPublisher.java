@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.endpoint.Bridge;
 import org.beaconrelay.endpoint.EndpointObserver;
 import org.beaconrelay.endpoint.HostPort;
@@ -21,15 +23,21 @@ final class RelayPublisher {
   private final BridgeFolder folder;
   private final EndpointConfig config;
   private final Consumer<IOException> onFailure;
+  private final Consumer<String> onWarning;
   private final Semaphore changes = new Semaphore(0);
 
   /// The relays to which this process has ever connected.
   private final Set<String> connected = new HashSet<>();
 
-  RelayPublisher(BridgeFolder folder, EndpointConfig config, Consumer<IOException> onFailure) {
+  RelayPublisher(
+      BridgeFolder folder,
+      EndpointConfig config,
+      Consumer<IOException> onFailure,
+      Consumer<String> onWarning) {
     this.folder = folder;
     this.config = config;
     this.onFailure = onFailure;
+    this.onWarning = onWarning;
   }
 
   /// See [BridgeFolder#proposeRelay].
@@ -97,9 +105,24 @@ final class RelayPublisher {
     Map<String, String> options = RelayDefaults.of(config, working);
     try {
       boolean isComplete = working.equals(config.relays());
-      folder.setRelay(isComplete ? options : RelayDefaults.merge(options, folder.relay()));
+      Map<String, String> saved =
+          isComplete ? options : RelayDefaults.merge(options, folder.relay());
+      folder.setRelay(saved);
+      if (!pins(options).containsAll(pins(saved))) {
+        onWarning.accept(
+            "brokers keep trusting an earlier --relay-pin until this bridge has connected to "
+                + config.relays().stream()
+                    .filter(relay -> !working.contains(relay))
+                    .map(HostPort::toString)
+                    .collect(Collectors.joining(", ")));
+      }
     } catch (IOException e) {
       onFailure.accept(e);
     }
+  }
+
+  private static Set<String> pins(Map<String, String> options) {
+    String pins = options.getOrDefault(EndpointOptions.RELAY_PIN.key(), "");
+    return Set.copyOf(List.of(pins.split(",", -1)));
   }
 }

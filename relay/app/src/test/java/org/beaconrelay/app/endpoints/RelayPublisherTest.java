@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Which relays a bridge passes on to its brokers.
 final class RelayPublisherTest {
   @TempDir private Path directory;
+  private final List<String> warnings = new ArrayList<>();
 
   private BridgeFolder folder() throws Exception {
     return BridgeFolder.openOrCreate(directory, InstantSource.system());
@@ -31,7 +32,8 @@ final class RelayPublisherTest {
     }
     OptionValues values = Flags.values(BridgeOptions.ALL, flags.toArray(String[]::new));
     EndpointConfig config = Objects.requireNonNull(EndpointConfig.read(values, Role.BRIDGE));
-    RelayPublisher publisher = new RelayPublisher(folder(), config, Assertions::fail);
+    RelayPublisher publisher =
+        new RelayPublisher(folder(), config, Assertions::fail, warnings::add);
     publisher.propose();
     return publisher;
   }
@@ -79,6 +81,9 @@ final class RelayPublisherTest {
     assertThat(folder().relay())
         .containsEntry("relay", "a:1,b:2")
         .containsEntry("relay-pin", String.join(",", a, c));
+    assertThat(warnings)
+        .containsExactly(
+            "brokers keep trusting an earlier --relay-pin until this bridge has connected to b:2");
   }
 
   @Test
