@@ -25,6 +25,7 @@ import org.beaconrelay.endpoint.pki.PkiException;
 /// @param exitCode 0 if it accepts the configuration
 /// @param lines the configuration, warnings and errors that it prints
 record ConfigCheck(int exitCode, List<String> lines) {
+  private static final Path APP = Release.PROJECT.resolve("relay/app/target");
   private static final String MOUNTED = "/etc/beacon";
   private static final String PROXY = "http://user:password@proxy.example.com:3128";
 
@@ -32,16 +33,12 @@ record ConfigCheck(int exitCode, List<String> lines) {
   static ConfigCheck run(Manifests manifests, Path folder)
       throws IOException, InterruptedException {
     writeFiles(manifests, folder);
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "--enable-native-access=ALL-UNNAMED",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "org.beaconrelay.app.Main"));
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.add("@" + Release.PROJECT.resolve("native-config/jvm.options"));
+    command.add("-XX:SharedArchiveFile=" + APP.resolve("beacon.jsa"));
+    command.add("-Djava.library.path=" + APP.resolve("native"));
+    command.addAll(List.of("-jar", APP.resolve("beacon.jar").toString()));
     command.addAll(Manifests.texts(manifests.container(), "args"));
     command.add("--check-config");
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
@@ -53,12 +50,8 @@ record ConfigCheck(int exitCode, List<String> lines) {
     // The only one that a chart takes from a secret is the proxy.
     manifests.secretEnvironment().forEach((name, _) -> builder.environment().put(name, PROXY));
     Process process = builder.start();
-    // Libraries of the tests, which a relay does not have, print lines too.
     List<String> lines =
-        new String(process.getInputStream().readAllBytes(), UTF_8)
-            .lines()
-            .filter(line -> line.startsWith("config ") || line.contains("beacon: "))
-            .toList();
+        new String(process.getInputStream().readAllBytes(), UTF_8).lines().toList();
     return new ConfigCheck(process.waitFor(), lines);
   }
 

@@ -50,23 +50,28 @@ class BeaconProcess implements AutoCloseable {
     return new BeaconProcess(launcher, folder, arguments);
   }
 
-  private static ProcessBuilder command(List<String> launcher, List<String> arguments) {
+  /// The command line in front of the name of a command.
+  static List<String> program(String name) {
     assertThat(JAR).as("the packaged program").exists();
     Path config = JAR.resolve("../../../../native-config").normalize();
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("@" + config.resolve("jvm.options"));
-    if (Set.of("bridge", "broker").contains(arguments.getFirst())) {
+    if (Set.of("bridge", "broker").contains(name)) {
       command.add("@" + config.resolve("endpoint.options"));
     }
     command.add("-Djava.library.path=" + JAR.resolveSibling("native"));
     command.add("-XX:SharedArchiveFile=" + JAR.resolveSibling("beacon.jsa"));
     command.addAll(List.of("-jar", JAR.toString()));
+    return command;
+  }
+
+  private static ProcessBuilder command(List<String> launcher, List<String> arguments) {
     List<String> all = new ArrayList<>(arguments);
     if (arguments.getFirst().equals("relay") && !arguments.contains("--admin")) {
       all.addAll(List.of("--admin", "off")); // several relays cannot share the default port
     }
-    ProcessBuilder builder = new Program(command).builder(launcher, all);
+    ProcessBuilder builder = new Program(program(arguments.getFirst())).builder(launcher, all);
     builder.environment().remove("JAVA_TOOL_OPTIONS");
     return builder;
   }

@@ -1,83 +1,72 @@
 package org.beaconrelay.app;
 
 import java.io.EOFException;
+import java.io.IOException;
 import java.io.OutputStream;
-import java.security.MessageDigest;
-import java.util.HexFormat;
+import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
-/// A long pseudo-random stream from one TLS program to the other, hashed at both ends and not
-/// stored. The receiver pauses now and then, so that back-pressure reaches the sender.
+/// A long pseudo-random stream from one TLS program to the other, of which every byte is compared.
+/// The receiver pauses now and then, so that back-pressure reaches the sender.
 final class BulkFlow {
   private static final int CHUNK_BYTES = 1 << 16;
-  private static final long BYTES_BETWEEN_PAUSES = 32L << 20;
+  private static final int CHUNKS_BETWEEN_PAUSES = 512;
   private static final long PAUSE_MS = 50;
 
-  private final FutureTask<String> sent;
-  private final FutureTask<String> received;
+  /// Chunk n begins at byte n of it, because a gibibyte of random numbers takes longer than the
+  /// test.
+  private final byte[] block;
 
-  private BulkFlow(Callable<String> sending, Callable<String> receiving) {
-    this.sent = new FutureTask<>(sending);
-    this.received = new FutureTask<>(receiving);
-  }
+  private final int chunks;
+  private final FutureTask<Void> sent;
+  private final FutureTask<Void> received;
 
   /// Starts both ends; `lengthBytes` is a multiple of 64 KiB.
-  static BulkFlow start(long seed, long lengthBytes, TlsProgram from, TlsProgram to) {
-    BulkFlow flow =
-        new BulkFlow(
-            () -> send(seed, lengthBytes, from.plaintextOut()), () -> receive(lengthBytes, to));
-    Thread.ofPlatform().daemon().start(flow.sent);
-    Thread.ofPlatform().daemon().start(flow.received);
-    return flow;
+  BulkFlow(long seed, long lengthBytes, TlsProgram from, TlsProgram to) {
+    chunks = Math.toIntExact(lengthBytes / CHUNK_BYTES);
+    block = new byte[chunks + CHUNK_BYTES];
+    new SplittableRandom(seed).nextBytes(block);
+    sent = start(() -> send(from.plaintextOut()));
+    received = start(() -> receive(to));
   }
 
-  private static String send(long seed, long lengthBytes, OutputStream sink) throws Exception {
-    MessageDigest digest = MessageDigest.getInstance("SHA-256");
-    SplittableRandom random = new SplittableRandom(seed);
-    byte[] chunk = new byte[CHUNK_BYTES];
-    for (long left = lengthBytes; left > 0; left -= chunk.length) {
-      random.nextBytes(chunk);
-      digest.update(chunk);
-      sink.write(chunk);
+  private static FutureTask<Void> start(Callable<Void> end) {
+    FutureTask<Void> task = new FutureTask<>(end);
+    Thread.ofPlatform().daemon().start(task);
+    return task;
+  }
+
+  private Void send(OutputStream sink) throws IOException {
+    for (int i = 0; i < chunks; i++) {
+      sink.write(block, i, CHUNK_BYTES);
     }
     sink.flush();
-    return hex(digest);
+    return null;
   }
 
-  private static String receive(long lengthBytes, TlsProgram program) throws Exception {
-    MessageDigest digest = MessageDigest.getInstance("SHA-256");
+  private Void receive(TlsProgram program) throws Exception {
     byte[] chunk = new byte[CHUNK_BYTES];
-    long untilPause = BYTES_BETWEEN_PAUSES;
-    int count;
-    for (long left = lengthBytes; left > 0; left -= count) {
-      count = program.plaintextIn().read(chunk, 0, (int) Math.min(chunk.length, left));
-      if (count < 0) {
-        throw new EOFException("%d bytes are missing: %s".formatted(left, program.messages()));
+    for (int i = 0; i < chunks; i++) {
+      if (program.plaintextIn().readNBytes(chunk, 0, CHUNK_BYTES) < CHUNK_BYTES) {
+        throw new EOFException(
+            "%d chunks are missing: %s".formatted(chunks - i, program.messages()));
       }
-      digest.update(chunk, 0, count);
-      untilPause -= count;
-      if (untilPause <= 0) {
-        untilPause = BYTES_BETWEEN_PAUSES;
+      if (!Arrays.equals(chunk, 0, CHUNK_BYTES, block, i, i + CHUNK_BYTES)) {
+        throw new AssertionError("chunk %d differs from what was sent".formatted(i));
+      }
+      if ((i + 1) % CHUNKS_BETWEEN_PAUSES == 0) {
         TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
       }
     }
-    return hex(digest);
+    return null;
   }
 
-  private static String hex(MessageDigest digest) {
-    return HexFormat.of().formatHex(digest.digest());
-  }
-
-  /// Waits until everything is sent, and returns its SHA-256.
-  String sentSha256() throws Exception {
-    return sent.get();
-  }
-
-  /// Waits until everything is received, and returns its SHA-256.
-  String receivedSha256() throws Exception {
-    return received.get();
+  /// Waits until everything has arrived, and fails if a byte differs.
+  void assertArrives() throws Exception {
+    received.get();
+    sent.get();
   }
 }

@@ -38,10 +38,10 @@ class MutualTlsIT {
   void carriesGibibyteEachWayAtOnce(@TempDir Path directory) throws Exception {
     try (RelayJar relay = RelayJar.ready(directory);
         TlsConversation tls = TlsConversation.start(relay, directory)) {
-      BulkFlow toServer = BulkFlow.start(1, GIB, tls.client(), tls.server());
-      BulkFlow toClient = BulkFlow.start(2, GIB, tls.server(), tls.client());
-      assertThat(toServer.receivedSha256()).isEqualTo(toServer.sentSha256());
-      assertThat(toClient.receivedSha256()).isEqualTo(toClient.sentSha256());
+      BulkFlow toServer = new BulkFlow(1, GIB, tls.client(), tls.server());
+      BulkFlow toClient = new BulkFlow(2, GIB, tls.server(), tls.client());
+      toServer.assertArrives();
+      toClient.assertArrives();
       tls.end();
     }
   }

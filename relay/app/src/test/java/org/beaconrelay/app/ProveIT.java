@@ -23,8 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class ProveIT {
   private static final Pattern VERDICT = Pattern.compile("\"verdict\": \"([A-Z ]+)\"");
-  private static final Path NATIVE_CONFIG =
-      Path.of("../../native-config").toAbsolutePath().normalize();
 
   @TempDir private Path folder;
 
@@ -48,14 +46,9 @@ final class ProveIT {
           [ "$word" = %s ] && word=%s
           set -- "$@" "$word"
         done
-        exec %s @%s -jar %s "$@"
+        exec %s "$@"
         """
-            .formatted(
-                word,
-                into,
-                Path.of(System.getProperty("java.home"), "bin", "java"),
-                NATIVE_CONFIG.resolve("jvm.options"),
-                Path.of("target", "beacon.jar").toAbsolutePath()));
+            .formatted(word, into, String.join(" ", BeaconProcess.program("relay"))));
     Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
     return program.toString();
   }
