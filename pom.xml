@@ -370,6 +370,28 @@
           </execution>
         </executions>
       </plugin>
+      <!-- A module in which no test runs would fail again for the failures of an earlier run. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>old-results</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}/failsafe-reports</directory>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
@@ -410,8 +432,6 @@
               <groupId>org.apache.maven.plugins</groupId>
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
-                <!-- A JVM of its own, because Error Prone needs javac's internals opened to it. -->
-                <fork>true</fork>
                 <compilerArgs combine.children="append">
                   <arg>-Werror</arg>
                   <!-- processing: annotations that no processor claims are no mistake. -->
@@ -420,6 +440,7 @@
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                   <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:AssertsEnabled=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters -Xep:EnumOrdinal:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:MissingSummary:OFF</arg>
+                  <!-- Error Prone needs javac's internals. For a javac inside Maven, .mvn/jvm.config opens them. -->
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -500,10 +521,29 @@
     <profile>
       <id>system</id>
       <properties>
-        <groups>system</groups>
+        <groups>system,long</groups>
         <cyclonedx.skip>false</cyclonedx.skip>
         <excludedGroups/>
+        <it.compiler/>
       </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-failsafe-plugin</artifactId>
+              <configuration>
+                <!-- The sizes of the tests that are tagged "long". -->
+                <systemPropertyVariables>
+                  <beacon.fuzz.seconds>30</beacon.fuzz.seconds>
+                  <beacon.rounds>12</beacon.rounds>
+                  <beacon.transfers>20000</beacon.transfers>
+                </systemPropertyVariables>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
     </profile>
     <!-- Tests that are asked for by name run alone, whatever their tier. -->
     <profile>
@@ -557,21 +597,19 @@
           </plugins>
         </pluginManagement>
         <plugins>
-          <!-- Says how to get a JDK 25, before the toolchains plugin asks for a toolchains.xml. -->
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>exec-maven-plugin</artifactId>
             <inherited>false</inherited>
             <executions>
               <execution>
-                <id>find-java</id>
+                <id>check-java</id>
                 <phase>validate</phase>
                 <goals>
                   <goal>exec</goal>
                 </goals>
                 <configuration>
-                  <executable>bash</executable>
-                  <commandlineArgs>native-config/find-java</commandlineArgs>
+                  <executable>${project.basedir}/.mvn/check-java</executable>
                 </configuration>
               </execution>
             </executions>

@@ -13,6 +13,7 @@ import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.ProcessFigures;
 import org.beaconrelay.testing.TestLink;
 import org.beaconrelay.testing.TestPair;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// As many pairs as the usual descriptor limit allows, and then more links.
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Needs("prlimit")
+@Tag("system")
 final class ManyPairsIT {
   private static final int DESCRIPTOR_LIMIT = 20_000;
   private static final int PAIRS = 9_000;

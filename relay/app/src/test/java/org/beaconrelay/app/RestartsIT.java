@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.beaconrelay.app.Deployment.LongRequest;
 import org.beaconrelay.app.Deployment.Party;
 import org.beaconrelay.testing.Needs;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,8 +30,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Needs(
     value = {"ip", "sysctl", "python3", "curl"},
     root = true)
+@Tag("long")
 final class RestartsIT {
-  private static final int ROUNDS = Integer.getInteger("beacon.rounds", 4);
+  private static final int ROUNDS = Integer.getInteger("beacon.rounds", 3);
 
   /// Many times the expected duration. The report has the measured one.
   private static final Duration REQUEST_LIMIT = Duration.ofSeconds(10);

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ExtendWith(Seeded.class)
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class TransfersIT {
-  private static final int TRANSFERS = Integer.getInteger("beacon.transfers", 1_000);
+  private static final int TRANSFERS = Integer.getInteger("beacon.transfers", 500);
   private static final int CALLERS = 100;
   private static final int MAX_BYTES = 2 << 20;
   private static final int TIMEOUT_MS = 60_000;
@@ -47,6 +47,7 @@ final class TransfersIT {
 
   @ParameterizedTest(name = "round trip of {0} ms")
   @ValueSource(ints = {0, 40})
+  @Tag("long")
   void everyByteArrives(int roundTripMs, Random random) throws Exception {
     random.nextBytes(content);
     EndpointFiles files = EndpointFiles.make(folder);

@@ -26,6 +26,7 @@ final class FuzzIT {
 
   @ParameterizedTest
   @EnumSource(mode = Mode.EXCLUDE, names = "PLANTED")
+  @Tag("long")
   void findsNothing(FuzzTarget target) throws Exception {
     FuzzRun run = FuzzRun.of(target, SECONDS_EACH);
     assertThat(run.found()).as("a finding: %s", run).isFalse();
