@@ -53,6 +53,51 @@ final class ReplacedPartsIT {
     }
   }
 
+  /// With a second tunnel for one event loop, the connections of another one get none.
+  @Test
+  void aBrokerAtItsLimitAsksForNoSurplusTunnelAfterARestart() throws Exception {
+    String address = "127.0.0.1:" + StablePorts.next();
+    List<String> fourLoops =
+        List.of(
+            "env",
+            "JAVA_TOOL_OPTIONS=-XX:ActiveProcessorCount=4",
+            "BEACON_MAX_TUNNELS_PER_BROKER=4");
+    List<Socket> pool = new ArrayList<>();
+    RelayJar relay = startRelay(address);
+    String pin = relay.readyLine().certificateSha256();
+    try (EchoThroughEndpoints ends =
+        new EchoThroughEndpoints(folder, fourLoops, "--relay", address, "--relay-pin", pin)) {
+      ends.assertCarries();
+      InetSocketAddress broker = ends.broker().readyLine().address();
+      for (int i = 0; i < 16; i++) {
+        pool.add(new Socket(broker.getAddress(), broker.getPort()));
+        assertEchoes(pool.getLast());
+        Thread.sleep(100); // a caller uses another loop only when that has its tunnel
+      }
+      for (int restarts = 0; restarts < 3; restarts++) {
+        relay.terminate();
+        relay.awaitEnd();
+        relay = startRelay(address);
+        ends.assertCarries();
+        for (Socket caller : pool) {
+          assertEchoes(caller);
+        }
+      }
+      assertThat(ends.bridge().err()).doesNotContain("too many tunnels");
+    } finally {
+      relay.close();
+      for (Socket caller : pool) {
+        caller.close();
+      }
+    }
+  }
+
+  private static void assertEchoes(Socket caller) throws IOException {
+    caller.setSoTimeout(60_000);
+    caller.getOutputStream().write('x');
+    assertThat(caller.getInputStream().read()).isEqualTo('x');
+  }
+
   @Test
   void aDamagedIdentityIsNotReplaced() throws Exception {
     Path file = Files.createDirectory(folder.resolve("identity")).resolve("relay.pem");

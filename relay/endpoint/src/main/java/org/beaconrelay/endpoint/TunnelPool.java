@@ -8,9 +8,11 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -51,7 +53,7 @@ final class TunnelPool implements BrokerTunnel.Owner {
   private final Set<BrokerTunnel> open = new HashSet<>();
   private final Deque<BrokerTunnel> idle = new ArrayDeque<>();
   private final Deque<Waiting> callers = new ArrayDeque<>();
-  private final Set<Thread> searches = new HashSet<>();
+  private final Map<Thread, EventLoop> searches = new HashMap<>();
   private final Thread keeper;
   private final Reachability bridge;
   private final BrokerSessions sessions;
@@ -172,15 +174,18 @@ final class TunnelPool implements BrokerTunnel.Owner {
     } else {
       int atLeast = callers.size() + Math.min(settings.ready(), 1);
       List<EventLoop> missing = sessions.missing(atLeast);
+      // A second tunnel for one loop could take the last one that the bridge allows.
+      List<EventLoop> unsought = new ArrayList<>(missing);
+      searches.values().forEach(unsought::remove);
       while (!closed && searches.size() < missing.size()) {
-        search(missing.get(searches.size()));
+        search(unsought.removeFirst());
       }
     }
   }
 
   private void search(EventLoop loop) {
     Thread search = Thread.ofVirtual().name("beacon-broker-search").unstarted(() -> open(loop));
-    searches.add(search);
+    searches.put(search, loop);
     search.start();
   }
 
@@ -349,7 +354,7 @@ final class TunnelPool implements BrokerTunnel.Owner {
     List<Thread> ending;
     synchronized (this) {
       closed = true;
-      ending = List.copyOf(searches);
+      ending = List.copyOf(searches.keySet());
       callers.forEach(caller -> caller.call().side().reset());
       callers.clear();
       open.forEach(BrokerTunnel::retire);
