@@ -55,15 +55,18 @@
     <excludedGroups>slow,tools,system</excludedGroups>
     <!-- Only packages need the list of libraries. -->
     <cyclonedx.skip>true</cyclonedx.skip>
-    <it.forks>2</it.forks>
+    <!-- Integration tests wait much, for processes and for time to pass. -->
+    <it.forks>3</it.forks>
     <!-- The integration tests of a module may take this long; 0 = no limit. -->
     <it.timeoutS>2400</it.timeoutS>
     <!-- Most of these JVMs end before the optimizing compiler pays off. -->
-    <it.compiler>-XX:TieredStopAtLevel=1</it.compiler>
+    <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
     <!-- Native access as in the manifest of the packaged relay; assertions as everywhere in tests; and
       the list of virtual threads opened, of which none may outlive its test. -->
-    <test.jvmArgs>-ea --enable-native-access=ALL-UNNAMED -Dcom.sun.net.ssl.requireCloseNotify=true --add-opens=java.base/jdk.internal.vm=ALL-UNNAMED</test.jvmArgs>
+    <test.jvmArgs>-ea -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED -Dcom.sun.net.ssl.requireCloseNotify=true --add-opens=java.base/jdk.internal.vm=ALL-UNNAMED</test.jvmArgs>
     <test.moduleArgs/>
+    <!-- The share of their random cases that property tests run. -->
+    <test.casesPercent>10</test.casesPercent>
   </properties>
 
   <dependencyManagement>
@@ -311,7 +314,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${test.jvmArgs} ${test.moduleArgs}</argLine>
+            <argLine>${test.jvmArgs} ${test.moduleArgs} ${test.compiler}</argLine>
             <useModulePath>false</useModulePath>
             <environmentVariables>
               <!-- As the launcher sets it: see native-config/find-java. -->
@@ -319,6 +322,7 @@
             </environmentVariables>
             <forkedProcessTimeoutInSeconds>300</forkedProcessTimeoutInSeconds>
             <systemPropertyVariables>
+              <beacon.cases.percent>${test.casesPercent}</beacon.cases.percent>
               <junit.jupiter.execution.timeout.default>2 m</junit.jupiter.execution.timeout.default>
             </systemPropertyVariables>
           </configuration>
@@ -328,7 +332,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${test.jvmArgs} ${test.moduleArgs} ${it.compiler}</argLine>
+            <argLine>${test.jvmArgs} ${test.moduleArgs} ${test.compiler}</argLine>
             <useModulePath>false</useModulePath>
             <environmentVariables>
               <!-- As the launcher sets it: see native-config/find-java. -->
@@ -421,8 +425,7 @@
       <id>ci</id>
       <properties>
         <excludedGroups>system</excludedGroups>
-        <!-- Most slow tests wait for processes and for time to pass. -->
-        <it.forks>3</it.forks>
+        <test.casesPercent>100</test.casesPercent>
         <cyclonedx.skip>false</cyclonedx.skip>
       </properties>
       <build>
@@ -524,7 +527,7 @@
         <groups>system,long</groups>
         <cyclonedx.skip>false</cyclonedx.skip>
         <excludedGroups/>
-        <it.compiler/>
+        <test.compiler/>
       </properties>
       <build>
         <pluginManagement>
@@ -556,6 +559,7 @@
       <properties>
         <excludedGroups/>
         <skipITs>true</skipITs>
+        <test.casesPercent>100</test.casesPercent>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
     </profile>

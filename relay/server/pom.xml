@@ -13,8 +13,8 @@
   <name>Beacon Relay: server</name>
 
   <properties>
-    <!-- Its integration tests compute much: handshakes and fuzzing. -->
-    <it.compiler>-XX:TieredStopAtLevel=4</it.compiler>
+    <!-- Its tests compute much, and some check what the optimizing compiler allocates. -->
+    <test.compiler>-XX:TieredStopAtLevel=4</test.compiler>
   </properties>
 
   <dependencies>

@@ -14,6 +14,12 @@ import org.opentest4j.TestAbortedException;
 public final class Seeded implements ParameterResolver, TestExecutionExceptionHandler {
   private static final String PROPERTY = "beacon.seed";
 
+  /// How many random cases a test runs: fewer in the first tier, which must be quick.
+  public static int cases(int all) {
+    return Math.toIntExact(
+        Math.ceilDiv((long) all * Integer.getInteger("beacon.cases.percent", 100), 100));
+  }
+
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
     return parameter.getParameter().getType() == Random.class;

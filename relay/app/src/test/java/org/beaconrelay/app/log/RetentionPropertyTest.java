@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// and the relay restarts at random.
 @ExtendWith(Seeded.class)
 final class RetentionPropertyTest {
-  private static final int RUNS = 10;
+  private static final int RUNS = 5 * Seeded.cases(2); // as many for each retention
   private static final int STEPS = 200;
   private static final List<Duration> RETENTIONS =
       List.of(

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `-Dbeacon.rounds=1000` tries more histories.
 @ExtendWith(Seeded.class)
 final class KeyChangeTest {
-  private static final int ROUNDS = Integer.getInteger("beacon.rounds", 10);
+  private static final int ROUNDS = Integer.getInteger("beacon.rounds", Seeded.cases(10));
   private static final int RENEWALS = 10;
   private static final Duration DAY = Duration.ofDays(1);
 

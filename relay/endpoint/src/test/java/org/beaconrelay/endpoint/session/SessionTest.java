@@ -8,7 +8,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// Random worlds. `-Dbeacon.worlds=1000000` runs more, `-Dbeacon.world=SEED` one again.
 @ExtendWith(Seeded.class)
 final class SessionTest {
-  private static final int WORLDS = Integer.getInteger("beacon.worlds", 3_000);
+  private static final int WORLDS = Integer.getInteger("beacon.worlds", Seeded.cases(3_000));
 
   @Test
   void everyConnectionSurvivesItsTunnels(Random random) {

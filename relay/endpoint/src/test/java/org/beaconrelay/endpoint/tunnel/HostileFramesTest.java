@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// `-Dbeacon.rounds` says how many tunnels are tried.
 @ExtendWith(Seeded.class)
 final class HostileFramesTest {
-  private static final int ROUNDS = Integer.getInteger("beacon.rounds", 3_000);
+  private static final int ROUNDS = Integer.getInteger("beacon.rounds", Seeded.cases(3_000));
   private static final int FRAMES = 40;
   private static final int PATIENCE_MS = 60_000;
 

@@ -19,9 +19,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// Random sequences of frames, from two correct ends and from a hostile peer.
 @ExtendWith(Seeded.class)
 final class TunnelModelTest {
-  private static final int SEQUENCES = 1_000_000;
+  private static final int SEQUENCES = Seeded.cases(1_000_000);
   private static final FrameType[] TYPES = FrameType.values();
-  private static final int HOSTILE_SEQUENCES = 50_000;
+  private static final int HOSTILE_SEQUENCES = Seeded.cases(50_000);
 
   @Test
   void everyByteReachesItsOwnConnection(Random random) {

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(Seeded.class)
 final class RendezvousPropertyTest {
-  private static final int WORLDS = 300;
+  private static final int WORLDS = Seeded.cases(300);
   private static final int STEPS = 1_000;
 
   @Test

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(Seeded.class)
 final class ReplicasPropertyTest {
   /// `-Dbeacon.worlds=10000` for the long form.
-  private static final int WORLDS = Integer.getInteger("beacon.worlds", 300);
+  private static final int WORLDS = Integer.getInteger("beacon.worlds", Seeded.cases(300));
 
   private static final int STEPS = 200;
 
