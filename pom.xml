@@ -55,8 +55,7 @@
     <excludedGroups>slow,tools,system</excludedGroups>
     <!-- Only packages need the list of libraries. -->
     <cyclonedx.skip>true</cyclonedx.skip>
-    <!-- Integration tests wait much, for processes and for time to pass. -->
-    <it.forks>3</it.forks>
+    <it.forks>2</it.forks>
     <!-- The integration tests of a module may take this long; 0 = no limit. -->
     <it.timeoutS>2400</it.timeoutS>
     <!-- Most of these JVMs end before the optimizing compiler pays off. -->
@@ -341,6 +340,7 @@
             <forkCount>${it.forks}</forkCount>
             <forkedProcessTimeoutInSeconds>${it.timeoutS}</forkedProcessTimeoutInSeconds>
             <systemPropertyVariables>
+              <beacon.cases.percent>${test.casesPercent}</beacon.cases.percent>
               <junit.jupiter.execution.timeout.default>5 m</junit.jupiter.execution.timeout.default>
             </systemPropertyVariables>
           </configuration>
@@ -425,6 +425,8 @@
       <id>ci</id>
       <properties>
         <excludedGroups>system</excludedGroups>
+        <!-- Most slow tests wait for processes and for time to pass. -->
+        <it.forks>3</it.forks>
         <test.casesPercent>100</test.casesPercent>
         <cyclonedx.skip>false</cyclonedx.skip>
       </properties>
@@ -559,6 +561,7 @@
       <properties>
         <excludedGroups/>
         <skipITs>true</skipITs>
+        <test.compiler/>
         <test.casesPercent>100</test.casesPercent>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
@@ -574,6 +577,8 @@
         <excludedGroups/>
         <cyclonedx.skip>false</cyclonedx.skip>
         <skipITs>false</skipITs>
+        <test.compiler/>
+        <test.casesPercent>100</test.casesPercent>
         <test>none</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
         <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>

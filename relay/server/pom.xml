@@ -12,11 +12,6 @@
 
   <name>Beacon Relay: server</name>
 
-  <properties>
-    <!-- Its tests compute much, and some check what the optimizing compiler allocates. -->
-    <test.compiler>-XX:TieredStopAtLevel=4</test.compiler>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.beaconrelay</groupId>
@@ -106,6 +101,10 @@
   <profiles>
     <profile>
       <id>ci</id>
+      <properties>
+        <!-- The slow tests compute much, and some check what the optimizing compiler allocates. -->
+        <test.compiler/>
+      </properties>
       <build>
         <plugins>
           <plugin>

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ExtendWith(Seeded.class)
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class TransfersIT {
-  private static final int TRANSFERS = Integer.getInteger("beacon.transfers", 500);
+  private static final int TRANSFERS = Integer.getInteger("beacon.transfers", Seeded.cases(1_000));
   private static final int CALLERS = 100;
   private static final int MAX_BYTES = 2 << 20;
   private static final int TIMEOUT_MS = 60_000;

@@ -406,6 +406,7 @@ final class BridgeBrokerIT {
   // ---- many
 
   @Test
+  @Tag("slow")
   void carries200ConnectionsAtATime() throws Exception {
     try (RelayFixture relay = RelayFixture.start(true);
         TestServer service = TestServer.start(TestServer::echo);

@@ -61,6 +61,7 @@ final class ConnectionLimitIT {
   }
 
   @Test
+  @Tag("slow")
   void aCallerIsResetAfterTheWaitTimeout() throws Exception {
     try (RelayFixture relay = RelayFixture.start(false);
         TestServer service = TestServer.start(TestServer::echo);

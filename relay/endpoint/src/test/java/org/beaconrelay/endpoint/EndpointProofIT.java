@@ -27,12 +27,14 @@ import org.beaconrelay.testing.TestCertificates;
 import org.beaconrelay.testing.TestCertificates.Issued;
 import org.beaconrelay.testing.TestCertificates.KeyType;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Endpoints connected to a relay that demands a proof.
+@Tag("slow")
 final class EndpointProofIT {
   @ParameterizedTest
   @EnumSource(

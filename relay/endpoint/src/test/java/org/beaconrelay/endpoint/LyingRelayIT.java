@@ -13,12 +13,14 @@ import org.beaconrelay.endpoint.LyingRelay.Mask;
 import org.beaconrelay.endpoint.pki.CertificateAuthority;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.testing.Patience;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// A relay that tries to intercept a connection fails in both handshakes (docs/trust-model.md, rule
 /// 9).
 @ExtendWith(LeakCheck.class)
+@Tag("slow")
 final class LyingRelayIT {
   private static final String SECRET = "the caller's secret";
   private static final RelayTrust PLAIN = new RelayTrust.Plain();

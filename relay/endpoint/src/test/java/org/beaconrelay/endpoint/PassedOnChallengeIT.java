@@ -19,12 +19,14 @@ import org.beaconrelay.endpoint.pki.SelfSigned;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.TestLink;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// A malicious relay forwards the challenge of another relay to a bridge, and returns the bridge's
 /// proof. The bridge trusts the malicious relay.
 @ExtendWith(LeakCheck.class)
+@Tag("slow")
 final class PassedOnChallengeIT {
   @Test
   void doesNotAuthenticateTheRelayInTheMiddle() throws Exception {

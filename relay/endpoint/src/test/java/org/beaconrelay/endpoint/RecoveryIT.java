@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Endpoints recover when relays, bridges and addresses fail and return.
 @ExtendWith({LeakCheck.class, Seeded.class})
+@Tag("slow")
 final class RecoveryIT {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -262,7 +263,6 @@ final class RecoveryIT {
 
   /// Closes both at a random time. LeakCheck verifies that no socket or thread is left.
   @Test
-  @Tag("slow")
   void canBeClosedAtAnyMoment(Random random) throws Exception {
     try (RelayFixture relay = RelayFixture.start(true);
         TestServer service = TestServer.start(TestServer::echo)) {

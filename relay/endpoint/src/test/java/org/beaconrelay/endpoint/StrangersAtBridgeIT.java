@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// A relay pairs a bridge with links that announce as brokers but cannot prove it.
 @ExtendWith(LeakCheck.class)
+@Tag("slow")
 final class StrangersAtBridgeIT {
   private static final byte[] NO_TLS = "GET / HTTP/1.1\r\n\r\n".getBytes(US_ASCII);
 
@@ -103,7 +104,6 @@ final class StrangersAtBridgeIT {
   }
 
   @Test
-  @Tag("slow")
   void silentStrangersDoNotCountAsConnections() throws Exception {
     List<TestLink> strangers = new ArrayList<>();
     try (RelayFixture relay = RelayFixture.withoutProof();
@@ -126,7 +126,6 @@ final class StrangersAtBridgeIT {
   /// connections.
   @ParameterizedTest
   @CsvSource({"false,false", "false,true", "true,false"})
-  @Tag("slow")
   void aBrokerConnectsDespiteTwentyStrangersPerSecond(boolean proof, boolean silent)
       throws Exception {
     try (RelayFixture relay = RelayFixture.plain(proof);
@@ -174,7 +173,6 @@ final class StrangersAtBridgeIT {
   }
 
   @Test
-  @Tag("slow")
   void theServiceNeverHasMoreConnectionsThanAllowed() throws Exception {
     AtomicInteger open = new AtomicInteger();
     AtomicInteger most = new AtomicInteger();

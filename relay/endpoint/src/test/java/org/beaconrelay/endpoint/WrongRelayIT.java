@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Endpoints that connect to something other than a relay.
 @ExtendWith(LeakCheck.class)
+@Tag("slow")
 final class WrongRelayIT {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final RelayTrust PLAIN = new RelayTrust.Plain();
@@ -191,7 +192,6 @@ final class WrongRelayIT {
 
   /// Runs all cases in parallel, because each takes the ten seconds of the timeout.
   @Test
-  @Tag("slow")
   void timesOutOnARelayThatNeverAnswers() throws Exception {
     try (TestServer silent = TestServer.start(TestServer::readAll);
         TestServer dripping = TestServer.start(WrongRelayIT::drip);
@@ -213,7 +213,6 @@ final class WrongRelayIT {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "WAIT_TIMEOUT")
-  @Tag("slow")
   void reportsARejectedAnnounce(RejectReason reason) throws Exception {
     try (TestServer rejecting = TestServer.start(answering(new Frame.Rejected(reason)));
         EndpointFixture rig = rigAt(rejecting, PLAIN);

@@ -21,11 +21,13 @@ import org.beaconrelay.testing.TestLink;
 import org.beaconrelay.testing.TestPair;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Limits on links that send nothing, and on the links of one source address.
 @Timeout(60)
+@Tag("slow")
 final class AdmissionIT {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 

@@ -16,6 +16,7 @@ import org.beaconrelay.testing.TestPair;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 final class DrainIT {
   @Test
   void rejectsNewAndWaitingLinksAndLetsPairsFinish() throws Exception {
@@ -90,7 +91,6 @@ final class DrainIT {
   }
 
   @Test
-  @Tag("slow")
   void resetsPairsThatDoNotEndInTime() throws Exception {
     try (TestRelay relay =
         TestRelay.start(settings -> settings.drainTimeout = Duration.ofMillis(100))) {

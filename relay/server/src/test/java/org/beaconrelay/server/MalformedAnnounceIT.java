@@ -19,12 +19,14 @@ import org.beaconrelay.testing.TestLink;
 import org.beaconrelay.testing.TestPair;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// An invalid announce is rejected as soon as it can be detected, with the reason that
 /// docs/protocol.md names. An open pair is not affected.
+@Tag("slow")
 final class MalformedAnnounceIT {
   private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(2);
 

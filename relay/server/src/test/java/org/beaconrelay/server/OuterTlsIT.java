@@ -194,6 +194,7 @@ final class OuterTlsIT {
 
   @ParameterizedTest
   @EnumSource(names = {"P256", "P384", "P521", "ED25519", "RSA_2048"})
+  @Tag("slow")
   void canUseKeysOfEveryType(KeyType type) throws Exception {
     Issued own =
         TestCertificates.ca(

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Links at a relay that demands a proof (docs/protocol.md, section 7).
+@Tag("slow")
 final class ProofIT {
   /// Long enough for the steps before the proof on a busy machine.
   private static final Duration SHORT = Duration.ofSeconds(3);
@@ -372,7 +373,6 @@ final class ProofIT {
   // ---- time
 
   @Test
-  @Tag("slow")
   void timesOutInTheMiddleOfAProof() throws Exception {
     List<TestLink> links = new ArrayList<>();
     try (TestRelay relay = startPlain(settings -> settings.handshakeTimeout = SHORT)) {
@@ -395,7 +395,6 @@ final class ProofIT {
   }
 
   @Test
-  @Tag("slow")
   void timesOutInTheMiddleOfAProofInsideTls() throws Exception {
     try (TestRelay relay = startTls(settings -> settings.handshakeTimeout = SHORT);
         TestLink link = announceTls(relay, Role.BRIDGE)) {
@@ -405,7 +404,6 @@ final class ProofIT {
   }
 
   @Test
-  @Tag("slow")
   void doesNotTimeOutAProvedLink() throws Exception {
     try (TestRelay relay = startPlain(settings -> settings.handshakeTimeout = SHORT);
         TestLink silent = relay.connect();
@@ -495,7 +493,6 @@ final class ProofIT {
   }
 
   @Test
-  @Tag("slow")
   void timesOutDuringVerification() throws Exception {
     whileVerifying(
         settings -> settings.handshakeTimeout = SHORT,
@@ -525,7 +522,6 @@ final class ProofIT {
   // ---- many
 
   @Test
-  @Tag("slow")
   void servesHonestPairsInAFloodOfBadProofs() throws Exception {
     int pairs = 200;
     int forgeries = 2_000;

@@ -24,6 +24,7 @@ import org.beaconrelay.server.transport.TlsServer;
 import org.beaconrelay.testing.InfoHashes;
 import org.beaconrelay.testing.SourceAddresses;
 import org.beaconrelay.testing.TestLink;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A trusted proxy in front of the relay, which sends the endpoints' addresses.
 @Timeout(60)
+@Tag("slow")
 final class ProxyProtocolIT {
   private static final String SIGNATURE = "0D0A0D0A000D0A515549540A";
   private static final InetSocketAddress SOURCE = new InetSocketAddress("192.0.2.1", 1234);

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// The admin port with normal and with hostile clients.
 @Timeout(120)
 @ExtendWith(Seeded.class)
+@Tag("slow")
 final class AdminPortIT {
   private static final int LARGE_LINES = 1_000_000;
   private static final String LINE = "one line of many\n";
@@ -219,13 +220,11 @@ final class AdminPortIT {
   /// The port closes the connection after a timeout, without a response.
   @ParameterizedTest
   @ValueSource(strings = {"", "GET /small HTTP/1.1\r\nHost: loc"})
-  @Tag("slow")
   void closesStalledRequests(String request) throws IOException {
     assertThat(exchange(request)).isEmpty();
   }
 
   @Test
-  @Tag("slow")
   void answersWhileManyClientsSendNothing() throws IOException {
     for (int i = 0; i < 10 * AdminPort.MAX_CONNECTIONS; i++) {
       connect().getOutputStream().write('G');

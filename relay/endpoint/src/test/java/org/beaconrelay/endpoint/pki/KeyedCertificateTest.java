@@ -8,6 +8,7 @@ import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.time.InstantSource;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,6 +20,7 @@ final class KeyedCertificateTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"EC", "RSA", "Ed25519"})
+  @Tag("slow")
   void refusesTheKeyOfAnotherCertificate(String algorithm) throws Exception {
     PrivateKey other = KeyPairGenerator.getInstance(algorithm).generateKeyPair().getPrivate();
     assertThatThrownBy(() -> KeyedCertificate.of(other, made().chain()))

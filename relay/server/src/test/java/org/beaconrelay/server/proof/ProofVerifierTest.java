@@ -238,6 +238,7 @@ final class ProofVerifierTest {
 
   @ParameterizedTest
   @CsvSource({"SHA-1, WEAK", "SHA-224, WEAK", "SHA-256, HOLDS", "SHA-384, HOLDS", "SHA-512, HOLDS"})
+  @Tag("slow")
   void takesPssOfACaWithAStrongDigest(String digest, ProofVerdict expected) throws Exception {
     TestProver prover =
         prover(ca -> ca.keyType = KeyType.RSA_2048, leaf -> leaf.pssDigest = digest);

@@ -12,9 +12,11 @@ import org.beaconrelay.server.linux.Syscalls;
 import org.beaconrelay.server.metrics.Counter;
 import org.beaconrelay.server.metrics.Counters;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A running splice allocates no memory, so a wake-up causes no garbage collection.
+@Tag("slow")
 final class AllocationTest {
   private static final int MESSAGE_BYTES = 64;
   private static final int WARM_UP_MESSAGES = 30_000;
