@@ -259,6 +259,7 @@ public final class Bridge implements Endpoint {
       return;
     }
     tasks.forEach(Thread::interrupt); // not earlier: a broker can be revoked while it drains
+    services.stopWaiting();
     List<Channel> shared = links.stream().flatMap(each -> each.quit().stream()).toList();
     services.close();
     EndpointLoops.awaitClosed(shared);

@@ -79,8 +79,13 @@ final class ServiceConnector {
     connections.forEach(connection -> PlainSide.resetWhenQuiet(connection, time));
   }
 
+  /// Ends the connections that wait for room, before they get that of others which are closed.
+  void stopWaiting() {
+    connecting.forEach(Thread::interrupt);
+  }
+
   void close() {
-    connecting.forEach(Thread::interrupt); // first, or they would get the room of the others
+    stopWaiting();
     EndpointLoops.reset(connections);
   }
 
