@@ -56,10 +56,12 @@
     <!-- Only packages need the list of libraries. -->
     <cyclonedx.skip>true</cyclonedx.skip>
     <it.forks>2</it.forks>
+    <io_uring.skip>true</io_uring.skip>
     <!-- The integration tests of a module may take this long; 0 = no limit. -->
     <it.timeoutS>2400</it.timeoutS>
     <!-- Most of these JVMs end before the optimizing compiler pays off. -->
-    <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
+    <unit.compiler>-XX:TieredStopAtLevel=1</unit.compiler>
+    <it.compiler>-XX:TieredStopAtLevel=1</it.compiler>
     <!-- Native access as in the manifest of the packaged relay; assertions as everywhere in tests; and
       the list of virtual threads opened, of which none may outlive its test. -->
     <test.jvmArgs>-ea -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED -Dcom.sun.net.ssl.requireCloseNotify=true --add-opens=java.base/jdk.internal.vm=ALL-UNNAMED</test.jvmArgs>
@@ -313,7 +315,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${test.jvmArgs} ${test.moduleArgs} ${test.compiler}</argLine>
+            <argLine>${test.jvmArgs} ${test.moduleArgs} ${unit.compiler}</argLine>
             <useModulePath>false</useModulePath>
             <environmentVariables>
               <!-- As the launcher sets it: see native-config/find-java. -->
@@ -331,16 +333,19 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${test.jvmArgs} ${test.moduleArgs} ${test.compiler}</argLine>
+            <argLine>${test.jvmArgs} ${test.moduleArgs} ${it.compiler}</argLine>
             <useModulePath>false</useModulePath>
             <environmentVariables>
               <!-- As the launcher sets it: see native-config/find-java. -->
               <LC_ALL>C.UTF-8</LC_ALL>
             </environmentVariables>
             <forkCount>${it.forks}</forkCount>
+            <!-- The same in each run. It begins with classes that take long, such as SystemIT and FuzzIT. -->
+            <runOrder>reversealphabetical</runOrder>
             <forkedProcessTimeoutInSeconds>${it.timeoutS}</forkedProcessTimeoutInSeconds>
             <systemPropertyVariables>
               <beacon.cases.percent>${test.casesPercent}</beacon.cases.percent>
+              <beacon.compiler>${it.compiler}</beacon.compiler>
               <junit.jupiter.execution.timeout.default>5 m</junit.jupiter.execution.timeout.default>
             </systemPropertyVariables>
           </configuration>
@@ -426,7 +431,9 @@
       <properties>
         <excludedGroups>system</excludedGroups>
         <!-- Most slow tests wait for processes and for time to pass. -->
-        <it.forks>3</it.forks>
+        <it.forks>4</it.forks>
+        <unit.compiler/>
+        <io_uring.skip>false</io_uring.skip>
         <test.casesPercent>100</test.casesPercent>
         <cyclonedx.skip>false</cyclonedx.skip>
       </properties>
@@ -527,9 +534,10 @@
       <id>system</id>
       <properties>
         <groups>system,long</groups>
+        <io_uring.skip>false</io_uring.skip>
         <cyclonedx.skip>false</cyclonedx.skip>
         <excludedGroups/>
-        <test.compiler/>
+        <it.compiler/>
       </properties>
       <build>
         <pluginManagement>
@@ -561,7 +569,7 @@
       <properties>
         <excludedGroups/>
         <skipITs>true</skipITs>
-        <test.compiler/>
+        <unit.compiler/>
         <test.casesPercent>100</test.casesPercent>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
@@ -577,7 +585,7 @@
         <excludedGroups/>
         <cyclonedx.skip>false</cyclonedx.skip>
         <skipITs>false</skipITs>
-        <test.compiler/>
+        <it.compiler/>
         <test.casesPercent>100</test.casesPercent>
         <test>none</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>

@@ -49,10 +49,6 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <!-- SystemIT first: it waits for minutes, while the others can compute. -->
-          <runOrder>reversealphabetical</runOrder>
-        </configuration>
       </plugin>
     </plugins>
   </build>

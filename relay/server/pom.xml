@@ -98,42 +98,44 @@
     </dependency>
   </dependencies>
 
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <executions>
+          <!-- Repeats the integration tests with io_uring. -->
+          <execution>
+            <id>io_uring</id>
+            <goals>
+              <goal>integration-test</goal>
+              <goal>verify</goal>
+            </goals>
+            <configuration>
+              <systemPropertyVariables>
+                <beacon.transport>IO_URING</beacon.transport>
+              </systemPropertyVariables>
+              <skip>${io_uring.skip}</skip>
+              <reportNameSuffix>io_uring</reportNameSuffix>
+              <excludes>
+                <!-- No fuzz target has a transport. -->
+                <exclude>**/FuzzIT*</exclude>
+                <exclude>**/WakeUpAllocationIT*</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+
   <profiles>
     <profile>
       <id>ci</id>
       <properties>
-        <!-- The slow tests compute much, and some check what the optimizing compiler allocates. -->
-        <test.compiler/>
+        <!-- Its slow tests compute much: handshakes and fuzzing. -->
+        <it.compiler/>
       </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <executions>
-              <!-- Repeats the integration tests with io_uring. -->
-              <execution>
-                <id>io_uring</id>
-                <goals>
-                  <goal>integration-test</goal>
-                  <goal>verify</goal>
-                </goals>
-                <configuration>
-                  <systemPropertyVariables>
-                    <beacon.transport>IO_URING</beacon.transport>
-                  </systemPropertyVariables>
-                  <reportNameSuffix>io_uring</reportNameSuffix>
-                  <excludes>
-                    <!-- No fuzz target has a transport. -->
-                    <exclude>**/FuzzIT*</exclude>
-                    <exclude>**/WakeUpAllocationIT*</exclude>
-                  </excludes>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
   </profiles>
 </project>

@@ -27,6 +27,9 @@ class BeaconProcess implements AutoCloseable {
   /// A relay notices after a minute that the host of a waiting link is gone.
   private static final Duration KEEPALIVE_PATIENCE = Duration.ofMinutes(2);
 
+  /// The JVM option that limits the compiler, or empty: see `it.compiler` in pom.xml.
+  private static final String COMPILER = System.getProperty("beacon.compiler", "");
+
   private final Process process;
   private final Path err;
   private final BufferedReader out;
@@ -59,6 +62,9 @@ class BeaconProcess implements AutoCloseable {
     command.add("@" + config.resolve("jvm.options"));
     if (Set.of("bridge", "broker").contains(name)) {
       command.add("@" + config.resolve("endpoint.options"));
+    }
+    if (!COMPILER.isEmpty() && !name.equals("prove")) { // that searches gigabytes
+      command.add(COMPILER);
     }
     command.add("-Djava.library.path=" + JAR.resolveSibling("native"));
     command.add("-XX:SharedArchiveFile=" + JAR.resolveSibling("beacon.jsa"));

@@ -48,6 +48,7 @@ final class WaitingMemoryIT {
 
   /// Outer TLS has ended by then, and its memory is free.
   @Test
+  @Tag("system")
   void needsNoMoreWithOuterTls() throws Exception {
     List<TestLink> links = new ArrayList<>();
     try (MeasuredRelay relay = MeasuredRelay.start(true)) {

@@ -8,7 +8,6 @@ import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.time.InstantSource;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,9 +19,12 @@ final class KeyedCertificateTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"EC", "RSA", "Ed25519"})
-  @Tag("slow")
   void refusesTheKeyOfAnotherCertificate(String algorithm) throws Exception {
-    PrivateKey other = KeyPairGenerator.getInstance(algorithm).generateKeyPair().getPrivate();
+    KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
+    if (algorithm.equals("RSA")) {
+      generator.initialize(1024); // a key of the default size can take half a minute
+    }
+    PrivateKey other = generator.generateKeyPair().getPrivate();
     assertThatThrownBy(() -> KeyedCertificate.of(other, made().chain()))
         .isInstanceOf(PkiException.class)
         .hasMessageStartingWith("is not the private key of the certificate; ");

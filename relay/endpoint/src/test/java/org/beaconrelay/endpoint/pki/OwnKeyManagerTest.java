@@ -52,7 +52,11 @@ final class OwnKeyManagerTest {
   @ParameterizedTest
   @CsvSource({"EC,EC", "RSA,RSA", "Ed25519,EdDSA"})
   void isUsedOnlyIfThePeerAcceptsItsKeyType(String algorithm, String keyType) throws Exception {
-    PrivateKey key = KeyPairGenerator.getInstance(algorithm).generateKeyPair().getPrivate();
+    KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
+    if (algorithm.equals("RSA")) {
+      generator.initialize(1024); // a key of the default size can take half a minute
+    }
+    PrivateKey key = generator.generateKeyPair().getPrivate();
     OwnKeyManager others = new OwnKeyManager(key, own.chain());
     assertThat(others.chooseEngineServerAlias(keyType, null, null)).isNotNull();
     assertThat(others.chooseEngineServerAlias("DSA", null, null)).isNull();
