@@ -76,6 +76,16 @@ final class ReleaseIT {
     assertThat(Files.mismatch(archive, release.tree().resolve("lib/beacon.jsa"))).isEqualTo(-1);
   }
 
+  /// Others read these files in the meantime.
+  @Test
+  void assemblingAgainWritesNoFile() throws Exception {
+    String times = "stat --format='%y %n' \"$0\"/*";
+    String before = run("sh", "-c", times, release.folder().toString());
+
+    Release.make();
+    assertThat(run("sh", "-c", times, release.folder().toString())).isEqualTo(before);
+  }
+
   @Test
   void sbomNamesEachLibraryAndTheRuntime() throws Exception {
     String parts = Files.readString(release.tree().resolve("beacon.cdx.json"));
