@@ -340,7 +340,7 @@
               <LC_ALL>C.UTF-8</LC_ALL>
             </environmentVariables>
             <forkCount>${it.forks}</forkCount>
-            <!-- The same in each run. It begins with classes that take long, such as SystemIT and FuzzIT. -->
+            <!-- A fixed order, in which the longest classes of deploy (SystemIT) and server (FuzzIT) start early. -->
             <runOrder>reversealphabetical</runOrder>
             <forkedProcessTimeoutInSeconds>${it.timeoutS}</forkedProcessTimeoutInSeconds>
             <systemPropertyVariables>

@@ -63,7 +63,8 @@ class BeaconProcess implements AutoCloseable {
     if (Set.of("bridge", "broker").contains(name)) {
       command.add("@" + config.resolve("endpoint.options"));
     }
-    if (!COMPILER.isEmpty() && !name.equals("prove")) { // that searches gigabytes
+    // `prove` searches gigabytes of memory, so it needs the optimizing compiler.
+    if (!COMPILER.isEmpty() && !name.equals("prove")) {
       command.add(COMPILER);
     }
     command.add("-Djava.library.path=" + JAR.resolveSibling("native"));
