@@ -203,6 +203,7 @@ final class NoTraceIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("system")
   void leavesNoTraceInAFlightRecording(boolean tls) throws Exception {
     Path recording = folder.resolve("relay.jfr");
     List<String> launcher =

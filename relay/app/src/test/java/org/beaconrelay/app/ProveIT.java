@@ -113,6 +113,7 @@ final class ProveIT {
 
   @Test
   @Needs("strace")
+  @Tag("system")
   void needsARelayThatCopiesAsControl() throws Exception {
     Outcome outcome =
         prove(List.of(), "--json", "--program", programThatReplaces("copy", "splice"));
@@ -121,6 +122,7 @@ final class ProveIT {
   }
 
   @Test
+  @Tag("system")
   void reportsMissingStrace() throws Exception {
     List<String> withoutPrograms = List.of("/usr/bin/env", "PATH=" + folder);
     Outcome outcome = prove(withoutPrograms, "--json");
@@ -138,6 +140,7 @@ final class ProveIT {
   @Needs(
       value = {"strace", "setpriv"},
       root = true)
+  @Tag("system")
   void needsNoPrivileges() throws Exception {
     String setpriv = Tools.find("setpriv");
     Outcome outcome = prove(List.of(setpriv, "--reuid=65534", "--regid=65534", "--clear-groups"));

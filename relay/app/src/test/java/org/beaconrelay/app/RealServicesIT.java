@@ -21,6 +21,7 @@ import org.beaconrelay.testing.StablePorts;
 import org.beaconrelay.testing.Tools;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -117,6 +118,7 @@ final class RealServicesIT {
   }
 
   @Test
+  @Tag("system")
   void carriesAGibibyteEachWay() throws Exception {
     int port = startNginx();
     Path large = writeRandom(folder.resolve("www/large"));

@@ -25,9 +25,22 @@ final class FuzzIT {
   private static final int LEAST_COVERAGE = 20;
 
   @ParameterizedTest
-  @EnumSource(mode = Mode.EXCLUDE, names = "PLANTED")
+  @EnumSource(
+      mode = Mode.EXCLUDE,
+      names = {"PLANTED", "RENDEZVOUS", "DEADLINE", "FLOW"})
   @Tag("long")
-  void findsNothing(FuzzTarget target) throws Exception {
+  void findsNothingInAParser(FuzzTarget target) throws Exception {
+    assertFindsNothing(target);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"RENDEZVOUS", "DEADLINE", "FLOW"})
+  @Tag("system")
+  void findsNothingInAStateMachine(FuzzTarget target) throws Exception {
+    assertFindsNothing(target);
+  }
+
+  private static void assertFindsNothing(FuzzTarget target) throws Exception {
     FuzzRun run = FuzzRun.of(target, SECONDS_EACH);
     assertThat(run.found()).as("a finding: %s", run).isFalse();
     assertThat(run.executions()).as("executions: %s", run).isGreaterThan(LEAST_EXECUTIONS);
