@@ -75,4 +75,25 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>ci</id>
+      <dependencies>
+        <!-- Built first, also in a parallel build, because the slow tests start it. -->
+        <dependency>
+          <groupId>org.beaconrelay</groupId>
+          <artifactId>beacon-app</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>
