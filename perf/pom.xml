@@ -80,7 +80,7 @@
     <profile>
       <id>ci</id>
       <dependencies>
-        <!-- Built first, also in a parallel build, because the slow tests start it. -->
+        <!-- The slow tests start the program. This makes a parallel build finish it first. -->
         <dependency>
           <groupId>org.beaconrelay</groupId>
           <artifactId>beacon-app</artifactId>

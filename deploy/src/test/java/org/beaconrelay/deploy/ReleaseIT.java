@@ -76,7 +76,7 @@ final class ReleaseIT {
     assertThat(Files.mismatch(archive, release.tree().resolve("lib/beacon.jsa"))).isEqualTo(-1);
   }
 
-  /// Others read these files in the meantime.
+  /// Other tests read the packages while this one assembles them again.
   @Test
   void assemblingAgainWritesNoFile() throws Exception {
     String times = "stat --format='%y %n' \"$0\"/*";

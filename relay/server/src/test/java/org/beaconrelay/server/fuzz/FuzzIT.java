@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
 
-/// Fuzzes all targets with coverage guidance for about a minute in total.
+/// Fuzzes each target for a few seconds: parsers in the second tier, state machines in the third.
 /// `-Dbeacon.fuzz.seconds=450 -Dit.timeoutS=0` runs for an hour. See docs/decisions/0020.
 @Timeout(value = 1, unit = TimeUnit.DAYS) // a run bounds itself
 @Tag("slow")
