@@ -3,6 +3,7 @@ package org.beaconrelay.server.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.TimeUnit;
+import org.beaconrelay.testing.FuzzRun;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -41,7 +42,7 @@ final class FuzzIT {
   }
 
   private static void assertFindsNothing(FuzzTarget target) throws Exception {
-    FuzzRun run = FuzzRun.of(target, SECONDS_EACH);
+    FuzzRun run = target.run(SECONDS_EACH);
     assertThat(run.found()).as("a finding: %s", run).isFalse();
     assertThat(run.executions()).as("executions: %s", run).isGreaterThan(LEAST_EXECUTIONS);
     assertThat(run.coverage()).as("coverage: %s", run).isGreaterThan(LEAST_COVERAGE);
@@ -50,7 +51,7 @@ final class FuzzIT {
 
   @Test
   void findsAPlantedDefect() throws Exception {
-    FuzzRun run = FuzzRun.of(FuzzTarget.PLANTED, SECONDS_FOR_PLANTED);
+    FuzzRun run = FuzzTarget.PLANTED.run(SECONDS_FOR_PLANTED);
     assertThat(run.found()).as("a finding: %s", run).isTrue();
     assertThat(run.toString()).contains(PlantedFuzz.FAULT, "PlantedFuzz.fuzzerTestOneInput");
     assertThat(run.reproducer()).isEqualTo("42434e3104070101");

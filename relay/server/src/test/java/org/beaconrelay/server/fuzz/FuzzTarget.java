@@ -9,6 +9,7 @@ import org.beaconrelay.server.transport.OuterTlsFuzz;
 import org.beaconrelay.server.transport.ProofFuzz;
 import org.beaconrelay.server.transport.ProxyHeaderFuzz;
 import org.beaconrelay.server.transport.TlsRecordsFuzz;
+import org.beaconrelay.testing.FuzzRun;
 
 /// The fuzz targets. Each is a class with a method `fuzzerTestOneInput(byte[])` that throws on a
 /// defect.
@@ -23,9 +24,9 @@ enum FuzzTarget {
   FLOW(FlowFuzz.class, 1_000, ""),
   PLANTED(PlantedFuzz.class, 16, "");
 
-  final Class<?> code;
-  final int maxBytes;
-  final String instrumented;
+  private final Class<?> code;
+  private final int maxBytes;
+  private final String instrumented;
 
   /// @param maxBytes maximum length of an input
   /// @param alsoInstrumented classes to instrument besides the project's own, as Jazzer patterns
@@ -35,8 +36,11 @@ enum FuzzTarget {
     this.instrumented = "org.beaconrelay.**" + alsoInstrumented;
   }
 
-  /// The initial corpus, mostly valid messages.
-  List<byte[]> seeds() throws Exception {
+  FuzzRun run(int seconds) throws Exception {
+    return FuzzRun.of(new FuzzRun.Target(code, seeds(), maxBytes, instrumented), seconds);
+  }
+
+  private List<byte[]> seeds() throws Exception {
     return switch (this) {
       case ANNOUNCE -> AnnounceFuzz.seeds();
       case PROXY_HEADER -> ProxyHeaderFuzz.seeds();

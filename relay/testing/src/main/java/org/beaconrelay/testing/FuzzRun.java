@@ -1,4 +1,4 @@
-package org.beaconrelay.server.fuzz;
+package org.beaconrelay.testing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -21,7 +21,15 @@ import java.util.stream.Stream;
 /// @param found whether there was a finding
 /// @param output the output of the process
 /// @param reproducer the input that causes the finding, in hexadecimal digits; otherwise empty
-record FuzzRun(boolean found, String output, String reproducer) {
+public record FuzzRun(boolean found, String output, String reproducer) {
+  /// What is fuzzed. The module needs Jazzer among the dependencies of its tests.
+  ///
+  /// @param code has a method `fuzzerTestOneInput(byte[])` that throws on a defect
+  /// @param seeds the initial corpus, mostly valid messages
+  /// @param maxBytes maximum length of an input
+  /// @param instrumented the classes whose coverage guides it, as Jazzer patterns
+  public record Target(Class<?> code, List<byte[]> seeds, int maxBytes, String instrumented) {}
+
   private static final Path FOLDER = Path.of("target", "fuzz");
 
   /// Exit codes for a finding: of Jazzer (77), and of libFuzzer for a timeout or too much memory
@@ -41,8 +49,8 @@ record FuzzRun(boolean found, String output, String reproducer) {
 
   /// Fuzzes for the given time, or until there is a finding. Corpus and output stay in
   /// `target/fuzz` until the next run.
-  static FuzzRun of(FuzzTarget target, int seconds) throws Exception {
-    Path folder = FOLDER.resolve(target.name());
+  public static FuzzRun of(Target target, int seconds) throws Exception {
+    Path folder = FOLDER.resolve(target.code().getSimpleName());
     Path corpus = emptyFolder(folder.resolve("corpus"));
     Path seeds = emptyFolder(folder.resolve("seeds"));
     writeSeeds(target, seeds);
@@ -77,18 +85,18 @@ record FuzzRun(boolean found, String output, String reproducer) {
 
   /// Also adds a long random input, because libFuzzer is slow to create inputs longer than the
   /// corpus.
-  private static void writeSeeds(FuzzTarget target, Path folder) throws Exception {
+  private static void writeSeeds(Target target, Path folder) throws Exception {
     int number = 0;
     for (byte[] seed : target.seeds()) {
       Files.write(folder.resolve(Integer.toString(number++)), seed);
     }
-    byte[] longest = new byte[target.maxBytes];
+    byte[] longest = new byte[target.maxBytes()];
     new Random(0).nextBytes(longest);
     Files.write(folder.resolve("longest"), longest);
   }
 
   private static List<String> command(
-      FuzzTarget target, int seconds, Path folder, Path corpus, Path seeds) {
+      Target target, int seconds, Path folder, Path corpus, Path seeds) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("-ea");
@@ -103,13 +111,13 @@ record FuzzRun(boolean found, String output, String reproducer) {
     command.add("-cp");
     command.add(System.getProperty("java.class.path"));
     command.add("com.code_intelligence.jazzer.Jazzer");
-    command.add("--target_class=" + target.code.getName());
-    command.add("--instrumentation_includes=" + target.instrumented);
-    command.add("--custom_hook_includes=" + target.instrumented);
+    command.add("--target_class=" + target.code().getName());
+    command.add("--instrumentation_includes=" + target.instrumented());
+    command.add("--custom_hook_includes=" + target.instrumented());
     command.add("--reproducer_path=" + folder);
     command.add("-artifact_prefix=" + folder.resolve(ARTIFACT_PREFIX));
     command.add("-max_total_time=" + seconds);
-    command.add("-max_len=" + target.maxBytes);
+    command.add("-max_len=" + target.maxBytes());
     command.add("-timeout=" + INPUT_LIMIT_S);
     command.add("-use_value_profile=1");
     command.add("-print_final_stats=1");
@@ -126,17 +134,17 @@ record FuzzRun(boolean found, String output, String reproducer) {
   }
 
   /// The number of inputs run.
-  long executions() {
+  public long executions() {
     return last("stat::number_of_executed_units: (\\d+)");
   }
 
   /// The number of covered branches.
-  long coverage() {
+  public long coverage() {
     return last("cov: (\\d+)");
   }
 
   /// The number of coverage features of libFuzzer: branches, their hit counts, comparisons.
-  long features() {
+  public long features() {
     return last("ft: (\\d+)");
   }
 
