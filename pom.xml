@@ -57,7 +57,8 @@
     <cyclonedx.skip>true</cyclonedx.skip>
     <it.forks>2</it.forks>
     <io_uring.skip>true</io_uring.skip>
-    <!-- The integration tests of a module may take this long; 0 = no limit. -->
+    <!-- The tests of a module may take this long; 0 = no limit. -->
+    <unit.timeoutS>300</unit.timeoutS>
     <it.timeoutS>2400</it.timeoutS>
     <!-- Most of these JVMs end before the optimizing compiler pays off. -->
     <unit.compiler>-XX:TieredStopAtLevel=1</unit.compiler>
@@ -321,7 +322,7 @@
               <!-- As the launcher sets it: see native-config/find-java. -->
               <LC_ALL>C.UTF-8</LC_ALL>
             </environmentVariables>
-            <forkedProcessTimeoutInSeconds>300</forkedProcessTimeoutInSeconds>
+            <forkedProcessTimeoutInSeconds>${unit.timeoutS}</forkedProcessTimeoutInSeconds>
             <systemPropertyVariables>
               <beacon.cases.percent>${test.casesPercent}</beacon.cases.percent>
               <junit.jupiter.execution.timeout.default>2 m</junit.jupiter.execution.timeout.default>
@@ -569,6 +570,7 @@
       <properties>
         <excludedGroups/>
         <skipITs>true</skipITs>
+        <unit.timeoutS>0</unit.timeoutS>
         <unit.compiler/>
         <test.casesPercent>100</test.casesPercent>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>

@@ -81,6 +81,11 @@
       <artifactId>bcpkix-jdk18on</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.code-intelligence</groupId>
+      <artifactId>jazzer</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.beaconrelay</groupId>
       <artifactId>beacon-server</artifactId>
       <scope>test</scope>

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
-import org.beaconrelay.endpoint.RelayTrust;
+import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.beaconrelay.perf.Figure;
 import org.beaconrelay.perf.MeasuredProcess;
 import org.beaconrelay.perf.MeasuredRun;

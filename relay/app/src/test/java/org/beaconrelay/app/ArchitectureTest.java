@@ -2,11 +2,13 @@ package org.beaconrelay.app;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
@@ -42,6 +44,17 @@ final class ArchitectureTest {
   private static final String PKI = ENDPOINT + ".pki";
   private static final String SESSION = ENDPOINT + ".session";
   private static final String TUNNEL = ENDPOINT + ".tunnel";
+  private static final String MACHINE = ENDPOINT + ".machine";
+  private static final String V1 = TUNNEL + ".v1";
+  private static final String V2 = TUNNEL + ".v2";
+  private static final String NET = ENDPOINT + ".net";
+  private static final String TLS = ENDPOINT + ".tls";
+  private static final String STATUS = ENDPOINT + ".status";
+  private static final String DIAL = ENDPOINT + ".dial";
+  private static final String BRIDGE = ENDPOINT + ".bridge";
+  private static final String BRIDGE_PLAN = BRIDGE + ".plan";
+  private static final String BROKER = ENDPOINT + ".broker";
+  private static final String BROKER_PLAN = BROKER + ".plan";
   private static final String ENROL = ENDPOINT + ".enrol";
   private static final String APP = ROOT + "app";
   private static final String DEMO = APP + ".demo";
@@ -59,6 +72,7 @@ final class ArchitectureTest {
   private static final String APP_PKI = APP + ".pki";
   private static final String REPORT = APP + ".report";
   private static final String NETTY = "io.netty..";
+  private static final String BUFFERS = "io.netty.buffer";
   private static final String PROMETHEUS = "io.prometheus.metrics..";
   private static final String JACKSON = "com.fasterxml.jackson.core..";
   private static final String PICOCLI = "picocli..";
@@ -112,10 +126,21 @@ final class ArchitectureTest {
                   PROTOCOL)),
           entry(CLUSTER, List.of(SERVER, REPLICAS, RENDEZVOUS, PROTOCOL)),
           entry(PKI, List.of(PROTOCOL, BOUNCY_CASTLE)),
-          entry(SESSION, List.of(NETTY)),
-          entry(TUNNEL, List.of(SESSION, NETTY)),
-          entry(ENDPOINT, List.of(TUNNEL, SESSION, PKI, CLIENT, PROTOCOL, NETTY)),
-          entry(ENROL, List.of(ENDPOINT, TUNNEL, PKI, PROTOCOL, BOUNCY_CASTLE)),
+          entry(MACHINE, List.of(CLIENT, PROTOCOL, BUFFERS)),
+          entry(SESSION, List.of(MACHINE, BUFFERS, "io.netty.util")),
+          entry(TUNNEL, List.of(SESSION, MACHINE, BUFFERS)),
+          entry(V2, List.of(TUNNEL, SESSION, MACHINE, BUFFERS)),
+          entry(BRIDGE_PLAN, List.of(V2, TUNNEL, SESSION, MACHINE, CLIENT, PROTOCOL)),
+          entry(BROKER_PLAN, List.of(V2, TUNNEL, SESSION, MACHINE, CLIENT, PROTOCOL)),
+          entry(NET, List.of(TUNNEL, SESSION, MACHINE, PROTOCOL, NETTY)),
+          entry(TLS, List.of(PKI, CLIENT, PROTOCOL, NETTY)),
+          entry(STATUS, List.of(MACHINE, PROTOCOL, NETTY)),
+          entry(V1, List.of(TLS, NET, TUNNEL, SESSION, MACHINE, NETTY)),
+          entry(DIAL, List.of(STATUS, TLS, NET, V2, MACHINE, CLIENT, PROTOCOL, NETTY)),
+          entry(ENDPOINT, List.of(STATUS, TLS)),
+          entry(BRIDGE, withSharedByRoles(BRIDGE_PLAN)),
+          entry(BROKER, withSharedByRoles(BROKER_PLAN)),
+          entry(ENROL, List.of(BRIDGE, BROKER, TLS, NET, TUNNEL, PKI, PROTOCOL, BOUNCY_CASTLE)),
           entry(LOG, List.of(LINK, SERVER, PROTOCOL, JACKSON, "io.netty.util")),
           entry(
               ADMIN,
@@ -201,6 +226,13 @@ final class ArchitectureTest {
                   SERVER,
                   PICOCLI)));
 
+  /// Bridge and broker do not use each other.
+  private static List<String> withSharedByRoles(String plan) {
+    return List.of(
+        plan, ENDPOINT, DIAL, STATUS, TLS, NET, V1, V2, TUNNEL, SESSION, MACHINE, PKI, CLIENT,
+        PROTOCOL, NETTY);
+  }
+
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
@@ -223,6 +255,9 @@ final class ArchitectureTest {
     List<String> allowed = new ArrayList<>(JDK);
     allowed.addAll(List.of(userPackage, "org.jspecify.."));
     allowed.addAll(MAY_USE.get(userPackage));
+    if (userPackage.startsWith(APP) && allowed.contains(ENDPOINT)) {
+      allowed.addAll(List.of(BRIDGE, BROKER, DIAL, STATUS, TLS, NET));
+    }
     check(
         classes()
             .that()
@@ -279,6 +314,29 @@ final class ArchitectureTest {
             .callMethod(System.class, "nanoTime")
             .orShould()
             .callMethod(System.class, "currentTimeMillis"));
+  }
+
+  /// The machines of bridge and broker get their time, their threads and their sockets from
+  /// `machine`. So the simulation can run them.
+  @ParameterizedTest
+  @ValueSource(strings = {MACHINE, SESSION, TUNNEL, V2, BRIDGE_PLAN, BROKER_PLAN})
+  void usesNoChannelThreadLockOrClock(String pure) {
+    check(
+        noClasses()
+            .that()
+            .resideInAPackage(pure)
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching(
+                "java\\.(lang\\.(Thread.*|System|Runtime)|util\\.concurrent\\.(?!atomic).*|util\\.(Timer|Random)"
+                    + "|time\\.(?!Duration).*|nio\\.(channels|file).*|net\\.(Server)?Socket|security\\..*)"));
+    check(
+        noMethods()
+            .that()
+            .areDeclaredInClassesThat()
+            .resideInAPackage(pure)
+            .should()
+            .haveModifier(JavaModifier.SYNCHRONIZED));
   }
 
   private static void check(ArchRule rule) {

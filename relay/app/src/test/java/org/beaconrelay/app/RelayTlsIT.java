@@ -12,7 +12,7 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.concurrent.TimeUnit;
 import org.beaconrelay.app.terminal.ExitCode;
-import org.beaconrelay.endpoint.RelayTrust;
+import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -53,26 +53,25 @@ final class ReplacedPartsIT {
     }
   }
 
-  /// With a second tunnel for one event loop, the connections of another one get none.
+  /// The tunnel through the relay that has stopped still counts for a moment.
   @Test
   void aBrokerAtItsLimitAsksForNoSurplusTunnelAfterARestart() throws Exception {
     String address = "127.0.0.1:" + StablePorts.next();
-    List<String> fourLoops =
+    List<String> limited =
         List.of(
             "env",
             "JAVA_TOOL_OPTIONS=-XX:ActiveProcessorCount=4",
-            "BEACON_MAX_TUNNELS_PER_BROKER=4");
+            "BEACON_MAX_TUNNELS_PER_BROKER=1");
     List<Socket> pool = new ArrayList<>();
     RelayJar relay = startRelay(address);
     String pin = relay.readyLine().certificateSha256();
     try (EchoThroughEndpoints ends =
-        new EchoThroughEndpoints(folder, fourLoops, "--relay", address, "--relay-pin", pin)) {
+        new EchoThroughEndpoints(folder, limited, "--relay", address, "--relay-pin", pin)) {
       ends.assertCarries();
       InetSocketAddress broker = ends.broker().readyLine().address();
       for (int i = 0; i < 16; i++) {
         pool.add(new Socket(broker.getAddress(), broker.getPort()));
         assertEchoes(pool.getLast());
-        Thread.sleep(100); // a caller uses another loop only when that has its tunnel
       }
       for (int restarts = 0; restarts < 3; restarts++) {
         relay.terminate();

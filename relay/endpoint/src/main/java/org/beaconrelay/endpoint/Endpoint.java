@@ -4,6 +4,9 @@ import java.io.IOException;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.Map;
+import org.beaconrelay.endpoint.status.EndpointStatus;
+import org.beaconrelay.endpoint.tls.EndpointIdentity;
+import org.beaconrelay.endpoint.tls.RelayTrust;
 
 /// A running bridge or broker.
 ///

@@ -1,8 +1,9 @@
 /// The endpoints that users run: bridge and broker.
 ///
-/// Netty event loops move the data. Virtual threads open links and tunnels.
+/// State machines make all decisions (`session`, `tunnel.v2`, `broker.plan`, `bridge.plan`). Netty
+/// event loops run them and move the data. Virtual threads do what blocks.
 ///
-/// May use: `tunnel`, `session`, `pki`, `client`, `protocol`, Netty.
+/// May use: `status`, `tls`.
 @NullMarked
 package org.beaconrelay.endpoint;
 

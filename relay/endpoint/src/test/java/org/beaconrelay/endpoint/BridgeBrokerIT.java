@@ -29,6 +29,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.Seeded;
 import org.beaconrelay.testing.StablePorts;
@@ -38,25 +40,26 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Connections from a caller through broker, relay and bridge to a service, with both versions of
 /// the tunnel protocol.
-@ParameterizedClass(name = "shared tunnels: {0}")
-@ValueSource(booleans = {true, false})
+@ParameterizedClass(name = "{0}")
+@EnumSource(Versions.class)
 @ExtendWith({LeakCheck.class, Seeded.class})
 final class BridgeBrokerIT {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
   private static final int MIB = 1 << 20;
 
-  @Parameter private boolean shares;
+  @Parameter private Versions versions = Versions.BOTH_SHARE;
 
   private EndpointFixture start(RelayFixture relay, TestServer service) throws Exception {
     return start(relay, service, 2);
   }
 
   private EndpointFixture start(RelayFixture relay, TestServer service, int pool) throws Exception {
-    return EndpointFixture.start(relay, service, pool, shares);
+    return EndpointFixture.start(relay, service, pool, versions);
   }
 
   private static void say(Socket socket, String text) throws IOException {
@@ -309,7 +312,7 @@ final class BridgeBrokerIT {
 
   @Test
   void aTruncatedLinkIsNotAnEndOfStream() throws Exception {
-    assumeThat(shares).as("the connection waits for another relay").isFalse();
+    assumeThat(versions.share()).as("the connection waits for another relay").isFalse();
     BlockingQueue<Socket> atService = new LinkedBlockingQueue<>();
     try (RelayFixture relay = RelayFixture.start(true);
         TestServer service = TestServer.handingOver(atService);
@@ -454,7 +457,7 @@ final class BridgeBrokerIT {
         assertThat(hear(caller, 1)).isEqualTo("x");
       }
       relay.awaitWaitingLinks(7);
-      if (!shares) {
+      if (!versions.share()) {
         relay.awaitOpenLinks(7 + 2 * 7);
       }
       for (Socket caller : callers) {

@@ -11,8 +11,11 @@ import java.io.IOException;
 import java.security.KeyPair;
 import java.time.Duration;
 import java.util.List;
+import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.pki.CertificateAuthority;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
+import org.beaconrelay.endpoint.tls.EndToEndTls;
+import org.beaconrelay.endpoint.tunnel.OpenRequest;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.Tag;
@@ -50,6 +53,37 @@ final class BrokerLimitsIT {
       assertThatThrownBy(() -> rig.rawSession(invitation())).isInstanceOf(IOException.class);
 
       rig.said.awaitProblem("a certificate that is only for enrolment");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "new-key"})
+  void anInvitationOpensNothing(String service) throws Exception {
+    try (RawRig rig = new RawRig()) {
+      rig.startBridge(TestServer.start(TestServer::echo), new ChangingRules());
+      RawTunnel tunnel = rig.connect(Role.BROKER, invitation(), EndToEndTls.ALPN).frames();
+      tunnel.await(RawTunnel.SERVICES);
+      tunnel.send(RawTunnel.OPEN, 1, new OpenRequest(service, null).toBytes());
+      assertThat(tunnel.receive().type()).isEqualTo(RawTunnel.REFUSED);
+      rig.said.awaitProblem("refused a connection of broker eu-1: the broker has only an");
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void limitsTheTunnelsOfAnInvitation() throws Exception {
+    try (RawRig rig = new RawRig()) {
+      rig.startBridge(TestServer.start(TestServer::echo), new ChangingRules());
+      KeyedCertificate invitation = invitation();
+      // Each tunnel ends after 10 s, so a slow machine needs more than 65 of them.
+      assertThatThrownBy(
+              () -> {
+                for (int i = 0; i < 1_000; i++) {
+                  rig.connect(Role.BROKER, invitation, EndToEndTls.ALPN).frames().receive();
+                }
+              })
+          .isInstanceOf(IOException.class);
+      rig.said.awaitProblem("too many enrolments use its invitation");
     }
   }
 

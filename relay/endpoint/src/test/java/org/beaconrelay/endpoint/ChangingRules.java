@@ -3,6 +3,8 @@ package org.beaconrelay.endpoint;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.util.Set;
+import org.beaconrelay.endpoint.bridge.BrokerRules;
+import org.beaconrelay.endpoint.bridge.plan.Guest;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.jspecify.annotations.Nullable;

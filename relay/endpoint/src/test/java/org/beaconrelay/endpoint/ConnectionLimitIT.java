@@ -9,6 +9,9 @@ import java.net.SocketException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.beaconrelay.endpoint.bridge.Bridge;
+import org.beaconrelay.endpoint.broker.Broker;
+import org.beaconrelay.endpoint.machine.CallerRefusal;
 import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,6 +21,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(LeakCheck.class)
 final class ConnectionLimitIT {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  /// As the manual says.
+  private static final int MAX_WAITING = 1_024;
 
   private static EndpointFixture start(RelayFixture relay, TestServer service, Duration waitTimeout)
       throws IOException {
@@ -104,10 +110,10 @@ final class ConnectionLimitIT {
         EndpointFixture rig = start(relay, service, Duration.ofMinutes(10));
         Socket first = rig.call()) {
       assertCarries(first);
-      for (int i = 0; i < ConnectionLimit.MAX_WAITING; i++) {
+      for (int i = 0; i < MAX_WAITING; i++) {
         callers.add(rig.call());
       }
-      awaitWaiting(rig, ConnectionLimit.MAX_WAITING);
+      awaitWaiting(rig, MAX_WAITING);
       try (Socket further = rig.call()) {
         assertThatThrownBy(() -> further.getInputStream().read())
             .isInstanceOf(SocketException.class);
@@ -130,7 +136,7 @@ final class ConnectionLimitIT {
         EndpointFixture rig = withSmallBridge(relay, service);
         Socket first = rig.call()) {
       assertCarries(first);
-      for (int i = 0; i < ConnectionLimit.MAX_WAITING + 1; i++) {
+      for (int i = 0; i < MAX_WAITING + 1; i++) {
         callers.add(rig.call());
       }
       rig.brokerSaid.awaitProblem("closed a connection: the bridge has as many connections");
@@ -152,17 +158,11 @@ final class ConnectionLimitIT {
       try (Socket _ = rig.call();
           Socket _ = rig.call();
           Socket _ = rig.call()) {
-        Patience.until(PATIENCE, "all wait", () -> connectingThreads() == 3);
+        Patience.until(PATIENCE, "all wait", () -> rig.bridge.status().problems() >= 3);
         rig.bridge.close();
-        Patience.until(
-            ServiceConnector.WAIT_TIMEOUT.dividedBy(2), "all end", () -> connectingThreads() == 0);
         assertThat(service.accepted()).isEqualTo(1);
       }
     }
-  }
-
-  private static long connectingThreads() {
-    return LeakCheck.endpointThreads().stream().filter("beacon-bridge-connect"::equals).count();
   }
 
   /// Its bridge serves one connection at a time.
@@ -187,6 +187,6 @@ final class ConnectionLimitIT {
             broker.listen(),
             broker.waitTimeout(),
             0,
-            2 * ConnectionLimit.MAX_WAITING));
+            2 * MAX_WAITING));
   }
 }

@@ -21,17 +21,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// A FIN means that the other side has sent one, and a reset arrives also at a side that does not
 /// read.
-@ParameterizedClass(name = "shared tunnels: {0}")
-@ValueSource(booleans = {true, false})
+@ParameterizedClass(name = "{0}")
+@EnumSource(Versions.class)
 @ExtendWith(LeakCheck.class)
 @Tag("slow")
 final class EndingsIT {
   private final BlockingQueue<Socket> atService = new LinkedBlockingQueue<>();
-  @Parameter private boolean shares;
+  @Parameter private Versions versions = Versions.BOTH_SHARE;
 
   /// Sends until all buffers on the way are full.
   private static void fill(Socket socket) throws InterruptedException {
@@ -57,7 +57,7 @@ final class EndingsIT {
   void aResetReachesASideThatDoesNotRead() throws Exception {
     try (RelayFixture relay = RelayFixture.withoutProof();
         TestServer service = TestServer.handingOver(atService);
-        EndpointFixture rig = EndpointFixture.start(relay, service, 2, shares);
+        EndpointFixture rig = EndpointFixture.start(relay, service, 2, versions);
         Socket uploader = rig.call();
         Socket stalledService = atService.take();
         Socket stalledCaller = rig.call();
@@ -84,7 +84,7 @@ final class EndingsIT {
   void aDrainLeavesAQuietConnectionOpen() throws Exception {
     try (RelayFixture relay = RelayFixture.withoutProof();
         TestServer service = TestServer.handingOver(atService);
-        EndpointFixture rig = EndpointFixture.start(relay, service, 2, shares);
+        EndpointFixture rig = EndpointFixture.start(relay, service, 2, versions);
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
         Socket caller = rig.call();
         Socket callee = atService.take()) {
@@ -115,7 +115,7 @@ final class EndingsIT {
     int length = 400_000;
     try (RelayFixture relay = RelayFixture.withoutProof();
         TestServer service = TestServer.handingOver(atService);
-        EndpointFixture rig = EndpointFixture.start(relay, service, 2, shares);
+        EndpointFixture rig = EndpointFixture.start(relay, service, 2, versions);
         Socket caller = new Socket()) {
       caller.setReceiveBufferSize(1 << 14);
       caller.connect(rig.broker.address());

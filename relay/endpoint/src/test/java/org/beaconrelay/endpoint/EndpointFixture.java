@@ -8,10 +8,21 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.beaconrelay.endpoint.bridge.Bridge;
+import org.beaconrelay.endpoint.bridge.BrokerRules;
+import org.beaconrelay.endpoint.bridge.CallerProxyHeader;
+import org.beaconrelay.endpoint.bridge.NamedService;
+import org.beaconrelay.endpoint.bridge.ServiceAddress;
+import org.beaconrelay.endpoint.broker.Broker;
+import org.beaconrelay.endpoint.broker.Listener;
+import org.beaconrelay.endpoint.broker.SocketAccess;
+import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.endpoint.tls.EndpointIdentity;
+import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.jspecify.annotations.Nullable;
 
 /// A bridge with a service and a broker, connected to the relay that the test provides.
-final class EndpointFixture implements AutoCloseable {
+public final class EndpointFixture implements AutoCloseable {
   static final Identities IDENTITIES = Identities.make();
   static final Duration WAIT = Duration.ofSeconds(20);
 
@@ -20,10 +31,11 @@ final class EndpointFixture implements AutoCloseable {
   final Bridge bridge;
   final Broker broker;
 
-  private EndpointFixture(Bridge.Settings bridge, Broker.Settings broker, boolean shares)
+  private EndpointFixture(Bridge.Settings bridge, Broker.Settings broker, Versions versions)
       throws IOException {
-    this.bridge = Bridge.start(bridge, bridgeSaid, shares);
-    this.broker = Broker.start(broker, brokerSaid, shares, new HashMap<>());
+    this.bridge = Bridge.start(bridge, bridgeSaid, versions != Versions.EARLIER_BRIDGE);
+    this.broker =
+        Broker.start(broker, brokerSaid, versions != Versions.EARLIER_BROKER, new HashMap<>());
   }
 
   /// Starts both, and waits until the bridge is ready.
@@ -32,29 +44,28 @@ final class EndpointFixture implements AutoCloseable {
   }
 
   static EndpointFixture start(RelayFixture relay, TestServer service, int pool) throws Exception {
-    return start(relay, service, pool, true);
+    return start(relay, service, pool, Versions.BOTH_SHARE);
   }
 
-  /// @param shares whether connections share tunnels, as they do since `beacon-tunnel/2`
-  static EndpointFixture start(RelayFixture relay, TestServer service, int pool, boolean shares)
+  static EndpointFixture start(RelayFixture relay, TestServer service, int pool, Versions versions)
       throws Exception {
     EndpointFixture rig =
         new EndpointFixture(
             bridge(List.of(relay.address()), relay.trust(), service.address(), pool),
             broker(List.of(relay.address()), relay.trust()),
-            shares);
+            versions);
     rig.bridgeSaid.awaitReady();
     return rig;
   }
 
   static EndpointFixture of(Bridge.Settings bridge, Broker.Settings broker) throws IOException {
-    return new EndpointFixture(bridge, broker, true);
+    return new EndpointFixture(bridge, broker, Versions.BOTH_SHARE);
   }
 
-  /// The same with endpoints that know only `beacon-tunnel/1`.
+  /// The same with a bridge that knows only `beacon-tunnel/1`.
   static EndpointFixture ofFirstVersion(Bridge.Settings bridge, Broker.Settings broker)
       throws IOException {
-    return new EndpointFixture(bridge, broker, false);
+    return new EndpointFixture(bridge, broker, Versions.EARLIER_BRIDGE);
   }
 
   static Bridge.Settings bridge(

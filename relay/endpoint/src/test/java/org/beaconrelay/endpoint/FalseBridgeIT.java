@@ -17,6 +17,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import javax.net.ssl.SSLSocket;
 import org.beaconrelay.client.RelayLink;
+import org.beaconrelay.endpoint.broker.Broker;
+import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.protocol.Announce;
 import org.beaconrelay.protocol.Role;
 import org.junit.jupiter.api.Tag;

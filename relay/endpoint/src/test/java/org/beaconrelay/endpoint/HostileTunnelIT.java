@@ -18,11 +18,15 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.beaconrelay.endpoint.broker.Broker;
+import org.beaconrelay.endpoint.dial.DialledLink;
 import org.beaconrelay.endpoint.session.ProtocolException;
-import org.beaconrelay.endpoint.tunnel.BridgeTunnel;
-import org.beaconrelay.endpoint.tunnel.BrokerTunnel;
+import org.beaconrelay.endpoint.tls.EndToEndTls;
+import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
-import org.beaconrelay.endpoint.tunnel.Tunnel;
+import org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel;
+import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
+import org.beaconrelay.endpoint.tunnel.v1.Tunnel;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.Nested;
@@ -191,8 +195,7 @@ final class HostileTunnelIT {
   private static void secure(DialledLink link, Role role, Tunnel tunnel) throws IOException {
     link.secure(
         new EndToEndTls(role, identity(role), InstantSource.system(), false, false, false),
-        tunnel,
-        null);
+        (_, _) -> tunnel);
   }
 
   private static void sendInvalidBytes(DialledLink link) {

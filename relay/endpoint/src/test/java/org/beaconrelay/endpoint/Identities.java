@@ -6,14 +6,16 @@ import org.beaconrelay.endpoint.pki.CertificateAuthority;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.pki.Validity;
+import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.protocol.Role;
 
 /// A bridge CA with the identities of a bridge and a broker.
-record Identities(CertificateAuthority ca, KeyedCertificate bridge, KeyedCertificate broker) {
+public record Identities(
+    CertificateAuthority ca, KeyedCertificate bridge, KeyedCertificate broker) {
   static final String CA_NAME = "bridge CA";
-  static final Duration DAY = Duration.ofDays(1);
+  public static final Duration DAY = Duration.ofDays(1);
 
-  static Identities make() {
+  public static Identities make() {
     try {
       CertificateAuthority ca = CertificateAuthority.create(CA_NAME, InstantSource.system());
       return new Identities(ca, ca.issueBridge(DAY), ca.issueBroker(DAY));
@@ -23,7 +25,7 @@ record Identities(CertificateAuthority ca, KeyedCertificate bridge, KeyedCertifi
   }
 
   /// Valid certificates of a CA that expired yesterday.
-  static Identities ofExpiredCa() throws Exception {
+  public static Identities ofExpiredCa() throws Exception {
     Duration age = Validity.AUTHORITY.plus(DAY);
     CertificateAuthority ca =
         CertificateAuthority.create(
@@ -32,16 +34,16 @@ record Identities(CertificateAuthority ca, KeyedCertificate bridge, KeyedCertifi
         ca, OddCertificates.right(ca, Role.BRIDGE), OddCertificates.right(ca, Role.BROKER));
   }
 
-  EndpointIdentity bridgeIdentity() {
+  public EndpointIdentity bridgeIdentity() {
     return identity(bridge);
   }
 
-  EndpointIdentity brokerIdentity() {
+  public EndpointIdentity brokerIdentity() {
     return identity(broker);
   }
 
   /// Creates an identity that trusts this CA and has the given certificate.
-  EndpointIdentity identity(KeyedCertificate own) {
+  public EndpointIdentity identity(KeyedCertificate own) {
     return new EndpointIdentity(ca.own().certificate(), own.chain(), own.key());
   }
 }

@@ -20,6 +20,8 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
+import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.TrustingAll;

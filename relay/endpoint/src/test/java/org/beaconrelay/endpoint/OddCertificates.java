@@ -25,78 +25,78 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /// Certificates that are not valid for a bridge or a broker, each for one reason.
-enum OddCertificates {
+public enum OddCertificates {
   OTHER_CA("is not issued by this bridge CA itself") {
     @Override
-    KeyedCertificate make(CertificateAuthority ca, Role role) {
+    public KeyedCertificate make(CertificateAuthority ca, Role role) {
       Identities other = Identities.make(); // its CA has the same name
       return role == Role.BRIDGE ? other.bridge() : other.broker();
     }
   },
   OTHER_ROLE("is a %s's (") {
     @Override
-    KeyedCertificate make(CertificateAuthority ca, Role role) throws Exception {
+    public KeyedCertificate make(CertificateAuthority ca, Role role) throws Exception {
       return role == Role.BRIDGE ? ca.issueBroker(Identities.DAY) : ca.issueBridge(Identities.DAY);
     }
   },
   EXPIRED("expired at 20") {
     @Override
-    KeyedCertificate make(CertificateAuthority ca, Role role) throws Exception {
+    public KeyedCertificate make(CertificateAuthority ca, Role role) throws Exception {
       return issue(ca.own(), Duration.ofDays(-3), false, KeyUsage.digitalSignature, purpose(role));
     }
   },
   NOT_YET_VALID("is not valid before 20") {
     @Override
-    KeyedCertificate make(CertificateAuthority ca, Role role) throws Exception {
+    public KeyedCertificate make(CertificateAuthority ca, Role role) throws Exception {
       return issue(ca.own(), Duration.ofDays(1), false, KeyUsage.digitalSignature, purpose(role));
     }
   },
   NO_EXTENDED_KEY_USAGE("is not for exactly one role") {
     @Override
-    KeyedCertificate make(CertificateAuthority ca, Role role) throws Exception {
+    public KeyedCertificate make(CertificateAuthority ca, Role role) throws Exception {
       return issueFor(ca);
     }
   },
   OTHER_EXTENDED_KEY_USAGE("is not for exactly one role") {
     @Override
-    KeyedCertificate make(CertificateAuthority ca, Role role) throws Exception {
+    public KeyedCertificate make(CertificateAuthority ca, Role role) throws Exception {
       return issueFor(ca, KeyPurposeId.id_kp_emailProtection);
     }
   },
   ANY_EXTENDED_KEY_USAGE("is not for exactly one role") {
     @Override
-    KeyedCertificate make(CertificateAuthority ca, Role role) throws Exception {
+    public KeyedCertificate make(CertificateAuthority ca, Role role) throws Exception {
       return issueFor(ca, KeyPurposeId.anyExtendedKeyUsage);
     }
   },
   ITS_ROLE_AND_ANY_EXTENDED_KEY_USAGE("is not for exactly one role") {
     @Override
-    KeyedCertificate make(CertificateAuthority ca, Role role) throws Exception {
+    public KeyedCertificate make(CertificateAuthority ca, Role role) throws Exception {
       return issueFor(ca, purpose(role), KeyPurposeId.anyExtendedKeyUsage);
     }
   },
   BOTH_ROLES("is not for exactly one role") {
     @Override
-    KeyedCertificate make(CertificateAuthority ca, Role role) throws Exception {
+    public KeyedCertificate make(CertificateAuthority ca, Role role) throws Exception {
       return issueFor(ca, KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth);
     }
   },
   NO_SIGNATURES("lacks the key usage digitalSignature") {
     @Override
-    KeyedCertificate make(CertificateAuthority ca, Role role) throws Exception {
+    public KeyedCertificate make(CertificateAuthority ca, Role role) throws Exception {
       return issue(ca.own(), Duration.ZERO, false, KeyUsage.keyAgreement, purpose(role));
     }
   },
   INTERMEDIATE("is not issued by this bridge CA itself") {
     @Override
-    KeyedCertificate make(CertificateAuthority ca, Role role) throws Exception {
+    public KeyedCertificate make(CertificateAuthority ca, Role role) throws Exception {
       KeyedCertificate between = issue(ca.own(), Duration.ZERO, true, KeyUsage.keyCertSign);
       return issue(between, Duration.ZERO, false, KeyUsage.digitalSignature, purpose(role));
     }
   },
   THE_CA_ITSELF("lacks the key usage digitalSignature") {
     @Override
-    KeyedCertificate make(CertificateAuthority ca, Role role) {
+    public KeyedCertificate make(CertificateAuthority ca, Role role) {
       return ca.own();
     }
   };
@@ -107,10 +107,10 @@ enum OddCertificates {
     this.fault = fault;
   }
 
-  abstract KeyedCertificate make(CertificateAuthority ca, Role role) throws Exception;
+  public abstract KeyedCertificate make(CertificateAuthority ca, Role role) throws Exception;
 
   /// The expected problem for a role.
-  String fault(Role role) {
+  public String fault(Role role) {
     return fault.formatted(role == Role.BRIDGE ? "broker" : "bridge");
   }
 

@@ -21,29 +21,31 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import org.beaconrelay.client.RelayLink;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
+import org.beaconrelay.endpoint.tls.CounterpartCheck;
+import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.protocol.Announce;
 import org.beaconrelay.protocol.Role;
 
 /// The test as a bridge or broker with a genuine certificate. It speaks `beacon-tunnel/2` frame by
 /// frame, through a plain relay that demands no proof.
-record RawPeer(Socket link, RawTunnel frames) implements AutoCloseable {
-  static final int HELLO = 1;
-  static final int SERVICES = 2;
-  static final int OPEN = 3;
-  static final int OPENED = 4;
-  static final int GONE = 5;
-  static final int DATA = 6;
-  static final int END = 7;
-  static final int RESET = 8;
-  static final int REFUSED = 9;
-  static final int CONFIRM = 10;
-  static final int PING = 12;
-  static final int PONG = 13;
-  static final int CLOSE = 14;
-  static final int STOP = 15;
-  static final int QUIT = 16;
-  static final int FIRST_LIMIT = 1 << 14;
-  static final int ID_LENGTH = 16;
+public record RawPeer(Socket link, RawTunnel frames) implements AutoCloseable {
+  public static final int HELLO = 1;
+  public static final int SERVICES = 2;
+  public static final int OPEN = 3;
+  public static final int OPENED = 4;
+  public static final int GONE = 5;
+  public static final int DATA = 6;
+  public static final int END = 7;
+  public static final int RESET = 8;
+  public static final int REFUSED = 9;
+  public static final int CONFIRM = 10;
+  public static final int PING = 12;
+  public static final int PONG = 13;
+  public static final int CLOSE = 14;
+  public static final int STOP = 15;
+  public static final int QUIT = 16;
+  public static final int FIRST_LIMIT = 1 << 14;
+  public static final int ID_LENGTH = 16;
 
   /// Pairs with an endpoint of the other role, and does the end-to-end handshake.
   static RawPeer connect(RelayFixture relay, Role role, KeyedCertificate own, String protocol)
@@ -84,7 +86,7 @@ record RawPeer(Socket link, RawTunnel frames) implements AutoCloseable {
   }
 
   /// A frame whose payload consists of bytes, ints, longs and arrays of bytes.
-  static byte[] frame(int type, int number, Object... fields) {
+  public static byte[] frame(int type, int number, Object... fields) {
     ByteBuf payload = Unpooled.buffer();
     for (Object field : fields) {
       switch (field) {
@@ -98,11 +100,11 @@ record RawPeer(Socket link, RawTunnel frames) implements AutoCloseable {
   }
 
   /// The first OPEN of a connection to the only service.
-  static byte[] open(int number, long limit) {
+  public static byte[] open(int number, long limit) {
     return frame(OPEN, number, 1, 0L, limit, 1, (byte) 0, new byte[2]);
   }
 
-  static byte[] join(byte[]... frames) {
+  public static byte[] join(byte[]... frames) {
     return ByteBufUtil.getBytes(Unpooled.wrappedBuffer(frames));
   }
 

@@ -6,7 +6,11 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import org.beaconrelay.endpoint.bridge.Bridge;
+import org.beaconrelay.endpoint.bridge.BrokerRules;
+import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
+import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.beaconrelay.protocol.Role;
 
 /// A relay and a real bridge or broker, whose counterparts are [RawPeer]s.

@@ -11,23 +11,24 @@ import org.beaconrelay.testing.Patience;
 
 /// The test's end of a tunnel, which can send any frame at any time. The types are those on the
 /// wire.
-record RawTunnel(Socket socket, DataInputStream in, DataOutputStream out) implements AutoCloseable {
-  static final int OPEN = 1;
-  static final int DATA = 2;
-  static final int END = 3;
-  static final int REFUSED = 4;
-  static final int RESET = 5;
-  static final int CLOSE = 6;
-  static final int PING = 7;
-  static final int PONG = 8;
-  static final int SERVICES = 9;
+public record RawTunnel(Socket socket, DataInputStream in, DataOutputStream out)
+    implements AutoCloseable {
+  public static final int OPEN = 1;
+  public static final int DATA = 2;
+  public static final int END = 3;
+  public static final int REFUSED = 4;
+  public static final int RESET = 5;
+  public static final int CLOSE = 6;
+  public static final int PING = 7;
+  public static final int PONG = 8;
+  public static final int SERVICES = 9;
 
   /// A request for the only service, on behalf of an unknown caller.
   private static final byte[] REQUEST = {0, 0};
 
   /// A received frame.
   @SuppressWarnings("ArrayRecordComponent") // nobody compares them
-  record Frame(int type, int number, byte[] payload) {}
+  public record Frame(int type, int number, byte[] payload) {}
 
   static RawTunnel on(Socket socket) throws IOException {
     return new RawTunnel(
@@ -57,7 +58,7 @@ record RawTunnel(Socket socket, DataInputStream in, DataOutputStream out) implem
   }
 
   /// @param length the length field of the header
-  static byte[] frame(int type, int length, int number, byte... payload) {
+  public static byte[] frame(int type, int length, int number, byte... payload) {
     return ByteBuffer.allocate(8 + payload.length)
         .putInt(type << 24 | length)
         .putInt(number)

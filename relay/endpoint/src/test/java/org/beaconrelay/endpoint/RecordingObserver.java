@@ -5,10 +5,11 @@ import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.beaconrelay.endpoint.status.EndpointObserver;
 import org.beaconrelay.testing.Patience;
 
 /// Records the events of an endpoint.
-final class RecordingObserver implements EndpointObserver {
+public final class RecordingObserver implements EndpointObserver {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private final CountDownLatch ready = new CountDownLatch(1);
@@ -44,11 +45,11 @@ final class RecordingObserver implements EndpointObserver {
   }
 
   /// Includes lost connections.
-  List<String> problems() {
+  public List<String> problems() {
     return List.copyOf(problems);
   }
 
-  List<String> changes() {
+  public List<String> changes() {
     return List.copyOf(changes);
   }
 

@@ -8,9 +8,12 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
 import javax.net.ssl.SSLException;
+import org.beaconrelay.endpoint.net.HostPort;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.pki.SelfSigned;
+import org.beaconrelay.endpoint.tls.CachedKeys;
+import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.beaconrelay.server.Relay;
 import org.beaconrelay.server.RelayStartException;
 import org.beaconrelay.server.link.LinkRecord;
@@ -29,7 +32,7 @@ import org.beaconrelay.testing.Patience;
 import org.jspecify.annotations.Nullable;
 
 /// A real relay in the test's process.
-final class RelayFixture implements AutoCloseable {
+public final class RelayFixture implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
   private static final KeyedCertificate CERTIFICATE = makeCertificate();
 
@@ -134,7 +137,7 @@ final class RelayFixture implements AutoCloseable {
 
   private static void ignore(LinkRecord record) {}
 
-  static KeyedCertificate certificate() {
+  public static KeyedCertificate certificate() {
     return CERTIFICATE;
   }
 
@@ -155,7 +158,7 @@ final class RelayFixture implements AutoCloseable {
     return tls ? pinned() : new RelayTrust.Plain();
   }
 
-  static RelayTrust pinned() {
+  public static RelayTrust pinned() {
     try {
       return new RelayTrust.Pins(Set.of(RelayTrust.fingerprint(CERTIFICATE.certificate())));
     } catch (GeneralSecurityException e) {

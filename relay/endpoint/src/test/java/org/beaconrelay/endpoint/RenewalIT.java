@@ -11,8 +11,11 @@ import java.security.cert.Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import org.beaconrelay.endpoint.broker.Listener;
+import org.beaconrelay.endpoint.dial.DialledLink;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
-import org.beaconrelay.endpoint.tunnel.BrokerTunnel;
+import org.beaconrelay.endpoint.tls.EndToEndTls;
+import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
 import org.beaconrelay.protocol.Role;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,8 +44,7 @@ final class RenewalIT {
               false,
               false,
               false),
-          new BrokerTunnel(link.channel(), owner),
-          null);
+          (_, _) -> new BrokerTunnel(link.channel(), owner));
       return link.channel()
           .pipeline()
           .get(SslHandler.class)

@@ -1,7 +1,6 @@
 package org.beaconrelay.endpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.beaconrelay.endpoint.EndpointFixture.WAIT;
 import static org.beaconrelay.endpoint.RawPeer.CLOSE;
 import static org.beaconrelay.endpoint.RawPeer.CONFIRM;
 import static org.beaconrelay.endpoint.RawPeer.DATA;
@@ -18,21 +17,17 @@ import static org.beaconrelay.endpoint.RawPeer.open;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.beaconrelay.endpoint.tunnel.SharedTunnel;
+import org.beaconrelay.endpoint.broker.Broker;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -149,66 +144,6 @@ final class SharedDataIT {
 
       assertThat(second.await(OPEN).number()).isEqualTo(2);
       rig.said.awaitProblem("closed a connection: the bridge has ended it");
-    }
-  }
-
-  // ---- counters that no test can reach by counting
-
-  private static Field field(Object of, String name) {
-    Field field =
-        Stream.<Class<?>>iterate(of.getClass(), Objects::nonNull, Class::getSuperclass)
-            .flatMap(type -> Arrays.stream(type.getDeclaredFields()))
-            .filter(each -> each.getName().equals(name))
-            .findFirst()
-            .orElseThrow();
-    field.setAccessible(true);
-    return field;
-  }
-
-  private static List<SharedTunnel> tunnelsOf(Broker broker) throws IllegalAccessException {
-    TunnelPool pool = (TunnelPool) field(broker, "tunnels").get(broker);
-    return pool.channels().stream().map(link -> link.pipeline().get(SharedTunnel.class)).toList();
-  }
-
-  private static void assertEchoes(Socket caller) throws IOException {
-    caller.getOutputStream().write('x');
-    assertThat(caller.getInputStream().read()).isEqualTo('x');
-  }
-
-  @Test
-  void aSessionWithoutNumbersIsReplacedAndKeepsItsConnections() throws Exception {
-    try (RawRig rig = new RawRig()) {
-      rig.startBridge(TestServer.start(TestServer::echo));
-      Broker broker = rig.startBroker();
-      Socket old = rig.call(broker);
-      assertEchoes(old);
-      SharedTunnel tunnel = tunnelsOf(broker).getFirst();
-      Object session = field(tunnel, "session").get(tunnel);
-      field(session, "lastNumber").setInt(session, Integer.MAX_VALUE - 2);
-
-      for (int i = 0; i < 10; i++) {
-        assertEchoes(rig.call(broker));
-      }
-      tunnel.reset();
-
-      assertEchoes(old);
-    }
-  }
-
-  @Test
-  void aTunnelIsReplacedAfter64GiB() throws Exception {
-    try (RawRig rig = new RawRig()) {
-      rig.startBridge(TestServer.start(TestServer::echo));
-      Broker broker = rig.startBroker();
-      Socket caller = rig.call(broker);
-      assertEchoes(caller);
-      SharedTunnel tunnel = tunnelsOf(broker).getFirst();
-      field(tunnel, "carriedBytes").setLong(tunnel, (64L << 30) - 1);
-
-      assertEchoes(caller);
-
-      assertThat(tunnel.channel().closeFuture().await(WAIT.toMillis())).isTrue();
-      assertEchoes(caller);
     }
   }
 }

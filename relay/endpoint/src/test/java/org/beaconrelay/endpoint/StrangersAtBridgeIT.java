@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -138,37 +137,6 @@ final class StrangersAtBridgeIT {
           assertAnswers(caller);
         }
       }
-    }
-  }
-
-  @Test
-  void resetsTheOldestWhenTheLimitIsReached() throws Exception {
-    EndToEndTls tls =
-        new EndToEndTls(
-            Role.BRIDGE,
-            EndpointFixture.IDENTITIES.bridgeIdentity(),
-            InstantSource.system(),
-            false,
-            false,
-            false);
-    UnprovedLinks unproved = new UnprovedLinks(tls);
-    List<DialledLink> links = new ArrayList<>();
-    try (TestServer silent = TestServer.start(TestServer::readAll)) {
-      for (int i = 0; i <= UnprovedLinks.LIMIT; i++) {
-        DialledLink link =
-            TestDialler.dial(
-                "relay",
-                new InetSocketAddress(silent.address().host(), silent.address().port()),
-                new RelayTrust.Plain(),
-                Role.BRIDGE,
-                EndpointFixture.IDENTITIES.bridgeIdentity());
-        links.add(link);
-        unproved.add(link);
-      }
-      assertThat(links.removeFirst().channel().closeFuture().await(10_000)).isTrue();
-      assertThat(links).allMatch(link -> link.channel().isOpen());
-    } finally {
-      links.forEach(DialledLink::close);
     }
   }
 

@@ -138,47 +138,4 @@ final class SurvivingConnectionsIT {
   private static long carriedBytes(RelayFixture relay) {
     return relay.relay().count(Counter.BYTES_TO_BRIDGE);
   }
-
-  /// Callers are spread over the event loops, so one of the two is alone on any but the first.
-  @Test
-  void aRestartDoesNotEndTheLastConnectionOfAnEventLoop() throws Exception {
-    int port = StablePorts.next();
-    RelayFixture relay = RelayFixture.startAt(port, true);
-    try (TestServer service = TestServer.start(TestServer::echo);
-        EndpointFixture rig =
-            EndpointFixture.of(
-                EndpointFixture.bridge(
-                    List.of(relay.address()), relay.trust(), service.address(), 2),
-                EndpointFixture.broker(List.of(relay.address()), relay.trust()))) {
-      for (int kept = 0; kept < 2; kept++) {
-        List<Socket> callers = new ArrayList<>();
-        for (int i = 0; i < 4; i++) {
-          callers.add(rig.call());
-          assertEchoes(callers.getLast());
-          if (i == 1) {
-            Patience.until(
-                PATIENCE, "both loops are used", () -> rig.broker.status().tunnels() > 1);
-          }
-        }
-        try (Socket last = callers.remove(callers.size() - 1 - kept)) {
-          for (Socket caller : callers) {
-            caller.close();
-          }
-          Patience.until(PATIENCE, "one is left", () -> rig.bridge.openConnections() == 1);
-          Thread.sleep(500); // until each loop has counted its callers
-          relay.close();
-          relay = RelayFixture.startAt(port, true);
-          assertEchoes(last);
-        }
-      }
-    } finally {
-      relay.close();
-    }
-  }
-
-  private static void assertEchoes(Socket caller) throws IOException {
-    caller.setSoTimeout((int) PATIENCE.toMillis());
-    caller.getOutputStream().write('x');
-    assertThat(caller.getInputStream().read()).isEqualTo('x');
-  }
 }

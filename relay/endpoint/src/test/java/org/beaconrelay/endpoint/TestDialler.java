@@ -9,16 +9,22 @@ import java.util.Set;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.beaconrelay.client.RelayLink;
-import org.beaconrelay.endpoint.Relays.Replica;
+import org.beaconrelay.endpoint.dial.DialledLink;
+import org.beaconrelay.endpoint.dial.LinkDialler;
+import org.beaconrelay.endpoint.dial.Replica;
+import org.beaconrelay.endpoint.net.EndpointLoops;
+import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.endpoint.tls.EndpointIdentity;
+import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.beaconrelay.protocol.Role;
 
 /// Dials relays, with the endpoints' own links or with those of the client library.
-final class TestDialler {
+public final class TestDialler {
   private static final EventLoopGroup LOOPS = EndpointLoops.start("test-link");
 
   private TestDialler() {}
 
-  static DialledLink dial(
+  public static DialledLink dial(
       String host,
       InetSocketAddress address,
       RelayTrust trust,

@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
+import org.beaconrelay.endpoint.broker.Broker;
+import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -27,14 +27,23 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.beaconrelay.endpoint.session.MemoryBudget;
-import org.beaconrelay.endpoint.tunnel.BridgeTunnel;
-import org.beaconrelay.endpoint.tunnel.BrokerTunnel;
+import java.util.concurrent.Semaphore;
+import org.beaconrelay.endpoint.machine.Loop;
+import org.beaconrelay.endpoint.net.ChannelLoop;
+import org.beaconrelay.endpoint.net.EndpointLoops;
+import org.beaconrelay.endpoint.net.GracefulClose;
+import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.endpoint.net.LocalSocketHandler;
+import org.beaconrelay.endpoint.net.TcpOptions;
+import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.RefuseReason;
+import org.beaconrelay.endpoint.status.EventRecord;
+import org.beaconrelay.endpoint.tunnel.Answer;
 import org.beaconrelay.endpoint.tunnel.Call;
-import org.beaconrelay.endpoint.tunnel.GracefulClose;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
-import org.beaconrelay.endpoint.tunnel.PlainSide;
-import org.beaconrelay.endpoint.tunnel.RefuseReason;
+import org.beaconrelay.endpoint.tunnel.ServiceOffer;
+import org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel;
+import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
 import org.beaconrelay.testing.Patience;
 
 /// Real tunnels between callers and a service, without relay and TLS. Tests can retire and cut them
@@ -59,20 +68,20 @@ final class TunnelRig implements BrokerTunnel.Owner, AutoCloseable {
   private final Deque<BrokerTunnel> idle = new ArrayDeque<>();
   private final Deque<Call> waiting = new ArrayDeque<>();
   private final RecordingObserver said = new RecordingObserver();
-  private final ServiceConnector services;
-  private final BrokerQuota quota;
+  private final EventRecord events = new EventRecord(said);
+  private final ChannelGroup services = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+  private final HostPort service;
+  private final int maxConnections;
+  private final Semaphore room;
   private final Channel bridge;
   private final Channel broker;
   private volatile SocketAddress bridgeAddress;
   private volatile boolean closed;
 
   private TunnelRig(HostPort service, int maxConnections) throws IOException {
-    this.quota =
-        new BrokerQuota(
-            1, maxConnections, MemoryBudget.ofProcess(), () -> false, new EventRecord(said));
-    this.services =
-        new ServiceConnector(
-            EndpointFixture.services(service), null, maxConnections, new EventRecord(said));
+    this.service = service;
+    this.maxConnections = maxConnections;
+    this.room = new Semaphore(maxConnections, true);
     this.bridge =
         new ServerBootstrap()
             .group(loops)
@@ -84,7 +93,7 @@ final class TunnelRig implements BrokerTunnel.Owner, AutoCloseable {
                     prepare(link);
                     BridgeTunnel tunnel = new BridgeTunnel(link, TunnelRig.this::connectToService);
                     link.pipeline().addLast(new GracefulClose(), tunnel);
-                    tunnel.offer(services.offer());
+                    tunnel.offer(new ServiceOffer(List.of("")));
                     bridges.add(tunnel);
                     link.closeFuture().addListener(_ -> bridges.remove(tunnel));
                   }
@@ -94,16 +103,20 @@ final class TunnelRig implements BrokerTunnel.Owner, AutoCloseable {
             .channel();
     this.bridgeAddress = bridge.localAddress();
     this.broker =
-        CallerListener.start(
-            loops,
-            ANY_PORT,
-            SocketAccess.DEFAULT,
-            caller -> {
-              callers.add(caller);
-              prepare(caller);
-              connect(new Call(PlainSide.addTo(caller), new OpenRequest("", null)));
-            },
-            said);
+        new ServerBootstrap()
+            .group(loops)
+            .channel(EpollServerSocketChannel.class)
+            .childHandler(
+                new ChannelInitializer<Channel>() {
+                  @Override
+                  protected void initChannel(Channel caller) {
+                    callers.add(caller);
+                    connect(new Call(newLocalSocket(caller), new OpenRequest("", null)));
+                  }
+                })
+            .bind(ANY_PORT)
+            .syncUninterruptibly()
+            .channel();
   }
 
   /// @param maxConnections setting of the bridge
@@ -117,22 +130,41 @@ final class TunnelRig implements BrokerTunnel.Owner, AutoCloseable {
     channel.config().setAllocator(memory);
   }
 
-  private void connectToService(OpenRequest request, EventLoop loop, BridgeTunnel.Answer answer) {
-    services.connect(
-        request,
-        services.offer(),
-        quota,
-        loop,
-        new BridgeTunnel.Answer() {
-          @Override
-          public void onConnected(PlainSide service) {
-            prepare(service.channel());
-            answer.onConnected(service);
-          }
+  private LocalSocket newLocalSocket(Channel channel) {
+    prepare(channel);
+    return LocalSocketHandler.addTo(channel, channel.eventLoop(), events);
+  }
 
-          @Override
-          public void onRefused(RefuseReason reason) {
-            answer.onRefused(reason);
+  private void connectToService(OpenRequest request, Loop loop, Answer answer) {
+    Thread.ofVirtual()
+        .start(
+            () -> {
+              room.acquireUninterruptibly();
+              loop.execute(() -> dialService(ChannelLoop.unwrap(loop), answer));
+            });
+  }
+
+  private void dialService(EventLoop loop, Answer answer) {
+    ChannelFuture connecting =
+        new Bootstrap()
+            .group(loop)
+            .channel(EpollSocketChannel.class)
+            .handler(
+                new ChannelInitializer<Channel>() {
+                  @Override
+                  protected void initChannel(Channel channel) {
+                    services.add(channel);
+                    newLocalSocket(channel);
+                  }
+                })
+            .connect(service.host(), service.port());
+    connecting.channel().closeFuture().addListener(_ -> room.release());
+    connecting.addListener(
+        connected -> {
+          if (connected.isSuccess()) {
+            answer.onConnected(LocalSocketHandler.of(connecting.channel()));
+          } else {
+            answer.onRefused(RefuseReason.SERVICE_UNREACHABLE);
           }
         });
   }
@@ -190,7 +222,8 @@ final class TunnelRig implements BrokerTunnel.Owner, AutoCloseable {
   /// Waits until no connection is left, and every tunnel can carry the next one.
   void awaitIdle() {
     Patience.until(PATIENCE, "no caller", () -> callers.isEmpty());
-    Patience.until(PATIENCE, "no connection to the service", () -> services.openConnections() == 0);
+    Patience.until(
+        PATIENCE, "no connection to the service", () -> room.availablePermits() == maxConnections);
     Patience.until(PATIENCE, "all tunnels are idle", this::isIdle);
   }
 
@@ -201,7 +234,7 @@ final class TunnelRig implements BrokerTunnel.Owner, AutoCloseable {
   // ---- a simple pool
 
   private void connect(Call call) {
-    call.side().moveTo(loops.next(), () -> await(call));
+    call.socket().socket().moveTo(new ChannelLoop(loops.next()), () -> await(call));
   }
 
   private void await(Call call) {
@@ -293,7 +326,7 @@ final class TunnelRig implements BrokerTunnel.Owner, AutoCloseable {
     List<Channel> links = new ArrayList<>(callers);
     brokers.forEach(tunnel -> links.add(tunnel.channel()));
     bridges.forEach(tunnel -> links.add(tunnel.channel()));
-    services.close();
+    links.addAll(services);
     EndpointLoops.reset(links);
     EndpointLoops.stop(loops);
     if (usedBytes() != 0) {

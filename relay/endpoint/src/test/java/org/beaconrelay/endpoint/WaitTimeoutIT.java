@@ -7,11 +7,13 @@ import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import org.beaconrelay.protocol.Announce;
-import org.beaconrelay.testing.Patience;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.beaconrelay.endpoint.broker.Broker;
+import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.endpoint.status.PeerStatus;
+import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -19,29 +21,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(LeakCheck.class)
 final class WaitTimeoutIT {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
-  private static final Duration WAIT = Duration.ofMillis(1);
+  private static final Duration WAIT = Duration.ofMillis(500);
 
-  private static Broker start(List<HostPort> relays, int maxConnections, RecordingObserver said)
-      throws IOException {
-    return start(relays, maxConnections, said, true);
-  }
-
-  private static Broker start(
-      List<HostPort> relays, int maxConnections, RecordingObserver said, boolean shares)
-      throws IOException {
+  private static Broker start(List<HostPort> relays, RecordingObserver said) throws IOException {
     Broker.Settings usual = EndpointFixture.broker(relays, new RelayTrust.Plain());
     return Broker.start(
         EndpointFixture.brokerSettings(
-            usual.relays(),
-            usual.trust(),
-            usual.identity(),
-            usual.listen(),
-            WAIT,
-            0,
-            maxConnections),
-        said,
-        shares,
-        new HashMap<>());
+            usual.relays(), usual.trust(), usual.identity(), usual.listen(), WAIT, 0, 1),
+        said);
   }
 
   private static Socket call(Broker broker) throws IOException {
@@ -52,48 +39,35 @@ final class WaitTimeoutIT {
     assertThatThrownBy(() -> caller.getInputStream().read()).isInstanceOf(SocketException.class);
   }
 
-  /// The other callers hold their permits until the broker times out on the relay, which takes ten
-  /// seconds.
+  /// The link would wait for the relay's answer for ten seconds.
   @Test
-  void stopsWaitingForAHandshakePermit() throws Exception {
-    int limit = Bridges.HANDSHAKES_PER_PROCESSOR * Runtime.getRuntime().availableProcessors();
+  void aRelayThatIsSilentDoesNotHoldTheCaller() throws Exception {
     RecordingObserver said = new RecordingObserver();
-    List<Socket> others = new ArrayList<>();
     try (TestServer silent = TestServer.start(TestServer::readAll);
-        Broker broker = start(List.of(silent.address()), limit + 1, said, false)) {
-      for (int i = 0; i < limit; i++) {
-        others.add(call(broker));
-      }
-      Patience.until(PATIENCE, "all permits are taken", () -> silent.accepted() == limit);
-      try (Socket caller = call(broker)) {
-        said.awaitProblem("closed a connection: timed out before the handshake could start");
-        assertIsReset(caller);
-      }
-      assertThat(silent.accepted()).isEqualTo(limit);
-    } finally {
-      for (Socket other : others) {
-        other.close();
-      }
+        Broker broker = start(List.of(silent.address()), said);
+        Socket caller = call(broker)) {
+      assertIsReset(caller);
+      said.awaitProblem("closed a connection: no answer in time");
+      assertThat(broker.status().relays())
+          .noneMatch(relay -> relay.state() == PeerStatus.State.LOST);
     }
   }
 
-  /// Closes the link just after the wait timeout.
-  private static void endLate(Socket link) throws IOException {
-    long startNs = System.nanoTime();
-    link.getInputStream().readNBytes(Announce.LENGTH);
-    Patience.until(PATIENCE, "the timeout", () -> System.nanoTime() - startNs > WAIT.toNanos());
-  }
-
   @Test
-  void triesNoFurtherRelay() throws Exception {
-    try (TestServer late = TestServer.start(WaitTimeoutIT::endLate);
-        TestServer further = TestServer.start(TestServer::readAll);
-        Broker broker =
-            start(List.of(late.address(), further.address()), 1, new RecordingObserver());
+  void endsTheLinkWhenNoCallerIsLeft() throws Exception {
+    CountDownLatch closed = new CountDownLatch(1);
+    TestServer.Behaviour readAll =
+        link -> {
+          TestServer.readAll(link);
+          closed.countDown();
+        };
+    try (TestServer silent = TestServer.start(readAll);
+        Broker broker = start(List.of(silent.address()), new RecordingObserver());
         Socket caller = call(broker)) {
       assertIsReset(caller);
-      assertThat(late.accepted()).isEqualTo(1);
-      assertThat(further.accepted()).isZero();
+      assertThat(closed.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+      assertThat(broker.status().relays())
+          .noneMatch(relay -> relay.state() == PeerStatus.State.LOST);
     }
   }
 }

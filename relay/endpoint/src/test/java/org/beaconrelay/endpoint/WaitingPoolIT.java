@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import org.beaconrelay.endpoint.bridge.Bridge;
+import org.beaconrelay.endpoint.bridge.plan.LinkPool;
+import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.StablePorts;
 import org.junit.jupiter.api.Test;
@@ -12,7 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// A large pool of waiting links does not connect all at once.
 @ExtendWith(LeakCheck.class)
 final class WaitingPoolIT {
-  private static final int POOL = WaitingPool.CONCURRENT_HANDSHAKES + 40;
+  private static final int POOL = LinkPool.CONCURRENT_DIALS + 40;
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private static Bridge start(HostPort relay, RelayTrust trust) throws Exception {
@@ -26,11 +30,9 @@ final class WaitingPoolIT {
     try (TestServer silent = TestServer.start(TestServer::readAll);
         Bridge _ = start(silent.address(), new RelayTrust.Plain())) {
       Patience.until(
-          PATIENCE,
-          "all permits are taken",
-          () -> silent.accepted() >= WaitingPool.CONCURRENT_HANDSHAKES);
+          PATIENCE, "all permits are taken", () -> silent.accepted() >= LinkPool.CONCURRENT_DIALS);
       Thread.sleep(200); // for links that should not come
-      assertThat(silent.accepted()).isEqualTo(WaitingPool.CONCURRENT_HANDSHAKES);
+      assertThat(silent.accepted()).isEqualTo(LinkPool.CONCURRENT_DIALS);
     }
   }
 

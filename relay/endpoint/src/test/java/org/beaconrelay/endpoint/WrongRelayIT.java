@@ -10,6 +10,9 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.time.Duration;
 import java.util.List;
+import org.beaconrelay.endpoint.broker.Broker;
+import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.beaconrelay.protocol.Announce;
 import org.beaconrelay.protocol.Frame;
 import org.beaconrelay.protocol.RejectReason;
@@ -36,7 +39,7 @@ final class WrongRelayIT {
         settings.trust(),
         settings.identity(),
         settings.listen(),
-        Duration.ofMillis(1),
+        Duration.ofSeconds(1),
         settings.ready(),
         settings.maxConnections());
   }

@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.beaconrelay.app.admin.Metric.Sample;
-import org.beaconrelay.endpoint.EndpointStatus;
-import org.beaconrelay.endpoint.PeerStatus;
+import org.beaconrelay.endpoint.status.EndpointStatus;
+import org.beaconrelay.endpoint.status.PeerStatus;
 import org.beaconrelay.protocol.Role;
 
 /// The metrics of a bridge or a broker, in addition to [ProcessMetrics]. Labels contain only what
@@ -87,6 +87,18 @@ public final class EndpointMetrics {
               status ->
                   status.connections().refused().entrySet().stream()
                       .map(count -> new Sample(count.getValue(), Metric.word(count.getKey())))),
+          counter(
+              "beacon_endpoint_connections_reset_total",
+              "reason",
+              "Open connections that this endpoint has reset.",
+              status ->
+                  status.connections().reset().entrySet().stream()
+                      .map(count -> new Sample(count.getValue(), Metric.word(count.getKey())))),
+          gauge(
+              "beacon_endpoint_buffer_bytes",
+              "Memory for the data of connections, until the peer has confirmed it or a socket"
+                  + " takes it.",
+              status -> status.sessions().bufferBytes()),
           counter(
               "beacon_endpoint_problems_total",
               "Everything that has failed, also what the log leaves out because it is repeated.",

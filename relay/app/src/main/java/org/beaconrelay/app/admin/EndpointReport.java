@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.stream.Stream;
 import org.beaconrelay.app.terminal.JsonText;
-import org.beaconrelay.endpoint.EndpointStatus;
-import org.beaconrelay.endpoint.EndpointStatus.Problem;
-import org.beaconrelay.endpoint.PeerStatus;
+import org.beaconrelay.endpoint.status.EndpointStatus;
+import org.beaconrelay.endpoint.status.EndpointStatus.Problem;
+import org.beaconrelay.endpoint.status.PeerStatus;
 import org.beaconrelay.protocol.Role;
 
 /// The status of a bridge or a broker, for programs and for people.

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.beaconrelay.endpoint.EndpointObserver;
+import org.beaconrelay.endpoint.status.EndpointObserver;
 
 /// Waits until bridge and broker are ready, and collects their problems.
 final class DemoObserver implements EndpointObserver {

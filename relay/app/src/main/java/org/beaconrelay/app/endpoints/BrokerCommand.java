@@ -5,7 +5,7 @@ import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.Service;
 import org.beaconrelay.app.options.ServiceCommand;
-import org.beaconrelay.endpoint.HostNames;
+import org.beaconrelay.endpoint.net.HostNames;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.UsageMessageSpec;
 

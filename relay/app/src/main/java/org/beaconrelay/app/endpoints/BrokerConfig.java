@@ -16,13 +16,13 @@ import org.beaconrelay.app.options.Service;
 import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.KeyValueLine;
 import org.beaconrelay.app.terminal.Terminal;
-import org.beaconrelay.endpoint.Broker;
-import org.beaconrelay.endpoint.EndpointObserver;
-import org.beaconrelay.endpoint.Listener;
-import org.beaconrelay.endpoint.SocketAccess;
+import org.beaconrelay.endpoint.broker.Broker;
+import org.beaconrelay.endpoint.broker.Listener;
+import org.beaconrelay.endpoint.broker.SocketAccess;
 import org.beaconrelay.endpoint.enrol.BrokerMembership;
 import org.beaconrelay.endpoint.enrol.Invitation;
 import org.beaconrelay.endpoint.pki.PkiException;
+import org.beaconrelay.endpoint.status.EndpointObserver;
 import org.beaconrelay.protocol.Role;
 import org.jspecify.annotations.Nullable;
 

@@ -13,8 +13,8 @@ import org.beaconrelay.app.supervisor.FileWatch;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.endpoint.Endpoint;
-import org.beaconrelay.endpoint.EndpointIdentity;
 import org.beaconrelay.endpoint.pki.CertificateFile;
+import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.protocol.Role;
 
 /// Reloads the certificates of a running bridge or broker when their files change.

@@ -22,7 +22,7 @@ import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.Durations;
 import org.beaconrelay.app.version.BuildInfo;
 import org.beaconrelay.endpoint.Endpoint;
-import org.beaconrelay.endpoint.EndpointObserver;
+import org.beaconrelay.endpoint.status.EndpointObserver;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.server.Addresses;
 import org.jspecify.annotations.Nullable;

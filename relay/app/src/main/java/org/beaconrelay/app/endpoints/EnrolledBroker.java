@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
-import org.beaconrelay.endpoint.Broker;
+import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.enrol.BrokerMembership;
 
 /// The certificate of a broker that was invited. Its bridge issues it.

@@ -15,7 +15,7 @@ import org.beaconrelay.app.supervisor.FileWatch;
 import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.BadValueException;
-import org.beaconrelay.endpoint.EndpointObserver;
+import org.beaconrelay.endpoint.status.EndpointObserver;
 
 /// Renews the certificate of a [KeptIdentity] at half of its life, while the endpoint runs. Moves a
 /// broker to the relay options that came with a certificate, as soon as they work.

@@ -12,10 +12,10 @@ import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.supervisor.ExpiryWarnings;
 import org.beaconrelay.app.terminal.Quoted;
 import org.beaconrelay.app.values.BadValueException;
-import org.beaconrelay.endpoint.EndpointIdentity;
 import org.beaconrelay.endpoint.pki.CertificateFile;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.pki.Validity;
+import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.protocol.Role;
 import org.jspecify.annotations.Nullable;
 

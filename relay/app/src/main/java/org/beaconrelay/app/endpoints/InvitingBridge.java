@@ -5,10 +5,10 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
-import org.beaconrelay.endpoint.Bridge;
-import org.beaconrelay.endpoint.EndpointIdentity;
+import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.enrol.BridgeFolder;
 import org.beaconrelay.endpoint.pki.Validity;
+import org.beaconrelay.endpoint.tls.EndpointIdentity;
 
 /// The certificate of a bridge that has its own CA. Its key is only in memory.
 final class InvitingBridge implements KeptIdentity {

@@ -14,7 +14,7 @@ import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.terminal.Quoted;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.app.values.ValueType;
-import org.beaconrelay.endpoint.HostPort;
+import org.beaconrelay.endpoint.net.HostPort;
 
 /// The relay options that a bridge passes on to its brokers.
 final class RelayDefaults {

@@ -9,11 +9,11 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.beaconrelay.app.options.EndpointOptions;
-import org.beaconrelay.endpoint.Bridge;
-import org.beaconrelay.endpoint.EndpointObserver;
-import org.beaconrelay.endpoint.HostPort;
-import org.beaconrelay.endpoint.PeerStatus;
+import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.enrol.BridgeFolder;
+import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.endpoint.status.EndpointObserver;
+import org.beaconrelay.endpoint.status.PeerStatus;
 
 /// Saves the relay options of a bridge for its brokers, when they have connected. All bridges of
 /// the directory hand out what is saved there, so wrong options would reach the brokers.

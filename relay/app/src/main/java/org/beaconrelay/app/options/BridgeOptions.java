@@ -10,8 +10,8 @@ import java.util.Optional;
 import org.beaconrelay.app.values.AddressRanges;
 import org.beaconrelay.app.values.ServiceAddresses;
 import org.beaconrelay.app.values.ValueType;
-import org.beaconrelay.endpoint.Bridge;
-import org.beaconrelay.endpoint.NamedService;
+import org.beaconrelay.endpoint.bridge.Bridge;
+import org.beaconrelay.endpoint.bridge.NamedService;
 import org.beaconrelay.server.settings.AddressRange;
 
 /// The options of `beacon bridge`.

@@ -11,7 +11,7 @@ import java.util.Set;
 import org.beaconrelay.app.values.FileModes;
 import org.beaconrelay.app.values.ServiceAddresses;
 import org.beaconrelay.app.values.ValueType;
-import org.beaconrelay.endpoint.Listener;
+import org.beaconrelay.endpoint.broker.Listener;
 
 /// The options of `beacon broker`.
 public final class BrokerOptions {

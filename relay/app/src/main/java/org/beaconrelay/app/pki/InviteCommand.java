@@ -8,7 +8,7 @@ import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.app.values.Durations;
-import org.beaconrelay.endpoint.NamedService;
+import org.beaconrelay.endpoint.bridge.NamedService;
 import org.beaconrelay.endpoint.enrol.BridgeFolder;
 import org.beaconrelay.endpoint.enrol.Invitation;
 import org.beaconrelay.endpoint.pki.PkiException;

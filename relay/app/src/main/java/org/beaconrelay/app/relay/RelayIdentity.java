@@ -10,11 +10,11 @@ import org.beaconrelay.app.options.CertificateFiles;
 import org.beaconrelay.app.supervisor.FileWatch;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.BadValueException;
-import org.beaconrelay.endpoint.CachedKeys;
-import org.beaconrelay.endpoint.RelayTrust;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.pki.SelfSigned;
+import org.beaconrelay.endpoint.tls.CachedKeys;
+import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.beaconrelay.server.settings.TlsIdentity;
 import org.beaconrelay.server.transport.TlsServer;
 

@@ -19,7 +19,7 @@ import org.beaconrelay.app.terminal.Quoted;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.app.values.HostPorts;
-import org.beaconrelay.endpoint.HostPort;
+import org.beaconrelay.endpoint.net.HostPort;
 import picocli.CommandLine.ITypeConverter;
 
 /// An HTTP client for the admin port of a relay, a bridge or a broker.

@@ -3,7 +3,7 @@ package org.beaconrelay.app.report;
 import org.beaconrelay.app.options.RelayOptions;
 import org.beaconrelay.app.terminal.Subcommand;
 import org.beaconrelay.app.terminal.Terminal;
-import org.beaconrelay.endpoint.HostPort;
+import org.beaconrelay.endpoint.net.HostPort;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;

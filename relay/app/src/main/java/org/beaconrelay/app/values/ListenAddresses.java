@@ -5,7 +5,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Locale;
-import org.beaconrelay.endpoint.HostPort;
+import org.beaconrelay.endpoint.net.HostPort;
 import org.beaconrelay.server.Addresses;
 import org.beaconrelay.server.HostLimits;
 

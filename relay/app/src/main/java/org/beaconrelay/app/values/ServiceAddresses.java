@@ -5,9 +5,9 @@ import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.util.List;
 import org.beaconrelay.app.terminal.Quoted;
-import org.beaconrelay.endpoint.Listener;
-import org.beaconrelay.endpoint.NamedService;
-import org.beaconrelay.endpoint.ServiceAddress;
+import org.beaconrelay.endpoint.bridge.NamedService;
+import org.beaconrelay.endpoint.bridge.ServiceAddress;
+import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.server.Addresses;
 
 /// Services as people write them: `127.0.0.1:8200`, `vault=127.0.0.1:8200` or `db=unix:/run/db`.

@@ -18,7 +18,7 @@ import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.Flags;
 import org.beaconrelay.app.options.OptionValues;
-import org.beaconrelay.endpoint.EndpointObserver;
+import org.beaconrelay.endpoint.status.EndpointObserver;
 import org.beaconrelay.protocol.Role;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

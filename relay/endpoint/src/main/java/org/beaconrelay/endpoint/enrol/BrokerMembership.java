@@ -18,14 +18,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.SequencedMap;
-import org.beaconrelay.endpoint.Broker;
-import org.beaconrelay.endpoint.EndpointIdentity;
+import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.pki.CertificateAuthority;
 import org.beaconrelay.endpoint.pki.GitIgnore;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.pki.SecretFile;
 import org.beaconrelay.endpoint.pki.Sha256;
 import org.beaconrelay.endpoint.pki.Validity;
+import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.protocol.Role;
 import org.jspecify.annotations.Nullable;
 

@@ -19,8 +19,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
-import org.beaconrelay.endpoint.EndpointIdentity;
 import org.beaconrelay.endpoint.pki.PkiException;
+import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.jspecify.annotations.Nullable;
 
 /// Everything that a broker needs to get a certificate from its bridge.

@@ -1,13 +1,15 @@
 package org.beaconrelay.endpoint.session;
 
 import java.io.IOException;
-import java.util.function.Consumer;
+import org.beaconrelay.endpoint.machine.Events;
+import org.beaconrelay.endpoint.machine.Loop;
+import org.beaconrelay.endpoint.machine.ResetReason;
 
 /// The bridge's end. It starts a connection once, whatever the broker repeats.
 public final class BridgeSession extends Session {
   /// Connects to services.
   public interface Services {
-    /// Begins to connect. [#connect] or [#refuse] has to follow.
+    /// Begins to connect. [BridgeSession#connect] or [#refuse] has to follow.
     ///
     /// @param request from the broker
     void connect(Connection connection, byte[] request) throws IOException;
@@ -22,69 +24,54 @@ public final class BridgeSession extends Session {
   private int gaps;
   private boolean closed;
 
-  /// @param patienceMs how long a connection can be without a tunnel
-  /// @param startMs see [#onTime]
-  public BridgeSession(
-      long patienceMs, long startMs, PeerBudget budget, Moves moves, Consumer<String> problems) {
-    super(patienceMs, startMs, budget, moves, problems);
+  public BridgeSession(Loop loop, PeerBudget budget, Events events, Counters counters) {
+    super(loop, budget, events, counters);
   }
 
   public void add(SessionTunnel tunnel) {
     tunnels.add(tunnel);
   }
 
-  /// @param aborted whether the caller has gone
   /// @param services what the certificate of this tunnel gives access to
-  public void receiveOpen(
-      SessionTunnel from,
-      int number,
-      int attempt,
-      long received,
-      long limit,
-      int oldest,
-      boolean aborted,
-      byte[] request,
-      Services services)
-      throws IOException {
-    if (number < 1 || attempt < 1 || oldest > number) {
+  public void receiveOpen(SessionTunnel from, Open open, Services services) throws IOException {
+    int number = open.number();
+    if (number < 1 || open.attempt() < 1 || open.oldest() > number) {
       throw new ProtocolException("the broker sent a damaged OPEN");
     }
     if (closed) {
       return; // its tunnels are closing
     }
     Connection connection = connections.get(number);
-    boolean isNew = false;
+    boolean isNew = connection == null;
     if (connection == null) {
-      if (!start(number, oldest) || aborted || !hasRoom()) {
-        from.output.gone(number, attempt);
+      if (!start(number, open.oldest()) || open.aborted() || !hasRoom()) {
+        from.output.gone(number, open.attempt());
         return;
       }
-      connection = new Connection(number, NO_REQUEST, budget, nowMs);
-      connections.put(number, connection);
-      isNew = true;
-    }
-
-    if (attempt <= connection.attempt) {
+      connection = newConnection(number, NO_REQUEST);
+    } else if (open.attempt() <= connection.attempt) {
       return; // an older tunnel was slower
-    }
-    if (!isNew) {
+    } else if (connection.state == Connection.State.SETTLED) {
+      from.output.gone(number, open.attempt()); // it has discarded what it has sent
+      return;
+    } else {
       beginMove(connection); // unless this end has lost the tunnel, too
       completeMove(connection);
     }
-    if (connection.tunnel != null) {
-      connection.tunnel.detach(connection);
-    }
-    from.attach(connection); // first, so that it ends with the tunnel if the frame is false
-    connection.attempt = attempt;
-    connection.ready = true;
-    connection.confirm(received);
-    connection.rewind();
-    connection.raiseLimit(limit);
-    long ownLimit = connection.tellLimit();
-    from.output.opened(number, attempt, connection.received, ownLimit);
+    // First, so that it ends with the tunnel if the frame is false.
+    attach(connection, from, Connection.State.ATTACHED);
+    connection.attempt = open.attempt();
+    connection.sending.confirm(open.received());
+    connection.sending.rewind();
+    connection.sending.raiseLimit(open.limit());
+    from.output.opened(
+        number,
+        open.attempt(),
+        connection.receiving.confirm(),
+        connection.receiving.advertiseLimit());
     resume(connection);
     if (isNew) {
-      services.connect(connection, request);
+      services.connect(connection, open.request());
     }
     endIfOver(connection);
   }
@@ -107,21 +94,25 @@ public final class BridgeSession extends Session {
   private boolean hasRoom() {
     boolean allowed = budget.allowsConnection();
     if (!allowed) {
-      problems.accept(
+      events.onProblem(
           "refused a connection: its broker has too many unfinished connections, or they use up the"
               + " memory for buffers");
     }
     return allowed;
   }
 
+  @Override
+  public void connect(Connection connection, LocalSocket local) {
+    super.connect(connection, local);
+    connection.flushTunnel();
+  }
+
   /// The connection cannot be made.
-  ///
-  /// @param reason for the broker
-  public void refuse(Connection connection, int reason) {
-    if (connections.get(connection.number) == connection) {
-      connection.abort(Last.REFUSED, reason);
+  public void refuse(Connection connection, RefuseReason reason) {
+    if (connection.state != Connection.State.CLOSED) {
+      connection.abort(EndKind.REFUSED, reason.code());
       afterDelivery(connection);
-      flush(connection);
+      connection.flushTunnel();
     }
   }
 
@@ -132,10 +123,10 @@ public final class BridgeSession extends Session {
 
   /// Resets all connections, and starts no further one.
   @Override
-  public void close() {
+  public void close(ResetReason reason) {
     closed = true;
     countGaps(0);
-    super.close();
+    super.close(reason);
   }
 
   public boolean isClosed() {

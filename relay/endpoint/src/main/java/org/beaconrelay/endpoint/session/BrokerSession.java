@@ -5,40 +5,43 @@ import static java.util.Comparator.comparingInt;
 
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
-import java.util.function.Consumer;
+import java.util.SequencedSet;
+import org.beaconrelay.endpoint.machine.Events;
+import org.beaconrelay.endpoint.machine.Loop;
+import org.beaconrelay.endpoint.machine.ResetReason;
+import org.beaconrelay.endpoint.machine.Timeouts;
 import org.jspecify.annotations.Nullable;
 
 /// The broker's end. It decides which tunnel carries a connection.
 public final class BrokerSession extends Session {
-  /// A connection that moves more in a second is a large transfer: it gets its own tunnel, so that
-  /// it does not slow down others, nor they it. It is little, because the connections of a shared
-  /// tunnel have 10 MB/s together if the peer is 100 ms away.
+  /// A connection that moves more in a second is a large transfer: it gets a dedicated tunnel, so
+  /// that it does not slow down others, nor they it. It is little, because the connections of a
+  /// shared tunnel have 10 MB/s together if the peer is 100 ms away.
   private static final long LARGE_BYTES = 1 << 20;
 
   /// A large transfer that moves less in a second has ended.
   private static final long QUIET_BYTES = 1 << 16;
 
-  private static final int MAX_OWN_TUNNELS = 8;
+  private static final int MAX_DEDICATED_TUNNELS = 8;
 
-  private final Set<Connection> large = new LinkedHashSet<>();
+  /// The large transfers that wait for a dedicated tunnel.
+  private final SequencedSet<Connection> large = new LinkedHashSet<>();
+
   private int lastNumber;
 
-  /// @param patienceMs how long a connection can be without a tunnel
-  /// @param startMs see [#onTime]
-  public BrokerSession(
-      long patienceMs, long startMs, PeerBudget budget, Moves moves, Consumer<String> problems) {
-    super(patienceMs, startMs, budget, moves, problems);
+  public BrokerSession(Loop loop, PeerBudget budget, Events events, Counters counters) {
+    super(loop, budget, events, counters);
+    this.lastNumber = counters.firstNumber() - 1;
   }
 
-  /// Begins a connection. It starts when there is a tunnel. [#connect] has to follow.
+  /// Begins the connection of a caller. It starts when there is a tunnel.
   ///
   /// @param request what the bridge needs to know
-  public Connection begin(byte[] request) {
-    Connection connection = new Connection(++lastNumber, request, budget, nowMs);
-    connections.put(connection.number, connection);
-    onOrphan(connection);
-    return connection;
+  public void begin(LocalSocket caller, byte[] request) {
+    Connection connection = newConnection(++lastNumber, request);
+    onDetached(connection);
+    connect(connection, caller);
+    loop.schedule(Timeouts.FIRST_BYTES, connection::flushTunnel);
   }
 
   /// Whether it has numbers for further connections.
@@ -48,71 +51,63 @@ public final class BrokerSession extends Session {
 
   /// Whether a connection can begin at once.
   public boolean canBegin() {
-    return hasNumbers() && tunnels.stream().anyMatch(tunnel -> tunnel.output.isCertified());
+    return hasNumbers() && tunnels.stream().anyMatch(SessionTunnel::isCertified);
   }
+
+  // ---- tunnels
 
   /// A tunnel to the bridge of this session is ready.
   public void add(SessionTunnel tunnel) {
-    SessionTunnel shared = leastUsed();
+    boolean hasShared = leastUsed() != null;
     tunnels.add(tunnel);
-    List<Connection> orphans = connections.values().stream().filter(Connection::isOrphan).toList();
-    orphans.forEach(connection -> open(connection, tunnel));
-    Connection transfer = large.stream().findFirst().orElse(null);
-    if (transfer != null && shared != null) {
-      large.remove(transfer);
+    List.copyOf(detachedMs.keySet()).forEach(connection -> open(connection, tunnel));
+    if (hasShared && !large.isEmpty()) {
+      Connection transfer = large.removeFirst();
       move(transfer, tunnel);
       tunnel.owner = transfer.tunnel == tunnel ? transfer : null;
     }
+    emptyRetiring();
     tunnel.output.flush();
   }
 
   /// Looks for large transfers. Call it every second.
-  ///
-  /// @return how many further tunnels they need
-  public int findLarge() {
+  public void findLarge() {
     large.clear();
-    int own = 0;
     for (Connection connection : connections.values()) {
-      long moved = connection.takeMoved();
+      long moved = connection.takeMovedBytes();
       SessionTunnel in = connection.tunnel;
-      if (in == null || !connection.ready) {
+      if (in == null || !connection.isAttached()) {
         continue;
       }
       if (in.owner == connection) {
-        own++;
         in.owner = moved < QUIET_BYTES ? null : connection;
       } else if (moved >= LARGE_BYTES && in.size() > 1) {
         large.add(connection);
       }
     }
-    return Math.min(large.size(), MAX_OWN_TUNNELS - own);
   }
 
-  /// The number of tunnels that are used by a large transfer alone.
-  public int ownTunnels() {
-    return (int) tunnels.stream().filter(tunnel -> tunnel.owner != null).count();
-  }
-
-  /// The number of tunnels for all other connections.
-  public int sharedTunnels() {
-    return (int) tunnels.stream().filter(this::isShared).count();
+  /// Whether a large transfer waits for a tunnel of its own.
+  public boolean wantsDedicatedTunnel() {
+    return !large.isEmpty()
+        && tunnels.stream().filter(tunnel -> tunnel.owner != null).count() < MAX_DEDICATED_TUNNELS;
   }
 
   /// Whether a tunnel is for all connections.
   public boolean isShared(SessionTunnel tunnel) {
-    return tunnel.owner == null && !tunnel.retiring;
+    return tunnel.owner == null && !tunnel.retiring && tunnel.isCertified();
   }
 
   @Override
-  void onOrphan(Connection connection) {
-    super.onOrphan(connection);
+  void onDetached(Connection connection) {
+    super.onDetached(connection);
     SessionTunnel tunnel = leastUsed();
     if (tunnel == null) {
       tunnel =
           tunnels.stream()
-              .filter(each -> connection.attempt > 0 || each.output.isCertified())
+              .filter(each -> connection.attempt > 0 || each.isCertified())
               .min(
-                  comparing((SessionTunnel each) -> !each.output.isCertified())
+                  comparing((SessionTunnel each) -> !each.isCertified())
                       .thenComparing(each -> each.retiring))
               .orElse(null);
     }
@@ -122,7 +117,13 @@ public final class BrokerSession extends Session {
   }
 
   @Override
-  public void onReset(Connection connection) {
+  public void onEnd(SessionTunnel tunnel) {
+    super.onEnd(tunnel);
+    tunnels.forEach(other -> other.output.flush());
+  }
+
+  @Override
+  void onReset(Connection connection) {
     if (connection.attempt == 0) {
       forget(connection); // the bridge does not know it
     } else {
@@ -130,11 +131,10 @@ public final class BrokerSession extends Session {
     }
   }
 
-  /// The one for new connections. One that is not shared, or ends soon, is taken only if there is
-  /// no other.
+  /// The shared tunnel with the fewest connections.
   private @Nullable SessionTunnel leastUsed() {
     return tunnels.stream()
-        .filter(tunnel -> isShared(tunnel) && tunnel.output.isCertified())
+        .filter(this::isShared)
         .min(comparingInt(SessionTunnel::size))
         .orElse(null);
   }
@@ -145,6 +145,10 @@ public final class BrokerSession extends Session {
     empty(tunnel);
   }
 
+  private void emptyRetiring() {
+    tunnels.stream().filter(tunnel -> tunnel.retiring).toList().forEach(this::empty);
+  }
+
   private void empty(SessionTunnel tunnel) {
     SessionTunnel other = leastUsed();
     if (other != null) {
@@ -152,59 +156,73 @@ public final class BrokerSession extends Session {
     }
     // Until the bridge uses the other one, it would take the end for a loss.
     if (tunnel.size() == 0 && tunnel.leaving == 0) {
-      tunnel.output.close();
+      tunnel.close();
+    } else {
+      alarm.ringBy(loop.nowMs() + Timeouts.POLL_MS);
     }
   }
 
   @Override
-  public void onTime(long ms) {
-    super.onTime(ms);
-    tunnels.stream().filter(tunnel -> tunnel.retiring).toList().forEach(this::empty);
+  void onTime(long nowMs) {
+    super.onTime(nowMs);
+    emptyRetiring();
   }
 
   /// Lets another tunnel carry a connection.
-  public void move(Connection connection, SessionTunnel to) {
+  private void move(Connection connection, SessionTunnel to) {
     SessionTunnel from = connection.tunnel;
-    if (from != null && connection.ready && from != to) {
+    if (from != null && connection.isAttached() && from != to) {
       beginMove(connection);
-      connection.left = from;
+      connection.completeLeaving();
+      connection.previousTunnel = from;
       from.leaving++;
-      from.detach(connection);
       open(connection, to);
       to.output.flush();
     }
   }
 
   private void open(Connection connection, SessionTunnel in) {
-    in.attach(connection);
     connection.attempt++;
-    connection.ready = connection.attempt == 1; // DATA follows at once
-    long limit = connection.tellLimit();
+    // DATA follows the first OPEN at once.
+    attach(
+        connection,
+        in,
+        connection.attempt == 1 ? Connection.State.ATTACHED : Connection.State.RESUMING);
     in.output.open(
-        connection.number,
-        connection.attempt,
-        connection.received,
-        limit,
-        connections.sequencedKeySet().getFirst(),
-        connection.isAborted(),
-        connection.request);
+        new Open(
+            connection.number,
+            connection.attempt,
+            connection.receiving.confirm(),
+            connection.receiving.advertiseLimit(),
+            connections.sequencedKeySet().getFirst(),
+            connection.sending.isAborted(),
+            connection.request));
     in.offer(connection);
     in.pump();
   }
 
+  // ---- the answers to OPEN
+
+  private @Nullable Connection findOpening(SessionTunnel from, int number, int attempt) {
+    Connection connection = connections.get(number);
+    return connection != null && connection.tunnel == from && connection.attempt == attempt
+        ? connection
+        : null;
+  }
+
   public void receiveOpened(SessionTunnel from, int number, int attempt, long received, long limit)
       throws ProtocolException {
-    Connection connection = connections.get(number);
-    if (connection == null || connection.tunnel != from || connection.attempt != attempt) {
+    Connection connection = findOpening(from, number, attempt);
+    if (connection == null) {
       return;
     }
-    connection.confirm(received);
+    connection.sending.confirm(received);
     if (attempt > 1) {
-      connection.rewind();
+      connection.sending.rewind();
       completeMove(connection);
     }
-    connection.raiseLimit(limit);
-    connection.ready = true;
+    connection.sending.raiseLimit(limit);
+    connection.state = Connection.State.ATTACHED;
     SessionTunnel left = connection.completeLeaving();
     afterDelivery(connection); // the caller can have taken what the bridge waits for
     if (left != null && left.leaving == 0 && left.retiring) {
@@ -213,19 +231,19 @@ public final class BrokerSession extends Session {
   }
 
   public void receiveGone(SessionTunnel from, int number, int attempt) {
-    Connection connection = connections.get(number);
-    if (connection != null && connection.tunnel == from && connection.attempt == attempt) {
-      if (!connection.wasWhole() && !connection.isAborted()) {
-        problems.accept(
+    Connection connection = findOpening(from, number, attempt);
+    if (connection != null) {
+      if (!connection.hasExchangedBothEnds() && connection.isAlive()) {
+        events.onProblem(
             "closed a connection: the bridge has ended it, or has no room for it. See the bridge's"
                 + " log");
       }
-      lose(connection);
+      lose(connection, ResetReason.PEER_ENDED);
     }
   }
 
   @Override
   boolean mayForget(Connection connection) {
-    return connection.ready;
+    return connection.isAttached();
   }
 }

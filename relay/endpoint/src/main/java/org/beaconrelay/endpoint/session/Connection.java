@@ -1,362 +1,175 @@
 package org.beaconrelay.endpoint.session;
 
+import static java.util.Objects.requireNonNull;
+
 import io.netty.buffer.ByteBuf;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// One end of a connection: what it has sent until the peer has received it, and what it has
-/// received until its socket takes it. So another tunnel can continue at any byte.
+/// One end of a connection. It keeps what it has sent until the peer has received it, and what it
+/// has received until its socket takes it. So another tunnel can continue at any byte.
 ///
-/// **Thread:** that of its session.
+/// | state | leads to | when |
+/// |---|---|---|
+/// | DETACHED | ATTACHED | the broker sends the first OPEN, or the bridge gets any |
+/// | DETACHED | RESUMING | the broker sends a later OPEN |
+/// | RESUMING | ATTACHED | OPENED arrives |
+/// | RESUMING, ATTACHED | DETACHED | its tunnel ends, or it changes to another one |
+/// | these three | SETTLED | it cannot continue, but both ends were exchanged |
+/// | any | CLOSED | it is over, or reset |
+///
+/// **Thread:** the loop of its session.
 public final class Connection {
-  /// How far a new connection may send before the peer has answered.
-  static final int FIRST_WINDOW_BYTES = 1 << 14;
-
-  /// CONFIRM is sent after this many bytes at the latest, because the sender has to keep them.
-  private static final int CONFIRM_BYTES = 1 << 18;
-
-  /// What waits for its turn while the tunnel is slow, of all connections together.
-  private static final int UNSENT_BYTES = 1 << 23;
-
-  private static final int MIN_UNSENT_BYTES = 1 << 13;
-  private static final int MAX_UNSENT_BYTES = 1 << 19;
-
-  /// A socket is not read for less, because the peer soon allows more.
-  private static final int MIN_READ_BYTES = 1 << 10;
+  enum State {
+    /// It has no tunnel, and needs one.
+    DETACHED,
+    /// It has a tunnel, which can still hold frames of an earlier attempt.
+    RESUMING,
+    /// Both ends use the same tunnel.
+    ATTACHED,
+    /// The peer needs nothing any more. The socket still gets what it has not taken.
+    SETTLED,
+    CLOSED
+  }
 
   final int number;
 
   /// What the bridge needs to start it.
   final byte[] request;
 
-  private final PeerBudget budget;
-  @Nullable Plain plain;
-  @Nullable SessionTunnel tunnel;
+  final SendStream sending;
+  final ReceiveStream receiving;
 
-  /// Whether the peer uses the same tunnel. Before that, the tunnel can hold frames of an earlier
-  /// attempt.
-  boolean ready;
+  State state = State.DETACHED;
 
   int attempt;
 
+  /// Null until the service is connected.
+  @Nullable SessionSocket socket;
+
+  /// Null unless it is RESUMING or ATTACHED.
+  @Nullable SessionTunnel tunnel;
+
   /// The tunnel that the peer uses until it knows of the move to another one.
-  @Nullable SessionTunnel left;
+  @Nullable SessionTunnel previousTunnel;
 
-  /// Whether the peer knows nothing of the connection any more, and needs nothing.
-  boolean settled;
-
-  /// Since when it has no tunnel, if it has none.
-  long orphanedMs;
-
-  /// Whether it waits for its turn to send.
-  boolean queued;
-
-  // Towards the peer. A position is the number of bytes before it.
-  private final SendBuffer sendBuffer;
-  private long confirmed;
-  private long sent;
-  private long highestSent;
-  private long end;
-
-  /// Up to where the peer has to receive everything. Only a reset behind an END can follow.
-  private long neededEnd;
-
-  private long limit = FIRST_WINDOW_BYTES;
-  private @Nullable Last last;
-  private int reason;
-
-  // From the peer.
-  private final ReceiveBuffer untaken;
-  private final ReceiveWindow window;
-  long received;
-  private long taken;
-  private @Nullable Last receivedLast;
-  private int receivedReason;
-
-  /// Whether a reset has followed an END that the socket has not got yet.
-  private boolean hasSkippedEnd;
-
-  private boolean deaf;
-  private long toldReceived;
   private long movedBefore;
 
-  Connection(int number, byte[] request, PeerBudget budget, long nowMs) {
+  Connection(int number, byte[] request, PeerBudget budget, long firstOffset, long nowMs) {
     this.number = number;
     this.request = request;
-    this.budget = budget;
-    budget.countConnections(1);
-    this.sendBuffer = new SendBuffer(budget);
-    this.untaken = new ReceiveBuffer(budget);
-    this.window = new ReceiveWindow(budget, nowMs);
+    this.sending = new SendStream(budget, firstOffset);
+    this.receiving = new ReceiveStream(budget, firstOffset, nowMs);
+    this.movedBefore = 2 * firstOffset;
+  }
+
+  /// How many tunnels it has had. Frames of an earlier attempt do not count.
+  public int attempt() {
+    return attempt;
+  }
+
+  boolean isAttached() {
+    return state == State.ATTACHED;
+  }
+
+  /// Whether it is neither over nor reset by this end, so that it needs a socket.
+  public boolean isAlive() {
+    return state != State.CLOSED && !sending.isAborted();
   }
 
   /// The peer knows of the move, or no longer needs to.
   ///
   /// @return the tunnel that it has left, or null
   @Nullable SessionTunnel completeLeaving() {
-    SessionTunnel from = left;
-    if (from != null) {
-      from.leaving--;
-      left = null;
+    SessionTunnel left = previousTunnel;
+    if (left != null) {
+      left.leaving--;
+      previousTunnel = null;
     }
-    return from;
+    return left;
   }
 
   // ---- from the socket to the peer
 
-  /// How many bytes the socket may give at the moment.
-  public int readableBytes() {
-    if (last != null) {
-      return 0;
-    }
-    int most = Math.clamp(budget.partOf(UNSENT_BYTES), MIN_UNSENT_BYTES, MAX_UNSENT_BYTES);
-    int room = (int) Math.min(Math.min(limit - end, most - (end - sent)), sendBuffer.roomBytes());
-    return room < MIN_READ_BYTES ? 0 : room;
-  }
-
-  /// Whether both ends use the same tunnel.
-  public boolean isReady() {
-    return ready;
-  }
-
-  /// Reads from the socket, or stops reading.
+  /// Reads from the socket while there is credit.
   void adjustReading() {
-    if (plain != null) {
-      plain.setReading(readableBytes());
+    if (socket != null) {
+      socket.local.setCredit(sending.creditBytes());
     }
   }
 
-  /// @param data released when the peer has received it
-  void add(ByteBuf data) {
-    if (last == null) {
-      int length = data.readableBytes();
-      sendBuffer.add(data);
-      end += length;
-    } else {
-      data.release();
-    }
+  void finish(EndKind kind, int reason) {
+    sending.finish(kind, reason, receiving.hasEnd());
   }
 
-  /// Ends this direction, once. But if the socket is reset behind its end, the peer gets that, too,
-  /// because it would go on sending to nobody.
-  void finish(Last how, int why) {
-    if (last == null) {
-      neededEnd = end + 1;
-    } else if (last.aborts() || !how.aborts() || receivedLast != null) {
-      return;
-    }
-    last = how;
-    reason = why;
-    end++;
-  }
-
-  /// The socket was reset: what still comes for it is discarded.
-  void abort(Last how, int why) {
-    deaf = true;
-    untaken.clear();
-    taken = received;
-    finish(how, why);
+  /// Ends both directions. What still comes for the socket is discarded.
+  void abort(EndKind kind, int reason) {
+    receiving.discardInput();
+    finish(kind, reason);
   }
 
   boolean hasToSend() {
-    return ready && (sendableBytes() > 0 || (last != null && sent >= neededEnd - 1 && sent < end));
+    return isAttached() && sending.hasToSend();
   }
 
-  long unsentBytes() {
-    return end - sent;
-  }
-
-  private long sendableBytes() {
-    long dataEnd = last == null ? end : neededEnd - 1;
-    return Math.min(dataEnd, limit) - sent;
-  }
-
-  /// Sends the next part.
+  /// Sends the next frame.
   ///
-  /// @param atMost number of bytes
-  /// @return how many bytes were sent
-  int send(TunnelOutput output, int atMost) {
-    long from = sent;
-    int length = 0;
-    toldReceived = received;
-    if (sendableBytes() <= 0) {
-      sent++;
-      Last next = sent < end ? Last.END : Objects.requireNonNull(last);
-      output.last(number, from, received, next, reason);
-    } else {
-      length =
-          sendBuffer.send(output, number, from, received, (int) Math.min(sendableBytes(), atMost));
-      sent += length;
-    }
-    highestSent = Math.max(highestSent, sent);
-    return length;
+  /// @return how many bytes of data it has
+  int send(TunnelOutput output, int atMostBytes) {
+    return sending.send(output, number, receiving.confirm(), atMostBytes);
   }
 
-  /// The peer has received this much.
-  void confirm(long position) throws ProtocolException {
-    if (position > highestSent) {
-      throw new ProtocolException("the peer confirmed more than it was sent");
-    }
-    if (position > confirmed) {
-      sendBuffer.discard(position - confirmed);
-      confirmed = position;
-    }
-    sent = Math.max(sent, confirmed);
+  void sendConfirm(SessionTunnel through) {
+    through.output.confirm(number, receiving.confirm(), receiving.advertiseLimit());
   }
 
-  void raiseLimit(long position) {
-    limit = Math.max(limit, position);
-  }
-
-  /// Continues behind what the peer has received, in another tunnel.
-  void rewind() {
-    sendBuffer.rewind();
-    sent = confirmed;
+  void flushTunnel() {
+    if (tunnel != null) {
+      tunnel.output.flush();
+    }
   }
 
   // ---- from the peer to the socket
 
-  /// @param data released when the socket has taken it
-  void receive(ByteBuf data) throws ProtocolException {
-    int length = data.readableBytes();
-    if (receivedLast != null || received + length > window.limit()) {
-      data.release();
+  /// Processes the offsets of a frame, which has only their low 32 bits.
+  void receiveOffsets(int offset, int confirmed) throws ProtocolException {
+    sending.confirmLowBits(confirmed);
+    if (offset != (int) receiving.received()) {
       throw new ProtocolException(
-          receivedLast == null
-              ? "the peer sent more than it was allowed to"
-              : "the peer sent data behind the end of connection " + number);
+          "the peer sent position %d of connection %d instead of %d"
+              .formatted(Integer.toUnsignedLong(offset), number, receiving.received()));
     }
-    if (deaf) {
-      taken += length;
-      data.release();
-    } else {
-      untaken.add(data, plain != null && plain.canTakeMore());
-    }
-    received += length; // last, so that the peer sends again what could not be stored
   }
 
-  void receiveLast(Last how, int why) throws ProtocolException {
-    if (receivedLast != null && (receivedLast.aborts() || !how.aborts())) {
-      throw new ProtocolException("the peer ended connection %d twice".formatted(number));
-    }
-    hasSkippedEnd = receivedLast != null && taken < received;
-    received++;
-    receivedLast = how;
-    receivedReason = why;
-    if (deaf) {
-      taken = received;
-    }
+  void receive(ByteBuf data) throws ProtocolException {
+    receiving.receive(number, data, socket != null && socket.canTakeMore());
   }
 
   /// Gives the socket what it takes.
   void deliver() {
-    Plain to = plain;
-    if (deaf) {
-      return;
-    }
-    boolean hasMore = taken < received;
-    taken += untaken.deliver(to);
-    if (to == null || !hasMore) {
-      return;
-    }
-    to.flush();
-    if (receivedLast != null && untaken.isEmpty()) {
-      taken = received;
-      if (receivedLast.aborts()) {
-        abort(Last.RESET, 0);
+    if (receiving.deliver(socket)) {
+      if (receiving.isAborted()) {
+        abort(EndKind.RESET, 0);
       }
-      if (hasSkippedEnd) {
-        to.end(Last.END, 0);
-      }
-      to.end(receivedLast, receivedReason);
-    } else if (receivedLast != null && receivedLast.aborts()) {
-      to.expectReset();
+      receiving.deliverEnd(requireNonNull(socket));
     }
   }
 
-  /// Whether received data waits because the socket takes no more.
-  boolean isBlocked() {
-    return !untaken.isEmpty();
-  }
-
-  /// Whether it holds received data that the kernel has not taken.
-  boolean holdsReceived() {
-    return untaken.holdsMemory();
-  }
-
-  /// Processes the positions of a frame, which has only their lower halves.
-  void receivePositions(int position, int confirmedBefore) throws ProtocolException {
-    confirm(confirmed + (confirmedBefore - (int) confirmed));
-    if (position != (int) received) {
-      throw new ProtocolException(
-          "the peer sent position %d of connection %d instead of %d"
-              .formatted(Integer.toUnsignedLong(position), number, received));
-    }
-  }
-
-  // ---- what the peer is told
-
-  /// How far the peer may send. It counts as told.
-  long tellLimit() {
-    toldReceived = received;
-    return window.advertise(taken);
-  }
-
-  /// Whether the peer should know soon how much was received, or how far it may send.
-  boolean hasNews() {
-    return toldReceived != received || window.canAdvance(taken);
-  }
-
-  /// Adapts the window to what the socket has taken.
-  ///
-  /// @return whether the peer needs a CONFIRM now
-  boolean updateWindow(long nowMs) {
-    return window.resize(taken, !deaf && untaken.isEmpty(), nowMs)
-        || received - toldReceived >= CONFIRM_BYTES;
-  }
-
-  /// How many positions have moved since the last call, in both directions.
-  long takeMoved() {
-    long now = end + received;
-    long moved = now - movedBefore;
-    movedBefore = now;
-    return moved;
+  /// How many bytes have moved since the last call, in both directions.
+  long takeMovedBytes() {
+    long before = movedBefore;
+    movedBefore = sending.written() + receiving.received();
+    return movedBefore - before;
   }
 
   // ---- the end
 
   /// Whether both directions are received, confirmed and taken.
   boolean isOver() {
-    return last != null && confirmed >= neededEnd && receivedLast != null && taken == received;
-  }
-
-  /// Whether this end has aborted the connection.
-  boolean isAborted() {
-    return last != null && last.aborts();
+    return sending.isEndConfirmed() && receiving.isEndTaken();
   }
 
   /// Whether the peer may have forgotten the connection because it was over.
-  boolean wasWhole() {
-    return receivedLast != null && last != null && highestSent >= neededEnd;
-  }
-
-  void settle() {
-    settled = true;
-    sendBuffer.discard(Long.MAX_VALUE);
-    sent = end;
-    confirmed = end;
-  }
-
-  /// Whether it needs a tunnel, and has none.
-  boolean isOrphan() {
-    return tunnel == null && !settled;
-  }
-
-  /// Releases all data.
-  void close() {
-    settle();
-    untaken.clear();
-    window.close();
-    budget.countConnections(-1);
+  boolean hasExchangedBothEnds() {
+    return receiving.hasEnd() && sending.hasSentEnd();
   }
 }

@@ -1,6 +1,5 @@
 package org.beaconrelay.endpoint.session;
 
-import io.netty.util.internal.PlatformDependent;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -23,17 +22,12 @@ public final class MemoryBudget {
   final AtomicInteger sendingPeers = new AtomicInteger();
   final AtomicInteger connections = new AtomicInteger();
   final AtomicInteger peers = new AtomicInteger();
-  private long lentBytes;
+  private final AtomicLong borrowedBytes = new AtomicLong();
 
   /// @param limitBytes above this, peers that hold more than an equal part lose connections
   public MemoryBudget(long limitBytes) {
     this.limitBytes = limitBytes;
     this.poolBytes = limitBytes / 8 * 3;
-  }
-
-  /// Leaves a third of the JVM's direct memory to TLS, new links and the allocator's overhead.
-  public static MemoryBudget ofProcess() {
-    return new MemoryBudget(PlatformDependent.maxDirectMemory() / 3 * 2);
   }
 
   /// The number of connections in all sessions. A connection can outlive its socket, until the peer
@@ -46,11 +40,25 @@ public final class MemoryBudget {
   ///
   /// @param promisedBytes what it has to keep, because the peer may send it already
   /// @return how much it has now
-  synchronized int borrow(int ownBytes, int wantedBytes, int promisedBytes) {
-    long free = poolBytes - lentBytes + ownBytes;
-    long most = Math.max((free - poolBytes / 3 * 2) / 2, free / SMALL_WINDOW_DIVISOR);
-    int granted = (int) Math.max(promisedBytes, Math.min(wantedBytes, most));
-    lentBytes += granted - ownBytes;
-    return granted;
+  int borrow(int ownBytes, int wantedBytes, int promisedBytes) {
+    while (true) {
+      long borrowed = borrowedBytes.get();
+      long free = poolBytes - borrowed + ownBytes;
+      long most = Math.max((free - poolBytes / 3 * 2) / 2, free / SMALL_WINDOW_DIVISOR);
+      int granted = (int) Math.max(promisedBytes, Math.min(wantedBytes, most));
+      if (borrowedBytes.compareAndSet(borrowed, borrowed + granted - ownBytes)) {
+        return granted;
+      }
+    }
+  }
+
+  /// What the buffers of all peers hold.
+  public long heldBytes() {
+    return heldBytes.get();
+  }
+
+  /// What receive windows have borrowed.
+  public long borrowedBytes() {
+    return borrowedBytes.get();
   }
 }

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 ///
 /// **Thread:** any.
 public final class PeerBudget {
-  private static final int CROWD = 128;
+  private static final int COPY_ABOVE_CONNECTIONS = 128;
   private static final int MAX_BASE_WINDOW_BYTES = 1 << 16;
   private static final int TIGHT_WINDOW_BYTES = 1 << 12;
 
@@ -60,7 +60,7 @@ public final class PeerBudget {
 
   /// Whether the process has so many connections that every buffer counts.
   boolean isCrowded() {
-    return process.connections() > CROWD;
+    return process.connections() > COPY_ABOVE_CONNECTIONS;
   }
 
   /// An equal part for each connection of the process.
@@ -89,6 +89,10 @@ public final class PeerBudget {
       int before = senders.getAndAdd(change);
       process.sendingPeers.addAndGet(Integer.signum(before + change) - Integer.signum(before));
     }
+  }
+
+  boolean holdsMemory() {
+    return heldBytes.get() > 0;
   }
 
   /// Whether the process is out of memory, and this peer holds more than an equal part.
@@ -127,6 +131,6 @@ public final class PeerBudget {
     long part = process.limitBytes / 8 / Math.max(1, process.connections());
     return isTight()
         ? TIGHT_WINDOW_BYTES
-        : Math.clamp(part, Connection.FIRST_WINDOW_BYTES, MAX_BASE_WINDOW_BYTES);
+        : Math.clamp(part, ReceiveWindow.FIRST_BYTES, MAX_BASE_WINDOW_BYTES);
   }
 }

@@ -100,14 +100,14 @@ final class ReceiveBuffer {
   ///
   /// @param socket null until it is connected
   /// @return the number of bytes that it has taken
-  long deliver(@Nullable Plain socket) {
+  long deliver(@Nullable SessionSocket socket) {
     long taken = 0;
     while (socket != null && !queue.isEmpty() && socket.canTakeMore()) {
       ByteBuf data = queue.removeFirst();
       lastWrittenBytes = data.capacity();
       queuedBytes -= lastWrittenBytes;
       taken += data.readableBytes();
-      socket.write(data);
+      socket.local.write(data);
     }
     long pendingBytes = socket == null ? 0 : socket.pendingBytes();
     count(queuedBytes + (pendingBytes == 0 ? 0 : Math.max(pendingBytes, lastWrittenBytes)));

@@ -5,6 +5,9 @@ package org.beaconrelay.endpoint.session;
 ///
 /// **Thread:** that of its session.
 final class ReceiveWindow {
+  /// How far a new connection may send before the peer has answered.
+  static final int FIRST_BYTES = 1 << 14;
+
   /// Enough for 80 MB/s if the peer is 100 ms away.
   private static final int MAX_BYTES = 1 << 23;
 
@@ -13,11 +16,13 @@ final class ReceiveWindow {
   private final PeerBudget budget;
   private int bytes;
   private int borrowedBytes;
-  private long limit = Connection.FIRST_WINDOW_BYTES;
+  private long limit;
   private long takenAtResize;
   private long resizedMs;
 
-  ReceiveWindow(PeerBudget budget, long nowMs) {
+  ReceiveWindow(PeerBudget budget, long firstOffset, long nowMs) {
+    this.limit = firstOffset + FIRST_BYTES;
+    this.takenAtResize = firstOffset;
     this.budget = budget;
     this.bytes = budget.baseWindowBytes();
     this.resizedMs = nowMs;

@@ -75,7 +75,7 @@ final class SendBuffer {
   /// Sends one DATA frame. There must be unsent bytes.
   ///
   /// @return how many bytes it has
-  int send(TunnelOutput output, int number, long position, long received, int atMostBytes) {
+  int send(TunnelOutput output, int number, long offset, long received, int atMostBytes) {
     Chunk chunk = unsent.getFirst();
     int from = chunk.sendIndex;
     int length = Math.min(chunk.data.writerIndex() - from, atMostBytes);
@@ -86,7 +86,7 @@ final class SendBuffer {
       sent.add(unsent.removeFirst());
     }
     ByteBuf part = chunk.data.retainedSlice(from - headroom, headroom + length);
-    output.data(number, position, received, part.skipBytes(headroom), headroom);
+    output.data(number, offset, received, part.skipBytes(headroom), headroom);
     return length;
   }
 

@@ -1,48 +1,53 @@
 package org.beaconrelay.endpoint.session;
 
+import static java.util.Objects.requireNonNull;
+
 import io.netty.buffer.ByteBuf;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
-import java.util.function.Consumer;
+import org.beaconrelay.endpoint.machine.Alarm;
+import org.beaconrelay.endpoint.machine.Events;
+import org.beaconrelay.endpoint.machine.Loop;
+import org.beaconrelay.endpoint.machine.ResetReason;
+import org.beaconrelay.endpoint.machine.Timeouts;
 import org.jspecify.annotations.Nullable;
 
 /// One end of a session: the connections between a broker process and a bridge process, and the
 /// tunnels that carry them.
 ///
-/// **Thread:** confined to one.
+/// **Thread:** its loop.
 public abstract class Session {
   /// The oldest first.
   final SequencedMap<Integer, Connection> connections = new LinkedHashMap<>();
 
-  final Set<SessionTunnel> tunnels = new HashSet<>();
+  final Set<SessionTunnel> tunnels = new LinkedHashSet<>();
 
-  /// Those that may have news for the peer, because most connections are idle.
-  private final Set<Connection> owing = new HashSet<>();
+  /// Those that may need a CONFIRM, because most connections are idle.
+  private final Set<Connection> confirmPending = new LinkedHashSet<>();
 
-  /// Since when connections have needed another tunnel.
-  private final Map<Connection, Long> moving = new HashMap<>();
+  /// Since when connections have been without a tunnel, the oldest first.
+  final SequencedMap<Connection, Long> detachedMs = new LinkedHashMap<>();
 
-  private final long patienceMs;
+  /// Since when connections have needed another tunnel, until both ends use it.
+  private final Map<Connection, Long> movingMs = new HashMap<>();
+
+  final Loop loop;
   final PeerBudget budget;
-  final Consumer<String> problems;
-  private final Moves moves;
-  long nowMs;
+  final Events events;
+  final Alarm alarm;
+  private final long firstOffset;
 
-  /// @param patienceMs how long a connection can be without a tunnel
-  /// @param startMs see [#onTime]
-  /// @param problems gets a message for each connection that this end resets or refuses
-  Session(
-      long patienceMs, long startMs, PeerBudget budget, Moves moves, Consumer<String> problems) {
-    this.problems = problems;
-    this.patienceMs = patienceMs;
-    this.nowMs = startMs;
+  Session(Loop loop, PeerBudget budget, Events events, Counters counters) {
+    this.loop = loop;
     this.budget = budget;
-    this.moves = moves;
+    this.events = events;
+    this.alarm = new Alarm(loop, this::onTime);
+    this.firstOffset = counters.firstOffset();
   }
 
   /// The number of open connections.
@@ -50,72 +55,72 @@ public abstract class Session {
     return connections.size();
   }
 
-  /// See [PeerBudget#partOf].
-  public int partOf(int totalBytes) {
-    return budget.partOf(totalBytes);
-  }
-
   /// Whether a tunnel is open.
   public boolean hasTunnel() {
     return !tunnels.isEmpty();
   }
 
+  Connection newConnection(int number, byte[] request) {
+    Connection connection = new Connection(number, request, budget, firstOffset, loop.nowMs());
+    connections.put(number, connection);
+    budget.countConnections(1);
+    return connection;
+  }
+
   // ---- the socket of a connection
 
-  /// Gives a connection its socket.
-  ///
-  /// @return false if the connection has ended meanwhile; the socket was reset then
-  public boolean connect(Connection connection, Plain socket) {
-    if (connections.get(connection.number) != connection || connection.isAborted()) {
-      socket.lose();
-      return false;
+  /// Gives a connection its socket, and starts to read from that. If the connection has ended
+  /// meanwhile, the socket is reset.
+  public void connect(Connection connection, LocalSocket local) {
+    if (!connection.isAlive()) {
+      local.socket().reset();
+      return;
     }
-    connection.plain = socket;
+    SessionSocket socket = new SessionSocket(this, connection, local);
+    connection.socket = socket;
     onWritable(connection);
-    return true;
+    if (connection.state != Connection.State.CLOSED) {
+      local.attach(socket);
+    }
   }
 
   /// The socket has sent something.
-  ///
-  /// @param data all bytes in front of its reader index are headroom
-  public void onData(Connection connection, ByteBuf data) {
-    connection.add(data);
-    offer(connection);
-    connection.adjustReading();
+  void onData(Connection connection, ByteBuf data) {
+    connection.sending.write(data);
+    resume(connection);
   }
 
   /// The socket has sent everything.
-  public void onEnd(Connection connection) {
-    connection.finish(Last.END, 0);
+  void onInputEnd(Connection connection) {
+    connection.finish(EndKind.END, 0);
     offer(connection);
     endIfOver(connection);
   }
 
   /// The socket was reset.
-  public void onReset(Connection connection) {
-    connection.abort(Last.RESET, 0);
+  void onReset(Connection connection) {
+    connection.abort(EndKind.RESET, 0);
     afterDelivery(connection);
   }
 
   /// The socket takes data again.
-  public void onWritable(Connection connection) {
+  void onWritable(Connection connection) {
     connection.deliver();
     afterDelivery(connection);
   }
 
-  /// Sends what the tunnel of a connection holds back.
-  public void flush(Connection connection) {
-    if (connection.tunnel != null) {
-      connection.tunnel.output.flush();
-    }
-  }
-
-  private void offer(Connection connection) {
+  private static void offer(Connection connection) {
     SessionTunnel tunnel = connection.tunnel;
     if (tunnel != null) {
       tunnel.offer(connection);
       tunnel.pump();
     }
+  }
+
+  /// Sends what the peer has room for, and reads what there is credit for.
+  static void resume(Connection connection) {
+    offer(connection);
+    connection.adjustReading();
   }
 
   // ---- tunnels
@@ -125,100 +130,114 @@ public abstract class Session {
     tunnels.remove(tunnel);
     for (Connection connection : List.copyOf(tunnel.connections)) {
       tunnel.detach(connection);
-      if (!connection.settled) {
-        beginMove(connection);
-        onOrphan(connection);
-      }
+      beginMove(connection);
+      onDetached(connection);
     }
   }
 
-  void onOrphan(Connection connection) {
-    connection.orphanedMs = nowMs;
+  /// A connection has no tunnel.
+  void onDetached(Connection connection) {
+    detachedMs.put(connection, loop.nowMs());
+    alarm.ringBy(loop.nowMs() + Timeouts.RESUME_MS);
+  }
+
+  /// Lets a tunnel carry a connection, instead of the one that it has.
+  void attach(Connection connection, SessionTunnel tunnel, Connection.State state) {
+    detach(connection);
+    tunnel.attach(connection, state);
+  }
+
+  private void detach(Connection connection) {
+    detachedMs.remove(connection);
+    if (connection.tunnel != null) {
+      connection.tunnel.detach(connection);
+    }
   }
 
   /// A connection needs another tunnel.
   void beginMove(Connection connection) {
-    if (moving.putIfAbsent(connection, nowMs) == null) {
-      moves.onBegin();
+    if (movingMs.putIfAbsent(connection, loop.nowMs()) == null) {
+      events.moves().onBegin();
     }
   }
 
   /// Both ends use the other tunnel.
   void completeMove(Connection connection) {
-    Long sinceMs = moving.remove(connection);
+    Long sinceMs = movingMs.remove(connection);
     if (sinceMs != null) {
-      moves.onComplete(nowMs - sinceMs);
+      events.moves().onComplete(loop.nowMs() - sinceMs);
     }
   }
 
-  /// A connection has ended, or needs no tunnel any more.
-  private void stopWaiting(Connection connection) {
-    connection.completeLeaving();
-    if (moving.remove(connection) != null) {
-      moves.onAbandon();
-    }
-  }
+  // ---- deadlines
 
-  /// To be called several times a second.
-  ///
-  /// @param ms by any clock that never goes back
-  public void onTime(long ms) {
-    nowMs = ms;
-    for (Connection connection : owing) {
-      if (connection.tunnel != null && connection.ready && connection.hasNews()) {
-        confirm(connection, connection.tunnel);
+  void onTime(long nowMs) {
+    for (Connection connection : confirmPending) {
+      if (connection.isAttached() && connection.receiving.isConfirmPending()) {
+        connection.sendConfirm(requireNonNull(connection.tunnel));
       }
     }
-    owing.clear();
+    confirmPending.clear();
     if (budget.isExhausted()) {
       connections.values().stream()
-          .filter(Connection::holdsReceived)
+          .filter(connection -> connection.receiving.holdsMemory())
           .toList()
           .forEach(this::resetIfOutOfMemory);
     }
-    if (tunnels.isEmpty() || !moving.isEmpty()) { // else each has a tunnel
-      for (Connection connection : List.copyOf(connections.values())) {
-        if (connection.isOrphan() && nowMs - connection.orphanedMs >= patienceMs) {
-          lose(connection);
-        }
-      }
+    if (budget.holdsMemory() && !connections.isEmpty()) {
+      alarm.ringBy(nowMs + Timeouts.POLL_MS);
     }
+    loseDetached(nowMs);
     tunnels.forEach(tunnel -> tunnel.output.flush());
+  }
+
+  private void loseDetached(long nowMs) {
+    while (!detachedMs.isEmpty()) {
+      long dueMs = detachedMs.firstEntry().getValue() + Timeouts.RESUME_MS;
+      if (nowMs < dueMs) {
+        alarm.ringBy(dueMs);
+        return;
+      }
+      lose(detachedMs.firstEntry().getKey(), ResetReason.NO_TUNNEL);
+    }
   }
 
   // ---- frames
 
   /// The connection that a frame from a tunnel belongs to, or null if the frame does not count.
-  @Nullable Connection find(SessionTunnel from, int number) {
+  private @Nullable Connection find(SessionTunnel from, int number) {
     Connection connection = connections.get(number);
-    return connection != null && connection.tunnel == from && connection.ready ? connection : null;
+    return connection != null && connection.tunnel == from && connection.isAttached()
+        ? connection
+        : null;
   }
 
-  /// The positions of a frame.
+  /// The start of a frame with offsets.
   ///
-  /// @param position the lower half
-  /// @param received the lower half
+  /// @param offset the low 32 bits of where the frame begins
+  /// @param received the low 32 bits of what the peer has received
   /// @return where the rest of the frame goes, or null if it does not count
   public @Nullable Connection receiveHeader(
-      SessionTunnel from, int number, int position, int received) throws ProtocolException {
+      SessionTunnel from, int number, int offset, int received) throws ProtocolException {
     Connection connection = find(from, number);
     if (connection != null) {
-      connection.receivePositions(position, received);
+      connection.receiveOffsets(offset, received);
     }
     return connection;
   }
 
   /// A part of a DATA frame.
-  public void receiveData(SessionTunnel from, Connection connection, ByteBuf part)
+  ///
+  /// @param attempt that of the connection when the frame began
+  public void receiveData(Connection connection, int attempt, ByteBuf part)
       throws ProtocolException {
-    if (connection.tunnel != from) { // it has ended, or moved, between two parts
-      part.release();
+    if (connection.attempt != attempt || !connection.isAttached()) {
+      part.release(); // it has ended, or moved, between two parts
       return;
     }
     connection.receive(part);
-    connection.deliver();
-    afterDelivery(connection);
-    if (connection.isBlocked()) {
+    onWritable(connection);
+    if (connection.receiving.isBlocked()) {
       resetIfOutOfMemory(connection);
     }
   }
@@ -226,24 +245,25 @@ public abstract class Session {
   /// Windows promise more than there is, because most of them are never filled.
   private void resetIfOutOfMemory(Connection connection) {
     if (budget.isExhausted()) {
-      problems.accept(
+      events.onProblem(
           "closed a connection: its reader is too slow, and the memory for buffers is used up");
-      onReset(connection);
-      if (connection.plain != null) {
-        connection.plain.lose();
+      if (connection.socket == null) {
+        events.onReset(ResetReason.OUT_OF_MEMORY);
+      } else {
+        connection.socket.local.reset(ResetReason.OUT_OF_MEMORY);
       }
+      onReset(connection);
     }
   }
 
   /// An END, RESET or REFUSED.
-  public void receiveLast(
-      SessionTunnel from, int number, int position, int received, Last last, int reason)
+  public void receiveEnd(
+      SessionTunnel from, int number, int offset, int received, EndKind kind, int reason)
       throws ProtocolException {
-    Connection connection = receiveHeader(from, number, position, received);
+    Connection connection = receiveHeader(from, number, offset, received);
     if (connection != null) {
-      connection.receiveLast(last, reason);
-      connection.deliver();
-      afterDelivery(connection);
+      connection.receiving.receiveEnd(number, kind, reason);
+      onWritable(connection);
     }
   }
 
@@ -251,84 +271,91 @@ public abstract class Session {
       throws ProtocolException {
     Connection connection = find(from, number);
     if (connection != null) {
-      connection.confirm(received);
-      connection.raiseLimit(limit);
+      connection.sending.confirm(received);
+      connection.sending.raiseLimit(limit);
       resume(connection);
       endIfOver(connection);
     }
   }
 
-  /// The peer may have room for more.
-  void resume(Connection connection) {
-    offer(connection);
-    connection.adjustReading();
-  }
-
-  /// Tells the peer what it can wait for, and sends what is left.
+  /// Sends or schedules a CONFIRM, then sends queued data.
   void afterDelivery(Connection connection) {
-    SessionTunnel tunnel = connection.tunnel;
-    if (tunnel != null && connection.ready) {
-      if (connection.updateWindow(nowMs)) {
-        confirm(connection, tunnel);
-      } else if (connection.hasNews()) {
-        owing.add(connection);
+    long nowMs = loop.nowMs();
+    if (connection.isAttached()) {
+      if (connection.receiving.updateWindow(nowMs)) {
+        connection.sendConfirm(requireNonNull(connection.tunnel));
+      } else if (connection.receiving.isConfirmPending()) {
+        confirmPending.add(connection);
+        alarm.ringBy(nowMs + Timeouts.CONFIRM_DELAY_MS);
       }
       resume(connection); // DATA confirms, too
     }
+    if (connection.receiving.holdsMemory()) {
+      alarm.ringBy(nowMs + Timeouts.POLL_MS);
+    }
     endIfOver(connection);
-  }
-
-  static void confirm(Connection connection, SessionTunnel through) {
-    long limit = connection.tellLimit();
-    through.output.confirm(connection.number, connection.received, limit);
   }
 
   // ---- the end
 
   void endIfOver(Connection connection) {
-    if (connection.isOver() && (connection.settled || mayForget(connection))) {
-      if (connection.tunnel != null && !connection.settled) {
-        confirm(connection, connection.tunnel); // the last one
+    if (connection.isOver()
+        && (connection.state == Connection.State.SETTLED || mayForget(connection))) {
+      if (connection.tunnel != null) {
+        connection.sendConfirm(connection.tunnel); // the last one
       }
       forget(connection);
     }
   }
 
+  /// Whether a connection that is over needs no further exchange with the peer.
   abstract boolean mayForget(Connection connection);
 
   /// Ends a connection that cannot continue. If all was sent and received, only the peer's last
   /// confirmation is missing, and the socket still gets what it has not taken.
-  void lose(Connection connection) {
-    if (connection.wasWhole()) {
-      if (connection.tunnel != null) {
-        connection.tunnel.detach(connection);
-      }
-      connection.settle();
-      stopWaiting(connection);
+  void lose(Connection connection, ResetReason reason) {
+    if (connection.state == Connection.State.CLOSED) {
+      return;
+    }
+    if (connection.hasExchangedBothEnds()) {
+      leave(connection, Connection.State.SETTLED);
       endIfOver(connection);
       return;
     }
+    boolean wasAlive = connection.isAlive();
     forget(connection);
-    if (connection.plain != null) {
-      connection.plain.lose();
+    if (connection.socket != null) {
+      if (wasAlive) {
+        connection.socket.local.reset(reason);
+      } else {
+        connection.socket.local.socket().reset();
+      }
+    }
+  }
+
+  private void leave(Connection connection, Connection.State last) {
+    detach(connection);
+    connection.state = last;
+    connection.sending.discard();
+    connection.completeLeaving();
+    if (movingMs.remove(connection) != null) {
+      events.moves().onAbandon();
     }
   }
 
   void forget(Connection connection) {
     if (connections.remove(connection.number, connection)) {
-      if (connection.tunnel != null) {
-        connection.tunnel.detach(connection);
-      }
-      stopWaiting(connection);
-      connection.close();
-      if (connection.plain != null) {
-        connection.plain.detach();
+      leave(connection, Connection.State.CLOSED);
+      connection.receiving.close();
+      budget.countConnections(-1);
+      if (connection.socket != null) {
+        connection.socket.local.detach();
       }
     }
   }
 
   /// Resets all connections.
-  public void close() {
-    List.copyOf(connections.values()).forEach(this::lose);
+  public void close(ResetReason reason) {
+    List.copyOf(connections.values()).forEach(connection -> lose(connection, reason));
   }
 }

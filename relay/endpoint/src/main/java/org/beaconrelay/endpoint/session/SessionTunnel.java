@@ -1,35 +1,33 @@
 package org.beaconrelay.endpoint.session;
 
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// A tunnel as its session sees it.
+/// A tunnel as its session sees it: which connections it carries, and whose turn it is to send.
 ///
-/// **Thread:** that of its session.
+/// **Thread:** the loop of its session.
 public final class SessionTunnel {
   /// So much of one connection is sent before the next one has its turn.
   private static final int TURN_BYTES = 1 << 16;
 
-  /// Who has no more to send does not wait for those that have.
+  /// A connection with at most this many bytes queued is sent before bulk transfers.
   private static final int SMALL_BYTES = 1 << 14;
 
-  /// After so many of them, one of the others has its turn.
+  /// After so many turns of these, a bulk transfer has one.
   private static final int SMALL_TURNS = 16;
 
   /// How much may be on the way, so that a small request never waits behind more than that. The
   /// buffers of the relay and of the kernel could hold many times as much.
   private static final int MAX_IN_FLIGHT_BYTES = 1 << 20;
 
-  /// The peer is told of so many received bytes together.
-  private static final int TELL_BYTES = MAX_IN_FLIGHT_BYTES / 4;
-
-  private static final int TELL_BYTES_OF_ONE = MAX_IN_FLIGHT_BYTES;
+  private static final int ARRIVED_INTERVAL_BYTES = MAX_IN_FLIGHT_BYTES / 4;
+  private static final int DEDICATED_ARRIVED_INTERVAL_BYTES = MAX_IN_FLIGHT_BYTES;
 
   final TunnelOutput output;
-  final Set<Connection> connections = new HashSet<>();
+  final Set<Connection> connections = new LinkedHashSet<>();
 
   /// The large transfer that has this tunnel for itself.
   @Nullable Connection owner;
@@ -41,16 +39,22 @@ public final class SessionTunnel {
   /// yet.
   int leaving;
 
+  private final BooleanSupplier isCertified;
+  private final Runnable close;
   private final SequencedSet<Connection> turns = new LinkedHashSet<>();
   private final SequencedSet<Connection> smallTurns = new LinkedHashSet<>();
   private int smallInARow;
   private long sentBytes;
   private long arrivedBytes;
   private long receivedBytes;
-  private long toldBytes;
+  private long reportedBytes;
 
-  public SessionTunnel(TunnelOutput output) {
+  /// @param isCertified whether its certificates are valid now, so that a connection may begin here
+  /// @param close ends the tunnel, which carries no connection any more
+  public SessionTunnel(TunnelOutput output, BooleanSupplier isCertified, Runnable close) {
     this.output = output;
+    this.isCertified = isCertified;
+    this.close = close;
   }
 
   /// The number of connections that it carries.
@@ -58,35 +62,38 @@ public final class SessionTunnel {
     return connections.size();
   }
 
-  /// Whether only this connection uses the tunnel.
-  private boolean isOwn() {
+  boolean isCertified() {
+    return isCertified.getAsBoolean();
+  }
+
+  void close() {
+    close.run();
+  }
+
+  private boolean hasOneConnection() {
     return connections.size() == 1;
   }
 
-  void attach(Connection connection) {
+  void attach(Connection connection, Connection.State state) {
     connections.add(connection);
     connection.tunnel = this;
+    connection.state = state;
   }
 
   void detach(Connection connection) {
-    if (connections.remove(connection)) {
-      owner = owner == connection ? null : owner;
-      connection.rewind();
-      connection.tunnel = null;
-      connection.ready = false;
-      if (connection.queued) { // else a peer that repeats OPEN would fill the queues
-        connection.queued = false;
-        turns.remove(connection);
-        smallTurns.remove(connection);
-      }
-    }
+    connections.remove(connection);
+    owner = owner == connection ? null : owner;
+    connection.sending.rewind();
+    connection.tunnel = null;
+    connection.state = Connection.State.DETACHED;
+    turns.remove(connection); // else a peer that repeats OPEN would fill the queues
+    smallTurns.remove(connection);
   }
 
   /// A connection of this tunnel may have something to send.
   void offer(Connection connection) {
-    if (!connection.queued && connection.hasToSend()) {
-      connection.queued = true;
-      (connection.unsentBytes() <= SMALL_BYTES ? smallTurns : turns).add(connection);
+    if (connection.hasToSend() && !turns.contains(connection) && !smallTurns.contains(connection)) {
+      (connection.sending.unsentBytes() <= SMALL_BYTES ? smallTurns : turns).add(connection);
     }
   }
 
@@ -106,21 +113,22 @@ public final class SessionTunnel {
   /// Bytes of DATA have arrived, whether they belong to a connection or not.
   public void countReceived(int bytes) {
     receivedBytes += bytes;
-    if (receivedBytes - toldBytes >= (isOwn() ? TELL_BYTES_OF_ONE : TELL_BYTES)) {
-      toldBytes = receivedBytes;
+    int intervalBytes =
+        hasOneConnection() ? DEDICATED_ARRIVED_INTERVAL_BYTES : ARRIVED_INTERVAL_BYTES;
+    if (receivedBytes - reportedBytes >= intervalBytes) {
+      reportedBytes = receivedBytes;
       output.arrived(receivedBytes);
     }
   }
 
   /// Sends as much as the tunnel takes.
   public void pump() {
-    while (output.canTakeMore() && (isOwn() || sentBytes - arrivedBytes < MAX_IN_FLIGHT_BYTES)) {
+    while (output.canTakeMore()
+        && (hasOneConnection() || sentBytes - arrivedBytes < MAX_IN_FLIGHT_BYTES)) {
       Connection next = next();
       if (next == null) {
         return;
       }
-
-      next.queued = false;
       if (next.hasToSend()) {
         sentBytes += next.send(output, TURN_BYTES);
         next.adjustReading();

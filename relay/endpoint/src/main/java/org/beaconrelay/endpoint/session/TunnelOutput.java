@@ -4,21 +4,10 @@ import io.netty.buffer.ByteBuf;
 
 /// Sends the frames of connections through a tunnel.
 ///
-/// Positions count the bytes of one direction, and one more for its [Last]. `received` is how much
-/// the sender of the frame has got, `limit` is how far the peer may send.
+/// Offsets count the bytes of one direction, and one more for its end. `received` is how much the
+/// sender of the frame has got, `limit` is how far the peer may send.
 public interface TunnelOutput {
-  /// @param attempt 1 for a new connection, then one more for each tunnel that carries it
-  /// @param oldest the smallest number of a connection that is open
-  /// @param aborted whether the caller has gone, so that nothing must be started
-  /// @param request what the bridge needs to start it
-  void open(
-      int number,
-      int attempt,
-      long received,
-      long limit,
-      int oldest,
-      boolean aborted,
-      byte[] request);
+  void open(Open open);
 
   void opened(int number, int attempt, long received, long limit);
 
@@ -27,10 +16,10 @@ public interface TunnelOutput {
 
   /// @param data released by this method
   /// @param headroomBytes how many bytes in front of the data this method may overwrite
-  void data(int number, long position, long received, ByteBuf data, int headroomBytes);
+  void data(int number, long offset, long received, ByteBuf data, int headroomBytes);
 
-  /// @param reason of [Last#REFUSED], else 0
-  void last(int number, long position, long received, Last last, int reason);
+  /// @param reason of [EndKind#REFUSED], else 0
+  void end(int number, long offset, long received, EndKind kind, int reason);
 
   void confirm(int number, long received, long limit);
 
@@ -40,11 +29,5 @@ public interface TunnelOutput {
   /// Whether the tunnel takes more DATA. After a `false`, [SessionTunnel#pump] has to be called.
   boolean canTakeMore();
 
-  /// Whether its certificates are valid now, so that a connection may begin here.
-  boolean isCertified();
-
   void flush();
-
-  /// Ends the tunnel, which carries no connection any more.
-  void close();
 }

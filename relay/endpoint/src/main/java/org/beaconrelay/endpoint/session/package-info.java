@@ -1,7 +1,7 @@
-/// The rules of `beacon-tunnel/2`: connections that share tunnels and outlive them
-/// (docs/protocol.md, section 12). State machines without I/O, threads and clock.
+/// Connections that share tunnels and outlive them (docs/protocol.md, section 12), and how the
+/// socket of a caller or service ends. State machines without I/O, threads and clock.
 ///
-/// May use: buffers of Netty.
+/// May use: `machine`, buffers of Netty.
 @NullMarked
 package org.beaconrelay.endpoint.session;
 

@@ -35,13 +35,18 @@ public enum DenyReason {
     return text;
   }
 
+  /// Whether no bridge of this CA will serve the broker until it has a new invitation.
+  public boolean isFinal() {
+    return this == REVOKED || this == TWO_KEYS;
+  }
+
   /// The value on the wire, from 1.
-  int code() {
+  public int code() {
     return ordinal() + 1;
   }
 
   /// @throws ProtocolException if there is no such reason
-  static DenyReason of(int code) throws ProtocolException {
+  public static DenyReason of(int code) throws ProtocolException {
     if (code < 1 || code > REASONS.length) {
       throw new ProtocolException("the bridge denied access for an unknown reason: " + code);
     }

@@ -11,11 +11,11 @@ import org.beaconrelay.endpoint.session.ProtocolException;
 /// **Thread:** confined to one.
 ///
 /// @param <T> the types of frames
-final class FrameReader<T extends Enum<T>> {
+public final class FrameReader<T extends Enum<T>> {
   private static final int MAX_OTHER_PAYLOAD_BYTES = 4096;
 
   /// Receives the frames.
-  interface Sink<T> {
+  public interface Sink<T> {
     /// @param payload of at most 4096 bytes, valid during the call. That of DATA has only the
     ///   fields in front of the bytes; [#onData] follows.
     void onFrame(T type, int number, ByteBuf payload) throws IOException;
@@ -28,13 +28,13 @@ final class FrameReader<T extends Enum<T>> {
   private final T data;
   private final int dataFieldsLength;
   private final Sink<T> sink;
-  private final ByteBuf frame = Unpooled.buffer(FrameType.HEADER_LENGTH, Integer.MAX_VALUE);
+  private final ByteBuf frame = Unpooled.buffer(FrameHeader.LENGTH, Integer.MAX_VALUE);
   private int dataLeftBytes;
 
   /// @param types in the order of their values on the wire, which begin with 1
   /// @param data the type whose bytes are passed on in parts
   /// @param dataFieldsLength the length of the fields in front of these bytes
-  FrameReader(T[] types, T data, int dataFieldsLength, Sink<T> sink) {
+  public FrameReader(T[] types, T data, int dataFieldsLength, Sink<T> sink) {
     this.types = types;
     this.data = data;
     this.dataFieldsLength = dataFieldsLength;
@@ -44,7 +44,7 @@ final class FrameReader<T extends Enum<T>> {
   /// Reads all of `in`, but does not release it.
   ///
   /// @throws IOException if it has bytes that are no frame, or the sink refuses one
-  void read(ByteBuf in) throws IOException {
+  public void read(ByteBuf in) throws IOException {
     while (in.isReadable()) {
       if (dataLeftBytes > 0) {
         int length = Math.min(dataLeftBytes, in.readableBytes());
@@ -63,20 +63,20 @@ final class FrameReader<T extends Enum<T>> {
   /// The number of bytes to collect: the header, and then also the payload. Of DATA, only the
   /// fields.
   private int frameLength() throws ProtocolException {
-    if (frame.readableBytes() < FrameType.HEADER_LENGTH) {
-      return FrameType.HEADER_LENGTH;
+    if (frame.readableBytes() < FrameHeader.LENGTH) {
+      return FrameHeader.LENGTH;
     }
     int length = frame.getUnsignedMedium(1);
     if (type() == data) {
-      if (length <= dataFieldsLength || length > dataFieldsLength + FrameType.MAX_PAYLOAD_BYTES) {
+      if (length <= dataFieldsLength || length > dataFieldsLength + FrameHeader.MAX_DATA_BYTES) {
         throw new ProtocolException("the peer sent DATA with a length of %d".formatted(length));
       }
-      return FrameType.HEADER_LENGTH + dataFieldsLength;
+      return FrameHeader.LENGTH + dataFieldsLength;
     }
     if (length > MAX_OTHER_PAYLOAD_BYTES) {
       throw new ProtocolException("the peer sent a frame %s of %d bytes".formatted(type(), length));
     }
-    return FrameType.HEADER_LENGTH + length;
+    return FrameHeader.LENGTH + length;
   }
 
   private T type() throws ProtocolException {
@@ -94,7 +94,7 @@ final class FrameReader<T extends Enum<T>> {
       dataLeftBytes = frame.getUnsignedMedium(1) - dataFieldsLength;
     }
     try {
-      sink.onFrame(type, number, frame.skipBytes(FrameType.HEADER_LENGTH));
+      sink.onFrame(type, number, frame.skipBytes(FrameHeader.LENGTH));
     } catch (IndexOutOfBoundsException e) {
       throw new ProtocolException("the peer sent a damaged frame " + type);
     }

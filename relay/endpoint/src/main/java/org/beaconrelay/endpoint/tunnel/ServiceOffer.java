@@ -47,7 +47,7 @@ public record ServiceOffer(SortedSet<String> names) {
         : new ServiceOffer(names.stream().filter(allowed::contains).toList());
   }
 
-  byte[] toBytes() {
+  public byte[] toBytes() {
     ByteBuf out = Unpooled.buffer();
     for (String name : names) {
       out.writeByte(name.length()).writeCharSequence(name, StandardCharsets.US_ASCII);
@@ -56,7 +56,7 @@ public record ServiceOffer(SortedSet<String> names) {
   }
 
   /// @throws ProtocolException if the payload is not as described above
-  static ServiceOffer read(ByteBuf in) throws ProtocolException {
+  public static ServiceOffer read(ByteBuf in) throws ProtocolException {
     SortedSet<String> names = new TreeSet<>();
     try {
       while (in.isReadable()) {

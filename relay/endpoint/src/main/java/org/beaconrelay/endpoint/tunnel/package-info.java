@@ -1,6 +1,7 @@
-/// The protocols between broker and bridge, inside their end-to-end TLS: for many connections that
-/// share a pair, and for one after the other, as in earlier versions. docs/protocol.md describes
-/// them with examples.
+/// What both versions of the protocol between broker and bridge have in common: the header of a
+/// frame, payloads, and how the plans see a tunnel. No I/O.
+///
+/// May use: `session`, `machine`, buffers of Netty.
 @NullMarked
 package org.beaconrelay.endpoint.tunnel;
 

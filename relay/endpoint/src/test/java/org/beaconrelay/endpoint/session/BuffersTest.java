@@ -6,11 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledHeapByteBuf;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.beaconrelay.endpoint.RecordingObserver;
+import org.beaconrelay.endpoint.machine.Loop;
+import org.beaconrelay.endpoint.net.ChannelLoop;
+import org.beaconrelay.endpoint.status.EventRecord;
 import org.junit.jupiter.api.Test;
 
 /// What connections keep, and what happens if there is no memory for it.
@@ -58,7 +63,8 @@ final class BuffersTest {
   }
 
   private Connection newConnection(PeerBudget of) {
-    return new Connection(1, new byte[0], of, 0);
+    of.countConnections(1);
+    return new Connection(1, new byte[0], of, 0, 0);
   }
 
   @Test
@@ -79,22 +85,22 @@ final class BuffersTest {
   @Test
   void bytesThatCannotBeStoredDoNotCount() {
     Connection connection = newConnection(peer);
-    connection.add(read(100));
+    connection.sending.write(read(100));
     ByteBuf out = read(100);
     ByteBuf in = read(100);
     memory.isFull = true;
 
-    assertThatThrownBy(() -> connection.add(out)).isInstanceOf(OutOfMemoryError.class);
+    assertThatThrownBy(() -> connection.sending.write(out)).isInstanceOf(OutOfMemoryError.class);
     assertThatThrownBy(() -> connection.receive(in)).isInstanceOf(OutOfMemoryError.class);
 
-    assertThat(connection.unsentBytes()).isEqualTo(100);
-    assertThat(connection.received).isZero();
+    assertThat(connection.sending.unsentBytes()).isEqualTo(100);
+    assertThat(connection.receiving.received()).isZero();
     assertThat(out.refCnt() + in.refCnt()).isZero();
   }
 
   /// @return the window after a fast transfer, which then keeps it
   private long windowAfterTransfer() {
-    ReceiveWindow window = new ReceiveWindow(peer, 0);
+    ReceiveWindow window = new ReceiveWindow(peer, 0, 0);
     for (long taken = 0; taken < 10 * MIB; taken += 1 << 14) {
       window.resize(taken, true, 0);
       window.advertise(taken);
@@ -104,7 +110,7 @@ final class BuffersTest {
 
   @Test
   void idleConnectionsReserveNothing() {
-    IntStream.range(0, 5_000).forEach(_ -> newConnection(peer).tellLimit());
+    IntStream.range(0, 5_000).forEach(_ -> newConnection(peer).receiving.advertiseLimit());
     assertThat(windowAfterTransfer()).isGreaterThan(7 * MIB);
   }
 
@@ -119,9 +125,9 @@ final class BuffersTest {
   void aPeerThatConfirmsNothingLeavesRoomForOthers() {
     for (int i = 0; i < 1_000; i++) {
       Connection connection = newConnection(peer);
-      connection.raiseLimit(Long.MAX_VALUE);
-      while (connection.readableBytes() > 0) {
-        connection.add(read(connection.readableBytes()));
+      connection.sending.raiseLimit(Long.MAX_VALUE);
+      while (connection.sending.creditBytes() > 0) {
+        connection.sending.write(read(connection.sending.creditBytes()));
         connection.send(output, MIB);
       }
     }
@@ -137,22 +143,25 @@ final class BuffersTest {
     List<Connection> greedy = fill(new PeerBudget(small, 1_000), 100);
     List<Connection> modest = fill(new PeerBudget(small, 1_000), 3);
 
-    assertThat(greedy).anyMatch(Connection::isAborted);
-    assertThat(modest).hasSize(3).noneMatch(Connection::isAborted);
-    assertThat(small.heldBytes.get()).isLessThanOrEqualTo(MIB + 3L * Connection.FIRST_WINDOW_BYTES);
+    assertThat(greedy).anyMatch(connection -> !connection.isAlive());
+    assertThat(modest).hasSize(3).allMatch(Connection::isAlive);
+    assertThat(small.heldBytes.get()).isLessThanOrEqualTo(MIB + 3L * ReceiveWindow.FIRST_BYTES);
   }
 
   /// Fills the first windows of connections whose service does not answer.
   private List<Connection> fill(PeerBudget budget, int count) throws IOException {
-    BridgeSession session = new BridgeSession(1, 0, budget, new Moves(), _ -> {});
-    SessionTunnel tunnel = new SessionTunnel(output);
+    Loop loop = new ChannelLoop(new EmbeddedChannel().eventLoop());
+    BridgeSession session =
+        new BridgeSession(
+            loop, budget, new EventRecord(new RecordingObserver()), Counters.PROTOCOL);
+    SessionTunnel tunnel = new SessionTunnel(output, () -> true, () -> {});
     List<Connection> all = new ArrayList<>();
     for (int number = 1; number <= count; number++) {
       session.receiveOpen(
-          tunnel, number, 1, 0, 0, 1, false, new byte[0], (opened, _) -> all.add(opened));
+          tunnel, new Open(number, 1, 0, 0, 1, false, new byte[0]), (opened, _) -> all.add(opened));
     }
     for (Connection connection : all) {
-      session.receiveData(tunnel, connection, read(Connection.FIRST_WINDOW_BYTES));
+      session.receiveData(connection, 1, read(ReceiveWindow.FIRST_BYTES));
     }
     return all;
   }

@@ -16,10 +16,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import org.beaconrelay.endpoint.session.BridgeSession;
-import org.beaconrelay.endpoint.session.MemoryBudget;
-import org.beaconrelay.endpoint.session.Moves;
-import org.beaconrelay.endpoint.session.PeerBudget;
+import org.beaconrelay.endpoint.net.DuplexEmbeddedChannel;
+import org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel;
+import org.beaconrelay.endpoint.tunnel.v2.SharedBridgeTunnel;
 import org.junit.jupiter.api.Test;
 
 /// Compares a tunnel with its example in docs/protocol.md.
@@ -36,7 +35,7 @@ final class TunnelDocTest {
             link,
             (request, _, answer) -> {
               requests.add(request);
-              answer.onConnected(PlainSide.addTo(service));
+              answer.onConnected(EmbeddedEnds.localSocket(service));
             });
     link.pipeline().addLast(tunnel);
 
@@ -59,10 +58,11 @@ final class TunnelDocTest {
   void aBridgeAnswersASharedTunnelAsInTheExample() throws Exception {
     DuplexEmbeddedChannel service = new DuplexEmbeddedChannel();
     EmbeddedChannel link = new EmbeddedChannel();
-    SharedSession sessions = new SharedSession(service);
-    SharedBridgeTunnel tunnel = new SharedBridgeTunnel(link, sessions);
-    link.pipeline().addLast(tunnel);
-
+    SharedBridgeTunnel tunnel =
+        new EmbeddedEnds(link)
+            .sharedBridge(
+                (session, connection) ->
+                    session.connect(connection, EmbeddedEnds.localSocket(service)));
     link.writeInbound(Unpooled.wrappedBuffer(example("tunnel-shared-hello")));
     tunnel.offer(new ServiceOffer(List.of("vault")));
     link.runPendingTasks();
@@ -80,37 +80,14 @@ final class TunnelDocTest {
     assertThat(sent(link)).isEqualTo(example("tunnel-shared-answer"));
   }
 
-  /// A bridge with one session, whose service is connected at once.
-  private record SharedSession(DuplexEmbeddedChannel service) implements SharedBridgeTunnel.Owner {
-    @Override
-    public void onHello(SharedBridgeTunnel tunnel, List<SessionId> wanted) {
-      assertThat(wanted).isEmpty();
-      BridgeSession session =
-          new BridgeSession(
-              60_000, 0, new PeerBudget(new MemoryBudget(1 << 20), 1), new Moves(), _ -> {});
-      tunnel.welcome(
-          session,
-          (connection, _) ->
-              SharedSide.join(session, connection, PlainSide.addTo(service), _ -> {}),
-          tunnel.channel().eventLoop(),
-          SessionId.random(),
-          false);
-    }
-
-    @Override
-    public void onQuit(SharedBridgeTunnel tunnel) {}
-
-    @Override
-    public void onEnd(SharedBridgeTunnel tunnel) {}
-  }
-
   private static ByteBuf withHeadroom(String text) {
     return Unpooled.buffer()
-        .setIndex(Headroom.BYTES, Headroom.BYTES)
+        .setIndex(FrameHeader.HEADROOM_BYTES, FrameHeader.HEADROOM_BYTES)
         .writeBytes(text.getBytes(US_ASCII));
   }
 
   private static byte[] sent(EmbeddedChannel channel) {
+    channel.runPendingTasks();
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     for (ByteBuf part = channel.readOutbound(); part != null; part = channel.readOutbound()) {
       all.writeBytes(ByteBufUtil.getBytes(part));

@@ -1,9 +1,0 @@
-package org.beaconrelay.endpoint;
-
-import java.net.SocketAddress;
-
-/// Where a broker accepts callers.
-///
-/// @param address of IP or of a Unix domain socket; port 0 selects a free port
-/// @param service the name of the service behind it, empty for a bridge's only service
-public record Listener(SocketAddress address, String service) {}

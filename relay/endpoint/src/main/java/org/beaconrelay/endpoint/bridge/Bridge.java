@@ -1,0 +1,306 @@
+package org.beaconrelay.endpoint.bridge;
+
+import static java.util.Comparator.comparing;
+
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoopGroup;
+import java.io.IOException;
+import java.net.SocketAddress;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.beaconrelay.endpoint.Endpoint;
+import org.beaconrelay.endpoint.bridge.plan.BridgeCommands;
+import org.beaconrelay.endpoint.bridge.plan.BridgeLimits;
+import org.beaconrelay.endpoint.bridge.plan.BridgePlan;
+import org.beaconrelay.endpoint.bridge.plan.Guest;
+import org.beaconrelay.endpoint.bridge.plan.WaitingLink;
+import org.beaconrelay.endpoint.dial.HttpProxy;
+import org.beaconrelay.endpoint.dial.Relays;
+import org.beaconrelay.endpoint.dial.Replica;
+import org.beaconrelay.endpoint.dial.SharedTunnelHandler;
+import org.beaconrelay.endpoint.machine.Loop;
+import org.beaconrelay.endpoint.net.Buffers;
+import org.beaconrelay.endpoint.net.ChannelLoop;
+import org.beaconrelay.endpoint.net.EndpointLoops;
+import org.beaconrelay.endpoint.net.HostNames;
+import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.endpoint.net.Waits;
+import org.beaconrelay.endpoint.session.Counters;
+import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.MemoryBudget;
+import org.beaconrelay.endpoint.status.EndpointObserver;
+import org.beaconrelay.endpoint.status.EndpointStatus;
+import org.beaconrelay.endpoint.status.EventRecord;
+import org.beaconrelay.endpoint.tls.EndToEndTls;
+import org.beaconrelay.endpoint.tls.EndpointIdentity;
+import org.beaconrelay.endpoint.tls.RelayTrust;
+import org.beaconrelay.endpoint.tunnel.OpenRequest;
+import org.beaconrelay.endpoint.tunnel.ServiceOffer;
+import org.beaconrelay.protocol.Role;
+import org.jspecify.annotations.Nullable;
+
+/// The endpoint next to services that are not reachable from outside. It keeps links waiting at the
+/// relay. Every broker that is paired with one and proves its identity gets a tunnel, through which
+/// it can open connections to the services. The bridge does not listen on any port.
+///
+/// **Thread:** any. **Owns:** its event loops, and one virtual thread per waiting link.
+public final class Bridge implements Endpoint {
+  /// The number of services that a bridge can offer.
+  public static final int MAX_SERVICES = ServiceOffer.MAX_SERVICES;
+
+  /// A quarter of the links that a relay allows one address by default.
+  public static final int DEFAULT_MAX_TUNNELS_PER_BROKER = 1_024;
+
+  private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(10);
+
+  /// Until a relay has an address.
+  private static final Duration FIRST_LOOKUP_INTERVAL = Duration.ofSeconds(1);
+
+  private static final Duration SERVICE_CHECK_INTERVAL = Duration.ofSeconds(10);
+
+  /// The settings of a bridge.
+  ///
+  /// @param relays relays at which links wait: at every address of every name
+  /// @param proxies for the relays that are behind one
+  /// @param identities one for each bridge CA; two while brokers change from one CA to another
+  /// @param services 1 to [#MAX_SERVICES], with different names
+  /// @param proxyHeader how services learn the callers' addresses, null if they do not
+  /// @param pool waiting links per replica and bridge CA, at least 1
+  /// @param maxConnections concurrent connections to services, at least 1
+  /// @param maxTunnelsPerBroker at least 1
+  /// @param brokers decides which brokers are served
+  /// @param requirePostQuantum whether brokers without a post-quantum key exchange are refused
+  public record Settings(
+      List<HostPort> relays,
+      Map<HostPort, HttpProxy> proxies,
+      RelayTrust trust,
+      List<EndpointIdentity> identities,
+      List<NamedService> services,
+      @Nullable CallerProxyHeader proxyHeader,
+      int pool,
+      int maxConnections,
+      int maxTunnelsPerBroker,
+      BrokerRules brokers,
+      boolean requirePostQuantum) {
+    /// The same settings with another identity and other rules for brokers.
+    public Settings with(EndpointIdentity identity, BrokerRules rules) {
+      return new Settings(
+          relays,
+          proxies,
+          trust,
+          List.of(identity),
+          services,
+          proxyHeader,
+          pool,
+          maxConnections,
+          maxTunnelsPerBroker,
+          rules,
+          requirePostQuantum);
+    }
+  }
+
+  private final Settings settings;
+  private final EventRecord events;
+  private final Relays relays;
+  private final ServiceConnector services;
+  private final RuleChecks rules;
+  private final EventLoopGroup loops = EndpointLoops.start("beacon-bridge");
+  private final List<BridgeCa> authorities = new ArrayList<>();
+  private final MemoryBudget memory = Buffers.newBudget();
+  private final BridgePlan plan;
+  private final ChannelLoop planLoop;
+  private final List<Thread> tasks = new CopyOnWriteArrayList<>();
+
+  private Bridge(Settings settings, EndpointObserver observer, boolean shares) throws IOException {
+    this.settings = settings;
+    this.events = new EventRecord(observer);
+    this.relays = new Relays(events, HostNames::resolve);
+    relays.use(settings.relays(), settings.proxies());
+    this.services = new ServiceConnector(settings.services(), settings.proxyHeader(), events);
+    this.rules = new RuleChecks(settings.brokers(), events);
+    for (EndpointIdentity identity : settings.identities()) {
+      authorities.add(BridgeCa.of(identity, settings, loops, shares));
+    }
+    List<ChannelLoop> all = ChannelLoop.of(loops);
+    this.planLoop = all.getFirst();
+    this.plan =
+        new BridgePlan(
+            all,
+            new BridgeLimits(
+                authorities.size(),
+                settings.pool(),
+                settings.maxConnections(),
+                settings.maxTunnelsPerBroker(),
+                settings.brokers().issuesCertificates(),
+                Counters.PROTOCOL),
+            services.offer(),
+            new Commands(),
+            events,
+            memory,
+            new SecureRandom());
+  }
+
+  private final class Commands implements BridgeCommands {
+    @Override
+    public Dialling dial(WaitingLink waiting) {
+      BridgeCa ca = authorities.get(waiting.authority());
+      BridgeLink link =
+          new BridgeLink(waiting, ca, relays.at((Replica) waiting.route()), rules, events);
+      link.start();
+      return link;
+    }
+
+    @Override
+    public void check(List<Guest> guests) {
+      rules.check(guests);
+    }
+
+    @Override
+    public void connect(
+        String service, OpenRequest request, Loop loop, Consumer<@Nullable LocalSocket> result) {
+      services.connect(service, request, loop, result);
+    }
+  }
+
+  /// Starts a bridge. It returns at once; see [EndpointObserver#onReady].
+  ///
+  /// @throws IllegalArgumentException if the key does not match the certificate
+  /// @throws IOException if the authorities for the relay cannot be loaded
+  public static Bridge start(Settings settings, EndpointObserver observer) throws IOException {
+    return start(settings, observer, true);
+  }
+
+  /// @param shares whether connections can share tunnels. Tests switch it off, to act as an earlier
+  ///   version.
+  public static Bridge start(Settings settings, EndpointObserver observer, boolean shares)
+      throws IOException {
+    Bridge bridge = new Bridge(settings, observer, shares);
+    bridge.repeat("beacon-bridge", bridge::lookUp);
+    return bridge;
+  }
+
+  /// Checks from now on whether the services can be reached, also while there are no callers: see
+  /// [ServiceDialler#check].
+  public void checkServices() {
+    repeat(
+        "beacon-bridge-services",
+        () -> {
+          services.check(loops);
+          return SERVICE_CHECK_INTERVAL;
+        });
+  }
+
+  private Duration lookUp() {
+    List<Replica> replicas = relays.lookUp();
+    plan.onRoutes(replicas);
+    relays.reportNews();
+    return replicas.isEmpty() ? FIRST_LOOKUP_INTERVAL : LOOKUP_INTERVAL;
+  }
+
+  /// Repeats a task until the bridge is closed.
+  ///
+  /// @param task returns the time until it runs again
+  private void repeat(String thread, Supplier<Duration> task) {
+    tasks.add(
+        Thread.ofVirtual()
+            .name(thread)
+            .start(
+                () -> {
+                  Duration pause = task.get();
+                  while (Waits.sleep(pause)) {
+                    pause = task.get();
+                  }
+                }));
+  }
+
+  // ---- state
+
+  @Override
+  public EndpointStatus status() {
+    List<Channel> tunnels = rules.tunnels();
+    return new EndpointStatus(
+        Role.BRIDGE,
+        relays.status(),
+        services.status(),
+        rules.countByName(),
+        tunnels.size(),
+        Relays.count(tunnels),
+        EndToEndTls.countKeyExchanges(tunnels),
+        events.sessions(plan.sessions(), memory.heldBytes()),
+        events.connections(plan.openConnections(), 0, settings.maxConnections()),
+        events.outages(),
+        events.problems(),
+        events.last(),
+        authorities.stream()
+            .map(ca -> ca.endToEnd().expiring())
+            .min(comparing(X509Certificate::getNotAfter))
+            .orElseThrow());
+  }
+
+  @Override
+  public void renew(EndpointIdentity identity, RelayTrust trust) throws IOException {
+    for (BridgeCa each : authorities) {
+      if (each.infoHash().equals(identity.infoHash())) {
+        each.renew(identity, trust);
+      }
+    }
+  }
+
+  @Override
+  public boolean responds(Duration atMost) throws InterruptedException {
+    return EndpointLoops.respond(loops, atMost);
+  }
+
+  // ---- the end, and what comes before and after
+
+  @Override
+  public Map<SocketAddress, Integer> sockets() {
+    return Map.of();
+  }
+
+  @Override
+  public void startListening() {}
+
+  @Override
+  public void stopListening() {
+    planLoop.await(plan::stop);
+  }
+
+  @Override
+  public int openConnections() {
+    return plan.openConnections();
+  }
+
+  @Override
+  public void resetQuiet(Duration time) {
+    planLoop.execute(() -> plan.resetQuiet(time));
+  }
+
+  @Override
+  public void drain(Duration atMost) throws InterruptedException {
+    stopListening();
+    Waits.until(() -> loops.isShuttingDown() || plan.isDrained(), atMost);
+    close();
+  }
+
+  @Override
+  public synchronized void close() {
+    if (loops.isShuttingDown()) {
+      return;
+    }
+    tasks.forEach(Thread::interrupt);
+    events.losses().stop();
+    planLoop.await(plan::close);
+    services.close();
+    EndpointLoops.awaitClosed(rules.tunnels().stream().filter(SharedTunnelHandler::isOn).toList());
+    EndpointLoops.reset(rules.tunnels());
+    EndpointLoops.stop(loops);
+  }
+}

@@ -1,0 +1,38 @@
+package org.beaconrelay.endpoint.bridge;
+
+import io.netty.channel.EventLoopGroup;
+import java.io.IOException;
+import java.time.InstantSource;
+import org.beaconrelay.endpoint.dial.LinkDialler;
+import org.beaconrelay.endpoint.tls.EndToEndTls;
+import org.beaconrelay.endpoint.tls.EndpointIdentity;
+import org.beaconrelay.endpoint.tls.RelayTrust;
+import org.beaconrelay.protocol.InfoHash;
+import org.beaconrelay.protocol.Role;
+
+/// What a bridge shows and trusts for one bridge CA.
+record BridgeCa(InfoHash infoHash, LinkDialler dialler, EndToEndTls endToEnd) {
+  /// @param shares whether brokers may use a tunnel for many connections
+  /// @throws IllegalArgumentException if the key does not match the certificate
+  /// @throws IOException if the authorities for the relay cannot be loaded
+  static BridgeCa of(
+      EndpointIdentity identity, Bridge.Settings settings, EventLoopGroup loops, boolean shares)
+      throws IOException {
+    return new BridgeCa(
+        identity.infoHash(),
+        new LinkDialler(loops, settings.trust(), Role.BRIDGE, identity),
+        new EndToEndTls(
+            Role.BRIDGE,
+            identity,
+            InstantSource.system(),
+            settings.brokers().issuesCertificates(),
+            settings.requirePostQuantum(),
+            shares));
+  }
+
+  /// See [Endpoint#renew].
+  void renew(EndpointIdentity identity, RelayTrust trust) throws IOException {
+    endToEnd.renew(identity);
+    dialler.renew(identity, trust);
+  }
+}

@@ -1,0 +1,120 @@
+package org.beaconrelay.endpoint.bridge;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.concurrent.CountDownLatch;
+import org.beaconrelay.client.RejectedException;
+import org.beaconrelay.endpoint.bridge.plan.BridgeCommands;
+import org.beaconrelay.endpoint.bridge.plan.WaitingLink;
+import org.beaconrelay.endpoint.dial.DialledLink;
+import org.beaconrelay.endpoint.dial.Replica;
+import org.beaconrelay.endpoint.dial.SharedTunnelHandler;
+import org.beaconrelay.endpoint.net.ErrorText;
+import org.beaconrelay.endpoint.status.EventRecord;
+import org.beaconrelay.endpoint.status.Reachability;
+import org.beaconrelay.endpoint.tls.EndToEndTls;
+import org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel;
+import org.beaconrelay.endpoint.tunnel.v2.SecuredLink;
+import org.beaconrelay.protocol.RejectReason;
+
+/// Takes one link of a bridge through its steps, on a virtual thread, and reports each to the plan.
+///
+/// **Thread:** any. **Owns:** the link until it carries a tunnel.
+final class BridgeLink implements BridgeCommands.Dialling {
+  private final WaitingLink plan;
+  private final BridgeCa ca;
+  private final Reachability relay;
+  private final RuleChecks rules;
+  private final EventRecord events;
+  private final CountDownLatch maySecure = new CountDownLatch(1);
+  private final Thread thread = Thread.ofVirtual().name("beacon-bridge-link").unstarted(this::run);
+
+  BridgeLink(
+      WaitingLink plan, BridgeCa ca, Reachability relay, RuleChecks rules, EventRecord events) {
+    this.plan = plan;
+    this.ca = ca;
+    this.relay = relay;
+    this.rules = rules;
+    this.events = events;
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  @Override
+  public void secure() {
+    maySecure.countDown();
+  }
+
+  @Override
+  public void close() {
+    thread.interrupt();
+  }
+
+  private void run() {
+    DialledLink link;
+    try {
+      link = pair();
+    } catch (IOException | RuntimeException e) { // else the pool would lack this link for ever
+      onFailure(e);
+      return;
+    }
+    try {
+      plan.onPaired();
+      maySecure.await();
+      link.secure(ca.endToEnd(), (secured, isShared) -> newTunnel(link, secured, isShared));
+    } catch (InterruptedException | InterruptedIOException _) {
+      link.reset();
+    } catch (IOException | RuntimeException e) {
+      link.close();
+      plan.onHandshakeFailed(ErrorText.of(e));
+    }
+  }
+
+  private DialledLink pair() throws IOException {
+    DialledLink link = ca.dialler().dial((Replica) plan.route());
+    try {
+      if (plan.probes()) {
+        link.probeOften();
+      }
+      link.awaitPaired(
+          0,
+          () -> {
+            relay.onLinkOpened(link.channel());
+            events.onReady();
+            plan.onWaiting();
+          });
+      relay.onConnected();
+      events.onReady();
+      return link;
+    } catch (IOException | RuntimeException e) {
+      link.close();
+      throw e;
+    } finally {
+      relay.onLinkClosed(link.channel());
+    }
+  }
+
+  private void onFailure(Exception problem) {
+    boolean hasWaitedLongEnough =
+        problem instanceof RejectedException rejected
+            && rejected.reason() == RejectReason.WAIT_TIMEOUT;
+    if (!thread.isInterrupted() && !hasWaitedLongEnough) {
+      relay.onFailure(ErrorText.of(problem));
+    }
+    plan.onFailure(problem instanceof IOException known ? known : new IOException(problem));
+  }
+
+  private ChannelHandler newTunnel(DialledLink link, SecuredLink secured, boolean isShared)
+      throws IOException {
+    Channel channel = link.channel();
+    ShownCertificate broker = new ShownCertificate(EndToEndTls.peerOf(channel), channel);
+    return isShared
+        ? new SharedTunnelHandler(plan.onSharedTunnel(secured, broker))
+        : plan.onSingleTunnel(
+            secured, broker, guest -> new BridgeTunnel(channel, rules.servicesOf(guest)));
+  }
+}

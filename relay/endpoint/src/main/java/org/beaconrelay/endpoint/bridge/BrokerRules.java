@@ -1,0 +1,43 @@
+package org.beaconrelay.endpoint.bridge;
+
+import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.util.Set;
+import org.beaconrelay.endpoint.tunnel.DeniedException;
+import org.beaconrelay.endpoint.tunnel.DenyReason;
+
+/// Decides which brokers a bridge serves. All of them have a valid certificate of the bridge CA.
+///
+/// **Thread:** any; blocks.
+public interface BrokerRules {
+  /// Serves every broker that has a certificate, and issues none.
+  BrokerRules CERTIFICATE_IS_ENOUGH = _ -> new Guest("", Set.of());
+
+  /// A broker that is served.
+  ///
+  /// @param name what its operator calls it; empty if it has no name
+  /// @param services names of those that it may use; empty for all
+  record Guest(String name, Set<String> services) {}
+
+  /// Whether enrolment certificates are accepted.
+  default boolean issuesCertificates() {
+    return false;
+  }
+
+  /// Admits a broker. Its certificate is checked again while it is connected.
+  ///
+  /// @throws DeniedException if the broker is not served
+  /// @throws IOException if the check itself fails
+  Guest admit(X509Certificate certificate) throws IOException;
+
+  /// Issues a certificate.
+  ///
+  /// @param certificate which the broker has shown; any but an enrolment certificate is denied
+  /// @param request see [org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel.Services#certify]
+  /// @return what the broker gets
+  /// @throws DeniedException if it gets none
+  /// @throws IOException if none can be issued now
+  default byte[] certify(X509Certificate certificate, byte[] request) throws IOException {
+    throw new DeniedException("a broker", DenyReason.NO_INVITATIONS);
+  }
+}

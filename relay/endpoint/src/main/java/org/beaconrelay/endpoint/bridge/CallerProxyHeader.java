@@ -1,0 +1,111 @@
+package org.beaconrelay.endpoint.bridge;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.Channel;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketAddress;
+import java.net.SocketException;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Tells a service the address of the caller, with a header of the PROXY protocol in front of the
+/// data. A broker can claim any address, so only expected ones are passed on. For the others, the
+/// header says that the address is unknown.
+///
+/// Source: the PROXY protocol of HAProxy, sections 2.1 and 2.2. Netty has an encoder, but none for
+/// unknown addresses in version 1.
+///
+/// **Thread:** any.
+///
+/// @param version 1 or 2
+/// @param callers the addresses that callers can have
+public record CallerProxyHeader(int version, Predicate<InetAddress> callers) {
+  private static final byte[] SIGNATURE_2 = {
+    '\r', '\n', '\r', '\n', 0, '\r', '\n', 'Q', 'U', 'I', 'T', '\n'
+  };
+
+  private static final int LOCAL = 0x20;
+  private static final int PROXY = 0x21;
+  private static final int TCP_IPV4 = 0x11;
+  private static final int TCP_IPV6 = 0x21;
+
+  /// Decides whether the service may see the address of a caller. Blocks while it reads the
+  /// addresses of this host.
+  ///
+  /// @param caller as the broker claims, null if it is not an IP address
+  /// @return the caller, or null
+  @Nullable InetSocketAddress check(@Nullable InetSocketAddress caller) {
+    return caller != null && isAllowed(caller.getAddress()) ? caller : null;
+  }
+
+  /// Sends the header. It does not wait for data, because the service may have to speak first.
+  ///
+  /// @param caller the result of [#check]
+  void send(Channel service, @Nullable InetSocketAddress caller) {
+    ByteBuf header = service.alloc().ioBuffer();
+    if (caller == null) {
+      writeUnknown(header);
+    } else {
+      write(caller, targetOf(caller, service.remoteAddress()), header);
+    }
+    service.writeAndFlush(header, service.voidPromise()); // so that LocalSocket sees a reset
+  }
+
+  /// Services often trust loopback and their own host, so no broker may claim to be there.
+  private boolean isAllowed(InetAddress caller) {
+    try {
+      return callers.test(caller)
+          && !caller.isLoopbackAddress()
+          && !caller.isAnyLocalAddress()
+          && NetworkInterface.getByInetAddress(caller) == null;
+    } catch (SocketException e) {
+      return false;
+    }
+  }
+
+  /// Both addresses must be of the same family.
+  private static InetSocketAddress targetOf(InetSocketAddress caller, SocketAddress service) {
+    boolean ipv4 = caller.getAddress() instanceof Inet4Address;
+    return service instanceof InetSocketAddress ip
+            && ip.getAddress() instanceof Inet4Address == ipv4
+        ? ip
+        : new InetSocketAddress(ipv4 ? "0.0.0.0" : "::", 0);
+  }
+
+  private void writeUnknown(ByteBuf out) {
+    if (version == 1) {
+      ByteBufUtil.writeAscii(out, "PROXY UNKNOWN\r\n");
+    } else {
+      out.writeBytes(SIGNATURE_2).writeByte(LOCAL).writeByte(0).writeShort(0);
+    }
+  }
+
+  private void write(InetSocketAddress from, InetSocketAddress to, ByteBuf out) {
+    boolean ipv4 = from.getAddress() instanceof Inet4Address;
+    if (version == 1) {
+      ByteBufUtil.writeAscii(
+          out,
+          "PROXY %s %s %s %d %d\r\n"
+              .formatted(
+                  ipv4 ? "TCP4" : "TCP6",
+                  from.getAddress().getHostAddress(),
+                  to.getAddress().getHostAddress(),
+                  from.getPort(),
+                  to.getPort()));
+      return;
+    }
+    byte[] source = from.getAddress().getAddress();
+    out.writeBytes(SIGNATURE_2)
+        .writeByte(PROXY)
+        .writeByte(ipv4 ? TCP_IPV4 : TCP_IPV6)
+        .writeShort(2 * source.length + 2 * Short.BYTES)
+        .writeBytes(source)
+        .writeBytes(to.getAddress().getAddress())
+        .writeShort(from.getPort())
+        .writeShort(to.getPort());
+  }
+}

@@ -1,0 +1,62 @@
+package org.beaconrelay.endpoint.bridge;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// The sockets that listen on this host, as /proc/net/tcp and /proc/net/unix show them (proc(5)).
+final class ListeningSockets {
+  private static final Path IPV4 = Path.of("/proc/net/tcp");
+  private static final Path IPV6 = Path.of("/proc/net/tcp6");
+  private static final Path UNIX = Path.of("/proc/net/unix");
+
+  /// What precedes an IPv4 address in the table of IPv6.
+  private static final String IPV4_MAPPED = "0{16}FFFF0000";
+
+  private ListeningSockets() {}
+
+  /// Whether a program listens on this address of this host, or on all its addresses, and its
+  /// accept queue is empty.
+  static boolean contain(InetSocketAddress address) throws IOException {
+    String host = hex(address.getAddress());
+    Pattern listening =
+        Pattern.compile(
+            "\\s*\\d+: ((%s)?%s|0+):%04X 0+:0000 0A 0+:0+ .*"
+                .formatted(IPV4_MAPPED, host, address.getPort()));
+    return matches(IPV4, listening) || matches(IPV6, listening);
+  }
+
+  /// The same for a Unix socket. A program in another network namespace is not found.
+  static boolean contain(String path) throws IOException {
+    String name = Pattern.quote(path);
+    Pattern listening = Pattern.compile("\\S+: \\S+ \\S+ 00010000 0001 01 +\\d+ " + name);
+    Pattern notAccepted = Pattern.compile("\\S+: \\S+ \\S+ 00000000 0001 02 +\\d+ " + name);
+    return matches(UNIX, listening) && !matches(UNIX, notAccepted);
+  }
+
+  private static boolean matches(Path table, Pattern listening) throws IOException {
+    if (Files.notExists(table)) {
+      return false; // a kernel without IPv6
+    }
+    try (Stream<String> lines = Files.lines(table)) {
+      return lines.anyMatch(line -> listening.matcher(line).matches());
+    }
+  }
+
+  /// Words of 32 bits, each in the byte order of the processor.
+  private static String hex(InetAddress address) {
+    ByteBuffer words = ByteBuffer.wrap(address.getAddress()).order(ByteOrder.nativeOrder());
+    StringBuilder hex = new StringBuilder();
+    while (words.hasRemaining()) {
+      hex.append(String.format(Locale.ROOT, "%08X", words.getInt()));
+    }
+    return hex.toString();
+  }
+}

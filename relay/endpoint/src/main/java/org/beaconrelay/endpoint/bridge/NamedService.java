@@ -1,0 +1,25 @@
+package org.beaconrelay.endpoint.bridge;
+
+import org.beaconrelay.endpoint.tunnel.OpenRequest;
+
+/// A service that a bridge offers.
+///
+/// @param name what brokers call it; may be empty if it is the only one
+public record NamedService(String name, ServiceAddress address) {
+  /// Whether a service can have this name.
+  public static boolean isName(String text) {
+    return OpenRequest.isName(text);
+  }
+
+  /// The name that brokers see. A service without a name is called by its port, so that they notice
+  /// when two bridges serve different services.
+  String offeredName() {
+    return name.isEmpty() ? address.shortName() : name;
+  }
+
+  /// Formats it as `NAME=ADDRESS`, or `ADDRESS` without a name.
+  @Override
+  public String toString() {
+    return name.isEmpty() ? address.toString() : name + "=" + address;
+  }
+}

@@ -1,0 +1,97 @@
+package org.beaconrelay.endpoint.bridge;
+
+import io.netty.channel.Channel;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.beaconrelay.endpoint.bridge.plan.Guest;
+import org.beaconrelay.endpoint.machine.Loop;
+import org.beaconrelay.endpoint.net.ErrorText;
+import org.beaconrelay.endpoint.status.EventRecord;
+import org.beaconrelay.endpoint.tunnel.Answer;
+import org.beaconrelay.endpoint.tunnel.DeniedException;
+import org.beaconrelay.endpoint.tunnel.DenyReason;
+import org.beaconrelay.endpoint.tunnel.OpenRequest;
+import org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel;
+
+/// Asks the [BrokerRules] about guests, on virtual threads, because the rules read files.
+///
+/// **Thread:** any.
+final class RuleChecks {
+  private final BrokerRules rules;
+  private final EventRecord events;
+
+  /// The open tunnels of brokers that were allowed, with the names of these.
+  private final Map<Channel, String> names = new ConcurrentHashMap<>();
+
+  RuleChecks(BrokerRules rules, EventRecord events) {
+    this.rules = rules;
+    this.events = events;
+  }
+
+  /// See [BridgeCommands#check].
+  void check(List<Guest> guests) {
+    Thread.ofVirtual().name("beacon-bridge-brokers").start(() -> guests.forEach(this::check));
+  }
+
+  private void check(Guest guest) {
+    ShownCertificate shown = (ShownCertificate) guest.credentials();
+    try {
+      BrokerRules.Guest allowed = rules.admit(shown.certificate());
+      Channel tunnel = shown.tunnel();
+      if (tunnel.isOpen() && names.put(tunnel, allowed.name()) == null) {
+        tunnel.closeFuture().addListener(_ -> names.remove(tunnel));
+      }
+      guest.onAllowed(allowed.name(), allowed.services());
+    } catch (DeniedException e) {
+      guest.onDenied(e);
+    } catch (IOException | RuntimeException e) { // the next check must take place
+      guest.onCheckFailed(ErrorText.of(e));
+    }
+  }
+
+  List<Channel> tunnels() {
+    return List.copyOf(names.keySet());
+  }
+
+  /// The brokers that have a name, with the number of their tunnels.
+  SortedMap<String, Integer> countByName() {
+    return names.values().stream()
+        .filter(name -> !name.isEmpty())
+        .collect(Collectors.groupingBy(name -> name, TreeMap::new, Collectors.summingInt(_ -> 1)));
+  }
+
+  /// What a tunnel of `beacon-tunnel/1` can ask for.
+  BridgeTunnel.Services servicesOf(Guest guest) {
+    return new BridgeTunnel.Services() {
+      @Override
+      public void connect(OpenRequest request, Loop loop, Answer answer) {
+        guest.connect(request, false, loop, answer); // the tunnel ignores an OPEN after its CLOSE
+      }
+
+      @Override
+      public byte[] certify(byte[] request) throws IOException {
+        return RuleChecks.this.certify(guest, request);
+      }
+    };
+  }
+
+  private byte[] certify(Guest guest, byte[] request) throws IOException {
+    if (!guest.isAdmitted()) {
+      throw new DeniedException("a broker", DenyReason.BAD_REQUEST);
+    }
+    try {
+      return rules.certify(((ShownCertificate) guest.credentials()).certificate(), request);
+    } catch (IOException e) {
+      events.onProblem(
+          e instanceof DeniedException
+              ? String.valueOf(e.getMessage())
+              : "cannot issue a certificate: " + ErrorText.of(e));
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,93 @@
+package org.beaconrelay.endpoint.bridge;
+
+import static java.util.Objects.requireNonNull;
+
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.util.concurrent.GlobalEventExecutor;
+import java.net.InetSocketAddress;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.beaconrelay.endpoint.machine.Loop;
+import org.beaconrelay.endpoint.net.ChannelLoop;
+import org.beaconrelay.endpoint.net.EndpointLoops;
+import org.beaconrelay.endpoint.net.LocalSocketHandler;
+import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.status.EventRecord;
+import org.beaconrelay.endpoint.status.PeerStatus;
+import org.beaconrelay.endpoint.tunnel.OpenRequest;
+import org.beaconrelay.endpoint.tunnel.ServiceOffer;
+import org.jspecify.annotations.Nullable;
+
+/// Connects to the services of a bridge, when its plan says so.
+///
+/// **Thread:** any.
+final class ServiceConnector {
+  /// By the names that brokers see.
+  private final Map<String, ServiceDialler> services = new LinkedHashMap<>();
+
+  private final @Nullable CallerProxyHeader proxyHeader;
+  private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+
+  ServiceConnector(
+      List<NamedService> named, @Nullable CallerProxyHeader proxyHeader, EventRecord events) {
+    named.forEach(each -> services.put(each.offeredName(), new ServiceDialler(each, events)));
+    this.proxyHeader = proxyHeader;
+  }
+
+  /// What brokers can ask for.
+  ServiceOffer offer() {
+    return new ServiceOffer(services.keySet());
+  }
+
+  List<PeerStatus> status() {
+    return services.values().stream().map(ServiceDialler::status).toList();
+  }
+
+  /// See [ServiceDialler#check].
+  void check(EventLoopGroup loops) {
+    services.values().forEach(service -> service.check(loops.next()));
+  }
+
+  /// See [BridgeCommands#connect].
+  void connect(
+      String name, OpenRequest request, Loop loop, Consumer<@Nullable LocalSocket> result) {
+    ServiceDialler service = requireNonNull(services.get(name));
+    Runnable connect = () -> connect(service, request.caller(), ChannelLoop.unwrap(loop), result);
+    if (service.hasToResolve() || proxyHeader != null) {
+      Thread.ofVirtual().name("beacon-bridge-connect").start(connect);
+    } else {
+      connect.run();
+    }
+  }
+
+  private void connect(
+      ServiceDialler service,
+      @Nullable InetSocketAddress caller,
+      EventLoop loop,
+      Consumer<@Nullable LocalSocket> result) {
+    InetSocketAddress shownCaller = proxyHeader == null ? null : proxyHeader.check(caller);
+    service.connect(
+        loop,
+        connection -> {
+          if (connection == null) {
+            result.accept(null);
+            return;
+          }
+          connections.add(connection);
+          if (proxyHeader != null) {
+            proxyHeader.send(connection, shownCaller);
+          }
+          result.accept(LocalSocketHandler.of(connection));
+        });
+  }
+
+  /// Resets all connections, and waits until that is done.
+  void close() {
+    EndpointLoops.reset(connections);
+  }
+}

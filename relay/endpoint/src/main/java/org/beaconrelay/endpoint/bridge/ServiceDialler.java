@@ -1,0 +1,209 @@
+package org.beaconrelay.endpoint.bridge;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.epoll.EpollDomainSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.unix.DomainSocketAddress;
+import io.netty.util.concurrent.GlobalEventExecutor;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.beaconrelay.endpoint.net.ChannelLoop;
+import org.beaconrelay.endpoint.net.ConnectionRace;
+import org.beaconrelay.endpoint.net.DescriptorReserve;
+import org.beaconrelay.endpoint.net.ErrorText;
+import org.beaconrelay.endpoint.net.HostNames;
+import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.endpoint.net.LocalSocketHandler;
+import org.beaconrelay.endpoint.net.Resets;
+import org.beaconrelay.endpoint.net.TcpOptions;
+import org.beaconrelay.endpoint.status.EventRecord;
+import org.beaconrelay.endpoint.status.PeerStatus;
+import org.beaconrelay.endpoint.status.PeerStatus.Peer;
+import org.beaconrelay.endpoint.status.PeerStatus.State;
+import org.beaconrelay.endpoint.status.Reachability;
+import org.jspecify.annotations.Nullable;
+
+/// Connects to one service, and keeps track of whether that works.
+///
+/// **Thread:** any.
+final class ServiceDialler {
+  private static final int CONNECT_TIMEOUT_MS = 5_000;
+
+  /// How long a successful connection proves that a service on this host can be reached.
+  private static final Duration LOOK_INTERVAL = Duration.ofMinutes(1);
+
+  /// The same on another host. Many services log a connection that is closed at once, as a failed
+  /// TLS handshake for instance.
+  private static final Duration CONNECT_INTERVAL = Duration.ofHours(1);
+
+  private final NamedService service;
+  private final EventRecord events;
+  private final Reachability reachability;
+  private final LongSupplier clockNs;
+  private final ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+  private volatile long connectedNs;
+  private volatile boolean isHere;
+  private volatile @Nullable SocketAddress lastGood;
+
+  ServiceDialler(NamedService service, EventRecord events) {
+    this(service, events, System::nanoTime);
+  }
+
+  ServiceDialler(NamedService service, EventRecord events, LongSupplier clockNs) {
+    this.events = events;
+    this.service = service;
+    this.clockNs = clockNs;
+    this.connectedNs = clockNs.getAsLong();
+    this.reachability = new Reachability(new Peer("service", service.toString(), ""), events);
+  }
+
+  /// Whether [#connect] can block.
+  boolean hasToResolve() {
+    return service.address() instanceof ServiceAddress.Tcp(HostPort target)
+        && !HostNames.isKnown(target.host());
+  }
+
+  PeerStatus status() {
+    return reachability.status();
+  }
+
+  /// Connects. Blocks while it resolves the name.
+  ///
+  /// @param result gets the connection on `loop`, or null if there is none
+  void connect(EventLoop loop, Consumer<@Nullable Channel> result) {
+    try {
+      ConnectionRace<SocketAddress> race =
+          new ConnectionRace<>(loop, addresses(), course(loop, result));
+      new ChannelLoop(loop).execute(race::start);
+    } catch (IOException e) {
+      new ChannelLoop(loop).execute(() -> fail(e, result));
+    }
+  }
+
+  /// @return the addresses, the one that worked last first
+  private List<SocketAddress> addresses() throws IOException {
+    if (service.address() instanceof ServiceAddress.Tcp(HostPort target)) {
+      List<SocketAddress> addresses = new ArrayList<>();
+      for (InetAddress address : HostNames.resolve(target.host())) {
+        addresses.add(new InetSocketAddress(address, target.port()));
+      }
+      SocketAddress good = lastGood;
+      if (good != null && addresses.remove(good)) {
+        addresses.addFirst(good);
+      }
+      return addresses;
+    }
+    return List.of(new DomainSocketAddress(((ServiceAddress.Unix) service.address()).path()));
+  }
+
+  private ConnectionRace.Course<SocketAddress> course(
+      EventLoop loop, Consumer<@Nullable Channel> result) {
+    return new ConnectionRace.Course<>() {
+      @Override
+      public ChannelFuture connect(SocketAddress address) {
+        return new Bootstrap()
+            .group(loop)
+            .channelFactory((ChannelFactory<Channel>) ServiceDialler.this::newChannel)
+            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
+            .handler(
+                new ChannelInitializer<Channel>() {
+                  @Override
+                  protected void initChannel(Channel channel) {
+                    TcpOptions.apply(channel);
+                    LocalSocketHandler.addTo(channel, loop, events);
+                  }
+                })
+            .connect(address);
+      }
+
+      @Override
+      public void onConnected(SocketAddress address, Channel connection) {
+        lastGood = address;
+        connectedNs = clockNs.getAsLong();
+        open.add(connection);
+        reachability.onConnected();
+        result.accept(connection);
+      }
+
+      @Override
+      public void onFailure(SocketAddress address, Throwable problem, boolean isLast) {
+        if (isLast) {
+          fail(problem, result);
+        }
+      }
+    };
+  }
+
+  private Channel newChannel() {
+    return DescriptorReserve.FOR_SERVICES.check(
+        service.address() instanceof ServiceAddress.Unix
+            ? new EpollDomainSocketChannel()
+            : new EpollSocketChannel());
+  }
+
+  private void fail(Throwable problem, Consumer<@Nullable Channel> result) {
+    reachability.onFailure(ErrorText.of(problem));
+    result.accept(null);
+  }
+
+  // ---- checks
+
+  /// Finds out whether the service can be reached, unless its callers have shown that. Call it
+  /// regularly. Blocks while it resolves the name.
+  ///
+  /// A service on this host notices nothing. One on another host sees a connection that is closed
+  /// at once, like those of load balancers.
+  void check(EventLoop loop) {
+    reachability.reportNews();
+    State state = status().state();
+    Duration age = Duration.ofNanos(clockNs.getAsLong() - connectedNs);
+    if (state == State.CONNECTED && (!open.isEmpty() || age.compareTo(LOOK_INTERVAL) < 0)) {
+      return;
+    }
+    boolean wasHere = isHere;
+    isHere = isListeningHere();
+    if (state != State.LOST && isHere) {
+      connectedNs = clockNs.getAsLong();
+      reachability.onConnected();
+      return;
+    }
+    if (state == State.CONNECTED && !wasHere && age.compareTo(CONNECT_INTERVAL) < 0) {
+      return;
+    }
+    connect(
+        loop,
+        connection -> {
+          if (connection != null) {
+            Resets.setOnClose(connection, false);
+            connection.close();
+          }
+        });
+  }
+
+  private boolean isListeningHere() {
+    try {
+      return switch (addresses().getFirst()) {
+        case InetSocketAddress address -> ListeningSockets.contain(address);
+        case DomainSocketAddress address -> ListeningSockets.contain(address.path());
+        default -> false;
+      };
+    } catch (IOException _) {
+      return false; // connect() reports the problem
+    }
+  }
+}

@@ -1,0 +1,245 @@
+package org.beaconrelay.endpoint.bridge.plan;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+import org.beaconrelay.endpoint.machine.Alarm;
+import org.beaconrelay.endpoint.machine.Events;
+import org.beaconrelay.endpoint.machine.Loop;
+import org.beaconrelay.endpoint.machine.ResetReason;
+import org.beaconrelay.endpoint.machine.Route;
+import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.session.MemoryBudget;
+import org.beaconrelay.endpoint.session.RefuseReason;
+import org.beaconrelay.endpoint.tunnel.Answer;
+import org.beaconrelay.endpoint.tunnel.OpenRequest;
+import org.beaconrelay.endpoint.tunnel.ServiceOffer;
+import org.jspecify.annotations.Nullable;
+
+/// Decides what a bridge does. Each event changes a table: a [LinkPool], the [Guests], the
+/// [Sessions] or the [Rooms]. Then `reconcile` compares the links that are wanted with those that
+/// are there.
+///
+/// **Thread:** the first loop, except where a method says otherwise.
+public final class BridgePlan {
+  private enum Phase {
+    SERVING,
+    /// It takes no more callers. Open connections continue.
+    STOPPING,
+    CLOSED
+  }
+
+  private record PoolKey(Route route, int authority) {}
+
+  final Loop loop;
+  final BridgeLimits limits;
+  final BridgeCommands commands;
+  final Events events;
+  final Guests guests;
+  final Sessions sessions;
+  final Rooms rooms;
+  private final MemoryBudget memory;
+  private final RandomGenerator random;
+  private final Alarm alarm;
+  private final Map<PoolKey, LinkPool> pools = new LinkedHashMap<>();
+  private List<? extends Route> routes = List.of();
+  private Phase phase = Phase.SERVING;
+  private long stopDueMs = Alarm.NEVER;
+
+  /// When waiting links are replaced, because connections need a tunnel.
+  private long renewalMs = Alarm.NEVER;
+
+  /// @param loops all event loops of the bridge
+  /// @param offer all its services
+  /// @param memory for the buffers of all connections
+  /// @param random must be secure: the ids of sessions are secrets
+  public BridgePlan(
+      List<? extends Loop> loops,
+      BridgeLimits limits,
+      ServiceOffer offer,
+      BridgeCommands commands,
+      Events events,
+      MemoryBudget memory,
+      RandomGenerator random) {
+    this.loop = loops.getFirst();
+    this.limits = limits;
+    this.commands = commands;
+    this.events = events;
+    this.memory = memory;
+    this.random = random;
+    this.alarm = new Alarm(loop, this::reconcile);
+    this.guests = new Guests(this, offer, memory);
+    this.sessions = new Sessions(this, loops, random);
+    this.rooms = new Rooms(this);
+  }
+
+  // ---- figures
+
+  /// The connections to services. Any thread.
+  public int openConnections() {
+    return rooms.open();
+  }
+
+  /// The sessions with tunnels or connections. Any thread.
+  public int sessions() {
+    return sessions.inUse();
+  }
+
+  /// Whether nothing is left to do after [#stop]. The end of an answer may still be on its way when
+  /// the service has closed its socket. Any thread.
+  public boolean isDrained() {
+    return rooms.open() == 0 && memory.connections() == 0 && guests.count() == 0;
+  }
+
+  // ---- events
+
+  /// Lets links wait at these relays, and at no others. Any thread.
+  public void onRoutes(List<? extends Route> next) {
+    post(() -> routes = next);
+  }
+
+  /// Takes no more callers. Open connections continue. Idempotent.
+  public void stop() {
+    if (phase == Phase.SERVING) {
+      phase = Phase.STOPPING;
+      stopDueMs = loop.nowMs() + Timeouts.STOP_MS;
+      sessions.all().forEach(row -> row.served.stop(stopDueMs));
+      guests.all().stream().filter(Guest::isAdmitted).forEach(guest -> guest.tunnel().stop());
+      reconcile(loop.nowMs());
+    }
+  }
+
+  /// See [LocalSocket#resetWhenQuiet].
+  public void resetQuiet(Duration time) {
+    rooms.sockets().forEach(local -> local.socket().execute(() -> local.resetWhenQuiet(time)));
+  }
+
+  /// Ends all sessions with their connections, and lets no link wait.
+  public void close() {
+    phase = Phase.CLOSED;
+    rooms.close();
+    sessions.all().forEach(row -> row.served.end(ResetReason.STOPPED));
+    guests.all().stream()
+        .filter(guest -> guest.isShared() && guest.session == null)
+        .forEach(Guests::close);
+    reconcile(loop.nowMs());
+  }
+
+  /// Any thread.
+  void post(Runnable event) {
+    loop.execute(
+        () -> {
+          event.run();
+          reconcile(loop.nowMs());
+        });
+  }
+
+  boolean isStopping() {
+    return phase != Phase.SERVING;
+  }
+
+  boolean isClosed() {
+    return phase == Phase.CLOSED;
+  }
+
+  long stopDueMs() {
+    return stopDueMs;
+  }
+
+  /// A link was paired, but gets no tunnel.
+  void onRejected(String why) {
+    if (phase == Phase.SERVING) {
+      events.onProblem("rejected a broker: " + why);
+    }
+  }
+
+  // ---- one access decision for each OPEN
+
+  /// See [Guest#connect].
+  void onOpen(Guest guest, OpenRequest open, boolean isAfterStop, Loop on, Answer answer) {
+    String fault = isAfterStop ? "this process takes no new connections" : accessFault(guest);
+    if (fault != null) {
+      refuseAccess(guest, fault, on, answer);
+    } else if (!guest.services.has(open.service())) {
+      events.onProblem(
+          "a broker asked for the service \"%s\", but this bridge offers %s. All bridges of one CA"
+                  .formatted(open.service(), guest.services)
+              + " must offer the same services");
+      refuse(on, answer, RefuseReason.UNKNOWN_SERVICE);
+    } else if (phase != Phase.CLOSED) { // else the tunnel that waits for the answer ends
+      String service = open.service().isEmpty() ? guest.services.names().first() : open.service();
+      rooms.add(new Rooms.Request(guest, service, open, on, answer), loop.nowMs());
+    }
+  }
+
+  /// Decides again about a connection that has waited for room, and refuses it if necessary.
+  boolean hasAccess(Rooms.Request request) {
+    String fault = accessFault(request.guest);
+    if (fault != null) {
+      refuseAccess(request.guest, fault, request.loop, request.answer);
+    }
+    return fault == null;
+  }
+
+  private static @Nullable String accessFault(Guest guest) {
+    if (guest.services.names().isEmpty()) {
+      return "the broker has only an invitation, or may use none of the services that the bridge"
+          + " offers";
+    }
+    if (!guest.isAdmitted()) {
+      return "its access has ended";
+    }
+    return guest.link.isCertified() ? null : "a certificate of its tunnel has expired";
+  }
+
+  private void refuseAccess(Guest guest, String why, Loop on, Answer answer) {
+    events.onProblem("refused a connection of %s: %s".formatted(guest, why));
+    refuse(on, answer, RefuseReason.NOT_ALLOWED);
+  }
+
+  /// Any thread.
+  void refuse(Loop on, Answer answer, RefuseReason reason) {
+    events.onRefused(reason.countedAs());
+    on.execute(() -> answer.onRefused(reason));
+  }
+
+  // ---- the links that are wanted, and those that are there
+
+  private void reconcile(long nowMs) {
+    Set<PoolKey> wanted = new LinkedHashSet<>();
+    boolean needsTunnel = false;
+    for (int authority = 0; authority < limits.authorities(); authority++) {
+      boolean isNeeded = sessions.needTunnel(authority);
+      needsTunnel |= isNeeded;
+      // A bridge that takes no more callers is only needed by connections without a tunnel.
+      if (phase == Phase.SERVING || (phase == Phase.STOPPING && isNeeded)) {
+        for (Route route : routes) {
+          wanted.add(new PoolKey(route, authority));
+        }
+      }
+    }
+    pools.forEach(
+        (key, pool) -> {
+          if (!wanted.contains(key)) {
+            pool.stop();
+          }
+        });
+    pools.keySet().retainAll(wanted);
+    for (PoolKey key : wanted) {
+      pools.computeIfAbsent(key, _ -> new LinkPool(this, key.route(), key.authority(), random));
+    }
+
+    if (nowMs >= renewalMs) {
+      renewalMs = Alarm.NEVER;
+      pools.values().stream()
+          .filter(pool -> sessions.needTunnel(pool.authority))
+          .forEach(LinkPool::renewOldest);
+    }
+    renewalMs = needsTunnel ? Math.min(renewalMs, nowMs + Timeouts.LINK_RENEWAL_MS) : Alarm.NEVER;
+    alarm.ringBy(renewalMs);
+  }
+}

@@ -1,0 +1,237 @@
+package org.beaconrelay.endpoint.bridge.plan;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+import org.beaconrelay.client.RejectedException;
+import org.beaconrelay.endpoint.machine.Alarm;
+import org.beaconrelay.endpoint.machine.Backoff;
+import org.beaconrelay.endpoint.machine.Loop;
+import org.beaconrelay.endpoint.machine.Route;
+import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.protocol.RejectReason;
+
+/// The waiting links of a bridge CA at one relay. Each link is replaced as soon as it is paired or
+/// closed.
+///
+/// **Thread:** the loop of the plan.
+public final class LinkPool {
+  /// Limits the links that are opened at the same time. If all links of a large pool reconnected to
+  /// a restarted relay at once, many would time out after the relay had done half of their work.
+  /// Enough for 1,000 links in 8 s if the relay is 100 ms away.
+  public static final int CONCURRENT_DIALS = 64;
+
+  /// Limits the paired links whose counterpart has not proved yet that it is a broker. Anyone who
+  /// knows the info_hash can open such links.
+  public static final int MAX_UNPROVED = 256;
+
+  /// The place of one waiting link.
+  static final class Slot {
+    final Backoff backoff;
+    final boolean probes;
+
+    Slot(Backoff backoff, boolean probes) {
+      this.backoff = backoff;
+      this.probes = probes;
+    }
+  }
+
+  final Route route;
+  final int authority;
+  private final BridgePlan plan;
+  private final Loop loop;
+  private final int size;
+  private final Alarm alarm;
+
+  /// Those that wait for a permit to dial.
+  private final Queue<Slot> due = new ArrayDeque<>();
+
+  private int permits = CONCURRENT_DIALS;
+  private final Set<WaitingLink> dialling = new LinkedHashSet<>();
+
+  /// Each of these has the oldest first.
+  private final SequencedSet<WaitingLink> waiting = new LinkedHashSet<>();
+
+  private final Queue<WaitingLink> paired = new ArrayDeque<>();
+  private final SequencedMap<WaitingLink, Long> unprovedSinceMs = new LinkedHashMap<>();
+
+  private int failedHandshakesInARow;
+  private boolean isStopped;
+
+  LinkPool(BridgePlan plan, Route route, int authority, RandomGenerator random) {
+    this.plan = plan;
+    this.loop = plan.loop;
+    this.route = route;
+    this.authority = authority;
+    this.size = plan.limits.pool();
+    this.alarm = new Alarm(loop, this::reconcile);
+    for (int i = 0; i < size; i++) {
+      due.add(new Slot(new Backoff(random), i == 0));
+    }
+    reconcile(loop.nowMs());
+  }
+
+  private void reconcile(long nowMs) {
+    while (!paired.isEmpty() && makeRoomForHandshake(nowMs)) {
+      secure(paired.remove(), nowMs);
+    }
+    while (!isStopped && permits > 0 && !due.isEmpty()) {
+      permits--;
+      WaitingLink link = new WaitingLink(plan, this, due.remove(), nowMs);
+      dialling.add(link);
+      link.dialling = plan.commands.dial(link);
+    }
+  }
+
+  /// The oldest link is the least likely to be a broker, which needs only two round trips.
+  private boolean makeRoomForHandshake(long nowMs) {
+    if (unprovedSinceMs.size() < MAX_UNPROVED) {
+      return true;
+    }
+    long dueMs = unprovedSinceMs.firstEntry().getValue() + Timeouts.HANDSHAKE_GRACE_MS;
+    if (nowMs < dueMs) {
+      alarm.ringBy(dueMs);
+      return false;
+    }
+    WaitingLink oldest = unprovedSinceMs.firstEntry().getKey();
+    reject(oldest, "no answer in time");
+    oldest.close();
+    return true;
+  }
+
+  private void secure(WaitingLink link, long nowMs) {
+    link.state = WaitingLink.State.SECURING;
+    unprovedSinceMs.put(link, nowMs);
+    requireNonNull(link.dialling).secure();
+    link.slot.backoff.afterSuccess();
+    long leftMs = link.startMs + size * Timeouts.STRANGER_INTERVAL_MS - nowMs;
+    if (failedHandshakesInARow >= size && leftMs > 0) {
+      refillAfter(Duration.ofMillis(leftMs), link.slot, 0);
+    } else {
+      due.add(link.slot);
+    }
+  }
+
+  /// @param keptPermits are given back after the pause
+  private void refillAfter(Duration pause, Slot slot, int keptPermits) {
+    loop.schedule(
+        pause,
+        () -> {
+          permits += keptPermits;
+          due.add(slot);
+          reconcile(loop.nowMs());
+        });
+  }
+
+  // ---- the steps of a link
+
+  /// @return whether the link was dialling or waiting
+  private boolean advance(WaitingLink link, WaitingLink.State next) {
+    if (dialling.remove(link)) {
+      permits++;
+    } else if (!waiting.remove(link)) {
+      return false; // the pool has closed it
+    }
+    link.state = next;
+    return true;
+  }
+
+  void onWaiting(WaitingLink link) {
+    if (link.state == WaitingLink.State.DIALLING && advance(link, WaitingLink.State.WAITING)) {
+      waiting.add(link);
+      reconcile(loop.nowMs());
+    }
+  }
+
+  void onPaired(WaitingLink link) {
+    if (advance(link, WaitingLink.State.PAIRED)) {
+      paired.add(link);
+      reconcile(loop.nowMs());
+    }
+  }
+
+  void onFailure(WaitingLink link, IOException problem) {
+    boolean wasWaiting = link.state == WaitingLink.State.WAITING;
+    if (!advance(link, WaitingLink.State.DONE)) {
+      return;
+    }
+    Backoff backoff = link.slot.backoff;
+    if (problem instanceof RejectedException rejected) {
+      refillAfter(backoff.afterRejection(rejected), link.slot, 0);
+      if (rejected.reason() == RejectReason.DRAINING) {
+        plan.guests.onDraining(route);
+      } else if (rejected.reason() == RejectReason.ADDRESS_LIMIT && waiting.isEmpty()) {
+        plan.guests.onAddressLimit(route);
+      }
+    } else {
+      // A failed dial keeps its permit. So a few links try a relay that is down, not the whole
+      // pool.
+      int keptPermits = wasWaiting ? 0 : 1;
+      permits -= keptPermits;
+      Duration lasted = Duration.ofMillis(loop.nowMs() - link.startMs);
+      refillAfter(backoff.afterFailure(lasted), link.slot, keptPermits);
+      if (wasWaiting && link.probes()) {
+        List.copyOf(waiting).forEach(this::renew); // they have taken the same way
+      }
+    }
+    reconcile(loop.nowMs());
+  }
+
+  void onSecured(WaitingLink link) {
+    link.state = WaitingLink.State.DONE;
+    unprovedSinceMs.remove(link);
+    failedHandshakesInARow = 0;
+    reconcile(loop.nowMs());
+  }
+
+  void onHandshakeFailed(WaitingLink link, String why) {
+    if (link.state == WaitingLink.State.SECURING) {
+      reject(link, why);
+      reconcile(loop.nowMs());
+    }
+  }
+
+  private void reject(WaitingLink link, String why) {
+    link.state = WaitingLink.State.DONE;
+    unprovedSinceMs.remove(link);
+    failedHandshakesInARow++;
+    plan.onRejected(why);
+  }
+
+  // ---- what the plan wants
+
+  /// Replaces the link that has waited longest. The relay pairs the newest link first, so a broker
+  /// meets this bridge soon, also if others wait at the same relay.
+  void renewOldest() {
+    if (!waiting.isEmpty()) {
+      renew(waiting.getFirst());
+      reconcile(loop.nowMs());
+    }
+  }
+
+  private void renew(WaitingLink link) {
+    waiting.remove(link);
+    link.close();
+    due.add(link.slot);
+  }
+
+  /// Closes the links that have not begun their handshake.
+  void stop() {
+    isStopped = true;
+    for (Collection<WaitingLink> links : List.of(dialling, waiting, paired)) {
+      links.forEach(WaitingLink::close);
+      links.clear();
+    }
+  }
+}

@@ -1,0 +1,190 @@
+package org.beaconrelay.endpoint.bridge.plan;
+
+import java.util.function.Consumer;
+import org.beaconrelay.endpoint.machine.Alarm;
+import org.beaconrelay.endpoint.machine.Loop;
+import org.beaconrelay.endpoint.machine.ResetReason;
+import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.session.BridgeSession;
+import org.beaconrelay.endpoint.session.Connection;
+import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.RefuseReason;
+import org.beaconrelay.endpoint.tunnel.Answer;
+import org.beaconrelay.endpoint.tunnel.OpenRequest;
+import org.beaconrelay.endpoint.tunnel.v2.SessionId;
+import org.beaconrelay.endpoint.tunnel.v2.SharedBridgeTunnel;
+import org.beaconrelay.endpoint.tunnel.v2.SharedTunnel;
+import org.beaconrelay.endpoint.tunnel.v2.TunnelGroup;
+
+/// A session of a bridge with one broker process, and its tunnels. It decides when the session
+/// ends.
+///
+/// **Thread:** its loop, except where a method says otherwise.
+final class ServedSession {
+  enum State {
+    IN_USE,
+    /// Its connections have no tunnel, or only those that have just begun to retire.
+    NEEDS_TUNNEL,
+    /// It has neither tunnels nor connections. It stays for a while, because an OPEN can be on its
+    /// way, and no connection may start twice.
+    UNUSED,
+    ENDED;
+
+    boolean isInUse() {
+      return this == IN_USE || this == NEEDS_TUNNEL;
+    }
+  }
+
+  private final Loop loop;
+  private final BridgeSession session;
+  private final Consumer<State> plan;
+  private final TunnelGroup<SharedBridgeTunnel> tunnels;
+  private final Alarm alarm;
+  private State state = State.IN_USE;
+  private long unusedSinceMs = Alarm.NEVER;
+
+  /// Since when it has had no tunnel that stays.
+  private long retiringSinceMs = Alarm.NEVER;
+
+  /// From then on, no OPEN can be on its way that was sent before the STOP.
+  private long stopDueMs = Alarm.NEVER;
+
+  /// @param plan gets each new state
+  ServedSession(Loop loop, BridgeSession session, Consumer<State> plan) {
+    this.loop = loop;
+    this.session = session;
+    this.plan = plan;
+    this.tunnels = new TunnelGroup<>(loop);
+    this.alarm = new Alarm(loop, this::reconcile);
+  }
+
+  // ---- messages of the plan, from any thread
+
+  /// @param guest decides about each connection that begins in this tunnel
+  /// @param continues whether the broker knows the session
+  void add(SharedBridgeTunnel tunnel, Guest guest, SessionId id, boolean continues) {
+    tunnel
+        .socket()
+        .moveTo(
+            loop,
+            () -> {
+              tunnel.join(session, tunnels, new Member(tunnel, guest), id, continues);
+              reconcile(loop.nowMs());
+            });
+  }
+
+  /// Ends the session as soon as it has no connection, and none can come.
+  void stop(long dueMs) {
+    loop.execute(
+        () -> {
+          stopDueMs = dueMs;
+          reconcileSoon();
+        });
+  }
+
+  /// Ends the session with its connections and tunnels.
+  void end(ResetReason reason) {
+    loop.execute(() -> endNow(reason));
+  }
+
+  // ---- tunnels
+
+  private final class Member implements SharedBridgeTunnel.Member {
+    private final SharedBridgeTunnel tunnel;
+    private final Guest guest;
+
+    Member(SharedBridgeTunnel tunnel, Guest guest) {
+      this.tunnel = tunnel;
+      this.guest = guest;
+    }
+
+    @Override
+    public void connect(Connection connection, OpenRequest request) {
+      guest.connect(
+          request,
+          tunnel.isStopConfirmed() || loop.nowMs() >= stopDueMs,
+          loop,
+          new Answer() {
+            @Override
+            public boolean isAwaited() {
+              return connection.isAlive();
+            }
+
+            @Override
+            public void onConnected(LocalSocket service) {
+              session.connect(connection, service);
+            }
+
+            @Override
+            public void onRefused(RefuseReason reason) {
+              session.refuse(connection, reason);
+            }
+          });
+    }
+
+    @Override
+    public void onQuit() {
+      endNow(ResetReason.PEER_ENDED);
+    }
+
+    @Override
+    public void onChange() {
+      reconcileSoon();
+    }
+  }
+
+  // ---- its end
+
+  private void reconcileSoon() {
+    alarm.ringBy(loop.nowMs());
+  }
+
+  private void reconcile(long nowMs) {
+    if (state == State.ENDED) {
+      return;
+    }
+    boolean isEmpty = session.size() == 0;
+    boolean stops = stopDueMs != Alarm.NEVER;
+    if (stops
+        && isEmpty
+        && (nowMs >= stopDueMs
+            || tunnels.all().stream().allMatch(SharedBridgeTunnel::isStopConfirmed))) {
+      tunnels.all().forEach(SharedTunnel::quit);
+    }
+    if (isEmpty && tunnels.isEmpty()) {
+      unusedSinceMs = Math.min(unusedSinceMs, nowMs);
+      if (nowMs - unusedSinceMs >= Timeouts.RESUME_MS) {
+        endNow(ResetReason.NO_TUNNEL);
+        return;
+      }
+      alarm.ringBy(unusedSinceMs + Timeouts.RESUME_MS);
+      change(State.UNUSED);
+      return;
+    }
+    unusedSinceMs = Alarm.NEVER;
+    retiringSinceMs = tunnels.hasActive() ? Alarm.NEVER : Math.min(retiringSinceMs, nowMs);
+    // A broker with an expired certificate keeps a retiring tunnel as long as its connections last.
+    boolean needsTunnel =
+        tunnels.isEmpty()
+            || (!tunnels.hasActive() && nowMs - retiringSinceMs < Timeouts.REPLACEMENT_MS);
+    change(!isEmpty && needsTunnel ? State.NEEDS_TUNNEL : State.IN_USE);
+    if (stops || !tunnels.hasActive()) {
+      alarm.ringBy(nowMs + Timeouts.POLL_MS);
+    }
+  }
+
+  private void endNow(ResetReason reason) {
+    if (state != State.ENDED) {
+      change(State.ENDED);
+      session.close(reason);
+      tunnels.all().forEach(SharedTunnel::quit);
+    }
+  }
+
+  private void change(State next) {
+    if (next != state) {
+      state = next;
+      plan.accept(next);
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package org.beaconrelay.endpoint.bridge.plan;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.util.function.Function;
+import org.beaconrelay.endpoint.machine.Route;
+import org.beaconrelay.endpoint.tunnel.AcceptedTunnel;
+import org.beaconrelay.endpoint.tunnel.v2.SecuredLink;
+import org.beaconrelay.endpoint.tunnel.v2.SharedBridgeTunnel;
+import org.beaconrelay.endpoint.tunnel.v2.SharedTunnel;
+import org.jspecify.annotations.Nullable;
+
+/// One link of a [LinkPool], until it carries a tunnel. It takes the reports of whoever dials it.
+///
+/// **Thread:** any, except where a method says otherwise. Its fields belong to the loop of the
+/// plan.
+public final class WaitingLink {
+  enum State {
+    /// It has one of the pool's permits.
+    DIALLING,
+    WAITING,
+    /// It waits for room among the handshakes.
+    PAIRED,
+    SECURING,
+    /// It carries a tunnel, or is closed.
+    DONE
+  }
+
+  private final BridgePlan plan;
+  private final LinkPool pool;
+  final LinkPool.Slot slot;
+  final long startMs;
+  State state = State.DIALLING;
+  BridgeCommands.@Nullable Dialling dialling;
+
+  WaitingLink(BridgePlan plan, LinkPool pool, LinkPool.Slot slot, long startMs) {
+    this.plan = plan;
+    this.pool = pool;
+    this.slot = slot;
+    this.startMs = startMs;
+  }
+
+  public Route route() {
+    return pool.route;
+  }
+
+  /// The index of its bridge CA.
+  public int authority() {
+    return pool.authority;
+  }
+
+  /// Whether it has to notice within ten seconds that the way to the relay is dead. One link does
+  /// so for its whole pool.
+  public boolean probes() {
+    return slot.probes;
+  }
+
+  /// The relay has no broker yet.
+  public void onWaiting() {
+    plan.post(() -> pool.onWaiting(this));
+  }
+
+  public void onPaired() {
+    plan.post(() -> pool.onPaired(this));
+  }
+
+  /// It has ended before it was paired.
+  public void onFailure(IOException problem) {
+    plan.post(() -> pool.onFailure(this, problem));
+  }
+
+  public void onHandshakeFailed(String why) {
+    plan.post(() -> pool.onHandshakeFailed(this, why));
+  }
+
+  /// The handshake has selected `beacon-tunnel/2`. Call it on the loop of the link.
+  ///
+  /// @return has to get the events of the socket
+  public SharedTunnel onSharedTunnel(SecuredLink link, Credentials broker) {
+    Guest guest = new Guest(plan, link, authority(), broker);
+    SharedBridgeTunnel tunnel = guest.newSharedTunnel();
+    admit(guest, tunnel);
+    return tunnel;
+  }
+
+  /// The handshake has selected `beacon-tunnel/1`. Call it on the loop of the link.
+  ///
+  /// @param newTunnel creates the tunnel, which asks its guest about each connection
+  public <T extends AcceptedTunnel> T onSingleTunnel(
+      SecuredLink link, Credentials broker, Function<Guest, T> newTunnel) {
+    Guest guest = new Guest(plan, link, authority(), broker);
+    T tunnel = newTunnel.apply(guest);
+    admit(guest, tunnel);
+    return tunnel;
+  }
+
+  private void admit(Guest guest, AcceptedTunnel tunnel) {
+    plan.post(
+        () -> {
+          pool.onSecured(this);
+          plan.guests.add(guest, tunnel);
+        });
+  }
+
+  void close() {
+    state = State.DONE;
+    requireNonNull(dialling).close();
+  }
+}

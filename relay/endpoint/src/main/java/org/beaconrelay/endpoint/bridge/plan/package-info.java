@@ -1,0 +1,8 @@
+/// All decisions of a bridge: how many links wait where, which broker has access, what each broker
+/// may use, and how the bridge stops. State machines without I/O, threads and clock.
+///
+/// May use: `tunnel.v2`, `tunnel`, `session`, `machine`, `client`, `protocol`, buffers of Netty.
+@NullMarked
+package org.beaconrelay.endpoint.bridge.plan;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,40 @@
+package org.beaconrelay.endpoint.broker;
+
+import io.netty.channel.EventLoopGroup;
+import java.io.IOException;
+import java.time.InstantSource;
+import org.beaconrelay.endpoint.dial.LinkDialler;
+import org.beaconrelay.endpoint.tls.EndToEndTls;
+import org.beaconrelay.endpoint.tls.EndpointIdentity;
+import org.beaconrelay.endpoint.tls.RelayTrust;
+import org.beaconrelay.protocol.EnrolmentMark;
+import org.beaconrelay.protocol.Role;
+
+/// How the bridges of one CA are reached. An attempt uses the same from its announce to its
+/// end-to-end handshake.
+///
+/// @param enrols whether it can only enrol: see [EnrolmentMark]
+record Access(LinkDialler dialler, EndToEndTls endToEnd, boolean enrols) {
+  /// @param shares whether tunnels can be shared
+  /// @throws IllegalArgumentException if the key does not match the certificate
+  /// @throws IOException if the authorities for the relay cannot be loaded
+  static Access of(
+      EndpointIdentity identity,
+      RelayTrust trust,
+      Broker.Settings settings,
+      EventLoopGroup loops,
+      boolean shares)
+      throws IOException {
+    boolean enrols = EnrolmentMark.isOn(identity.certificate());
+    return new Access(
+        new LinkDialler(loops, trust, Role.BROKER, identity),
+        new EndToEndTls(
+            Role.BROKER,
+            identity,
+            InstantSource.system(),
+            false,
+            settings.requirePostQuantum(),
+            shares && !enrols), // certificates are issued through a tunnel of the first version
+        enrols);
+  }
+}

@@ -1,0 +1,396 @@
+package org.beaconrelay.endpoint.broker;
+
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.unix.UnixChannel;
+import io.netty.util.concurrent.GlobalEventExecutor;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.beaconrelay.endpoint.Endpoint;
+import org.beaconrelay.endpoint.broker.plan.BrokerLimits;
+import org.beaconrelay.endpoint.broker.plan.BrokerPlan;
+import org.beaconrelay.endpoint.dial.HttpProxy;
+import org.beaconrelay.endpoint.dial.Relays;
+import org.beaconrelay.endpoint.dial.SharedTunnelHandler;
+import org.beaconrelay.endpoint.net.Buffers;
+import org.beaconrelay.endpoint.net.ChannelLoop;
+import org.beaconrelay.endpoint.net.EndpointLoops;
+import org.beaconrelay.endpoint.net.HostNames;
+import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.endpoint.net.LocalSocketHandler;
+import org.beaconrelay.endpoint.net.TcpOptions;
+import org.beaconrelay.endpoint.net.Waits;
+import org.beaconrelay.endpoint.session.Counters;
+import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.MemoryBudget;
+import org.beaconrelay.endpoint.status.EndpointObserver;
+import org.beaconrelay.endpoint.status.EndpointStatus;
+import org.beaconrelay.endpoint.status.EventRecord;
+import org.beaconrelay.endpoint.status.PeerStatus;
+import org.beaconrelay.endpoint.status.Reachability;
+import org.beaconrelay.endpoint.tls.EndToEndTls;
+import org.beaconrelay.endpoint.tls.EndpointIdentity;
+import org.beaconrelay.endpoint.tls.RelayTrust;
+import org.beaconrelay.endpoint.tunnel.Call;
+import org.beaconrelay.endpoint.tunnel.OpenRequest;
+import org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel;
+import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
+import org.beaconrelay.protocol.Role;
+import org.jspecify.annotations.Nullable;
+
+/// The endpoint next to the clients of services. It listens on local addresses. It connects every
+/// caller through a tunnel to a bridge, which connects it to the service.
+///
+/// **Thread:** any. **Owns:** its listeners, tunnels and event loops.
+public final class Broker implements Endpoint {
+  private static final Duration CERTIFY_TIMEOUT = Duration.ofSeconds(10);
+
+  /// Limits concurrent handshakes during a burst of callers. The value is an estimate, not a
+  /// measured optimum.
+  private static final int HANDSHAKES_PER_PROCESSOR = 16;
+
+  /// How often changes are reported that a limit has held back.
+  private static final long NEWS_INTERVAL_S = 5;
+
+  /// The settings of a broker.
+  ///
+  /// @param relays searched in turn for a bridge, at every address of every name
+  /// @param proxies for the relays that are behind one
+  /// @param listen addresses for callers, at least one
+  /// @param socketAccess for those that are Unix domain sockets
+  /// @param waitTimeout maximum time that a caller waits for a bridge, 1 to 2^32 - 1 ms
+  /// @param ready number of unused tunnels that are kept at least, if the bridge cannot share them
+  /// @param maxConnections concurrent callers, at least 1; further ones wait for `waitTimeout`
+  /// @param requirePostQuantum whether bridges without a post-quantum key exchange are refused
+  public record Settings(
+      List<HostPort> relays,
+      Map<HostPort, HttpProxy> proxies,
+      RelayTrust trust,
+      EndpointIdentity identity,
+      List<Listener> listen,
+      SocketAccess socketAccess,
+      Duration waitTimeout,
+      int ready,
+      int maxConnections,
+      boolean requirePostQuantum) {
+    private Settings with(
+        List<HostPort> relays,
+        Map<HostPort, HttpProxy> proxies,
+        RelayTrust trust,
+        EndpointIdentity identity) {
+      return new Settings(
+          relays,
+          proxies,
+          trust,
+          identity,
+          listen,
+          socketAccess,
+          waitTimeout,
+          ready,
+          maxConnections,
+          requirePostQuantum);
+    }
+  }
+
+  private final Settings settings;
+  private final EventRecord events;
+  private final EventLoopGroup loops = EndpointLoops.start("beacon-broker");
+  private final ChannelGroup callers = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+  private final List<Channel> listeners = new ArrayList<>();
+  private final boolean shares;
+  private final Relays relays;
+  private final Reachability bridge;
+  private final BrokerDialler dialler;
+  private final MemoryBudget memory = Buffers.newBudget();
+  private final BrokerPlan plan;
+
+  /// The listeners are on it too, so that a caller usually needs no other thread.
+  private final ChannelLoop planLoop;
+
+  private final RelayProbe probe = new RelayProbe(loops);
+
+  private Broker(Settings settings, EndpointObserver observer, boolean shares) throws IOException {
+    this.settings = settings;
+    this.shares = shares;
+    this.events = new EventRecord(observer);
+    this.relays = new Relays(events, HostNames::resolve);
+    relays.use(settings.relays(), settings.proxies());
+    this.bridge = new Reachability(new PeerStatus.Peer("bridge", "", ""), events);
+    Access access = newAccess(settings.identity(), settings.trust());
+    this.dialler = new BrokerDialler(settings.listen(), access, relays, bridge, events, this::plan);
+    List<ChannelLoop> all = ChannelLoop.of(loops);
+    this.planLoop = all.getFirst();
+    BrokerLimits limits =
+        new BrokerLimits(
+            settings.waitTimeout().toMillis(),
+            settings.ready(),
+            settings.maxConnections(),
+            HANDSHAKES_PER_PROCESSOR * all.size(),
+            Counters.PROTOCOL);
+    this.plan = new BrokerPlan(all, limits, dialler, events, memory, new SplittableRandom());
+  }
+
+  private BrokerPlan plan() {
+    return plan;
+  }
+
+  private Access newAccess(EndpointIdentity identity, RelayTrust trust) throws IOException {
+    return Access.of(identity, trust, settings, loops, shares);
+  }
+
+  private void begin() {
+    dialler.use(dialler.access());
+    planLoop
+        .netty()
+        .scheduleAtFixedRate(
+            () -> {
+              bridge.reportNews();
+              relays.reportNews();
+            },
+            NEWS_INTERVAL_S,
+            NEWS_INTERVAL_S,
+            TimeUnit.SECONDS);
+  }
+
+  /// Starts a broker, which listens when this method returns.
+  ///
+  /// @throws IOException if it cannot listen
+  /// @throws IllegalArgumentException if the key does not match the certificate
+  public static Broker start(Settings settings, EndpointObserver observer) throws IOException {
+    return start(settings, observer, new HashMap<>());
+  }
+
+  /// Starts a broker that takes over from another process: it accepts callers after
+  /// [#startListening].
+  ///
+  /// @param inherited descriptors of sockets that listen already. Those that the broker uses are
+  ///   removed from the map.
+  public static Broker start(
+      Settings settings, EndpointObserver observer, Map<SocketAddress, Integer> inherited)
+      throws IOException {
+    return start(settings, observer, true, inherited);
+  }
+
+  /// @param shares whether connections can share tunnels. Tests switch it off, to act as an earlier
+  ///   version.
+  public static Broker start(
+      Settings settings,
+      EndpointObserver observer,
+      boolean shares,
+      Map<SocketAddress, Integer> inherited)
+      throws IOException {
+    Broker broker = new Broker(settings, observer, shares);
+    try {
+      for (Listener listen : settings.listen()) {
+        broker.listeners.add(broker.listen(listen, inherited.remove(listen.address())));
+      }
+      broker.begin();
+      observer.onReady();
+      return broker;
+    } catch (IOException | RuntimeException e) {
+      broker.close();
+      throw e;
+    }
+  }
+
+  private Channel listen(Listener listen, @Nullable Integer inherited) throws IOException {
+    Consumer<Channel> onCaller = caller -> serve(caller, listen.service());
+    SocketAccess access = settings.socketAccess();
+    return inherited == null
+        ? CallerListener.start(planLoop.netty(), listen.address(), access, onCaller, events)
+        : CallerListener.adopt(
+            planLoop.netty(), listen.address(), inherited, access, onCaller, events);
+  }
+
+  /// The addresses that it listens on, with the ports that were selected.
+  public List<Listener> listeners() {
+    return IntStream.range(0, listeners.size())
+        .mapToObj(
+            i ->
+                settings.listen().get(i).address() instanceof InetSocketAddress
+                    ? new Listener(
+                        listeners.get(i).localAddress(), settings.listen().get(i).service())
+                    : settings.listen().get(i))
+        .toList();
+  }
+
+  /// The first address, which must be an IP address.
+  public InetSocketAddress address() {
+    return (InetSocketAddress) listeners.getFirst().localAddress();
+  }
+
+  private void serve(Channel caller, String service) {
+    callers.add(caller);
+    TcpOptions.apply(caller);
+    LocalSocket socket = LocalSocketHandler.addTo(caller, planLoop.netty(), events);
+    InetSocketAddress from =
+        caller.remoteAddress() instanceof InetSocketAddress address ? address : null;
+    Call call = new Call(socket, new OpenRequest(service, from));
+    planLoop.netty().register(caller).addListener(_ -> plan.onCaller(call));
+  }
+
+  // ---- certificates
+
+  /// Creates a request for a certificate.
+  public interface Request {
+    /// @param acceptsNewKey whether this bridge accepts another key than that of the last
+    ///   certificate. Bridges of earlier versions lock a broker out that has a second key.
+    /// @return see [BridgeTunnel.Services#certify]
+    byte[] create(boolean acceptsNewKey) throws IOException;
+  }
+
+  /// Asks a bridge for certificates, through a tunnel of its own. Blocks.
+  ///
+  /// @param enrolment an identity with an enrolment certificate
+  /// @param request creates the request when there is a bridge
+  /// @return the answer of the bridge
+  /// @throws org.beaconrelay.endpoint.tunnel.DeniedException if the bridge refuses
+  /// @throws IOException if no bridge answers
+  public byte[] certify(EndpointIdentity enrolment, RelayTrust trust, Request request)
+      throws IOException {
+    return ask(newEnrolmentSearch(enrolment, trust).find(settings.waitTimeout()), request);
+  }
+
+  /// Like [#certify(EndpointIdentity, RelayTrust, Request)], but tries each relay only once.
+  public byte[] certifyOnce(EndpointIdentity enrolment, RelayTrust trust, Request request)
+      throws IOException {
+    return ask(newEnrolmentSearch(enrolment, trust).findOnce(), request);
+  }
+
+  private EnrolmentSearch newEnrolmentSearch(EndpointIdentity enrolment, RelayTrust trust)
+      throws IOException {
+    return new EnrolmentSearch(newAccess(enrolment, trust), relays, bridge, loops.next());
+  }
+
+  private static byte[] ask(BrokerTunnel tunnel, Request request) throws IOException {
+    try {
+      boolean acceptsNewKey = tunnel.offer().resultNow().acceptsNewKey();
+      return Waits.await(tunnel.certify(request.create(acceptsNewKey)), CERTIFY_TIMEOUT);
+    } finally {
+      tunnel.retire();
+    }
+  }
+
+  /// Checks that other relay settings lead to a bridge. Callers and [#status] are not affected.
+  /// Blocks.
+  ///
+  /// @param enrolment an identity with an enrolment certificate
+  /// @throws IOException if no bridge has proved its identity at any of these relays
+  public void probe(
+      List<HostPort> relays,
+      Map<HostPort, HttpProxy> proxies,
+      EndpointIdentity enrolment,
+      RelayTrust trust)
+      throws IOException {
+    probe.check(settings.with(relays, proxies, trust, enrolment));
+  }
+
+  /// Replaces the certificates, like [#renew(EndpointIdentity, RelayTrust)], and the relays.
+  public void renew(
+      List<HostPort> relays,
+      Map<HostPort, HttpProxy> proxies,
+      EndpointIdentity identity,
+      RelayTrust trust)
+      throws IOException {
+    Access access = newAccess(identity, trust);
+    this.relays.use(relays, proxies);
+    dialler.use(access);
+  }
+
+  // ---- state
+
+  @Override
+  public EndpointStatus status() {
+    List<Channel> tunnels = bridge.links();
+    return new EndpointStatus(
+        Role.BROKER,
+        relays.status(),
+        List.of(bridge.status()),
+        Collections.emptySortedMap(),
+        tunnels.size(),
+        Relays.count(tunnels),
+        EndToEndTls.countKeyExchanges(tunnels),
+        events.sessions(plan.sessions(), memory.heldBytes()),
+        events.connections(plan.openCallers(), plan.waitingCallers(), settings.maxConnections()),
+        events.outages(),
+        events.problems(),
+        events.last(),
+        dialler.access().endToEnd().expiring());
+  }
+
+  @Override
+  public void renew(EndpointIdentity identity, RelayTrust trust) throws IOException {
+    dialler.use(newAccess(identity, trust));
+  }
+
+  @Override
+  public boolean responds(Duration atMost) throws InterruptedException {
+    return EndpointLoops.respond(loops, atMost);
+  }
+
+  // ---- the end, and what comes before and after
+
+  @Override
+  public Map<SocketAddress, Integer> sockets() {
+    Map<SocketAddress, Integer> sockets = new HashMap<>();
+    for (int i = 0; i < listeners.size(); i++) {
+      sockets.put(listeners().get(i).address(), ((UnixChannel) listeners.get(i)).fd().intValue());
+    }
+    return sockets;
+  }
+
+  @Override
+  public void startListening() {
+    listeners.forEach(listener -> listener.config().setAutoRead(true));
+  }
+
+  @Override
+  public void stopListening() {
+    listeners.forEach(CallerListener::leave);
+  }
+
+  @Override
+  public int openConnections() {
+    return callers.size();
+  }
+
+  @Override
+  public void resetQuiet(Duration time) {
+    planLoop.execute(() -> plan.resetQuiet(time));
+  }
+
+  @Override
+  public void drain(Duration atMost) throws InterruptedException {
+    listeners.forEach(Channel::close);
+    Waits.until(
+        () -> loops.isShuttingDown() || (callers.isEmpty() && memory.connections() == 0), atMost);
+    close();
+  }
+
+  @Override
+  public synchronized void close() {
+    if (loops.isShuttingDown()) {
+      return;
+    }
+    listeners.forEach(Channel::close);
+    events.losses().stop();
+    planLoop.await(plan::close);
+    dialler.close();
+    EndpointLoops.awaitClosed(bridge.links().stream().filter(SharedTunnelHandler::isOn).toList());
+    EndpointLoops.reset(callers);
+    EndpointLoops.stop(loops);
+  }
+}

@@ -1,0 +1,205 @@
+package org.beaconrelay.endpoint.broker;
+
+import io.netty.channel.Channel;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.beaconrelay.endpoint.broker.plan.BrokerCommands;
+import org.beaconrelay.endpoint.broker.plan.BrokerPlan;
+import org.beaconrelay.endpoint.broker.plan.Dial;
+import org.beaconrelay.endpoint.dial.Relays;
+import org.beaconrelay.endpoint.dial.Replica;
+import org.beaconrelay.endpoint.net.ChannelLoop;
+import org.beaconrelay.endpoint.net.ErrorText;
+import org.beaconrelay.endpoint.net.Waits;
+import org.beaconrelay.endpoint.session.RefuseReason;
+import org.beaconrelay.endpoint.status.EventRecord;
+import org.beaconrelay.endpoint.status.Reachability;
+import org.beaconrelay.endpoint.tunnel.Call;
+import org.beaconrelay.endpoint.tunnel.ServiceOffer;
+import org.beaconrelay.endpoint.tunnel.TunnelFailures;
+import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
+import org.jspecify.annotations.Nullable;
+
+/// Executes the commands of a [BrokerPlan] on virtual threads, and keeps the tunnels for the
+/// status.
+///
+/// **Thread:** any. **Owns:** its threads.
+final class BrokerDialler implements BrokerCommands, BrokerTunnel.Owner {
+  private final List<Listener> listeners;
+  private final Relays relays;
+  private final Reachability bridge;
+  private final EventRecord events;
+  private final Supplier<BrokerPlan> plan;
+  private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
+  private final AtomicReference<@Nullable ServiceOffer> lastOffer = new AtomicReference<>();
+  private volatile Access access;
+
+  /// @param bridge its links are the open tunnels
+  BrokerDialler(
+      List<Listener> listeners,
+      Access access,
+      Relays relays,
+      Reachability bridge,
+      EventRecord events,
+      Supplier<BrokerPlan> plan) {
+    this.listeners = listeners;
+    this.access = access;
+    this.relays = relays;
+    this.bridge = bridge;
+    this.events = events;
+    this.plan = plan;
+  }
+
+  Access access() {
+    return access;
+  }
+
+  /// Uses this access for new tunnels, also one of another bridge CA.
+  void use(Access next) {
+    access = next;
+    if (!next.enrols()) {
+      plan.get().onAccess();
+    }
+  }
+
+  /// Returns when no new tunnel can open. The plan must be closed.
+  void close() {
+    Waits.stop(List.copyOf(threads));
+  }
+
+  // ---- commands
+
+  @Override
+  public void lookUp() {
+    Thread.ofVirtual()
+        .name("beacon-broker-lookup")
+        .start(
+            () -> {
+              List<Replica> found = List.of();
+              try {
+                found = relays.lookUp();
+              } finally {
+                plan.get().onRoutes(found); // else the plan would never ask again
+              }
+            });
+  }
+
+  @Override
+  public Dialling dial(Dial dial) {
+    Attempt attempt = new Attempt(dial);
+    threads.add(attempt.thread);
+    attempt.thread.start();
+    return attempt;
+  }
+
+  @Override
+  public void onNoBridge(String problem) {
+    bridge.onFailure(problem);
+  }
+
+  private final class Attempt implements Dialling {
+    final Thread thread = Thread.ofVirtual().name("beacon-broker-dial").unstarted(this::run);
+    private final Dial dial;
+    private final AtomicBoolean isPairedOrCancelled = new AtomicBoolean();
+
+    Attempt(Dial dial) {
+      this.dial = dial;
+    }
+
+    @Override
+    public void cancel() {
+      if (isPairedOrCancelled.compareAndSet(false, true)) {
+        thread.interrupt();
+      }
+    }
+
+    private void run() {
+      try (BrokerLink link =
+          BrokerLink.connect(
+              access, relays, ChannelLoop.unwrap(dial.loop()), List.of((Replica) dial.route()))) {
+        dial.onConnected();
+        link.pair(dial.waitMs(), dial::onWaiting);
+        if (isPairedOrCancelled.compareAndSet(false, true)) {
+          dial.onPaired();
+          secure(link);
+        }
+      } catch (IOException e) {
+        dial.onFailure(e);
+      } catch (RuntimeException e) { // else the plan would wait for a dial that has ended
+        dial.onFailure(new IOException(ErrorText.of(e), e));
+      } finally {
+        threads.remove(thread);
+      }
+    }
+
+    private void secure(BrokerLink link) throws IOException {
+      Channel channel = link.channel();
+      BrokerTunnel single =
+          link.secure(
+              BrokerDialler.this,
+              secured -> dial.onSharedTunnel(secured, offer -> onAccepted(channel, offer)));
+      if (single != null) {
+        onAccepted(channel, single.offer().resultNow());
+        dial.onSingleTunnel(single);
+        channel
+            .closeFuture()
+            .addListener(
+                _ -> {
+                  plan.get().onEnd(single);
+                  TunnelFailures.report(single.failure(), events);
+                });
+      }
+    }
+  }
+
+  /// All bridges of one CA must offer the same services, because a caller can get any of them.
+  private void onAccepted(Channel tunnel, ServiceOffer offer) {
+    bridge.onLinkOpened(tunnel);
+    ServiceOffer earlier = lastOffer.getAndSet(offer);
+    if (earlier != null && !earlier.equals(offer)) {
+      events.onProblem(
+          "another bridge of this CA offers other services: %s instead of %s, and callers get either"
+                  .formatted(offer, earlier)
+              + " bridge. Start all of them with the same --service names");
+    }
+    for (Listener listener : listeners) {
+      if (!offer.has(listener.service())) {
+        events.onProblem(
+            "--listen wants the service \"%s\", but the bridge offers %s"
+                .formatted(listener.service(), offer));
+      }
+    }
+  }
+
+  // ---- the events of tunnels of the first version
+
+  @Override
+  public void onIdle(BrokerTunnel tunnel) {
+    plan.get().onIdle(tunnel);
+  }
+
+  @Override
+  public void onNotStarted(Call call) {
+    plan.get().onNotStarted(call);
+  }
+
+  @Override
+  public void onRefused(RefuseReason reason) {
+    events.onClosed(reason.countedAs(), reason.text());
+  }
+
+  @Override
+  public void onProblem(String problem) {
+    events.onProblem(problem);
+  }
+
+  @Override
+  public void onEnd(BrokerTunnel tunnel) {
+    plan.get().onEnd(tunnel);
+  }
+}

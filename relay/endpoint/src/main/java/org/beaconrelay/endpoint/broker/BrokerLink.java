@@ -1,0 +1,141 @@
+package org.beaconrelay.endpoint.broker;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.EventLoop;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.beaconrelay.client.RejectedException;
+import org.beaconrelay.endpoint.broker.plan.FalseBridgeException;
+import org.beaconrelay.endpoint.dial.DialledLink;
+import org.beaconrelay.endpoint.dial.Relays;
+import org.beaconrelay.endpoint.dial.Replica;
+import org.beaconrelay.endpoint.dial.SharedTunnelHandler;
+import org.beaconrelay.endpoint.net.ErrorText;
+import org.beaconrelay.endpoint.net.Waits;
+import org.beaconrelay.endpoint.status.Reachability;
+import org.beaconrelay.endpoint.tunnel.DeniedException;
+import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
+import org.beaconrelay.endpoint.tunnel.v2.SecuredLink;
+import org.beaconrelay.endpoint.tunnel.v2.SharedTunnel;
+import org.beaconrelay.protocol.RejectReason;
+import org.jspecify.annotations.Nullable;
+
+/// The steps of one link of a broker, up to a tunnel. It records which relays can be reached.
+///
+/// **Thread:** confined to one; blocks. **Owns:** the link until it carries a tunnel.
+final class BrokerLink implements AutoCloseable {
+  private final Access access;
+  private final Relays relays;
+  private final DialledLink link;
+  private boolean carriesTunnel;
+
+  private BrokerLink(Access access, Relays relays, DialledLink link) {
+    this.access = access;
+    this.relays = relays;
+    this.link = link;
+  }
+
+  /// Connects to the first replica that answers.
+  ///
+  /// @throws IOException the last problem, if all replicas fail
+  static BrokerLink connect(Access access, Relays relays, EventLoop loop, List<Replica> replicas)
+      throws IOException {
+    Thread thread = Thread.currentThread();
+    AtomicReference<@Nullable IOException> last = new AtomicReference<>();
+    try {
+      return new BrokerLink(
+          access,
+          relays,
+          DialledLink.connect(
+              access.dialler(),
+              loop,
+              replicas,
+              (replica, problem) -> last.set(record(relays, replica, problem, thread))));
+    } catch (IOException e) {
+      throw Objects.requireNonNullElse(last.get(), e);
+    }
+  }
+
+  /// @param thread is interrupted if the broker itself has ended the link
+  private static IOException record(
+      Relays relays, Replica replica, Throwable problem, Thread thread) {
+    if (!thread.isInterrupted()) {
+      relays.at(replica).onFailure(ErrorText.of(problem));
+    }
+    return new IOException("%s: %s".formatted(replica.name(), ErrorText.of(problem)), problem);
+  }
+
+  Replica replica() {
+    return link.replica();
+  }
+
+  Channel channel() {
+    return link.channel();
+  }
+
+  /// Announces, and waits for a bridge.
+  ///
+  /// @param onWaiting runs on an event loop when the relay reports that there is no bridge yet
+  /// @throws RejectedException if the relay rejects the announce
+  void pair(long waitMs, Runnable onWaiting) throws IOException {
+    Reachability relay = relays.at(link.replica());
+    try {
+      link.awaitReady();
+      link.awaitPaired(
+          waitMs,
+          () -> {
+            relay.onConnected();
+            onWaiting.run();
+          });
+      relay.onConnected();
+    } catch (RejectedException e) {
+      if (e.reason() != RejectReason.WAIT_TIMEOUT) {
+        relay.onFailure(String.valueOf(e.getMessage()));
+      }
+      throw e;
+    } catch (IOException e) {
+      throw record(relays, link.replica(), e, Thread.currentThread());
+    }
+  }
+
+  /// Does the end-to-end handshake.
+  ///
+  /// @param owner gets a tunnel of `beacon-tunnel/1`
+  /// @param share begins a tunnel of `beacon-tunnel/2`, on the event loop of the link
+  /// @return a tunnel of the first version whose bridge has accepted the broker; null for the
+  ///   second
+  @Nullable BrokerTunnel secure(BrokerTunnel.Owner owner, Function<SecuredLink, SharedTunnel> share)
+      throws IOException {
+    try {
+      ChannelHandler handler =
+          link.secure(
+              access.endToEnd(),
+              (secured, isShared) ->
+                  isShared
+                      ? new SharedTunnelHandler(share.apply(secured))
+                      : new BrokerTunnel(link.channel(), owner));
+      BrokerTunnel single = handler instanceof BrokerTunnel tunnel ? tunnel : null;
+      if (single != null) {
+        Waits.await(single.offer(), access.endToEnd().timeout());
+      }
+      carriesTunnel = true;
+      return single;
+    } catch (DeniedException e) {
+      throw e;
+    } catch (IOException e) {
+      throw new FalseBridgeException(link.replica(), ErrorText.of(e), e);
+    }
+  }
+
+  /// Closes the link, unless it carries a tunnel.
+  @Override
+  public void close() {
+    if (!carriesTunnel) {
+      link.close();
+    }
+  }
+}

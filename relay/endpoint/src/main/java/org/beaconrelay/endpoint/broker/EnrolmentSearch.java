@@ -1,0 +1,130 @@
+package org.beaconrelay.endpoint.broker;
+
+import io.netty.channel.EventLoop;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.beaconrelay.endpoint.broker.plan.DialProblems;
+import org.beaconrelay.endpoint.broker.plan.Routes;
+import org.beaconrelay.endpoint.dial.Relays;
+import org.beaconrelay.endpoint.dial.Replica;
+import org.beaconrelay.endpoint.machine.Alarm;
+import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.net.ChannelLoop;
+import org.beaconrelay.endpoint.net.Waits;
+import org.beaconrelay.endpoint.status.Reachability;
+import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
+import org.beaconrelay.endpoint.tunnel.v2.SecuredLink;
+import org.beaconrelay.endpoint.tunnel.v2.SharedTunnel;
+import org.jspecify.annotations.Nullable;
+
+/// Opens one tunnel with an enrolment certificate. It tries the relays in turn until a bridge has
+/// proved its identity.
+///
+/// **Thread:** confined to one; blocks.
+final class EnrolmentSearch {
+  private final Access access;
+  private final Relays relays;
+  private final Reachability bridge;
+  private final ChannelLoop loop;
+  private final Routes routes = new Routes(ThreadLocalRandom.current());
+
+  /// @param bridge learns it if no bridge waits
+  EnrolmentSearch(Access access, Relays relays, Reachability bridge, EventLoop loop) {
+    this.access = access;
+    this.relays = relays;
+    this.bridge = bridge;
+    this.loop = new ChannelLoop(loop);
+  }
+
+  /// Searches until the time is up.
+  ///
+  /// @throws IOException why no bridge was found
+  BrokerTunnel find(Duration atMost) throws IOException {
+    long dueMs = loop.nowMs() + atMost.toMillis();
+    DialProblems problems = new DialProblems(atMost.toMillis());
+    while (true) {
+      List<Replica> all = lookUp(problems);
+      long waitMs = all.size() == 1 ? dueMs - loop.nowMs() : Timeouts.PAIRING_HEAD_START_MS;
+      BrokerTunnel found = tryEach(all, Math.max(1, waitMs), dueMs, problems);
+      if (found != null) {
+        return found;
+      }
+      long nowMs = loop.nowMs();
+      long nextMs = Math.min(routes.nextReadyMs(nowMs), nowMs + Timeouts.LOOKUP_MS);
+      if (nextMs >= dueMs
+          || routes.arePausedUntil(dueMs)
+          || !Waits.sleep(Duration.ofMillis(nextMs - nowMs))) {
+        throw problems.cause(false, nowMs);
+      }
+    }
+  }
+
+  /// Tries each relay once, and waits only briefly for a bridge there.
+  ///
+  /// @throws IOException why no bridge was found
+  BrokerTunnel findOnce() throws IOException {
+    DialProblems problems = new DialProblems(Timeouts.PAIRING_HEAD_START_MS);
+    BrokerTunnel found =
+        tryEach(lookUp(problems), Timeouts.PAIRING_HEAD_START_MS, Alarm.NEVER, problems);
+    if (found == null) {
+      throw problems.cause(false, loop.nowMs());
+    }
+    return found;
+  }
+
+  private List<Replica> lookUp(DialProblems problems) {
+    List<Replica> all = relays.lookUp();
+    routes.replace(all);
+    if (all.isEmpty()) {
+      problems.onFailure(new IOException(DialProblems.UNRESOLVED), loop.nowMs());
+    }
+    return all;
+  }
+
+  private @Nullable BrokerTunnel tryEach(
+      List<Replica> all, long waitMs, long dueMs, DialProblems problems) {
+    List<Replica> untried = new ArrayList<>(all);
+    untried.retainAll(routes.ready(Set.of(), loop.nowMs()));
+    while (!untried.isEmpty() && !Thread.currentThread().isInterrupted()) {
+      List<Replica> tried = List.copyOf(untried); // unless one of them answers
+      try (BrokerLink link = BrokerLink.connect(access, relays, loop.netty(), tried)) {
+        tried = List.of(link.replica());
+        pair(link, waitMs, untried.size() == 1);
+        return link.secure(new EnrolmentTunnel(), EnrolmentSearch::refuseShared);
+      } catch (IOException e) {
+        untried.removeAll(tried);
+        tried.forEach(replica -> routes.onFailure(replica, e, loop.nowMs()));
+        problems.onFailure(e, loop.nowMs());
+        if (loop.nowMs() >= dueMs) {
+          break;
+        }
+      }
+    }
+    return null;
+  }
+
+  /// @param isLast whether there is no other relay where the bridge could wait
+  private void pair(BrokerLink link, long waitMs, boolean isLast) throws IOException {
+    AtomicBoolean waits = new AtomicBoolean(isLast);
+    Runnable report =
+        () -> {
+          if (waits.get() && bridge.status().links() == 0) {
+            bridge.onFailure(DialProblems.NO_BRIDGE_WAITS);
+          }
+        };
+    try {
+      link.pair(waitMs, () -> loop.schedule(Duration.ofMillis(Timeouts.NO_BRIDGE_MS), report));
+    } finally {
+      waits.set(false);
+    }
+  }
+
+  private static SharedTunnel refuseShared(SecuredLink link) {
+    throw new IllegalStateException("TLS offers only the first version for this certificate");
+  }
+}

@@ -1,0 +1,9 @@
+package org.beaconrelay.endpoint.broker;
+
+import java.net.SocketAddress;
+
+/// Where a broker accepts callers.
+///
+/// @param address of IP or of a Unix domain socket; port 0 selects a free port
+/// @param service the name of the service behind it, empty for a bridge's only service
+public record Listener(SocketAddress address, String service) {}

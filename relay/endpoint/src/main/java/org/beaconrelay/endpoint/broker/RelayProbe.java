@@ -1,0 +1,51 @@
+package org.beaconrelay.endpoint.broker;
+
+import io.netty.channel.EventLoopGroup;
+import java.io.IOException;
+import org.beaconrelay.endpoint.dial.Relays;
+import org.beaconrelay.endpoint.net.HostNames;
+import org.beaconrelay.endpoint.status.EndpointObserver;
+import org.beaconrelay.endpoint.status.PeerStatus;
+import org.beaconrelay.endpoint.status.Reachability;
+import org.jspecify.annotations.Nullable;
+
+/// Tries relay settings that a broker does not use yet: it opens an enrolment tunnel, and ends it.
+///
+/// **Thread:** any; blocks.
+final class RelayProbe {
+  /// A relay that fails here is no outage of the broker.
+  private static final EndpointObserver SILENT =
+      new EndpointObserver() {
+        @Override
+        public void onReady() {}
+
+        @Override
+        public void onChange(boolean isLost, String change) {}
+
+        @Override
+        public void onProblem(String problem) {}
+      };
+
+  private final EventLoopGroup loops;
+
+  /// Kept for the next attempt with the same settings, because its TLS contexts hold native memory.
+  private @Nullable Access access;
+
+  private Broker.@Nullable Settings tried;
+
+  RelayProbe(EventLoopGroup loops) {
+    this.loops = loops;
+  }
+
+  /// See [Broker#probe].
+  synchronized void check(Broker.Settings settings) throws IOException {
+    if (access == null || !settings.equals(tried)) {
+      access = Access.of(settings.identity(), settings.trust(), settings, loops, false);
+      tried = settings;
+    }
+    Relays relays = new Relays(SILENT, HostNames::resolve);
+    relays.use(settings.relays(), settings.proxies());
+    Reachability bridge = new Reachability(new PeerStatus.Peer("bridge", "", ""), SILENT);
+    new EnrolmentSearch(access, relays, bridge, loops.next()).findOnce().retire();
+  }
+}

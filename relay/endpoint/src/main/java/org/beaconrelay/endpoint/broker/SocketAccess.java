@@ -1,0 +1,15 @@
+package org.beaconrelay.endpoint.broker;
+
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Who may connect to the Unix domain sockets of a broker. That takes the permission to write
+/// (unix(7)).
+///
+/// @param mode null for what the umask of the process leaves
+/// @param group null for the group of the process
+public record SocketAccess(@Nullable Set<PosixFilePermission> mode, @Nullable String group) {
+  /// Depends on the umask, as for any other file.
+  public static final SocketAccess DEFAULT = new SocketAccess(null, null);
+}

@@ -1,0 +1,389 @@
+package org.beaconrelay.endpoint.broker.plan;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.random.RandomGenerator;
+import org.beaconrelay.client.RejectedException;
+import org.beaconrelay.endpoint.machine.Alarm;
+import org.beaconrelay.endpoint.machine.Events;
+import org.beaconrelay.endpoint.machine.Loop;
+import org.beaconrelay.endpoint.machine.Route;
+import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.session.MemoryBudget;
+import org.beaconrelay.endpoint.session.PeerBudget;
+import org.beaconrelay.endpoint.tunnel.Call;
+import org.beaconrelay.endpoint.tunnel.DeniedException;
+import org.beaconrelay.endpoint.tunnel.SingleTunnel;
+import org.beaconrelay.protocol.RejectReason;
+import org.jspecify.annotations.Nullable;
+
+/// Decides what a broker does. Each event changes a table: the [Callers], the [Dials], the
+/// [SingleTunnels], or the reports of the [LoopSessions]. Then `reconcile` compares what is wanted
+/// with what is there.
+///
+/// **Thread:** the first loop, except where a method says otherwise.
+public final class BrokerPlan {
+  private enum Phase {
+    /// The broker has only an invitation.
+    ENROLLING,
+    SERVING,
+    CLOSED
+  }
+
+  private final Loop loop;
+  private final BrokerLimits limits;
+  private final BrokerCommands commands;
+  private final Events events;
+  private final Alarm alarm;
+  private final Alarm singlesAlarm;
+  private final Callers callers;
+  private final Dials dials;
+  private final SingleTunnels singles;
+  private final List<LoopRow> rows = new ArrayList<>();
+  private final ActiveLoops activeLoops;
+
+  private Phase phase = Phase.ENROLLING;
+
+  /// Whether the last bridge that was found cannot share tunnels.
+  private boolean bridgeSpeaksV1;
+
+  private int nextSingleLoop;
+
+  /// Until then, callers are refused at once.
+  private long deniedUntilMs = Long.MIN_VALUE;
+
+  /// Since when tunnels are wanted, and there is none.
+  private long unreachableSinceMs = Alarm.NEVER;
+
+  private final AtomicInteger sessions = new AtomicInteger();
+
+  /// @param loops all event loops of the broker
+  /// @param memory for the buffers of all connections
+  public BrokerPlan(
+      List<? extends Loop> loops,
+      BrokerLimits limits,
+      BrokerCommands commands,
+      Events events,
+      MemoryBudget memory,
+      RandomGenerator random) {
+    this.loop = loops.getFirst();
+    this.limits = limits;
+    this.commands = commands;
+    this.events = events;
+    this.alarm = new Alarm(loop, this::reconcile);
+    this.singlesAlarm = new Alarm(loop, this::checkSingles);
+    this.callers = new Callers(limits, events);
+    this.dials = new Dials(loop, commands, limits, events, random, new DialResults(), alarm);
+    this.singles = new SingleTunnels(limits);
+    PeerBudget budget = new PeerBudget(memory, Integer.MAX_VALUE);
+    for (Loop each : loops) {
+      LoopSessions.Plan plan = new LoopMessages(rows.size());
+      rows.add(new LoopRow(new LoopSessions(each, plan, budget, events, limits.counters())));
+    }
+    this.activeLoops = new ActiveLoops(rows);
+  }
+
+  // ---- figures, on any thread
+
+  /// The callers that are connected, or wait for a tunnel.
+  public int openCallers() {
+    return callers.open();
+  }
+
+  /// The callers that wait because `--max-connections` are open.
+  public int waitingCallers() {
+    return callers.waiting();
+  }
+
+  public int sessions() {
+    return sessions.get();
+  }
+
+  // ---- events
+
+  /// The broker has its first certificate, another one, or other relays. Any thread.
+  public void onAccess() {
+    post(
+        () -> {
+          phase = phase == Phase.CLOSED ? phase : Phase.SERVING;
+          deniedUntilMs = Long.MIN_VALUE;
+          dials.forgetAnswers();
+        });
+  }
+
+  /// Answers [BrokerCommands#lookUp]. Any thread.
+  public void onRoutes(List<? extends Route> routes) {
+    post(() -> dials.onRoutes(routes, loop.nowMs()));
+  }
+
+  /// @param call its socket is on the loop of the plan
+  public void onCaller(Call call) {
+    callers.add(call, loop.nowMs());
+    call.socket().socket().whenClosed(() -> loop.execute(() -> onCallerClosed(call)));
+    afterCallersChanged();
+  }
+
+  private void onCallerClosed(Call call) {
+    callers.remove(call);
+    afterCallersChanged();
+  }
+
+  /// Most callers find a session at once. They change nothing that `reconcile` looks at.
+  private void afterCallersChanged() {
+    if (phase == Phase.CLOSED || !dispatch() || bridgeSpeaksV1 || callers.waiting() > 0) {
+      reconcile(loop.nowMs());
+    }
+  }
+
+  /// A tunnel or session gives a call back. Any thread.
+  public void onNotStarted(Call call) {
+    call.socket()
+        .socket()
+        .moveTo(
+            loop,
+            () -> {
+              callers.takeBack(call);
+              reconcile(loop.nowMs());
+            });
+  }
+
+  /// A tunnel of `beacon-tunnel/1` can carry the next connection. Any thread.
+  public void onIdle(SingleTunnel tunnel) {
+    post(() -> singles.onIdle(tunnel));
+  }
+
+  /// Any thread.
+  public void onEnd(SingleTunnel tunnel) {
+    post(() -> singles.remove(tunnel));
+  }
+
+  /// See [LocalSocket#resetWhenQuiet].
+  public void resetQuiet(Duration time) {
+    callers.sockets().forEach(caller -> caller.socket().execute(() -> caller.resetWhenQuiet(time)));
+  }
+
+  /// Ends all sessions with their connections, and opens no further tunnel.
+  public void close() {
+    phase = Phase.CLOSED;
+    rows.forEach(row -> row.sessions.close());
+    reconcile(loop.nowMs());
+  }
+
+  private void post(Runnable event) {
+    loop.execute(
+        () -> {
+          event.run();
+          reconcile(loop.nowMs());
+        });
+  }
+
+  private final class DialResults implements Dials.Owner {
+    @Override
+    public void onSuccess(Dial dial, @Nullable SingleTunnel single) {
+      bridgeSpeaksV1 = single != null;
+      if (dial.purpose != Dial.Purpose.SINGLE) {
+        rowOf(dial.sessions()).nextDialMs = loop.nowMs() + Timeouts.TUNNEL_INTERVAL_MS;
+      }
+      if (single != null) {
+        singles.add(single);
+        singlesAlarm.ringBy(loop.nowMs() + Timeouts.SINGLE_TUNNEL_CHECK_MS);
+      }
+    }
+
+    @Override
+    public void onFailure(Dial dial, IOException problem) {
+      long nowMs = loop.nowMs();
+      if (dial.purpose == Dial.Purpose.SPARE) {
+        rowOf(dial.sessions()).nextSpareDialMs = nowMs + Timeouts.SLOW_RETRY_MS;
+      } else if (dial.hasOutlastedCaller) {
+        events.onProblem("could not open a tunnel: " + dials.problem(nowMs));
+      }
+      if (problem instanceof DeniedException denied && denied.reason().isFinal()) {
+        deniedUntilMs = nowMs + Timeouts.SLOW_RETRY_MS;
+        dials.routes().pauseAll(deniedUntilMs);
+      } else if (problem instanceof RejectedException rejected
+          && rejected.reason() == RejectReason.DRAINING
+          && dials.routes().size() == 1) {
+        // The only relay can restart only when its tunnels are closed.
+        rows.stream()
+            .filter(row -> row.report.tunnels() > 0)
+            .forEach(row -> row.sessions.leaveStoppingRelays());
+      }
+    }
+
+    @Override
+    public void reconcile() {
+      BrokerPlan.this.reconcile(loop.nowMs());
+    }
+
+    private LoopRow rowOf(LoopSessions of) {
+      return rows.stream().filter(row -> row.sessions == of).findAny().orElseThrow();
+    }
+  }
+
+  private final class LoopMessages implements LoopSessions.Plan {
+    private final int index;
+
+    LoopMessages(int index) {
+      this.index = index;
+    }
+
+    @Override
+    public void onReport(LoopReport report) {
+      post(
+          () -> {
+            sessions.addAndGet(report.sessions() - rows.get(index).report.sessions());
+            rows.get(index).report = report;
+          });
+    }
+
+    @Override
+    public void onLost(Route route) {
+      post(() -> dials.routes().onLost(route, loop.nowMs()));
+    }
+
+    @Override
+    public void onNotStarted(Call call) {
+      BrokerPlan.this.onNotStarted(call);
+    }
+  }
+
+  // ---- what is wanted, and what is there
+
+  private void reconcile(long nowMs) {
+    if (phase == Phase.CLOSED) {
+      callers.resetWaiting();
+      dials.cancelAll();
+      singles.close();
+      return;
+    }
+    alarm.ringBy(activeLoops.reconcile(nowMs));
+    if (!dispatch() && rows.stream().anyMatch(row -> row.report.bridgeStops())) {
+      callers.awaitSuccessor(nowMs);
+    }
+    boolean wantsTunnel = phase == Phase.SERVING && dial(nowMs);
+    boolean hasRefused =
+        callers.refuseLate(
+            nowMs,
+            untilMs ->
+                nowMs < deniedUntilMs || (singles.isEmpty() && dials.isHopelessUntil(untilMs)),
+            () -> whyNoTunnel(nowMs));
+    if (hasRefused) {
+      dials.onCallerRefused();
+    }
+    alarm.ringBy(callers.deadlineMs());
+    reportUnreachable(wantsTunnel, hasRefused, nowMs);
+  }
+
+  private String whyNoTunnel(long nowMs) {
+    if (phase == Phase.ENROLLING) {
+      return "this broker has no certificate yet";
+    }
+    return singles.isEmpty()
+        ? dials.problem(nowMs)
+        : "all tunnels were in use, and no further one came in time. The bridge is of an earlier"
+            + " version, which needs a tunnel for each connection";
+  }
+
+  /// Gives callers to sessions and to idle tunnels.
+  ///
+  /// @return whether no caller waits for a tunnel any more
+  private boolean dispatch() {
+    while (callers.withoutTunnel() > 0) {
+      LoopRow row = activeLoops.select();
+      if (row != null) {
+        Callers.Caller caller = callers.next();
+        caller.loop = row;
+        row.callers++;
+        row.sessions.begin(caller.call);
+      } else if (singles.hasIdle()) {
+        singles.begin(callers.next().call);
+      } else {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// @return whether a tunnel is missing
+  private boolean dial(long nowMs) {
+    int missing = bridgeSpeaksV1 ? singles.missing(callers.withoutTunnel()) : 0;
+    dials.reconcile(
+        new Dials.Demand(
+            missing,
+            dial -> dial.purpose == Dial.Purpose.SINGLE,
+            Set.of(),
+            Dial.Purpose.SINGLE,
+            this::nextLoop),
+        nowMs);
+    int active = bridgeSpeaksV1 ? 0 : activeLoops.active().size();
+    boolean isMissing = missing > 0;
+    for (int i = 0; i < rows.size(); i++) {
+      isMissing |= dialFor(rows.get(i), i < active, nowMs);
+    }
+    return isMissing;
+  }
+
+  private LoopSessions nextLoop() {
+    nextSingleLoop = (nextSingleLoop + 1) % rows.size();
+    return rows.get(nextSingleLoop).sessions;
+  }
+
+  /// An active loop has one tunnel, and a second one if that can lead through another relay.
+  ///
+  /// @return whether it needs a tunnel, other than that second one
+  private boolean dialFor(LoopRow row, boolean isActive, long nowMs) {
+    LoopReport report = row.report;
+    boolean servesCallers =
+        isActive && (limits.ready() > 0 || callers.withoutTunnel() > 0 || report.hasConnections());
+    boolean isUrgent = report.needsTunnel() || (servesCallers && report.sharedRoutes().isEmpty());
+    boolean isSpare =
+        !isUrgent
+            && servesCallers
+            && report.sharedRoutes().size() == 1
+            && dials.routes().size() > 1;
+    long notBeforeMs = isSpare ? Math.max(row.nextDialMs, row.nextSpareDialMs) : row.nextDialMs;
+    if ((isUrgent || isSpare) && nowMs < notBeforeMs) {
+      alarm.ringBy(notBeforeMs);
+    } else {
+      dials.reconcile(
+          new Dials.Demand(
+              isUrgent || isSpare ? 1 : 0,
+              dial -> dial.sessions() == row.sessions && dial.purpose != Dial.Purpose.SINGLE,
+              report.sharedRoutes(),
+              isSpare ? Dial.Purpose.SPARE : Dial.Purpose.URGENT,
+              () -> row.sessions),
+          nowMs);
+    }
+    return isUrgent;
+  }
+
+  private void checkSingles(long nowMs) {
+    singles.check(bridgeSpeaksV1);
+    if (!singles.isEmpty()) {
+      singlesAlarm.ringBy(nowMs + Timeouts.SINGLE_TUNNEL_CHECK_MS);
+    }
+    reconcile(nowMs);
+  }
+
+  /// A short outage is not reported: callers wait for its end.
+  private void reportUnreachable(boolean wantsTunnel, boolean hasRefused, long nowMs) {
+    boolean hasTunnel =
+        !singles.isEmpty() || rows.stream().anyMatch(row -> row.report.tunnels() > 0);
+    if (hasTunnel || !wantsTunnel) {
+      unreachableSinceMs = Alarm.NEVER;
+      return;
+    }
+    unreachableSinceMs = Math.min(unreachableSinceMs, nowMs);
+    long dueMs = Math.min(unreachableSinceMs + limits.waitTimeoutMs(), dials.noBridgeMs(nowMs));
+    if (hasRefused || nowMs >= dueMs || nowMs < deniedUntilMs || dials.isHopelessUntil(dueMs)) {
+      commands.onNoBridge(dials.state(nowMs));
+    } else {
+      alarm.ringBy(dueMs);
+    }
+  }
+}

@@ -1,0 +1,218 @@
+package org.beaconrelay.endpoint.broker.plan;
+
+import static java.util.Comparator.comparingLong;
+import static java.util.Objects.requireNonNull;
+
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.SequencedSet;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.beaconrelay.endpoint.machine.Alarm;
+import org.beaconrelay.endpoint.machine.CallerRefusal;
+import org.beaconrelay.endpoint.machine.Events;
+import org.beaconrelay.endpoint.machine.ResetReason;
+import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.tunnel.Call;
+import org.jspecify.annotations.Nullable;
+
+/// The callers of a broker. Each has one deadline for all that it waits for: first room within
+/// `--max-connections`, then a tunnel.
+///
+/// **Thread:** the loop of the plan, except the counters.
+final class Callers {
+  /// The callers that can wait for room; further ones are refused at once. Each needs a file
+  /// descriptor, and has no buffer.
+  static final int MAX_WAITING = 1_024;
+
+  private static final String ADVICE = "Raise --max-connections if you need more";
+
+  /// One caller.
+  static final class Caller {
+    final Call call;
+    final long number;
+    long deadlineMs;
+
+    /// Whether its deadline is that for the successor of a bridge that stops.
+    boolean awaitsSuccessor;
+
+    /// Whether it counts towards `--max-connections`.
+    boolean hasRoom;
+
+    /// Null unless it was given to a session.
+    @Nullable LoopRow loop;
+
+    Caller(Call call, long number, long deadlineMs) {
+      this.call = call;
+      this.number = number;
+      this.deadlineMs = deadlineMs;
+    }
+  }
+
+  private final BrokerLimits limits;
+  private final Events events;
+  private final Map<LocalSocket, Caller> all = new LinkedHashMap<>();
+  private final SequencedSet<Caller> forRoom = new LinkedHashSet<>();
+  private final NavigableSet<Caller> forTunnel =
+      new TreeSet<>(
+          comparingLong((Caller caller) -> caller.deadlineMs)
+              .thenComparingLong(caller -> caller.number));
+  private long count;
+  private final AtomicInteger open = new AtomicInteger();
+  private volatile int waiting;
+
+  Callers(BrokerLimits limits, Events events) {
+    this.limits = limits;
+    this.events = events;
+  }
+
+  /// Those that have room. Any thread.
+  int open() {
+    return open.get();
+  }
+
+  /// Those that wait for room. Any thread.
+  int waiting() {
+    return waiting;
+  }
+
+  List<LocalSocket> sockets() {
+    return List.copyOf(all.keySet());
+  }
+
+  void add(Call call, long nowMs) {
+    Caller caller = new Caller(call, count++, nowMs + limits.waitTimeoutMs());
+    all.put(call.socket(), caller);
+    if (open.get() < limits.maxConnections()) {
+      admit(caller);
+    } else if (forRoom.size() >= MAX_WAITING) {
+      refuseForRoom(caller, "%d others wait already".formatted(MAX_WAITING));
+    } else {
+      events.onProblem(
+          "%d connections are open, so others wait. %s".formatted(limits.maxConnections(), ADVICE));
+      forRoom.add(caller);
+      waiting = forRoom.size();
+    }
+  }
+
+  private void admit(Caller caller) {
+    caller.hasRoom = true;
+    open.incrementAndGet();
+    events.onOpened();
+    forTunnel.add(caller);
+  }
+
+  /// A tunnel or session has not started its connection, so it waits for another one.
+  void takeBack(Call call) {
+    Caller caller = all.get(call.socket());
+    if (caller != null) {
+      leaveLoop(caller);
+      forTunnel.add(caller);
+    }
+  }
+
+  private static void leaveLoop(Caller caller) {
+    if (caller.loop != null) {
+      caller.loop.callers--;
+      caller.loop = null;
+    }
+  }
+
+  /// Its socket is closed. The one that has waited longest gets its room.
+  void remove(Call call) {
+    Caller caller = requireNonNull(all.remove(call.socket()));
+    forRoom.remove(caller);
+    forTunnel.remove(caller);
+    leaveLoop(caller);
+    if (caller.hasRoom) {
+      open.decrementAndGet();
+      if (!forRoom.isEmpty()) {
+        admit(forRoom.removeFirst());
+      }
+    }
+    waiting = forRoom.size();
+  }
+
+  /// The number of callers that have room, and wait for a tunnel.
+  int withoutTunnel() {
+    return forTunnel.size();
+  }
+
+  /// Takes the one whose deadline comes first. There must be one.
+  Caller next() {
+    return forTunnel.removeFirst();
+  }
+
+  /// Shortens the wait for a tunnel, because the only bridge stops.
+  void awaitSuccessor(long nowMs) {
+    long dueMs = nowMs + Timeouts.SUCCESSOR_MS;
+    while (!forTunnel.isEmpty() && forTunnel.last().deadlineMs > dueMs) {
+      Caller caller = forTunnel.removeLast();
+      caller.deadlineMs = dueMs;
+      caller.awaitsSuccessor = true;
+      forTunnel.add(caller);
+    }
+  }
+
+  /// Refuses those whose deadline has come, or who cannot get a tunnel before it.
+  ///
+  /// @param isHopelessUntil whether no tunnel can come before a time
+  /// @param problem why there is no tunnel
+  /// @return whether one was refused for that problem
+  boolean refuseLate(long nowMs, LongPredicate isHopelessUntil, Supplier<String> problem) {
+    while (!forRoom.isEmpty() && forRoom.getFirst().deadlineMs <= nowMs) {
+      refuseForRoom(
+          forRoom.removeFirst(), "it has waited %d s".formatted(limits.waitTimeoutMs() / 1_000));
+    }
+    waiting = forRoom.size();
+    boolean hasRefused = false;
+    while (!forTunnel.isEmpty()
+        && (forTunnel.first().deadlineMs <= nowMs
+            || isHopelessUntil.test(forTunnel.first().deadlineMs))) {
+      Caller caller = forTunnel.removeFirst();
+      hasRefused |= !caller.awaitsSuccessor;
+      refuse(
+          caller,
+          CallerRefusal.NO_BRIDGE,
+          caller.awaitsSuccessor
+              ? "the bridge stops, and there was no other one within %d s"
+                  .formatted(Timeouts.SUCCESSOR_MS / 1_000)
+              : problem.get());
+    }
+    return hasRefused;
+  }
+
+  private void refuseForRoom(Caller caller, String why) {
+    refuse(
+        caller,
+        CallerRefusal.TOO_MANY_CONNECTIONS,
+        "%d are open, and %s. %s".formatted(limits.maxConnections(), why, ADVICE));
+  }
+
+  private void refuse(Caller caller, CallerRefusal reason, String why) {
+    events.onClosed(reason, why);
+    caller.call.socket().socket().reset();
+  }
+
+  long deadlineMs() {
+    return Math.min(
+        forRoom.isEmpty() ? Alarm.NEVER : forRoom.getFirst().deadlineMs,
+        forTunnel.isEmpty() ? Alarm.NEVER : forTunnel.first().deadlineMs);
+  }
+
+  /// Resets all that wait, because the broker stops.
+  void resetWaiting() {
+    List<Caller> left = Stream.concat(forRoom.stream(), forTunnel.stream()).toList();
+    forRoom.clear();
+    forTunnel.clear();
+    waiting = 0;
+    left.forEach(caller -> caller.call.socket().reset(ResetReason.STOPPED));
+  }
+}

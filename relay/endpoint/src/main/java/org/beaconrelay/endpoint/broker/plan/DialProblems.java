@@ -1,0 +1,74 @@
+package org.beaconrelay.endpoint.broker.plan;
+
+import java.io.IOException;
+import org.beaconrelay.client.RejectedException;
+import org.beaconrelay.protocol.RejectReason;
+import org.jspecify.annotations.Nullable;
+
+/// Chooses which of the problems of dials the operator is told.
+///
+/// **Thread:** confined to one.
+public final class DialProblems {
+  public static final String UNRESOLVED = "the name of the relay cannot be resolved";
+
+  /// The same at any time, so that it is reported once.
+  public static final String NO_BRIDGE_WAITS =
+      "no bridge waits at the relay. Check that it runs, and that it has the same bridge CA";
+
+  private final long waitTimeoutMs;
+  private @Nullable IOException last;
+  private @Nullable IOException falseBridge;
+  private long falseBridgeMs;
+
+  public DialProblems(long waitTimeoutMs) {
+    this.waitTimeoutMs = waitTimeoutMs;
+  }
+
+  public void onFailure(IOException problem, long nowMs) {
+    last = problem;
+    if (problem instanceof FalseBridgeException && recentFalseBridge(nowMs) == null) {
+      falseBridge = problem;
+      falseBridgeMs = nowMs;
+    }
+  }
+
+  /// Forgets all problems.
+  ///
+  /// @return the false bridge that has delayed the success, if there was one
+  public @Nullable IOException onSuccess(long nowMs) {
+    IOException delay = recentFalseBridge(nowMs);
+    last = null;
+    falseBridge = null;
+    return delay;
+  }
+
+  private @Nullable IOException recentFalseBridge(long nowMs) {
+    return nowMs - falseBridgeMs <= waitTimeoutMs ? falseBridge : null;
+  }
+
+  /// Whether the cause is that a relay works, but has no bridge.
+  ///
+  /// @param isWaiting whether a link waits at a relay at the moment
+  boolean isNoBridge(boolean isWaiting, long nowMs) {
+    return recentFalseBridge(nowMs) == null
+        && (isWaiting
+            || (last instanceof RejectedException rejected
+                && rejected.reason() == RejectReason.WAIT_TIMEOUT));
+  }
+
+  /// Why there is no tunnel.
+  ///
+  /// @param isWaiting whether a link waits at a relay at the moment
+  public IOException cause(boolean isWaiting, long nowMs) {
+    IOException stranger = recentFalseBridge(nowMs);
+    if (stranger != null) {
+      return stranger;
+    }
+    if (isNoBridge(isWaiting, nowMs)) {
+      return new IOException(
+          "no bridge within %d s. Check that it runs and has the same bridge CA."
+              .formatted(waitTimeoutMs / 1_000));
+    }
+    return last == null ? new IOException("no answer in time") : last;
+  }
+}

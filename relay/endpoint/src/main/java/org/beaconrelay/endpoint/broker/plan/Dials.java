@@ -1,0 +1,274 @@
+package org.beaconrelay.endpoint.broker.plan;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.beaconrelay.endpoint.machine.Alarm;
+import org.beaconrelay.endpoint.machine.Events;
+import org.beaconrelay.endpoint.machine.Loop;
+import org.beaconrelay.endpoint.machine.Route;
+import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.tunnel.SingleTunnel;
+import org.jspecify.annotations.Nullable;
+
+/// The dials that run, and the decision to begin another one. A dial that takes long does not hold
+/// up the other routes: after its head start, the next one is tried beside it.
+///
+/// **Thread:** the loop of the plan.
+final class Dials {
+  /// Gets the results, and reconciles after each.
+  interface Owner {
+    /// @param single null for a shared tunnel
+    void onSuccess(Dial dial, @Nullable SingleTunnel single);
+
+    void onFailure(Dial dial, IOException problem);
+
+    void reconcile();
+  }
+
+  /// The tunnels that are missing for one purpose.
+  ///
+  /// @param isFor selects the dials that serve this purpose
+  /// @param used the routes of the tunnels that it has
+  /// @param loop selects the loop of a new dial
+  record Demand(
+      int tunnels,
+      Predicate<Dial> isFor,
+      Set<Route> used,
+      Dial.Purpose purpose,
+      Supplier<LoopSessions> loop) {}
+
+  private final Loop loop;
+  private final BrokerCommands commands;
+  private final BrokerLimits limits;
+  private final Events events;
+  private final Owner owner;
+  private final Alarm alarm;
+  private final Routes routes;
+  private final DialProblems problems;
+  private final Set<Dial> running = new LinkedHashSet<>();
+
+  /// When the routes were looked up; while a lookup runs, when it has begun.
+  private long lookupMs = Long.MIN_VALUE / 2;
+
+  private boolean isLookingUp;
+
+  /// @param alarm makes the owner reconcile
+  Dials(
+      Loop loop,
+      BrokerCommands commands,
+      BrokerLimits limits,
+      Events events,
+      RandomGenerator random,
+      Owner owner,
+      Alarm alarm) {
+    this.loop = loop;
+    this.commands = commands;
+    this.limits = limits;
+    this.events = events;
+    this.owner = owner;
+    this.alarm = alarm;
+    this.routes = new Routes(random);
+    this.problems = new DialProblems(limits.waitTimeoutMs());
+  }
+
+  Routes routes() {
+    return routes;
+  }
+
+  // ---- new dials
+
+  /// Begins the dials that are missing, and ends overdue ones that are no longer needed.
+  void reconcile(Demand demand, long nowMs) {
+    List<Dial> own = running.stream().filter(demand.isFor()).toList();
+    if (demand.tunnels() <= 0) {
+      own.forEach(dial -> cancelIfOverdue(dial, nowMs));
+      return;
+    }
+    int missing = demand.tunnels();
+    Map<Route, Integer> counts = new HashMap<>();
+    for (Dial dial : own) {
+      counts.merge(dial.route(), 1, Integer::sum);
+      if (nowMs < dial.overdueMs) {
+        missing--;
+        alarm.ringBy(dial.overdueMs);
+      }
+    }
+    if (missing <= 0 || !hasFreshRoutes(nowMs)) {
+      return;
+    }
+    for (Route route : routes.ready(demand.used(), nowMs)) {
+      if (demand.purpose() != Dial.Purpose.SPARE || !demand.used().contains(route)) {
+        int room =
+            Math.min(
+                demand.tunnels() - counts.getOrDefault(route, 0),
+                limits.maxHandshakes() - handshakesAt(route));
+        for (; room > 0 && missing > 0; room--, missing--) {
+          begin(route, demand, nowMs);
+        }
+      }
+    }
+    if (missing > 0) {
+      alarm.ringBy(routes.nextReadyMs(nowMs));
+    }
+  }
+
+  /// Each route has its own limit, so that a silent relay cannot use up that of the others.
+  private int handshakesAt(Route route) {
+    return (int)
+        running.stream()
+            .filter(dial -> dial.route().equals(route) && dial.state != Dial.State.WAITING)
+            .count();
+  }
+
+  private void begin(Route route, Demand demand, long nowMs) {
+    long waitMs = Math.max(limits.waitTimeoutMs(), Timeouts.PAIRING_HEAD_START_MS);
+    Dial dial = new Dial(this, route, demand.loop().get(), waitMs, demand.purpose());
+    dial.overdueMs = nowMs + Timeouts.CONNECT_HEAD_START_MS;
+    alarm.ringBy(dial.overdueMs);
+    running.add(dial);
+    dial.dialling = commands.dial(dial);
+  }
+
+  private void cancelIfOverdue(Dial dial, long nowMs) {
+    if (nowMs < dial.overdueMs) {
+      alarm.ringBy(dial.overdueMs);
+    } else if (dial.state != Dial.State.GREETING) {
+      cancel(dial);
+    }
+  }
+
+  private void cancel(Dial dial) {
+    running.remove(dial);
+    requireNonNull(dial.dialling).cancel();
+  }
+
+  void cancelAll() {
+    List.copyOf(running).forEach(this::cancel);
+  }
+
+  // ---- the addresses of the relays
+
+  /// Begins a lookup if the routes are old. If that takes long, the old ones are used.
+  private boolean hasFreshRoutes(long nowMs) {
+    boolean isOld = nowMs - lookupMs >= Timeouts.LOOKUP_MS;
+    if (isOld && !isLookingUp) {
+      isLookingUp = true;
+      lookupMs = nowMs;
+      commands.lookUp();
+    }
+    boolean waits = isLookingUp ? nowMs - lookupMs < Timeouts.LOOKUP_MS : routes.size() == 0;
+    if (waits) {
+      alarm.ringBy(lookupMs + Timeouts.LOOKUP_MS);
+    }
+    return !waits;
+  }
+
+  void onRoutes(List<? extends Route> found, long nowMs) {
+    isLookingUp = false;
+    lookupMs = nowMs;
+    routes.replace(found);
+    if (found.isEmpty()) {
+      problems.onFailure(new IOException(DialProblems.UNRESOLVED), nowMs);
+    }
+  }
+
+  /// The certificate or the relays are others, so earlier answers no longer count.
+  void forgetAnswers() {
+    routes.resumeAll();
+    if (!isLookingUp) {
+      lookupMs = Long.MIN_VALUE / 2;
+    }
+  }
+
+  // ---- the steps of a dial
+
+  /// Any thread.
+  void post(Runnable event) {
+    loop.execute(
+        () -> {
+          event.run();
+          owner.reconcile();
+        });
+  }
+
+  void onStep(Dial dial, Dial.State next) {
+    dial.state = next;
+    if (next == Dial.State.WAITING) {
+      dial.waitingMs = loop.nowMs();
+    } else {
+      dial.overdueMs = loop.nowMs() + Timeouts.PAIRING_HEAD_START_MS;
+    }
+  }
+
+  void onFailure(Dial dial, IOException problem) {
+    if (running.remove(dial)) {
+      routes.onFailure(dial.route(), problem, loop.nowMs());
+      if (dial.purpose != Dial.Purpose.SPARE) {
+        problems.onFailure(problem, loop.nowMs());
+      }
+      owner.onFailure(dial, problem);
+    }
+  }
+
+  /// @param single null for a shared tunnel
+  void onSuccess(Dial dial, @Nullable SingleTunnel single) {
+    running.remove(dial);
+    routes.onSuccess(dial.route());
+    IOException delay = problems.onSuccess(loop.nowMs());
+    if (delay != null) {
+      events.onProblem("delayed a connection: " + delay.getMessage());
+    }
+    owner.onSuccess(dial, single);
+  }
+
+  // ---- why there is no tunnel
+
+  /// Whether no dial runs, and none can begin before this time.
+  boolean isHopelessUntil(long ms) {
+    return running.isEmpty() && routes.arePausedUntil(ms);
+  }
+
+  void onCallerRefused() {
+    running.stream()
+        .filter(dial -> dial.state != Dial.State.WAITING)
+        .forEach(dial -> dial.hasOutlastedCaller = true);
+  }
+
+  private boolean isWaiting() {
+    return running.stream().anyMatch(dial -> dial.state == Dial.State.WAITING);
+  }
+
+  /// For a caller that has waited in vain.
+  String problem(long nowMs) {
+    return String.valueOf(problems.cause(isWaiting(), nowMs).getMessage());
+  }
+
+  /// For the status, where it must not change while the cause is the same.
+  String state(long nowMs) {
+    return problems.isNoBridge(isWaiting(), nowMs) ? DialProblems.NO_BRIDGE_WAITS : problem(nowMs);
+  }
+
+  /// When it is clear that no relay has a bridge: all that can be dialled say so.
+  long noBridgeMs(long nowMs) {
+    Set<Route> untried = new HashSet<>(routes.ready(Set.of(), nowMs));
+    long latestMs = Long.MIN_VALUE;
+    for (Dial dial : running) {
+      if (dial.state == Dial.State.WAITING && untried.remove(dial.route())) {
+        latestMs = Math.max(latestMs, dial.waitingMs);
+      }
+    }
+    return untried.isEmpty() && latestMs != Long.MIN_VALUE
+        ? latestMs + Timeouts.NO_BRIDGE_MS
+        : Alarm.NEVER;
+  }
+}

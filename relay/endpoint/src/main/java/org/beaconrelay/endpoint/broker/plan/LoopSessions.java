@@ -1,0 +1,399 @@
+package org.beaconrelay.endpoint.broker.plan;
+
+import static java.util.Comparator.comparing;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.beaconrelay.endpoint.machine.Alarm;
+import org.beaconrelay.endpoint.machine.Events;
+import org.beaconrelay.endpoint.machine.Loop;
+import org.beaconrelay.endpoint.machine.ResetReason;
+import org.beaconrelay.endpoint.machine.Route;
+import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.session.BrokerSession;
+import org.beaconrelay.endpoint.session.Counters;
+import org.beaconrelay.endpoint.session.PeerBudget;
+import org.beaconrelay.endpoint.session.ProtocolException;
+import org.beaconrelay.endpoint.tunnel.Call;
+import org.beaconrelay.endpoint.tunnel.DeniedException;
+import org.beaconrelay.endpoint.tunnel.ServiceOffer;
+import org.beaconrelay.endpoint.tunnel.TunnelFailures;
+import org.beaconrelay.endpoint.tunnel.v2.SecuredLink;
+import org.beaconrelay.endpoint.tunnel.v2.SessionId;
+import org.beaconrelay.endpoint.tunnel.v2.SharedBrokerTunnel;
+import org.beaconrelay.endpoint.tunnel.v2.SharedTunnel;
+import org.jspecify.annotations.Nullable;
+
+/// The sessions of a broker on one event loop: one for each bridge process. A caller moves to this
+/// loop, so that it and its tunnels need no lock.
+///
+/// **Thread:** its loop, except where a method says otherwise.
+final class LoopSessions {
+  /// Through two relays, so that one of them can fail.
+  private static final int MAX_SHARED_TUNNELS = 2;
+
+  /// Sends messages to the plan.
+  interface Plan {
+    void onReport(LoopReport report);
+
+    /// A tunnel through this route has failed, or its relay stops.
+    void onLost(Route route);
+
+    void onNotStarted(Call call);
+  }
+
+  private final Loop loop;
+  private final Plan plan;
+  private final PeerBudget budget;
+  private final Events events;
+  private final Counters counters;
+  private final Alarm alarm;
+
+  /// The oldest first.
+  private final SequencedMap<SessionId, SessionRow> sessions = new LinkedHashMap<>();
+
+  private final Set<TunnelRow> tunnels = new LinkedHashSet<>();
+  private LoopReport reported = LoopReport.UNUSED;
+
+  /// Whether the plan gives it callers.
+  private boolean isActive;
+
+  private boolean isClosed;
+
+  /// When the current measurement of the load has begun.
+  private long measuringSinceMs = Alarm.NEVER;
+
+  private long busyBeforeMs;
+  private int busyPercent;
+  private boolean hasNewCallers;
+
+  LoopSessions(Loop loop, Plan plan, PeerBudget budget, Events events, Counters counters) {
+    this.loop = loop;
+    this.plan = plan;
+    this.budget = budget;
+    this.events = events;
+    this.counters = counters;
+    this.alarm = new Alarm(loop, this::reconcile);
+  }
+
+  /// Any thread.
+  Loop loop() {
+    return loop;
+  }
+
+  // ---- messages of the plan, from any thread
+
+  void setActive(boolean active) {
+    post(() -> isActive = active);
+  }
+
+  /// Closes the tunnels through relays that stop, although their connections have no other one.
+  void leaveStoppingRelays() {
+    post(
+        () ->
+            List.copyOf(tunnels).stream()
+                .filter(row -> row.leaveMs != Alarm.NEVER)
+                .forEach(TunnelRow::leave));
+  }
+
+  /// Ends all sessions with their connections.
+  void close() {
+    post(
+        () -> {
+          isClosed = true;
+          for (SessionRow row : List.copyOf(sessions.values())) {
+            row.session.close(ResetReason.STOPPED);
+            row.tunnels.all().forEach(SharedTunnel::quit);
+          }
+          List.copyOf(tunnels).forEach(row -> row.tunnel.close());
+        });
+  }
+
+  private void post(Runnable message) {
+    loop.execute(
+        () -> {
+          message.run();
+          reconcile(loop.nowMs());
+        });
+  }
+
+  void begin(Call call) {
+    call.socket().socket().moveTo(loop, () -> beginHere(call));
+  }
+
+  private void beginHere(Call call) {
+    if (!call.socket().socket().isOpen()) {
+      return; // the caller has gone
+    }
+    SessionRow row = forNewCallers();
+    if (row == null) {
+      reconcile(loop.nowMs()); // first, so that the plan does not send the call here again
+      plan.onNotStarted(call);
+      return;
+    }
+    row.session.begin(call.socket(), call.request().toBytes());
+    hasNewCallers = true;
+    if (measuringSinceMs == Alarm.NEVER || !row.session.hasNumbers()) {
+      reconcile(loop.nowMs());
+    }
+  }
+
+  /// The newest session that has a tunnel, also through a relay that stops.
+  private @Nullable SessionRow forNewCallers() {
+    for (SessionRow row : sessions.sequencedValues().reversed()) {
+      if (row.takesCallers() && row.session.canBegin()) {
+        return row;
+      }
+    }
+    return null;
+  }
+
+  // ---- tunnels
+
+  /// See [Dial#onSharedTunnel].
+  SharedTunnel greet(Dial dial, SecuredLink link, Consumer<ServiceOffer> onAccepted) {
+    TunnelRow row = new TunnelRow(dial, link, onAccepted);
+    tunnels.add(row);
+    row.tunnel.greet(row.wanted.stream().map(session -> session.id).toList(), budget);
+    if (isClosed) {
+      row.tunnel.close();
+    }
+    alarm.ringBy(row.helloDueMs);
+    return row.tunnel;
+  }
+
+  /// The sessions that a new tunnel could continue: first those that need one, and the newest
+  /// first.
+  private List<SessionRow> wanted() {
+    return sessions.sequencedValues().reversed().stream()
+        .filter(
+            row ->
+                row.needsTunnel()
+                    || (row.state != SessionRow.State.ENDED && row.session.hasNumbers()))
+        .sorted(comparing(row -> !row.needsTunnel()))
+        .limit(SharedBrokerTunnel.MAX_WANTED)
+        .toList();
+  }
+
+  /// One tunnel, from its HELLO on.
+  private final class TunnelRow implements SharedBrokerTunnel.Owner {
+    final SharedBrokerTunnel tunnel;
+    final List<SessionRow> wanted = wanted();
+    private final Dial dial;
+    private final Consumer<ServiceOffer> onAccepted;
+
+    /// Null while it greets.
+    private @Nullable SessionRow session;
+
+    long helloDueMs = loop.nowMs() + Timeouts.BRIDGE_HELLO_MS;
+
+    /// When it is closed because its relay stops.
+    long leaveMs = Alarm.NEVER;
+
+    TunnelRow(Dial dial, SecuredLink link, Consumer<ServiceOffer> onAccepted) {
+      this.dial = dial;
+      this.onAccepted = onAccepted;
+      this.tunnel = new SharedBrokerTunnel(link, events, counters, this);
+      wanted.forEach(row -> row.greetings++);
+    }
+
+    @Override
+    public void onHello(SessionId id, boolean continues, ServiceOffer offer)
+        throws ProtocolException {
+      SessionRow row = sessions.get(id);
+      if (continues ? !wanted.contains(row) : row != null) {
+        throw new ProtocolException("the bridge named a wrong session in its HELLO");
+      }
+      if (row == null) {
+        row = new SessionRow(id, new BrokerSession(loop, budget, events, counters), loop);
+        sessions.put(id, row);
+      } else if (row.state == SessionRow.State.ENDED) {
+        tunnel.close();
+        return;
+      }
+      // The bridge does not know those in front of the one that it has named.
+      wanted
+          .subList(0, continues ? wanted.indexOf(row) : wanted.size())
+          .forEach(unknown -> unknown.onStranger(loop.nowMs()));
+      endGreeting();
+      session = row;
+      row.strangersSinceMs = Alarm.NEVER;
+      onAccepted.accept(offer);
+      tunnel.join(row.session, row.tunnels);
+      if (row.surplus(new HashSet<>(), MAX_SHARED_TUNNELS).contains(tunnel)) {
+        tunnel.sendClose(false); // it was meant for another session
+      }
+      reconcile(loop.nowMs());
+      dial.onGreeted();
+    }
+
+    private void endGreeting() {
+      wanted.forEach(row -> row.greetings--);
+      helloDueMs = Alarm.NEVER;
+    }
+
+    @Override
+    public void onRetiring(boolean relayStops) {
+      if (relayStops && leaveMs == Alarm.NEVER) {
+        leaveMs = loop.nowMs() + Timeouts.OTHER_RELAY_MS;
+        plan.onLost(tunnel.route());
+      }
+      reconcileSoon();
+    }
+
+    void leave() {
+      tunnel.fail(new EOFException("the relay stops"));
+    }
+
+    @Override
+    public void onStop() {
+      if (session != null && session.state == SessionRow.State.OPEN) {
+        session.state = SessionRow.State.STOPPING;
+      }
+      reconcileSoon();
+    }
+
+    @Override
+    public void onQuit(ResetReason reason) {
+      if (session != null) {
+        session.end(reason);
+      }
+    }
+
+    @Override
+    public void onEnd() {
+      tunnels.remove(this);
+      IOException failure = tunnel.failure();
+      TunnelFailures.report(failure, events);
+      if (session == null) {
+        failGreeting(failure);
+      } else if (failure != null) {
+        plan.onLost(tunnel.route());
+      }
+      reconcileSoon();
+    }
+
+    private void failGreeting(@Nullable IOException failure) {
+      endGreeting();
+      if (failure instanceof DeniedException denied) {
+        if (denied.reason().isFinal()) {
+          wanted.forEach(row -> row.end(ResetReason.DENIED));
+        }
+        dial.onFailure(denied);
+      } else {
+        // In TLS 1.3, the bridge checks the broker's certificate after the broker's handshake is
+        // done.
+        dial.onFailure(
+            new IOException(
+                "%s: the bridge did not accept this broker: %s. See the bridge's log"
+                    .formatted(
+                        tunnel.route().name(),
+                        failure == null ? "it closed the link" : failure.getMessage()),
+                failure));
+      }
+    }
+  }
+
+  // ---- what is wanted, and what is there
+
+  /// Events of tunnels can come in the middle of `reconcile`, and of a session's work.
+  private void reconcileSoon() {
+    alarm.ringBy(loop.nowMs());
+  }
+
+  private void reconcile(long nowMs) {
+    for (TunnelRow row : List.copyOf(tunnels)) {
+      if (nowMs >= row.helloDueMs) {
+        row.tunnel.fail(new EOFException("no answer in time"));
+      } else if (nowMs >= row.leaveMs) {
+        row.leave();
+      } else {
+        alarm.ringBy(Math.min(row.helloDueMs, row.leaveMs));
+      }
+    }
+    if (forNewCallers() != null) { // else the network is down, and the bridge may still be there
+      sessions.values().forEach(row -> alarm.ringBy(row.giveUpIfDue(nowMs)));
+    }
+    measure(nowMs);
+    retireSurplus(nowMs);
+    sessions.values().removeIf(SessionRow::isUnused);
+    LoopReport report = report();
+    if (!report.equals(reported)) {
+      reported = report;
+      plan.onReport(report);
+    }
+  }
+
+  /// Measures the load every second while there are connections. That also lets `reconcile` see
+  /// when the last connection of a session has ended.
+  private void measure(long nowMs) {
+    if (measuringSinceMs != Alarm.NEVER && nowMs - measuringSinceMs >= Timeouts.LOAD_MS) {
+      busyPercent = (int) (100 * (loop.busyMs() - busyBeforeMs) / (nowMs - measuringSinceMs));
+      sessions.values().forEach(row -> row.session.findLarge());
+      measuringSinceMs = Alarm.NEVER;
+    }
+    if (measuringSinceMs == Alarm.NEVER) {
+      if (!hasNewCallers && !hasConnections()) {
+        busyPercent = 0;
+        return;
+      }
+      measuringSinceMs = nowMs;
+      busyBeforeMs = loop.busyMs();
+      hasNewCallers = false;
+    }
+    alarm.ringBy(measuringSinceMs + Timeouts.LOAD_MS);
+  }
+
+  private boolean hasConnections() {
+    return sessions.values().stream().anyMatch(row -> row.session.size() > 0);
+  }
+
+  /// An active loop keeps one shared tunnel for each of two routes, those of newer sessions first.
+  /// Beyond that, only a session with connections keeps one.
+  private void retireSurplus(long nowMs) {
+    Set<Route> kept = new HashSet<>();
+    for (SessionRow row : List.copyOf(sessions.sequencedValues().reversed())) {
+      List<SharedBrokerTunnel> surplus =
+          row.surplus(kept, isActive && row.takesCallers() ? MAX_SHARED_TUNNELS : 0);
+      row.surplusSinceMs = surplus.isEmpty() ? Alarm.NEVER : Math.min(row.surplusSinceMs, nowMs);
+      boolean isFinished = row.session.size() == 0 && !row.takesCallers();
+      if (isFinished || nowMs - row.surplusSinceMs >= Timeouts.SURPLUS_MS) {
+        surplus.forEach(tunnel -> tunnel.sendClose(false));
+        row.surplusSinceMs = Alarm.NEVER;
+      } else if (!surplus.isEmpty()) {
+        alarm.ringBy(row.surplusSinceMs + Timeouts.SURPLUS_MS);
+      }
+    }
+  }
+
+  private LoopReport report() {
+    Collection<SessionRow> all = sessions.values();
+    return new LoopReport(
+        forNewCallers() != null,
+        all.stream()
+            .anyMatch(row -> row.state == SessionRow.State.STOPPING && !row.tunnels.isEmpty()),
+        hasConnections(),
+        all.stream()
+            .anyMatch(
+                row ->
+                    row.needsTunnel()
+                        || (row.takesCallers() && row.session.wantsDedicatedTunnel())),
+        all.stream()
+            .filter(SessionRow::takesCallers)
+            .flatMap(row -> row.sharedTunnels().stream())
+            .map(SharedTunnel::route)
+            .collect(Collectors.toUnmodifiableSet()),
+        all.stream().mapToInt(row -> row.tunnels.all().size()).sum(),
+        all.size(),
+        busyPercent);
+  }
+}

@@ -1,0 +1,117 @@
+package org.beaconrelay.endpoint.broker.plan;
+
+import static java.util.Comparator.comparing;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.beaconrelay.client.RejectedException;
+import org.beaconrelay.endpoint.machine.Alarm;
+import org.beaconrelay.endpoint.machine.Backoff;
+import org.beaconrelay.endpoint.machine.Route;
+import org.beaconrelay.endpoint.machine.Timeouts;
+import org.jspecify.annotations.Nullable;
+
+/// The routes to the relays: which may be dialled now, and in which order.
+///
+/// **Thread:** confined to one.
+public final class Routes {
+  private static final long LONG_AGO_MS = Long.MIN_VALUE / 2;
+
+  private final class Row {
+    final Backoff backoff = new Backoff(random);
+    long pausedUntilMs = LONG_AGO_MS;
+    long lostMs = LONG_AGO_MS;
+  }
+
+  private final RandomGenerator random;
+  private Map<Route, Row> rows = new LinkedHashMap<>();
+  private @Nullable Route lastGood;
+
+  public Routes(RandomGenerator random) {
+    this.random = random;
+  }
+
+  /// Uses these routes and no others. Those that stay keep their pauses.
+  public void replace(List<? extends Route> routes) {
+    Map<Route, Row> next = new LinkedHashMap<>();
+    routes.forEach(route -> next.put(route, rows.containsKey(route) ? rows.get(route) : new Row()));
+    rows = next;
+  }
+
+  int size() {
+    return rows.size();
+  }
+
+  /// Those without a pause. The one that was good last comes first. Those that are used, or were
+  /// just lost, come last.
+  public List<Route> ready(Set<Route> used, long nowMs) {
+    return rows.entrySet().stream()
+        .filter(row -> row.getValue().pausedUntilMs <= nowMs)
+        .sorted(
+            comparing(
+                    (Map.Entry<Route, Row> row) ->
+                        nowMs - row.getValue().lostMs < Timeouts.SUSPICION_MS)
+                .thenComparing(row -> used.contains(row.getKey()))
+                .thenComparing(row -> !row.getKey().equals(lastGood)))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  /// When the next pause ends; [Alarm#NEVER] if there is none.
+  public long nextReadyMs(long nowMs) {
+    return rows.values().stream()
+        .mapToLong(row -> row.pausedUntilMs)
+        .filter(untilMs -> untilMs > nowMs)
+        .min()
+        .orElse(Alarm.NEVER);
+  }
+
+  /// Whether there are routes, and all pause until then.
+  public boolean arePausedUntil(long ms) {
+    return !rows.isEmpty() && rows.values().stream().allMatch(row -> row.pausedUntilMs >= ms);
+  }
+
+  void onSuccess(Route route) {
+    lastGood = route;
+    update(route, row -> row.backoff.afterSuccess());
+  }
+
+  /// Pauses a route for as long as the relay has asked, or by the backoff.
+  public void onFailure(Route route, IOException problem, long nowMs) {
+    update(
+        route,
+        row -> {
+          Duration pause =
+              problem instanceof RejectedException rejected
+                  ? row.backoff.afterRejection(rejected)
+                  : row.backoff.afterFailure(Duration.ofMillis(nowMs - row.pausedUntilMs));
+          row.pausedUntilMs = Math.max(row.pausedUntilMs, nowMs + pause.toMillis());
+        });
+  }
+
+  /// A tunnel through this route was lost, or its relay stops.
+  void onLost(Route route, long nowMs) {
+    update(route, row -> row.lostMs = nowMs);
+  }
+
+  private void update(Route route, Consumer<Row> change) {
+    Row row = rows.get(route);
+    if (row != null) { // else the name has other addresses by now
+      change.accept(row);
+    }
+  }
+
+  void pauseAll(long untilMs) {
+    rows.values().forEach(row -> row.pausedUntilMs = Math.max(row.pausedUntilMs, untilMs));
+  }
+
+  void resumeAll() {
+    rows.replaceAll((_, _) -> new Row());
+  }
+}

@@ -1,0 +1,8 @@
+/// All decisions of a broker: which caller waits for what, which tunnels and sessions there are,
+/// and which relay is dialled when. State machines without I/O, threads and clock.
+///
+/// May use: `tunnel.v2`, `tunnel`, `session`, `machine`, `client`, `protocol`, buffers of Netty.
+@NullMarked
+package org.beaconrelay.endpoint.broker.plan;
+
+import org.jspecify.annotations.NullMarked;

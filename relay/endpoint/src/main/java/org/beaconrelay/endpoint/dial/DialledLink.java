@@ -1,0 +1,261 @@
+package org.beaconrelay.endpoint.dial;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.SslHandler;
+import java.io.EOFException;
+import java.io.IOException;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.beaconrelay.client.RejectedException;
+import org.beaconrelay.endpoint.net.ConnectionRace;
+import org.beaconrelay.endpoint.net.DescriptorReserve;
+import org.beaconrelay.endpoint.net.GracefulClose;
+import org.beaconrelay.endpoint.net.Resets;
+import org.beaconrelay.endpoint.net.TcpOptions;
+import org.beaconrelay.endpoint.net.Waits;
+import org.beaconrelay.endpoint.tls.EndToEndTls;
+import org.beaconrelay.endpoint.tls.EndpointIdentity;
+import org.beaconrelay.endpoint.tunnel.v2.SecuredLink;
+import org.beaconrelay.protocol.Announce;
+import org.beaconrelay.protocol.Proof;
+import org.beaconrelay.protocol.Role;
+
+/// A link that this endpoint has dialled, until it carries a tunnel. Every step has a time limit.
+///
+/// **Thread:** one that uses it, and blocks; any may [#close] it. **Owns:** its channel.
+public final class DialledLink implements AutoCloseable {
+  /// For the TLS handshake, and for the first answer to the announce.
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final int CONNECT_TIMEOUT_MS = 5_000;
+
+  private final LinkDialler dialler;
+  private final Replica replica;
+  private final ChannelFuture connecting;
+  private final RelayHandshake handshake = new RelayHandshake();
+
+  private DialledLink(LinkDialler dialler, Replica replica, EventLoop loop) {
+    this.dialler = dialler;
+    this.replica = replica;
+    this.connecting =
+        new Bootstrap()
+            .group(loop)
+            .channelFactory((ChannelFactory<Channel>) this::newChannel)
+            .attr(Relays.LEADS_TO, replica)
+            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
+            .handler(
+                new ChannelInitializer<Channel>() {
+                  @Override
+                  protected void initChannel(Channel channel) {
+                    TcpOptions.apply(channel);
+                    if (replica.proxy() != null) {
+                      channel
+                          .pipeline()
+                          .addLast(new ProxyConnect(replica.proxy(), replica.relay()));
+                    }
+                    SslHandler tls = dialler.newTlsHandler(channel, replica.relay());
+                    if (tls != null) {
+                      channel.pipeline().addLast(tls);
+                    }
+                    channel.pipeline().addLast(handshake);
+                  }
+                })
+            .connect(replica.address());
+  }
+
+  private Channel newChannel() {
+    EpollSocketChannel created = new EpollSocketChannel();
+    return dialler.role() == Role.BRIDGE ? DescriptorReserve.FOR_LINKS.check(created) : created;
+  }
+
+  /// Connects to the first replica that answers. Then call [#awaitReady].
+  ///
+  /// @param loop of the channel
+  /// @param onFailure gets the problem of each replica that fails, on an event loop
+  /// @throws IOException the last problem, if all replicas fail
+  public static DialledLink connect(
+      LinkDialler dialler,
+      EventLoop loop,
+      List<Replica> replicas,
+      BiConsumer<Replica, Throwable> onFailure)
+      throws IOException {
+    CompletableFuture<DialledLink> first = new CompletableFuture<>();
+    ConnectionRace<Replica> race =
+        new ConnectionRace<>(
+            loop,
+            replicas,
+            new ConnectionRace.Course<>() {
+              private final Map<Replica, DialledLink> links = new HashMap<>();
+
+              @Override
+              public ChannelFuture connect(Replica replica) {
+                DialledLink link = new DialledLink(dialler, replica, loop);
+                links.put(replica, link);
+                return link.connecting;
+              }
+
+              @Override
+              public void onConnected(Replica replica, Channel connection) {
+                first.complete(links.get(replica));
+              }
+
+              @Override
+              public void onFailure(Replica replica, Throwable problem, boolean isLast) {
+                onFailure.accept(replica, problem);
+                if (isLast) {
+                  first.completeExceptionally(problem);
+                }
+              }
+            });
+    loop.execute(race::start);
+    try {
+      return Waits.await(first, ANSWER_TIMEOUT);
+    } catch (IOException e) {
+      first.thenAccept(DialledLink::close);
+      loop.execute(race::stop);
+      throw e;
+    }
+  }
+
+  /// Waits until the link can announce: a proxy has connected it, and the handshake of the outer
+  /// TLS is done.
+  public void awaitReady() throws IOException {
+    try {
+      Waits.await(handshake.ready(), ANSWER_TIMEOUT);
+    } catch (NotSslRecordException e) {
+      throw new IOException(
+          "the relay does not speak TLS. Check its port, or use --relay-tls off if it runs with"
+              + " --tls off",
+          e);
+    }
+  }
+
+  public Replica replica() {
+    return replica;
+  }
+
+  /// Sends the announce, and waits for a counterpart.
+  ///
+  /// @param waitMs maximum wait, 0 = as long as the relay allows
+  /// @param onWaiting runs on an event loop when the relay reports that there is no counterpart yet
+  /// @throws RejectedException if the relay rejects the announce
+  public void awaitPaired(long waitMs, Runnable onWaiting) throws IOException {
+    Role role = dialler.role();
+    EndpointIdentity identity = dialler.identity();
+    boolean hasOuterTls = channel().pipeline().get(SslHandler.class) != null;
+    byte[] binding = binding();
+    CompletableFuture<Void> answered = new CompletableFuture<>();
+    CompletableFuture<Void> paired =
+        handshake.announce(
+            channel(),
+            new Announce(role, true, identity.infoHash(), waitMs),
+            (nonce, bound) -> identity.proofSigner().prove(role, nonce, bound),
+            binding,
+            () -> {
+              onWaiting.run();
+              answered.complete(null);
+            });
+    try {
+      Waits.await(CompletableFuture.anyOf(answered, paired), ANSWER_TIMEOUT);
+    } catch (EOFException e) {
+      throw hasOuterTls
+          ? e
+          : new IOException(e.getMessage() + ". If it expects TLS, remove --relay-tls off", e);
+    }
+    // TCP keepalive detects a dead relay.
+    Waits.await(paired, waitMs == 0 ? Waits.FOREVER : ANSWER_TIMEOUT.plusMillis(waitMs));
+  }
+
+  private byte[] binding() throws IOException {
+    SslHandler tls = channel().pipeline().get(SslHandler.class);
+    if (tls == null || !RelayHandshake.endsAtRelay(tls)) {
+      return new byte[0];
+    }
+    try {
+      return Proof.binding((X509Certificate) tls.engine().getSession().getPeerCertificates()[0]);
+    } catch (CertificateEncodingException | SSLPeerUnverifiedException e) {
+      throw new IOException("the relay's certificate cannot be used: " + e.getMessage(), e);
+    }
+  }
+
+  public Channel channel() {
+    return connecting.channel();
+  }
+
+  /// Notices within ten seconds that the way to the relay is dead, and not within a minute. One
+  /// link of a bridge does so for all that wait at the same relay.
+  public void probeOften() {
+    channel()
+        .eventLoop()
+        .execute(
+            () -> {
+              if (channel().isOpen()) {
+                TcpOptions.probeOften(channel());
+              }
+            });
+  }
+
+  /// Begins the tunnel of a link.
+  public interface TunnelFactory {
+    /// Runs on the event loop of the link, before its first frame is read.
+    ///
+    /// @param isShared whether the handshake has selected `beacon-tunnel/2`
+    /// @return gets what the counterpart sends
+    ChannelHandler create(SecuredLink link, boolean isShared) throws IOException;
+  }
+
+  /// Does the end-to-end handshake with the counterpart of a paired link.
+  ///
+  /// @return what `factory` has created
+  /// @throws IOException if the counterpart does not prove its role in time; the message says why
+  public ChannelHandler secure(EndToEndTls endToEnd, TunnelFactory factory) throws IOException {
+    Channel channel = channel();
+    EndToEndHandshake end =
+        Waits.await(
+            channel
+                .eventLoop()
+                .submit(
+                    () -> {
+                      if (!channel.isActive()) {
+                        throw new EOFException("the peer closed the link");
+                      }
+                      TcpOptions.probe(channel);
+                      SslHandler tls = endToEnd.newHandler(channel);
+                      EndToEndHandshake last =
+                          new EndToEndHandshake(endToEnd, tls, replica, factory);
+                      channel.pipeline().addLast(new GracefulClose()).addLast("end", last);
+                      channel.pipeline().addBefore("end", EndToEndTls.HANDLER, tls);
+                      channel.pipeline().remove(handshake);
+                      channel.config().setAutoRead(true);
+                      return last;
+                    }),
+            endToEnd.timeout());
+    return Waits.await(end.tunnel(), endToEnd.timeout());
+  }
+
+  /// Closes the link with a FIN, or with a reset if bytes are unread.
+  @Override
+  public void close() {
+    channel().close();
+  }
+
+  public void reset() {
+    Resets.reset(channel());
+  }
+}

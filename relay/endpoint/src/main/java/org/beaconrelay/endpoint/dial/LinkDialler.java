@@ -1,0 +1,102 @@
+package org.beaconrelay.endpoint.dial;
+
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoopGroup;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
+import java.io.IOException;
+import java.util.List;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import org.beaconrelay.client.RelayLink;
+import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.endpoint.tls.CachedKeys;
+import org.beaconrelay.endpoint.tls.EndpointIdentity;
+import org.beaconrelay.endpoint.tls.RelayKeyManager;
+import org.beaconrelay.endpoint.tls.RelayTrust;
+import org.beaconrelay.endpoint.tls.TlsContexts;
+import org.beaconrelay.protocol.Role;
+import org.jspecify.annotations.Nullable;
+
+/// Dials relays for an endpoint. It holds what all links have in common.
+///
+/// **Thread:** any.
+public final class LinkDialler {
+  private final EventLoopGroup loops;
+  private final Role role;
+  private volatile EndpointIdentity identity;
+  private volatile @Nullable SslContext outerTls;
+
+  /// @throws IOException if the authorities for the relay cannot be loaded
+  public LinkDialler(EventLoopGroup loops, RelayTrust trust, Role role, EndpointIdentity identity)
+      throws IOException {
+    this.loops = loops;
+    this.role = role;
+    this.identity = identity;
+    this.outerTls = newContext(trust, identity);
+  }
+
+  /// Uses other certificates for new links. Whether links have outer TLS must not change.
+  ///
+  /// @throws IOException if the authorities for the relay cannot be loaded
+  public void renew(EndpointIdentity newIdentity, RelayTrust trust) throws IOException {
+    outerTls = newContext(trust, newIdentity);
+    identity = newIdentity;
+  }
+
+  private static @Nullable SslContext newContext(RelayTrust trust, EndpointIdentity identity)
+      throws IOException {
+    if (trust instanceof RelayTrust.Plain) {
+      return null;
+    }
+    SslContextBuilder builder =
+        SslContextBuilder.forClient()
+            .trustManager(trust.manager())
+            .endpointIdentificationAlgorithm(trust.checksHost() ? "HTTPS" : null);
+    RelayKeyManager own = RelayKeyManager.of(identity);
+    return TlsContexts.build(
+        own == null ? builder : builder.keyManager(CachedKeys.of(own)), RelayLink.ALPN);
+  }
+
+  Role role() {
+    return role;
+  }
+
+  EndpointIdentity identity() {
+    return identity;
+  }
+
+  /// Opens a link that can announce.
+  public DialledLink dial(Replica replica) throws IOException {
+    DialledLink link = DialledLink.connect(this, loops.next(), List.of(replica), (_, _) -> {});
+    try {
+      link.awaitReady();
+      return link;
+    } catch (IOException e) {
+      link.close();
+      throw e;
+    }
+  }
+
+  /// Creates the handler that performs the handshake as soon as it is in the pipeline.
+  ///
+  /// @param relay for SNI, and for the check of the certificate
+  /// @return null if links have no outer TLS
+  public @Nullable SslHandler newTlsHandler(Channel channel, HostPort relay) {
+    SslContext context = outerTls;
+    if (context == null) {
+      return null;
+    }
+    SSLEngine engine = context.newEngine(channel.alloc(), relay.host(), relay.port());
+    SSLParameters parameters = engine.getSSLParameters();
+    parameters.setServerNames(
+        RelayLink.serverNames(relay.host())); // Netty omits names without a dot
+    engine.setSSLParameters(parameters);
+    // Unlike a handler of the context's own making, this one takes one record at a time, so it
+    // never swallows what follows the end of TLS.
+    SslHandler handler = new SslHandler(engine);
+    handler.setHandshakeTimeoutMillis(0); // DialledLink has the time limit
+    return handler;
+  }
+}

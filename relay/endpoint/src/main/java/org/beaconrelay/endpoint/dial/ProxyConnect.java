@@ -1,0 +1,109 @@
+package org.beaconrelay.endpoint.dial;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.beaconrelay.endpoint.net.HostPort;
+
+/// Asks an HTTP proxy for a connection to a relay (RFC 9110, section 9.3.6). The handlers behind it
+/// see an active channel only when the proxy has opened the connection. The proxy gets the name of
+/// the relay, so only the proxy has to resolve it.
+///
+/// **Thread:** the event loop of its channel.
+final class ProxyConnect extends ByteToMessageDecoder {
+  private static final int MAX_ANSWER_BYTES = 16 << 10;
+  private static final ByteBuf END_OF_HEAD =
+      Unpooled.unreleasableBuffer(Unpooled.copiedBuffer("\r\n\r\n", StandardCharsets.US_ASCII));
+  private static final int SWITCHING_PROTOCOLS = 101; // final, and nobody has asked for it
+  private static final Pattern STATUS = Pattern.compile("HTTP/1\\.[01] ([1-9][0-9]{2})\\b");
+  private static final Pattern BASIC =
+      Pattern.compile("(?im)^proxy-authenticate:(.*,)?\\s*basic\\b");
+
+  private final HttpProxy proxy;
+  private final HostPort relay;
+
+  ProxyConnect(HttpProxy proxy, HostPort relay) {
+    this.proxy = proxy;
+    this.relay = relay;
+  }
+
+  @Override
+  public void channelActive(ChannelHandlerContext context) {
+    String login =
+        proxy.credentials().isEmpty()
+            ? ""
+            : "Proxy-Authorization: Basic %s\r\n"
+                .formatted(
+                    Base64.getEncoder()
+                        .encodeToString(proxy.credentials().getBytes(StandardCharsets.UTF_8)));
+    context.writeAndFlush(
+        ByteBufUtil.writeAscii(
+            context.alloc(),
+            "CONNECT %s HTTP/1.1\r\nHost: %1$s\r\n%s\r\n".formatted(relay, login)));
+  }
+
+  @Override
+  protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out)
+      throws IOException {
+    int end = ByteBufUtil.indexOf(END_OF_HEAD, in);
+    if (end < 0 && in.readableBytes() <= MAX_ANSWER_BYTES) {
+      return;
+    }
+    int length = Math.max(0, end - in.readerIndex());
+    String head = in.toString(in.readerIndex(), length, StandardCharsets.ISO_8859_1);
+    Matcher status = STATUS.matcher(head);
+    if (!status.lookingAt()) {
+      in.skipBytes(in.readableBytes());
+      throw new IOException("%s is not an HTTP proxy".formatted(proxy));
+    }
+    int code = Integer.parseInt(status.group(1));
+    if (code / 100 == 1 && code != SWITCHING_PROTOCOLS) {
+      in.skipBytes(length + END_OF_HEAD.readableBytes()); // the final answer is still to come
+      return;
+    }
+    if (code / 100 != 2) {
+      in.skipBytes(in.readableBytes());
+      throw new IOException("the proxy %s %s".formatted(proxy, refusal(code, head)));
+    }
+    in.skipBytes(length + END_OF_HEAD.readableBytes());
+    context.fireChannelActive();
+    context.pipeline().remove(this);
+  }
+
+  private String refusal(int code, String head) {
+    return switch (code) {
+      case 407 -> {
+        if (!BASIC.matcher(head).find()) {
+          yield "wants a login of a kind that Beacon does not support (407). Ask its operator to"
+              + " allow Basic authentication";
+        }
+        yield proxy.credentials().isEmpty()
+            ? "wants a login (407). Write it into the URL: --proxy http://USER:PASSWORD@HOST:PORT"
+            : "rejects this user and password (407)";
+      }
+      case 403, 405 ->
+          "does not allow connections to %s (%d). Ask its operator to allow CONNECT to it"
+              .formatted(relay, code);
+      case 502, 503, 504 -> "cannot connect to %s (%d)".formatted(relay, code);
+      default -> "answers with the HTTP status %d".formatted(code);
+    };
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
+    if (event == ChannelInputShutdownEvent.INSTANCE) {
+      throw new EOFException("the proxy %s closed the connection".formatted(proxy));
+    }
+    super.userEventTriggered(context, event);
+  }
+}

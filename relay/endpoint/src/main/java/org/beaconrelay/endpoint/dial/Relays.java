@@ -1,0 +1,127 @@
+package org.beaconrelay.endpoint.dial;
+
+import io.netty.channel.Channel;
+import io.netty.util.AttributeKey;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.beaconrelay.endpoint.net.ErrorText;
+import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.endpoint.status.EndpointObserver;
+import org.beaconrelay.endpoint.status.PeerStatus;
+import org.beaconrelay.endpoint.status.PeerStatus.Peer;
+import org.beaconrelay.endpoint.status.Reachability;
+import org.jspecify.annotations.Nullable;
+
+/// The relays of an endpoint: their addresses, and whether they can be reached. Each address of a
+/// name is one replica.
+///
+/// **Thread:** any.
+public final class Relays {
+  /// Resolves host names.
+  public interface Resolver {
+    List<InetAddress> resolve(String host) throws UnknownHostException;
+  }
+
+  /// The relays as configured.
+  ///
+  /// @param proxies for the relays that are behind one
+  /// @param known the last addresses of each
+  private record Names(
+      List<HostPort> relays,
+      Map<HostPort, HttpProxy> proxies,
+      Map<HostPort, List<Replica>> known) {}
+
+  /// Each link has the relay to which it leads.
+  static final AttributeKey<Replica> LEADS_TO = AttributeKey.valueOf("beacon-relay");
+
+  private final EndpointObserver observer;
+  private final Resolver resolver;
+  private final Map<Replica, Reachability> replicas = new ConcurrentHashMap<>();
+  private volatile Names names = new Names(List.of(), Map.of(), Map.of());
+
+  public Relays(EndpointObserver observer, Resolver resolver) {
+    this.observer = observer;
+    this.resolver = resolver;
+  }
+
+  // ---- addresses
+
+  /// Uses these relays from the next [#lookUp] on.
+  ///
+  /// @param proxies for the relays that are behind one
+  public void use(List<HostPort> relays, Map<HostPort, HttpProxy> proxies) {
+    names = new Names(relays, proxies, new ConcurrentHashMap<>());
+  }
+
+  /// Resolves all relays, and reports every unknown name to the observer. While a name cannot be
+  /// resolved, its last known addresses are used. Blocks.
+  ///
+  /// @return an empty list if no relay has ever had an address
+  public List<Replica> lookUp() {
+    Names current = names;
+    Set<Replica> found = new LinkedHashSet<>();
+    for (HostPort relay : current.relays()) {
+      HttpProxy proxy = current.proxies().get(relay);
+      try {
+        current.known().put(relay, lookUp(relay, proxy));
+      } catch (UnknownHostException e) {
+        String place = proxy == null ? relay.toString() : relay + ": proxy " + proxy.address();
+        observer.onProblem("relay %s: %s".formatted(place, ErrorText.of(e)));
+      }
+      found.addAll(current.known().getOrDefault(relay, List.of()));
+    }
+    replicas.keySet().retainAll(found);
+    found.forEach(this::at);
+    return List.copyOf(found);
+  }
+
+  private List<Replica> lookUp(HostPort relay, @Nullable HttpProxy proxy)
+      throws UnknownHostException {
+    HostPort target = proxy == null ? relay : proxy.address();
+    return resolver.resolve(target.host()).stream()
+        .map(address -> new Replica(relay, new InetSocketAddress(address, target.port()), proxy))
+        .toList();
+  }
+
+  // ---- reachability
+
+  public Reachability at(Replica replica) {
+    return replicas.computeIfAbsent(replica, added -> new Reachability(added.peer(), observer));
+  }
+
+  /// See [Reachability#reportNews].
+  public void reportNews() {
+    replicas.values().forEach(Reachability::reportNews);
+  }
+
+  public List<PeerStatus> status() {
+    return replicas.values().stream()
+        .map(Reachability::status)
+        .sorted(Comparator.comparing(status -> status.peer().toString()))
+        .toList();
+  }
+
+  // ---- links
+
+  /// The relay to which a link leads.
+  static Peer of(Channel link) {
+    return link.attr(LEADS_TO).get().peer();
+  }
+
+  /// The number of links to each relay.
+  public static SortedMap<Peer, Integer> count(Collection<Channel> links) {
+    SortedMap<Peer, Integer> counts = new TreeMap<>(Comparator.comparing(Peer::toString));
+    links.forEach(link -> counts.merge(of(link), 1, Integer::sum));
+    return counts;
+  }
+}

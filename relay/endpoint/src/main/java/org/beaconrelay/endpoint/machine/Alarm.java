@@ -1,0 +1,47 @@
+package org.beaconrelay.endpoint.machine;
+
+import java.time.Duration;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// The next deadline of a state machine. When it rings, the machine does what is due, and says its
+/// next deadline again.
+///
+/// **Thread:** its loop.
+public final class Alarm {
+  public static final long NEVER = Long.MAX_VALUE;
+
+  private final Loop loop;
+  private final LongConsumer onTime;
+  private long deadlineMs = NEVER;
+  private Loop.@Nullable Scheduled scheduled;
+
+  /// @param onTime gets the time of [Loop#nowMs]
+  public Alarm(Loop loop, LongConsumer onTime) {
+    this.loop = loop;
+    this.onTime = onTime;
+  }
+
+  /// Rings at this time, unless it rings earlier.
+  public void ringBy(long ms) {
+    if (ms < deadlineMs) {
+      cancel();
+      deadlineMs = ms;
+      scheduled = loop.schedule(Duration.ofMillis(Math.max(0, ms - loop.nowMs())), this::ring);
+    }
+  }
+
+  public void cancel() {
+    if (scheduled != null) {
+      scheduled.cancel();
+    }
+    scheduled = null;
+    deadlineMs = NEVER;
+  }
+
+  private void ring() {
+    scheduled = null;
+    deadlineMs = NEVER;
+    onTime.accept(loop.nowMs());
+  }
+}

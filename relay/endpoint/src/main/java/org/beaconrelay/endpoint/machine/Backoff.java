@@ -1,0 +1,67 @@
+package org.beaconrelay.endpoint.machine;
+
+import java.time.Duration;
+import java.util.random.RandomGenerator;
+import org.beaconrelay.client.RejectedException;
+import org.beaconrelay.protocol.RejectReason;
+
+/// The delay before the next attempt. It doubles with every failure up to a limit, with random
+/// jitter, so that the endpoints of a relay that was down do not all reconnect at once.
+///
+/// **Thread:** confined to one at a time.
+public final class Backoff {
+  static final Duration FIRST = Duration.ofMillis(100);
+
+  /// Short, so that endpoints find a restarted relay within about a second.
+  static final Duration MAX = Duration.ofSeconds(1);
+
+  /// The delay after a rejection that will not change until an operator changes something.
+  static final Duration AFTER_FINAL_REJECTION = Duration.ofMinutes(1);
+
+  /// The maximum delay that a relay can request.
+  static final Duration MAX_REQUESTED = Duration.ofMinutes(5);
+
+  private final RandomGenerator random;
+  private Duration next = FIRST;
+
+  public Backoff(RandomGenerator random) {
+    this.random = random;
+  }
+
+  /// Returns the delay after a failed attempt.
+  ///
+  /// @param lasted duration of the attempt; after a long one the delay starts again at its minimum
+  /// @return the delay, half of which is random
+  public Duration afterFailure(Duration lasted) {
+    if (lasted.compareTo(MAX) > 0) {
+      next = FIRST;
+    }
+    long halfMs = next.toMillis() / 2;
+    next = min(next.multipliedBy(2), MAX);
+    return Duration.ofMillis(halfMs + random.nextLong(halfMs + 1));
+  }
+
+  /// Resets the delay after a successful attempt.
+  public void afterSuccess() {
+    next = FIRST;
+  }
+
+  /// Returns the delay after a rejection.
+  ///
+  /// @return the time that the relay requested, within limits, plus up to half of it at random. The
+  ///   first attempt after DRAINING comes sooner.
+  public Duration afterRejection(RejectedException rejected) {
+    if (rejected.reason() == RejectReason.DRAINING && next.equals(FIRST)) {
+      return afterFailure(Duration.ZERO); // the same address can lead to the next relay at once
+    }
+    Duration asked =
+        rejected.retryAfterS() == 0
+            ? AFTER_FINAL_REJECTION
+            : min(Duration.ofSeconds(rejected.retryAfterS()), MAX_REQUESTED);
+    return asked.plusMillis(random.nextLong(asked.toMillis() / 2 + 1));
+  }
+
+  private static Duration min(Duration one, Duration other) {
+    return one.compareTo(other) < 0 ? one : other;
+  }
+}

@@ -1,0 +1,30 @@
+package org.beaconrelay.endpoint.machine;
+
+/// Where state machines report to the operator.
+///
+/// **Thread:** any.
+public interface Events {
+  /// @param problem what failed and why, in one line
+  void onProblem(String problem);
+
+  /// A connection of a caller has begun.
+  void onOpened();
+
+  void onRefused(CallerRefusal reason);
+
+  /// A broker has reset a caller, because there is no connection to the service.
+  default void onClosed(CallerRefusal reason, String why) {
+    onRefused(reason);
+    onProblem("closed a connection: " + why);
+  }
+
+  void onReset(ResetReason reason);
+
+  /// A tunnel was lost while it carried connections. They have not begun to move yet.
+  ///
+  /// @param loop that of the tunnel
+  void onTunnelLost(Loop loop, Route route, String why);
+
+  /// Counts the connections that continue in another tunnel.
+  Moves moves();
+}

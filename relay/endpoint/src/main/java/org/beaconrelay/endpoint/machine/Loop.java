@@ -1,0 +1,28 @@
+package org.beaconrelay.endpoint.machine;
+
+import java.time.Duration;
+
+/// An event loop, as the state machines on it see it. Machines on different loops share nothing but
+/// messages and counters.
+///
+/// **Thread:** any.
+public interface Loop {
+  /// A task that has not run yet.
+  interface Scheduled {
+    void cancel();
+  }
+
+  /// The time by a clock that never goes back. All loops of a process have the same.
+  long nowMs();
+
+  /// The time since 1970, for certificates. It can jump.
+  long wallMs();
+
+  /// How long this loop has worked instead of waiting. Call it on the loop.
+  long busyMs();
+
+  /// Runs a task after the current one. The tasks of one sender keep their order.
+  void execute(Runnable task);
+
+  Scheduled schedule(Duration delay, Runnable task);
+}

@@ -1,0 +1,106 @@
+package org.beaconrelay.endpoint.net;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.ChannelOutputShutdownException;
+import io.netty.channel.unix.Errors;
+import io.netty.channel.unix.IntegerUnixChannelOption;
+import java.io.IOException;
+import org.beaconrelay.endpoint.machine.Events;
+import org.beaconrelay.endpoint.machine.ResetReason;
+import org.beaconrelay.endpoint.session.LocalSocket;
+
+/// Passes the events of a caller's or service's channel to its [LocalSocket].
+///
+/// The channel needs `ALLOW_HALF_CLOSURE`, and `AUTO_CLOSE` off: a service may answer and close
+/// before it has read everything, and the answer must still arrive.
+///
+/// **Thread:** the event loop of its channel.
+public final class LocalSocketHandler extends ChannelInboundHandlerAdapter {
+  /// SOL_SOCKET and SO_ERROR of socket(7). Reading it clears the error.
+  private static final ChannelOption<Integer> SO_ERROR =
+      new IntegerUnixChannelOption("SO_ERROR", 1, 4);
+
+  private final LocalSocket local;
+
+  private LocalSocketHandler(LocalSocket local) {
+    this.local = local;
+  }
+
+  /// Adds a handler to a channel, which does not read until it has a connection.
+  ///
+  /// @param loop with which the channel is registered, now or next
+  public static LocalSocket addTo(Channel channel, EventLoop loop, Events events) {
+    LocalSocket local = new LocalSocket(new ChannelSocket(channel, loop), events);
+    channel.config().setRecvByteBufAllocator(new Headroom(local::creditBytes));
+    channel.pipeline().addLast(new LocalSocketHandler(local));
+    return local;
+  }
+
+  /// The socket whose handler was added to a channel.
+  public static LocalSocket of(Channel channel) {
+    return channel.pipeline().get(LocalSocketHandler.class).local;
+  }
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext context) {
+    // Not channelInactive, which can get lost during a move.
+    local.socket().whenClosed(local::onClosed);
+  }
+
+  @Override
+  public void channelActive(ChannelHandlerContext context) {
+    context.channel().flush();
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object message) {
+    local.onData((ByteBuf) message);
+  }
+
+  @Override
+  public void channelReadComplete(ChannelHandlerContext context) {
+    local.onReadComplete();
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    if (event == ChannelInputShutdownEvent.INSTANCE) {
+      local.onInputEnd();
+    }
+  }
+
+  @Override
+  public void channelWritabilityChanged(ChannelHandlerContext context) {
+    local.onWritabilityChanged();
+  }
+
+  /// A read or a write has failed. tcp(7): EPIPE means that the FIN arrived before the reset.
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable problem) {
+    if (!(problem instanceof IOException)) {
+      local.reset(ResetReason.OUT_OF_MEMORY); // data can be lost
+      context.fireExceptionCaught(problem);
+      return;
+    }
+    Throwable cause =
+        problem instanceof ChannelOutputShutdownException ? problem.getCause() : problem;
+    local.onBroken(
+        !(cause instanceof Errors.NativeIoException error
+            && error.expectedErr() == Errors.ERRNO_EPIPE_NEGATIVE));
+  }
+
+  /// The socket has an error while it is not read. EPIPE alone changes nothing: all data has
+  /// arrived, and a host that has forgotten a closed socket answers keepalive probes with a reset.
+  void onPendingError(Channel channel) {
+    int error = channel.config().getOption(SO_ERROR);
+    if (error != 0 && -error != Errors.ERRNO_EPIPE_NEGATIVE) {
+      local.onBroken(true);
+    }
+  }
+}

@@ -1,0 +1,88 @@
+package org.beaconrelay.endpoint.net;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.channel.unix.RawUnixChannelOption;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
+import org.beaconrelay.protocol.SilentPeer;
+import org.jspecify.annotations.Nullable;
+
+/// Resets a TCP connection whose peer has died while data waits for it. A slow peer is left alone:
+/// see [SilentPeer]. While nothing waits, the kernel's keepalive finds dead peers.
+///
+/// **Thread:** the event loop of its channel, which can change.
+final class SilenceHandler extends ChannelOutboundHandlerAdapter {
+  private static final long LIMIT_MS = 60_000;
+
+  /// IPPROTO_TCP and TCP_INFO of tcp(7).
+  private static final RawUnixChannelOption TCP_INFO =
+      new RawUnixChannelOption("TCP_INFO", 6, 11, SilentPeer.INFO_BYTES);
+
+  private @Nullable SilentPeer peer;
+  private boolean checking;
+
+  @Override
+  public void flush(ChannelHandlerContext context) {
+    context.flush();
+    if (!checking) {
+      checking = true;
+      schedule(context);
+    }
+  }
+
+  private void schedule(ChannelHandlerContext context) {
+    context
+        .channel()
+        .eventLoop()
+        .schedule(
+            // The channel may have moved meanwhile.
+            () -> context.channel().eventLoop().execute(() -> check(context)),
+            SilentPeer.intervalMs(LIMIT_MS),
+            TimeUnit.MILLISECONDS);
+  }
+
+  private void check(ChannelHandlerContext context) {
+    if (!context.channel().isActive()) {
+      return;
+    }
+    ByteBuffer info = context.channel().config().getOption(TCP_INFO);
+    if (!SilentPeer.hasUnanswered(info)) {
+      checking = false;
+      removeTimeout(context);
+      return;
+    }
+    if (peer == null) {
+      peer = new SilentPeer(LIMIT_MS);
+    }
+    setTimeout(context, peer.check(info, TimeUnit.NANOSECONDS.toMillis(System.nanoTime())));
+    if (peer.isDead()) {
+      context.fireExceptionCaught(
+          new SocketTimeoutException("no answer for %d s".formatted(LIMIT_MS / 1_000)));
+      Resets.reset(context.channel());
+    } else {
+      schedule(context);
+    }
+  }
+
+  /// The kernel still delivers what waits for a slow peer.
+  @Override
+  public void close(ChannelHandlerContext context, ChannelPromise promise) {
+    removeTimeout(context);
+    context.close(promise);
+  }
+
+  private void removeTimeout(ChannelHandlerContext context) {
+    if (peer != null) {
+      peer = null;
+      setTimeout(context, 0);
+    }
+  }
+
+  private static void setTimeout(ChannelHandlerContext context, int timeoutMs) {
+    context.channel().config().setOption(EpollChannelOption.TCP_USER_TIMEOUT, timeoutMs);
+  }
+}

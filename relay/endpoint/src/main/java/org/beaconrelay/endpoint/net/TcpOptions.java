@@ -1,0 +1,66 @@
+package org.beaconrelay.endpoint.net;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.channel.epoll.EpollSocketChannel;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/// The options of all connections of an endpoint. Keepalive and [SilenceHandler] find dead peers.
+/// Half-closing is left to the handlers. A failed write does not close a connection, which may
+/// still have data to read.
+public final class TcpOptions {
+  private static final int KEEPALIVE_IDLE_S = 30;
+  private static final int KEEPALIVE_INTERVAL_S = 10;
+  private static final int KEEPALIVE_COUNT = 3;
+
+  /// What all connections together may keep for readers that stand still. The first ones get more
+  /// than their part, so it can be exceeded, but not by much.
+  private static final int SEND_BUFFERS_BYTES = 24 << 20;
+
+  /// With Netty's default of 64 KiB, a connection would stop and start reading for each read.
+  private static final int MAX_SEND_BUFFER_BYTES = 192 << 10;
+
+  private static final int MIN_SEND_BUFFER_BYTES = 16 << 10;
+
+  private static final AtomicInteger OPEN = new AtomicInteger();
+
+  private TcpOptions() {}
+
+  public static void apply(Channel channel) {
+    channel.config().setAllocator(Buffers.ALLOCATOR);
+    channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+    channel.config().setOption(ChannelOption.AUTO_CLOSE, false);
+    channel.config().setOption(ChannelOption.WRITE_BUFFER_WATER_MARK, newSendBuffer(channel));
+    if (channel instanceof EpollSocketChannel) { // not a Unix domain socket
+      channel.config().setOption(ChannelOption.TCP_NODELAY, true);
+      channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
+      channel.config().setOption(EpollChannelOption.TCP_KEEPCNT, KEEPALIVE_COUNT);
+      probe(channel);
+      channel.pipeline().addFirst(new SilenceHandler());
+    }
+  }
+
+  /// Notices a dead peer within a minute.
+  public static void probe(Channel channel) {
+    probe(channel, KEEPALIVE_IDLE_S, KEEPALIVE_INTERVAL_S);
+  }
+
+  /// Notices a dead peer within ten seconds.
+  public static void probeOften(Channel channel) {
+    probe(channel, 4, 2);
+  }
+
+  private static void probe(Channel channel, int idleS, int intervalS) {
+    channel.config().setOption(EpollChannelOption.TCP_KEEPIDLE, idleS);
+    channel.config().setOption(EpollChannelOption.TCP_KEEPINTVL, intervalS);
+  }
+
+  private static WriteBufferWaterMark newSendBuffer(Channel channel) {
+    channel.closeFuture().addListener(_ -> OPEN.decrementAndGet());
+    int part = SEND_BUFFERS_BYTES / OPEN.incrementAndGet();
+    int bytes = Math.clamp(part, MIN_SEND_BUFFER_BYTES, MAX_SEND_BUFFER_BYTES);
+    return new WriteBufferWaterMark(bytes / 3, bytes);
+  }
+}

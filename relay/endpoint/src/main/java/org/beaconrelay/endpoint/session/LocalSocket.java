@@ -1,0 +1,376 @@
+package org.beaconrelay.endpoint.session;
+
+import io.netty.buffer.ByteBuf;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.beaconrelay.endpoint.machine.Events;
+import org.beaconrelay.endpoint.machine.ResetReason;
+import org.beaconrelay.endpoint.machine.Socket;
+import org.beaconrelay.endpoint.machine.Timeouts;
+import org.jspecify.annotations.Nullable;
+
+/// The connection outside the tunnel: from a caller to the broker, or from the bridge to the
+/// service. It forwards data, FIN and reset unchanged in both directions. Until the peer's FIN has
+/// arrived, every way to close the socket sends a reset, also the death of the process.
+///
+/// **Thread:** the loop of its socket, which is also the tunnel's.
+public final class LocalSocket {
+  /// The credit of a socket that may be read without limit.
+  public static final int UNLIMITED = Integer.MAX_VALUE;
+
+  /// The direction to the socket.
+  private enum Output {
+    OPEN,
+    /// The peer has sent everything, and the last data is being written.
+    ENDING,
+    /// The FIN was sent.
+    SHUT
+  }
+
+  /// What has happened last on the socket.
+  private enum Latest {
+    NOTHING,
+    READ,
+    WRITTEN
+  }
+
+  /// The connection that the socket belongs to.
+  public interface Peer {
+    /// @param data all bytes in front of its reader index are headroom; released by this method
+    void sendData(ByteBuf data);
+
+    void sendEnd();
+
+    void sendReset();
+
+    /// How many bytes of the socket may be read at the moment.
+    int creditBytes();
+
+    /// @param writable whether the socket can take more data
+    void onWritable(boolean writable);
+
+    void flushTunnel();
+
+    /// False while the connection waits for another tunnel.
+    default boolean hasPath() {
+      return true;
+    }
+  }
+
+  private final Socket socket;
+  private final Events events;
+  private final Queue<ByteBuf> early = new ArrayDeque<>(0);
+  private @Nullable Peer peer;
+  private boolean inputEnded;
+  private Output output = Output.OPEN;
+  private boolean outputBroken;
+  private boolean wasReset;
+  private boolean closesAfterAnswer;
+  private Latest latest = Latest.NOTHING;
+  private boolean expectsReset;
+  private long reads;
+  private long writes;
+
+  /// The socket is not read until [#attach].
+  public LocalSocket(Socket socket, Events events) {
+    this.socket = socket;
+    this.events = events;
+    socket.setReading(false);
+    socket.setResetOnClose(true);
+  }
+
+  public Socket socket() {
+    return socket;
+  }
+
+  /// Connects it to a connection, and starts reading.
+  public void attach(Peer to) {
+    peer = to;
+    for (ByteBuf data = early.poll(); data != null; data = early.poll()) {
+      to.sendData(data);
+    }
+    if (wasReset) {
+      to.sendReset();
+    } else if (inputEnded) {
+      to.sendEnd();
+    } else {
+      setCredit(to.creditBytes());
+    }
+  }
+
+  /// The connection is over, or its tunnel has ended.
+  public void detach() {
+    peer = null;
+  }
+
+  /// Takes back data that a tunnel has not delivered. The next one gets it.
+  public void takeBack(Queue<ByteBuf> data) {
+    early.addAll(data);
+    data.clear();
+    if (!socket.isOpen()) {
+      releaseEarly();
+    }
+  }
+
+  private void releaseEarly() {
+    early.forEach(ByteBuf::release);
+    early.clear();
+  }
+
+  // ---- from the socket to the tunnel
+
+  /// How many bytes the next read may have.
+  public int creditBytes() {
+    return peer == null || inputEnded ? UNLIMITED : peer.creditBytes();
+  }
+
+  /// Reads from the socket, or stops that if there is no credit.
+  public void setCredit(int bytes) {
+    socket.setReading(bytes > 0);
+  }
+
+  /// @param data see [Peer#sendData]
+  public void onData(ByteBuf data) {
+    if (inputEnded) {
+      data.release();
+    } else if (peer == null) {
+      early.add(data); // Netty can read once more after it was told to stop
+    } else if (closesAfterAnswer) {
+      data.release();
+      reset(ResetReason.NO_TUNNEL);
+    } else {
+      latest = Latest.READ;
+      reads++;
+      peer.sendData(data);
+    }
+  }
+
+  /// No more data is there at the moment.
+  public void onReadComplete() {
+    if (peer != null) {
+      peer.flushTunnel();
+    }
+  }
+
+  /// A read has found the end of the stream. That also happens after a reset.
+  public void onInputEnd() {
+    endInput(!wasReset);
+  }
+
+  public void onClosed() {
+    releaseEarly();
+    if (inputEnded && output == Output.OPEN && peer != null) {
+      peer.sendReset(); // nothing takes what the peer still sends
+    }
+    endInput(false);
+  }
+
+  private void endInput(boolean isComplete) {
+    Peer to = peer;
+    if (inputEnded) {
+      return;
+    }
+    inputEnded = true;
+    if (!isComplete) {
+      resetBoth();
+    } else if (to != null) {
+      to.sendEnd();
+      if (outputBroken) {
+        closeBroken(to);
+      } else {
+        to.flushTunnel();
+        closeIfEnded();
+      }
+    }
+  }
+
+  /// The socket takes nothing any more. What it has received is passed on while the peer takes it.
+  ///
+  /// @param isReset false if the FIN arrived before the reset, so that the unread data is complete
+  public void onBroken(boolean isReset) {
+    boolean isFirst = !outputBroken;
+    outputBroken = true;
+    wasReset |= isReset;
+    if (peer == null) {
+      endInput(false);
+    } else if (inputEnded) {
+      closeBroken(peer);
+    } else if (isFirst) {
+      long timeoutMs = isReset ? Timeouts.LAST_DATA_MS : Timeouts.COMPLETE_DATA_MS;
+      afterSilence(timeoutMs, () -> reads, peer::hasPath, this::resetBoth);
+    }
+  }
+
+  /// Closes a socket that has sent everything, but takes nothing any more.
+  private void closeBroken(Peer to) {
+    to.sendReset(); // what the peer still sends cannot be delivered
+    to.flushTunnel();
+    socket.close();
+  }
+
+  // ---- from the tunnel to the socket
+
+  public void onWritabilityChanged() {
+    if (peer != null) {
+      peer.onWritable(canTakeMore());
+    }
+  }
+
+  /// Whether the tunnel may be read. After the peer's last byte it always may: frames for other
+  /// purposes follow, and a socket that has sent its FIN is never writable.
+  public boolean canTakeMore() {
+    return output != Output.OPEN || socket.isWritable();
+  }
+
+  /// @param data released by this method
+  public void write(ByteBuf data) {
+    latest = Latest.WRITTEN;
+    writes++;
+    if (outputBroken) {
+      data.release();
+    } else {
+      socket.write(data);
+    }
+  }
+
+  public void flush() {
+    socket.flush();
+  }
+
+  /// The peer has sent everything.
+  public void end() {
+    output = Output.ENDING;
+    socket.whenWritten(
+        () -> {
+          output = Output.SHUT;
+          socket.setResetOnClose(false);
+          socket.shutdownOutput();
+          closeIfEnded();
+        });
+  }
+
+  private void closeIfEnded() {
+    if (inputEnded && output == Output.SHUT) {
+      socket.close();
+    }
+  }
+
+  // ---- resets
+
+  /// The peer aborts the connection. If it had already sent everything, the socket gets time to
+  /// read that, because a reset would destroy it.
+  public void abort() {
+    inputEnded = true; // what the socket still sends is discarded
+    if (output != Output.OPEN) {
+      setCredit(UNLIMITED);
+    } else {
+      socket.whenWritten(() -> resetWhenSent(1));
+    }
+    afterSilence(Timeouts.LAST_DATA_MS, this::outputProgress, () -> true, socket::close);
+  }
+
+  /// The same, because of this endpoint.
+  public void abort(ResetReason reason) {
+    count(reason);
+    abort();
+  }
+
+  /// A reset discards the kernel's send queue.
+  private void resetWhenSent(long pauseMs) {
+    if (socket.kernelBytes() == 0) {
+      socket.reset();
+    } else {
+      later(pauseMs, () -> resetWhenSent(Math.min(2 * pauseMs, Timeouts.ANSWER_PAUSE_MS)));
+    }
+  }
+
+  /// A number that changes whenever the other end of the socket takes data.
+  private long outputProgress() {
+    return (writes << Integer.SIZE) + socket.pendingBytes() + socket.kernelBytes();
+  }
+
+  /// The peer has aborted the connection, but data still waits. The socket gets that only while it
+  /// keeps reading. Idempotent.
+  void expectReset() {
+    if (!expectsReset) {
+      expectsReset = true;
+      afterSilence(Timeouts.LAST_DATA_MS, this::outputProgress, () -> true, this::resetBoth);
+    }
+  }
+
+  /// Closes the connection after the current answer, because data from the caller no longer reaches
+  /// the service. The caller is reset when the answer has ended, or as soon as it sends something,
+  /// so that it can try again.
+  public void closeAfterAnswer() {
+    closesAfterAnswer = true;
+    afterSilence(
+        Timeouts.ANSWER_PAUSE_MS,
+        this::transfers,
+        () -> latest == Latest.WRITTEN,
+        () -> reset(ResetReason.NO_TUNNEL));
+  }
+
+  /// Resets the connection when it has been quiet for so long, unless data waits or the socket has
+  /// sent its FIN.
+  public void resetWhenQuiet(Duration time) {
+    afterSilence(time.toMillis(), this::transfers, this::isIdle, () -> reset(ResetReason.STOPPED));
+  }
+
+  private long transfers() {
+    return reads + writes;
+  }
+
+  private boolean isIdle() {
+    return !inputEnded
+        && output != Output.ENDING
+        && socket.isReading()
+        && socket.pendingBytes() + socket.kernelBytes() == 0;
+  }
+
+  /// Resets the socket and the connection at once, because of this endpoint. Idempotent.
+  public void reset(ResetReason reason) {
+    count(reason);
+    resetBoth();
+  }
+
+  private void count(ResetReason reason) {
+    if (socket.isOpen()) {
+      events.onReset(reason);
+    }
+  }
+
+  private void resetBoth() {
+    wasReset = true;
+    inputEnded = true;
+    if (peer != null) {
+      peer.sendReset();
+    }
+    socket.reset();
+  }
+
+  /// Runs `action` after the first interval without progress in which `condition` holds, unless the
+  /// socket closes before.
+  private void afterSilence(
+      long intervalMs, LongSupplier progress, BooleanSupplier condition, Runnable action) {
+    if (!socket.isOpen()) {
+      return;
+    }
+    long before = progress.getAsLong();
+    later(
+        intervalMs,
+        () -> {
+          if (socket.isOpen() && progress.getAsLong() == before && condition.getAsBoolean()) {
+            action.run();
+          } else {
+            afterSilence(intervalMs, progress, condition, action);
+          }
+        });
+  }
+
+  private void later(long delayMs, Runnable task) {
+    socket.loop().schedule(Duration.ofMillis(delayMs), () -> socket.execute(task));
+  }
+}

@@ -1,0 +1,19 @@
+package org.beaconrelay.endpoint.session;
+
+/// The frame that begins a connection, or continues it in another tunnel.
+///
+/// @param attempt 1 for a new connection, then one more for each tunnel that carries it
+/// @param received how much the broker has received
+/// @param limit how far the bridge may send
+/// @param oldest the smallest number of a connection that is open
+/// @param aborted whether the caller has gone, so that nothing must be started
+/// @param request what the bridge needs to start it
+@SuppressWarnings("ArrayRecordComponent") // nobody compares them
+public record Open(
+    int number,
+    int attempt,
+    long received,
+    long limit,
+    int oldest,
+    boolean aborted,
+    byte[] request) {}

@@ -1,0 +1,167 @@
+package org.beaconrelay.endpoint.session;
+
+import static java.util.Objects.requireNonNull;
+
+import io.netty.buffer.ByteBuf;
+import org.jspecify.annotations.Nullable;
+
+/// The direction of a connection from the peer to its socket: `taken <= received <= limit`.
+///
+/// **Thread:** the loop of its session.
+final class ReceiveStream {
+  /// CONFIRM is sent after this many bytes at the latest, because the sender has to keep them.
+  private static final int CONFIRM_BYTES = 1 << 18;
+
+  private final ReceiveBuffer buffer;
+  private final ReceiveWindow window;
+  private long received;
+
+  /// How far the socket has got the data.
+  private long taken;
+
+  /// The value of `received` that the peer was sent last.
+  private long confirmed;
+
+  private @Nullable EndKind end;
+  private int reason;
+
+  /// Whether a reset has followed an END that the socket has not got yet.
+  private boolean hasSkippedEnd;
+
+  private boolean discardsInput;
+
+  ReceiveStream(PeerBudget budget, long firstOffset, long nowMs) {
+    this.buffer = new ReceiveBuffer(budget);
+    this.window = new ReceiveWindow(budget, firstOffset, nowMs);
+    received = firstOffset;
+    taken = firstOffset;
+    confirmed = firstOffset;
+  }
+
+  long received() {
+    return received;
+  }
+
+  /// @param data released when the socket has taken it
+  /// @param isTakenAtOnce whether the socket takes data at the moment
+  void receive(int number, ByteBuf data, boolean isTakenAtOnce) throws ProtocolException {
+    int length = data.readableBytes();
+    if (end != null || received + length > window.limit()) {
+      data.release();
+      throw new ProtocolException(
+          end == null
+              ? "the peer sent more than it was allowed to"
+              : "the peer sent data behind the end of connection " + number);
+    }
+    if (discardsInput) {
+      taken += length;
+      data.release();
+    } else {
+      buffer.add(data, isTakenAtOnce);
+    }
+    received += length; // last, so that the peer sends again what could not be stored
+  }
+
+  void receiveEnd(int number, EndKind kind, int why) throws ProtocolException {
+    if (end != null && (end.aborts() || !kind.aborts())) {
+      throw new ProtocolException("the peer ended connection %d twice".formatted(number));
+    }
+    hasSkippedEnd = end != null && taken < received;
+    received++;
+    end = kind;
+    reason = why;
+    if (discardsInput) {
+      taken = received;
+    }
+  }
+
+  /// Gives the socket the data that it takes.
+  ///
+  /// @return whether the end is due now: [#deliverEnd] has to follow
+  boolean deliver(@Nullable SessionSocket to) {
+    if (discardsInput) {
+      return false;
+    }
+    boolean hasMore = taken < received;
+    taken += buffer.deliver(to);
+    if (to == null || !hasMore) {
+      return false;
+    }
+    to.flush();
+    if (end != null && buffer.isEmpty()) {
+      taken = received;
+      return true;
+    }
+    if (isAborted()) {
+      to.local.expectReset();
+    }
+    return false;
+  }
+
+  void deliverEnd(SessionSocket to) {
+    if (hasSkippedEnd) {
+      to.end(EndKind.END, 0);
+    }
+    to.end(requireNonNull(end), reason);
+  }
+
+  /// The socket takes nothing any more.
+  void discardInput() {
+    discardsInput = true;
+    buffer.clear();
+    taken = received;
+  }
+
+  /// Whether data waits because the socket takes no more.
+  boolean isBlocked() {
+    return !buffer.isEmpty();
+  }
+
+  /// Whether it holds data that the kernel has not taken.
+  boolean holdsMemory() {
+    return buffer.holdsMemory();
+  }
+
+  boolean hasEnd() {
+    return end != null;
+  }
+
+  boolean isAborted() {
+    return end != null && end.aborts();
+  }
+
+  boolean isEndTaken() {
+    return end != null && taken == received;
+  }
+
+  // ---- what the peer is sent
+
+  /// Returns how much was received, and records it as sent.
+  long confirm() {
+    confirmed = received;
+    return received;
+  }
+
+  /// Returns how far the peer may send, and records it as sent.
+  long advertiseLimit() {
+    return window.advertise(taken);
+  }
+
+  /// Whether the peer should know soon how much was received, or how far it may send.
+  boolean isConfirmPending() {
+    return confirmed != received || window.canAdvance(taken);
+  }
+
+  /// Adapts the window to what the socket has taken.
+  ///
+  /// @return whether the peer needs a CONFIRM now
+  boolean updateWindow(long nowMs) {
+    return window.resize(taken, !discardsInput && buffer.isEmpty(), nowMs)
+        || received - confirmed >= CONFIRM_BYTES;
+  }
+
+  void close() {
+    buffer.clear();
+    window.close();
+  }
+}

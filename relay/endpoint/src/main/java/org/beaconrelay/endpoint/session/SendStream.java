@@ -1,0 +1,168 @@
+package org.beaconrelay.endpoint.session;
+
+import static java.util.Objects.requireNonNull;
+
+import io.netty.buffer.ByteBuf;
+import org.jspecify.annotations.Nullable;
+
+/// The direction of a connection from its socket to the peer. An offset is the number of bytes
+/// before a position: `confirmed <= sent <= highestSent <= written`.
+///
+/// **Thread:** the loop of its session.
+final class SendStream {
+  /// What waits for its turn while the tunnel is slow, of all connections together.
+  private static final int UNSENT_BYTES = 1 << 23;
+
+  private static final int MIN_UNSENT_BYTES = 1 << 13;
+  private static final int MAX_UNSENT_BYTES = 1 << 19;
+
+  /// A socket is not read for less, because the peer soon allows more.
+  private static final int MIN_READ_BYTES = 1 << 10;
+
+  private final PeerBudget budget;
+  private final SendBuffer buffer;
+  private long confirmed;
+
+  /// Goes back to `confirmed` when the connection changes its tunnel.
+  private long sent;
+
+  private long highestSent;
+  private long written;
+
+  /// How far the peer allows it to send.
+  private long limit;
+
+  /// The offset after the first END or RESET. The peer must confirm up to here.
+  private long finalOffset;
+
+  private @Nullable EndKind end;
+  private int reason;
+
+  SendStream(PeerBudget budget, long firstOffset) {
+    this.budget = budget;
+    this.buffer = new SendBuffer(budget);
+    confirmed = firstOffset;
+    sent = firstOffset;
+    highestSent = firstOffset;
+    written = firstOffset;
+    limit = firstOffset + ReceiveWindow.FIRST_BYTES;
+  }
+
+  /// How many bytes the socket may give at the moment.
+  int creditBytes() {
+    if (end != null) {
+      return 0;
+    }
+    int most = Math.clamp(budget.partOf(UNSENT_BYTES), MIN_UNSENT_BYTES, MAX_UNSENT_BYTES);
+    long room = Math.min(Math.min(limit - written, most - unsentBytes()), buffer.roomBytes());
+    return room < MIN_READ_BYTES ? 0 : (int) room;
+  }
+
+  /// @param data released when the peer has confirmed it
+  void write(ByteBuf data) {
+    if (end == null) {
+      int length = data.readableBytes();
+      buffer.add(data);
+      written += length; // last, because an allocation can fail
+    } else {
+      data.release();
+    }
+  }
+
+  /// Ends this direction, once. But a reset can follow an END while the peer is still sending,
+  /// which would go on sending to nobody.
+  ///
+  /// @param why of [EndKind#REFUSED], else 0
+  void finish(EndKind kind, int why, boolean peerHasEnded) {
+    if (end == null) {
+      finalOffset = written + 1;
+    } else if (end.aborts() || !kind.aborts() || peerHasEnded) {
+      return;
+    }
+    end = kind;
+    reason = why;
+    written++;
+  }
+
+  boolean hasToSend() {
+    return sendableBytes() > 0 || (end != null && sent >= finalOffset - 1 && sent < written);
+  }
+
+  long unsentBytes() {
+    return written - sent;
+  }
+
+  private long sendableBytes() {
+    return Math.min(end == null ? written : finalOffset - 1, limit) - sent;
+  }
+
+  /// Sends the next frame. There must be one.
+  ///
+  /// @param received what the frame confirms of the other direction
+  /// @return how many bytes of data it has
+  int send(TunnelOutput output, int number, long received, int atMostBytes) {
+    long from = sent;
+    int length = 0;
+    if (sendableBytes() <= 0) {
+      sent++;
+      output.end(
+          number, from, received, sent < written ? EndKind.END : requireNonNull(end), reason);
+    } else {
+      length =
+          buffer.send(output, number, from, received, (int) Math.min(sendableBytes(), atMostBytes));
+      sent += length;
+    }
+    highestSent = Math.max(highestSent, sent);
+    return length;
+  }
+
+  /// The peer has received up to this offset.
+  void confirm(long offset) throws ProtocolException {
+    if (offset > highestSent) {
+      throw new ProtocolException("the peer confirmed more than it was sent");
+    }
+    if (offset > confirmed) {
+      buffer.discard(offset - confirmed);
+      confirmed = offset;
+    }
+    sent = Math.max(sent, confirmed);
+  }
+
+  /// The same with the low 32 bits of the offset.
+  void confirmLowBits(int offset) throws ProtocolException {
+    confirm(confirmed + (offset - (int) confirmed));
+  }
+
+  void raiseLimit(long offset) {
+    limit = Math.max(limit, offset);
+  }
+
+  /// Sends again what the peer has not confirmed, in another tunnel.
+  void rewind() {
+    buffer.rewind();
+    sent = confirmed;
+  }
+
+  long written() {
+    return written;
+  }
+
+  boolean isAborted() {
+    return end != null && end.aborts();
+  }
+
+  boolean hasSentEnd() {
+    return end != null && highestSent >= finalOffset;
+  }
+
+  boolean isEndConfirmed() {
+    return end != null && confirmed >= finalOffset;
+  }
+
+  /// Releases all data, as if the peer had confirmed it.
+  void discard() {
+    buffer.discard(Long.MAX_VALUE);
+    sent = written;
+    confirmed = written;
+  }
+}

@@ -1,0 +1,108 @@
+package org.beaconrelay.endpoint.session;
+
+import io.netty.buffer.ByteBuf;
+
+/// Joins the socket of a caller or a service with its connection in a session.
+///
+/// **Thread:** the loop of the session, which is also that of the socket.
+final class SessionSocket implements LocalSocket.Peer {
+  /// What all sockets together may get at once.
+  private static final int WRITE_BYTES = 8 << 20;
+
+  private static final int MAX_WRITE_BYTES = 1 << 16;
+
+  final LocalSocket local;
+  private final Session session;
+  private final Connection connection;
+  private boolean isFlushDue;
+
+  SessionSocket(Session session, Connection connection, LocalSocket local) {
+    this.session = session;
+    this.connection = connection;
+    this.local = local;
+    // It asks for more when the kernel has taken everything. What has to wait stays in the session,
+    // which counts it.
+    local.socket().setWaterMarks(1, 1);
+  }
+
+  // ---- from the session to the socket
+
+  /// After a `false`, [Session#onWritable] is called.
+  boolean canTakeMore() {
+    return local.canTakeMore()
+        || pendingBytes() < Math.min(MAX_WRITE_BYTES, session.budget.partOf(WRITE_BYTES));
+  }
+
+  long pendingBytes() {
+    return local.socket().pendingBytes();
+  }
+
+  /// Writes to the socket at the end of this turn of the loop, because more can follow from the
+  /// same TLS records.
+  void flush() {
+    if (!isFlushDue) {
+      isFlushDue = true;
+      session.loop.execute(
+          () -> {
+            isFlushDue = false;
+            local.flush();
+          });
+    }
+  }
+
+  /// The peer has ended its direction, after all that was written.
+  ///
+  /// @param reason of [EndKind#REFUSED], else 0
+  void end(EndKind kind, int reason) {
+    if (kind == EndKind.END) {
+      local.end();
+      return;
+    }
+    if (kind == EndKind.REFUSED) {
+      RefuseReason refusal = RefuseReason.orUnknown(reason);
+      session.events.onClosed(refusal.countedAs(), refusal.text());
+    }
+    local.abort();
+  }
+
+  // ---- from the socket to the session
+
+  @Override
+  public void sendData(ByteBuf data) {
+    session.onData(connection, data);
+  }
+
+  @Override
+  public void sendEnd() {
+    session.onInputEnd(connection);
+  }
+
+  @Override
+  public void sendReset() {
+    session.onReset(connection);
+    flushTunnel();
+  }
+
+  @Override
+  public int creditBytes() {
+    return connection.sending.creditBytes();
+  }
+
+  @Override
+  public void onWritable(boolean writable) {
+    if (writable) {
+      session.onWritable(connection);
+      flushTunnel();
+    }
+  }
+
+  @Override
+  public void flushTunnel() {
+    connection.flushTunnel();
+  }
+
+  @Override
+  public boolean hasPath() {
+    return connection.isAttached();
+  }
+}

@@ -1,0 +1,22 @@
+package org.beaconrelay.endpoint.status;
+
+/// Receives the events of an endpoint. No event names a caller or an info_hash.
+///
+/// **Thread:** called on several threads concurrently.
+public interface EndpointObserver {
+  /// The endpoint is ready. For a bridge: its first link waits.
+  void onReady();
+
+  /// A relay, a service or the bridge was lost, or is connected again. Or open connections have
+  /// lost their tunnel, or continue in another one. For each of these, only a few changes per
+  /// minute are reported, so all can be logged.
+  ///
+  /// @param isLost false if it can be reached
+  /// @param change what has changed, in one line
+  void onChange(boolean isLost, String change);
+
+  /// An operation failed. The endpoint continues and retries, so the same can be reported often.
+  ///
+  /// @param problem what failed and why, in one line
+  void onProblem(String problem);
+}

@@ -1,0 +1,89 @@
+package org.beaconrelay.endpoint.status;
+
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import org.beaconrelay.endpoint.machine.CallerRefusal;
+import org.beaconrelay.endpoint.machine.ResetReason;
+import org.beaconrelay.endpoint.status.PeerStatus.Peer;
+import org.beaconrelay.protocol.Role;
+import org.jspecify.annotations.Nullable;
+
+/// What an endpoint is doing, for its operator. It names no caller and no info_hash.
+///
+/// @param relays the relays: one for each address of their names
+/// @param targets what is behind the relays: the services of a bridge, or the bridge of a broker
+/// @param brokers at a bridge that issues certificates: the names of the connected brokers, with
+///   the number of their tunnels
+/// @param tunnels authenticated tunnels, in use or not
+/// @param relayTunnels the number of tunnels through each relay
+/// @param keyExchanges how they have agreed on their keys, by names of TLS, with the number of
+///   tunnels
+/// @param outages how often something was lost
+/// @param problems how often something has failed
+/// @param lastProblem null if there was none
+/// @param expiring the endpoint's certificate or its CA, whichever expires first
+public record EndpointStatus(
+    Role role,
+    List<PeerStatus> relays,
+    List<PeerStatus> targets,
+    SortedMap<String, Integer> brokers,
+    int tunnels,
+    SortedMap<Peer, Integer> relayTunnels,
+    SortedMap<String, Integer> keyExchanges,
+    Sessions sessions,
+    Connections connections,
+    long outages,
+    long problems,
+    @Nullable Problem lastProblem,
+    X509Certificate expiring) {
+  /// Connections of one session share its tunnels, and continue in another one if theirs ends.
+  ///
+  /// @param open number of sessions
+  /// @param moves how often a connection has continued in another tunnel
+  /// @param longestPauseMs how long a connection was without a tunnel before it continued
+  /// @param bufferBytes the memory that the data of connections takes
+  public record Sessions(int open, long moves, long longestPauseMs, long bufferBytes) {}
+
+  /// The connections of callers.
+  ///
+  /// @param open those that are open, or wait for a tunnel
+  /// @param waiting further ones, which wait because `open` has reached `limit`
+  /// @param opened total number of accepted connections
+  /// @param refused total number of refused connections
+  /// @param reset total number of open connections that this endpoint has reset
+  public record Connections(
+      int open,
+      int waiting,
+      int limit,
+      long opened,
+      Map<CallerRefusal, Long> refused,
+      Map<ResetReason, Long> reset) {}
+
+  /// Something that has failed.
+  public record Problem(Instant at, String text) {}
+
+  /// When the endpoint's certificate or its CA expires.
+  public Instant certificateExpires() {
+    return expiring.getNotAfter().toInstant();
+  }
+
+  /// The links of a bridge that wait for a broker.
+  public int waitingLinks() {
+    return relays.stream().mapToInt(PeerStatus::links).sum();
+  }
+
+  /// Why callers cannot reach a service now, in one sentence; empty if they can.
+  public String fault() {
+    if (tunnels == 0 && relays.stream().noneMatch(PeerStatus::isConnected)) {
+      return relays.isEmpty() ? "no relay has an address" : relays.getFirst().fault();
+    }
+    return targets.stream()
+        .filter(target -> !target.isConnected())
+        .findFirst()
+        .map(PeerStatus::fault)
+        .orElse(role == Role.BROKER && tunnels == 0 ? "no tunnel to the bridge is open" : "");
+  }
+}

@@ -1,0 +1,46 @@
+package org.beaconrelay.endpoint.status;
+
+import java.time.Instant;
+
+/// Whether a relay, the bridge or a service can be reached.
+///
+/// @param peer what it is
+/// @param state the result of the latest attempt to connect
+/// @param since when the state changed
+/// @param links links that wait at a relay, or tunnels to the bridge
+/// @param problem why the latest attempt failed, otherwise empty
+public record PeerStatus(Peer peer, State state, Instant since, int links, String problem) {
+  /// Something that an endpoint connects to.
+  ///
+  /// @param kind `relay`, `bridge` or `service`
+  /// @param name as configured, such as `relay.example.com:443`; empty for the bridge
+  /// @param address the IP address, if the name of a relay has to be resolved; otherwise empty
+  public record Peer(String kind, String name, String address) {
+    /// Name and address: `relay.example.com:443 (192.0.2.1)`.
+    public String place() {
+      return name + (address.isEmpty() ? "" : " (" + address + ")");
+    }
+
+    /// How messages name it: `relay relay.example.com:443 (192.0.2.1)`.
+    @Override
+    public String toString() {
+      return (kind + " " + place()).strip();
+    }
+  }
+
+  /// The result of the latest attempt to connect.
+  public enum State {
+    UNTRIED,
+    CONNECTED,
+    LOST
+  }
+
+  public boolean isConnected() {
+    return state == State.CONNECTED;
+  }
+
+  /// Says that there is no connection, and why.
+  public String fault() {
+    return "no connection to %s%s".formatted(peer, problem.isEmpty() ? " yet" : ": " + problem);
+  }
+}

@@ -1,0 +1,7 @@
+/// What an endpoint tells its operator: events, counters, and what can be reached.
+///
+/// May use: `machine`, `protocol`, Netty.
+@NullMarked
+package org.beaconrelay.endpoint.status;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,38 @@
+package org.beaconrelay.endpoint.tls;
+
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
+import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
+import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
+import io.netty.handler.ssl.OpenSslSessionContext;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import javax.net.ssl.SSLException;
+
+/// What the two TLS connections of an endpoint have in common: the one to the relay, and the one to
+/// its counterpart.
+public final class TlsContexts {
+  private TlsContexts() {}
+
+  /// Creates a context for TLS 1.3 by BoringSSL. It keeps no session, because a resumed one would
+  /// skip the check of the peer's certificate.
+  ///
+  /// @param alpn the names of the protocols inside TLS (RFC 7301), the best first
+  /// @throws SSLException if TLS cannot use the key
+  public static SslContext build(SslContextBuilder builder, String... alpn) throws SSLException {
+    SslContext context =
+        builder
+            .sslProvider(SslProvider.OPENSSL)
+            .protocols("TLSv1.3")
+            .applicationProtocolConfig(
+                new ApplicationProtocolConfig(
+                    Protocol.ALPN,
+                    SelectorFailureBehavior.NO_ADVERTISE,
+                    SelectedListenerFailureBehavior.ACCEPT,
+                    alpn))
+            .build();
+    ((OpenSslSessionContext) context.sessionContext()).setSessionCacheEnabled(false);
+    return context;
+  }
+}

@@ -1,0 +1,7 @@
+/// The two TLS connections of an endpoint, and whom each trusts.
+///
+/// May use: `pki`, `client`, `protocol`, Netty.
+@NullMarked
+package org.beaconrelay.endpoint.tls;
+
+import org.jspecify.annotations.NullMarked;

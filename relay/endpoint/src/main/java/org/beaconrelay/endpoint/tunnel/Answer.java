@@ -1,0 +1,17 @@
+package org.beaconrelay.endpoint.tunnel;
+
+import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.RefuseReason;
+
+/// Receives the result of an attempt to connect to a service.
+///
+/// **Thread:** the loop of the tunnel that has asked.
+public interface Answer {
+  /// False if the caller has gone meanwhile. Then no other method needs to be called.
+  boolean isAwaited();
+
+  /// @param service connected, and not reading yet
+  void onConnected(LocalSocket service);
+
+  void onRefused(RefuseReason reason);
+}

@@ -1,0 +1,18 @@
+package org.beaconrelay.endpoint.tunnel;
+
+import org.beaconrelay.endpoint.machine.Events;
+import org.beaconrelay.endpoint.session.ProtocolException;
+import org.jspecify.annotations.Nullable;
+
+/// Reports why tunnels have ended.
+public final class TunnelFailures {
+  private TunnelFailures() {}
+
+  /// The end of a tunnel is a problem if the peer wanted it or broke the protocol. For lost links,
+  /// see [Events#onTunnelLost].
+  public static void report(@Nullable Throwable failure, Events to) {
+    if (failure instanceof DeniedException || failure instanceof ProtocolException) {
+      to.onProblem("ended a tunnel: " + failure.getMessage());
+    }
+  }
+}

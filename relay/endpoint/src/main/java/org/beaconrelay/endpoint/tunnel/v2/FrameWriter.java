@@ -1,0 +1,133 @@
+package org.beaconrelay.endpoint.tunnel.v2;
+
+import io.netty.buffer.ByteBuf;
+import java.util.List;
+import org.beaconrelay.endpoint.machine.Socket;
+import org.beaconrelay.endpoint.session.EndKind;
+import org.beaconrelay.endpoint.session.Open;
+import org.beaconrelay.endpoint.session.TunnelOutput;
+import org.beaconrelay.endpoint.tunnel.FrameHeader;
+import org.beaconrelay.endpoint.tunnel.UnreadFrames;
+
+/// Encodes the frames that a shared tunnel sends.
+///
+/// **Thread:** the loop of its socket.
+final class FrameWriter implements TunnelOutput {
+  private final SharedTunnel tunnel;
+  private final Socket socket;
+  private final UnreadFrames unread;
+
+  FrameWriter(SharedTunnel tunnel, Socket socket, UnreadFrames unread) {
+    this.tunnel = tunnel;
+    this.socket = socket;
+    this.unread = unread;
+  }
+
+  /// Sends a frame without payload with the next flush.
+  void send(SharedFrame type, int number) {
+    write(unread.newFrame(type, 0, number));
+  }
+
+  /// Sends a frame that belongs to no connection with the next flush.
+  void send(SharedFrame type, byte[] payload) {
+    write(unread.newFrame(type, payload.length, 0).writeBytes(payload));
+  }
+
+  private void write(ByteBuf frame) {
+    tunnel.countCarried(frame.readableBytes());
+    socket.write(frame);
+  }
+
+  void brokerHello(List<SessionId> wanted) {
+    ByteBuf hello = unread.newFrame(SharedFrame.HELLO, wanted.size() * SessionId.LENGTH, 0);
+    wanted.forEach(id -> id.write(hello));
+    write(hello);
+  }
+
+  void bridgeHello(SessionId id, boolean continues) {
+    ByteBuf hello = unread.newFrame(SharedFrame.HELLO, SessionId.LENGTH + 1, 0);
+    id.write(hello);
+    write(hello.writeBoolean(continues));
+  }
+
+  @Override
+  public void open(Open open) {
+    tunnel.awaitAnswer();
+    write(
+        unread
+            .newFrame(SharedFrame.OPEN, 25 + open.request().length, open.number())
+            .writeInt(open.attempt())
+            .writeLong(open.received())
+            .writeLong(open.limit())
+            .writeInt(open.oldest())
+            .writeBoolean(open.aborted())
+            .writeBytes(open.request()));
+  }
+
+  @Override
+  public void opened(int number, int attempt, long received, long limit) {
+    write(
+        unread
+            .newFrame(SharedFrame.OPENED, 20, number)
+            .writeInt(attempt)
+            .writeLong(received)
+            .writeLong(limit));
+  }
+
+  @Override
+  public void gone(int number, int attempt) {
+    write(unread.newFrame(SharedFrame.GONE, 4, number).writeInt(attempt));
+  }
+
+  @Override
+  public void data(int number, long offset, long received, ByteBuf data, int headroomBytes) {
+    tunnel.awaitAnswer();
+    int length = data.readableBytes();
+    boolean hasRoom = headroomBytes == FrameHeader.HEADROOM_BYTES;
+    ByteBuf header =
+        hasRoom ? data.setIndex(0, 0) : FrameHeader.newBuffer(FrameHeader.HEADROOM_BYTES);
+    FrameHeader.write(header, SharedFrame.DATA, SharedFrame.OFFSETS_LENGTH + length, number)
+        .writeInt((int) offset)
+        .writeInt((int) received);
+    if (hasRoom) {
+      data.writerIndex(FrameHeader.HEADROOM_BYTES + length);
+    } else {
+      write(header);
+    }
+    write(data);
+  }
+
+  @Override
+  public void end(int number, long offset, long received, EndKind kind, int reason) {
+    SharedFrame type =
+        switch (kind) {
+          case END -> SharedFrame.END;
+          case RESET -> SharedFrame.RESET;
+          case REFUSED -> SharedFrame.REFUSED;
+        };
+    int length = SharedFrame.OFFSETS_LENGTH + (kind == EndKind.REFUSED ? 1 : 0);
+    ByteBuf frame =
+        unread.newFrame(type, length, number).writeInt((int) offset).writeInt((int) received);
+    write(kind == EndKind.REFUSED ? frame.writeByte(reason) : frame);
+  }
+
+  @Override
+  public void confirm(int number, long received, long limit) {
+    write(unread.newFrame(SharedFrame.CONFIRM, 16, number).writeLong(received).writeLong(limit));
+  }
+
+  @Override
+  public void arrived(long totalBytes) {
+    write(unread.newFrame(SharedFrame.ARRIVED, 8, 0).writeLong(totalBytes));
+  }
+
+  @Override
+  public boolean canTakeMore() {
+    return socket.isWritable();
+  }
+
+  @Override
+  public void flush() {
+    tunnel.flush();
+  }
+}

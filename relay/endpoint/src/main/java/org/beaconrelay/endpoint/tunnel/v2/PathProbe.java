@@ -1,0 +1,59 @@
+package org.beaconrelay.endpoint.tunnel.v2;
+
+import org.beaconrelay.endpoint.machine.Alarm;
+import org.beaconrelay.endpoint.machine.Timeouts;
+
+/// Decides when a tunnel sends a PING, and when its path is dead. Any byte from the peer is an
+/// answer.
+///
+/// **Thread:** the loop of its tunnel.
+final class PathProbe {
+  private long receivedMs;
+
+  /// When the first frame was sent that has no answer yet.
+  private long askedMs = Alarm.NEVER;
+
+  private long pingedMs = Alarm.NEVER;
+
+  PathProbe(long nowMs) {
+    this.receivedMs = nowMs;
+  }
+
+  void onReceived(long nowMs) {
+    receivedMs = nowMs;
+    askedMs = Alarm.NEVER;
+    pingedMs = Alarm.NEVER;
+  }
+
+  /// A frame was sent that the peer has to answer.
+  void onAsked(long nowMs) {
+    askedMs = Math.min(askedMs, nowMs);
+  }
+
+  void onPinged(long nowMs) {
+    onAsked(nowMs);
+    pingedMs = nowMs;
+  }
+
+  /// [Alarm#NEVER] if it waits for no answer.
+  long askedMs() {
+    return askedMs;
+  }
+
+  boolean hasPinged() {
+    return pingedMs != Alarm.NEVER;
+  }
+
+  /// When the next PING is due; after one, when the path is dead.
+  ///
+  /// @param doubtMs the earliest [#askedMs] of all tunnels of the session, which may share the path
+  long deadlineMs(long doubtMs) {
+    if (hasPinged()) {
+      return pingedMs + Timeouts.DEAD_PATH_MS;
+    }
+    long keepaliveMs = receivedMs + Timeouts.KEEPALIVE_MS;
+    return doubtMs == Alarm.NEVER
+        ? keepaliveMs
+        : Math.min(keepaliveMs, Math.max(doubtMs, receivedMs) + Timeouts.PROBE_MS);
+  }
+}

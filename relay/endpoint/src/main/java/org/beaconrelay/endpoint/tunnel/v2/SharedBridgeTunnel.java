@@ -1,0 +1,227 @@
+package org.beaconrelay.endpoint.tunnel.v2;
+
+import static java.util.Objects.requireNonNull;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.beaconrelay.endpoint.machine.Events;
+import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.session.BridgeSession;
+import org.beaconrelay.endpoint.session.Connection;
+import org.beaconrelay.endpoint.session.Counters;
+import org.beaconrelay.endpoint.session.Open;
+import org.beaconrelay.endpoint.session.PeerBudget;
+import org.beaconrelay.endpoint.session.ProtocolException;
+import org.beaconrelay.endpoint.session.RefuseReason;
+import org.beaconrelay.endpoint.tunnel.AcceptedTunnel;
+import org.beaconrelay.endpoint.tunnel.DenyReason;
+import org.beaconrelay.endpoint.tunnel.OpenRequest;
+import org.beaconrelay.endpoint.tunnel.ServiceOffer;
+import org.jspecify.annotations.Nullable;
+
+/// The bridge's end of a shared tunnel. It moves to the loop of its session after the broker's
+/// HELLO.
+public final class SharedBridgeTunnel extends SharedTunnel implements AcceptedTunnel {
+  /// The number of the PING that follows a STOP.
+  private static final int STOP_PING = 1;
+
+  /// Gets the events of one tunnel, on the loop that it has at that moment.
+  public interface Owner {
+    /// An admitted broker has asked for a session. [#join] or [#close] has to follow.
+    ///
+    /// @param wanted the sessions that it would like to continue
+    void onHello(List<SessionId> wanted);
+  }
+
+  /// The session of a tunnel.
+  public interface Member {
+    /// See [BridgeSession.Services#connect].
+    void connect(Connection connection, OpenRequest request);
+
+    /// The broker has ended the session.
+    void onQuit();
+
+    /// The tunnel has begun to retire, or has ended.
+    void onChange();
+  }
+
+  private enum Stop {
+    NO,
+    /// STOP follows the HELLO.
+    DUE,
+    SENT,
+    /// The broker knows that it may begin no further connection.
+    CONFIRMED
+  }
+
+  private final Owner owner;
+  private @Nullable BridgeSession session;
+  private @Nullable Member member;
+  private boolean isAdmitted;
+  private Stop stop = Stop.NO;
+
+  /// The first frame of the broker can arrive before the bridge has decided about it.
+  private @Nullable List<SessionId> wanted;
+
+  public SharedBridgeTunnel(SecuredLink link, Events events, Counters counters, Owner owner) {
+    super(link, events, counters);
+    this.owner = owner;
+  }
+
+  // ---- commands from any thread
+
+  @Override
+  public void chargeTo(PeerBudget broker) {
+    socket.execute(() -> unread.chargeTo(broker));
+  }
+
+  @Override
+  public void offer(ServiceOffer offer) {
+    socket.execute(
+        () -> {
+          writer.send(SharedFrame.SERVICES, offer.toBytes());
+          socket.flush();
+          isAdmitted = true;
+          askForSession();
+        });
+  }
+
+  @Override
+  public void deny(DenyReason reason) {
+    socket.execute(
+        () -> {
+          writer.send(SharedFrame.DENIED, new byte[] {(byte) reason.code()});
+          socket.whenWritten(socket::close);
+          socket
+              .loop()
+              .schedule(Duration.ofMillis(Timeouts.DENIED_MS), () -> socket.execute(socket::reset));
+        });
+  }
+
+  @Override
+  public void stop() {
+    socket.execute(
+        () -> {
+          stop = stop == Stop.NO ? Stop.DUE : stop;
+          if (hasJoined()) {
+            sendStopIfDue();
+          }
+        });
+  }
+
+  @Override
+  public void retire(boolean relayStops) {
+    socket.execute(() -> sendClose(relayStops));
+  }
+
+  // ---- the session
+
+  private void askForSession() {
+    if (isAdmitted && wanted != null) {
+      owner.onHello(wanted);
+    }
+  }
+
+  /// Lets the tunnel carry the connections of a session, on the loop of that session.
+  ///
+  /// @param continues whether the broker knows the session
+  public void join(
+      BridgeSession to,
+      TunnelGroup<SharedBridgeTunnel> among,
+      Member as,
+      SessionId id,
+      boolean continues) {
+    if (hasEnded() || !socket.isOpen() || to.isClosed()) {
+      close();
+      return;
+    }
+    session = to;
+    member = as;
+    activate(to, among);
+    among.add(this);
+    to.add(inSession);
+    writer.bridgeHello(id, continues);
+    sendStopIfDue(); // in the same TLS record, so that the broker begins nothing in between
+  }
+
+  private void sendStopIfDue() {
+    if (stop == Stop.DUE) {
+      stop = Stop.SENT;
+      writer.send(SharedFrame.STOP, 0);
+      writer.send(SharedFrame.PING, STOP_PING);
+    }
+    socket.flush();
+  }
+
+  /// Whether the broker knows that it may begin no further connection. Before that, one can be on
+  /// its way.
+  public boolean isStopConfirmed() {
+    return stop == Stop.CONFIRMED;
+  }
+
+  @Override
+  void onOther(SharedFrame type, int number, ByteBuf in) throws IOException {
+    switch (type) {
+      case HELLO -> {
+        if (wanted != null) {
+          throw new ProtocolException("the broker sent a second HELLO");
+        }
+        List<SessionId> ids = new ArrayList<>();
+        while (in.isReadable()) {
+          ids.add(SessionId.read(in));
+        }
+        wanted = ids;
+        askForSession();
+      }
+      case OPEN ->
+          requireNonNull(session).receiveOpen(inSession, readOpen(number, in), this::connect);
+      case PONG -> stop = stop == Stop.SENT && number == STOP_PING ? Stop.CONFIRMED : stop;
+      case QUIT -> {
+        requireNonNull(member).onQuit();
+        close();
+      }
+      default -> throw new ProtocolException("the broker sent %s".formatted(type));
+    }
+  }
+
+  private static Open readOpen(int number, ByteBuf in) {
+    return new Open(
+        number,
+        in.readInt(),
+        in.readLong(),
+        in.readLong(),
+        in.readInt(),
+        in.readBoolean(),
+        ByteBufUtil.getBytes(in));
+  }
+
+  private void connect(Connection connection, byte[] request) throws ProtocolException {
+    OpenRequest parsed;
+    try {
+      parsed = OpenRequest.read(Unpooled.wrappedBuffer(request));
+    } catch (ProtocolException e) {
+      // Else another tunnel could continue a connection that never gets a socket.
+      requireNonNull(session).refuse(connection, RefuseReason.UNKNOWN_SERVICE);
+      throw e;
+    }
+    requireNonNull(member).connect(connection, parsed);
+  }
+
+  /// The broker opens the other tunnel, and moves the connections.
+  @Override
+  void onRetiring(boolean relayStops) {
+    requireNonNull(member).onChange();
+  }
+
+  @Override
+  void onEnd() {
+    if (member != null) {
+      member.onChange();
+    }
+  }
+}

@@ -1,0 +1,119 @@
+package org.beaconrelay.endpoint.tunnel.v2;
+
+import static java.util.Objects.requireNonNull;
+
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.util.List;
+import org.beaconrelay.endpoint.machine.Events;
+import org.beaconrelay.endpoint.machine.ResetReason;
+import org.beaconrelay.endpoint.session.BrokerSession;
+import org.beaconrelay.endpoint.session.Counters;
+import org.beaconrelay.endpoint.session.EndKind;
+import org.beaconrelay.endpoint.session.PeerBudget;
+import org.beaconrelay.endpoint.session.ProtocolException;
+import org.beaconrelay.endpoint.tunnel.DeniedException;
+import org.beaconrelay.endpoint.tunnel.DenyReason;
+import org.beaconrelay.endpoint.tunnel.ServiceOffer;
+import org.jspecify.annotations.Nullable;
+
+/// The broker's end of a shared tunnel.
+public final class SharedBrokerTunnel extends SharedTunnel {
+  /// The number of sessions that a HELLO can name.
+  public static final int MAX_WANTED = 8;
+
+  /// Gets the events of one tunnel.
+  public interface Owner {
+    /// The bridge has accepted the broker, and has said which session the tunnel belongs to. The
+    /// owner has to call [#join] or [#close].
+    ///
+    /// @param continues whether the bridge still knows the session
+    void onHello(SessionId id, boolean continues, ServiceOffer offer) throws ProtocolException;
+
+    /// The connections have begun to leave the tunnel.
+    ///
+    /// @param relayStops whether this is because the relay stops
+    void onRetiring(boolean relayStops);
+
+    /// The bridge stops. The session gets no further connections.
+    void onStop();
+
+    /// The bridge has ended the session with all its connections.
+    void onQuit(ResetReason reason);
+
+    void onEnd();
+  }
+
+  private final Owner owner;
+  private ServiceOffer offer = new ServiceOffer(List.of());
+  private @Nullable BrokerSession session;
+
+  public SharedBrokerTunnel(SecuredLink link, Events events, Counters counters, Owner owner) {
+    super(link, events, counters);
+    this.owner = owner;
+  }
+
+  /// Sends the first frame.
+  ///
+  /// @param wanted the sessions that this tunnel could continue. The bridge takes the first one
+  ///   that it knows.
+  public void greet(List<SessionId> wanted, PeerBudget budget) {
+    unread.chargeTo(budget);
+    writer.brokerHello(wanted);
+    flush();
+  }
+
+  /// Lets the tunnel carry the connections of a session.
+  public void join(BrokerSession to, TunnelGroup<SharedBrokerTunnel> among) {
+    session = to;
+    activate(to, among);
+    among.add(this);
+    to.add(inSession);
+  }
+
+  /// Whether new connections of its session may use it.
+  public boolean isShared() {
+    return isActive() && requireNonNull(session).isShared(inSession);
+  }
+
+  @Override
+  void onOther(SharedFrame type, int number, ByteBuf in) throws IOException {
+    switch (type) {
+      case SERVICES -> offer = ServiceOffer.read(in);
+      case HELLO -> {
+        if (hasJoined()) {
+          throw new ProtocolException("the bridge sent a second HELLO");
+        }
+        owner.onHello(SessionId.read(in), in.readBoolean(), offer);
+      }
+      case OPENED ->
+          requireNonNull(session)
+              .receiveOpened(inSession, number, in.readInt(), in.readLong(), in.readLong());
+      case GONE -> requireNonNull(session).receiveGone(inSession, number, in.readInt());
+      case REFUSED -> receiveEnd(number, in, EndKind.REFUSED);
+      case STOP -> owner.onStop();
+      case PONG -> {}
+      case QUIT -> {
+        owner.onQuit(ResetReason.PEER_ENDED);
+        close();
+      }
+      case DENIED -> {
+        DenyReason reason = DenyReason.of(in.readByte());
+        owner.onQuit(ResetReason.DENIED);
+        throw new DeniedException("this broker", reason);
+      }
+      default -> throw new ProtocolException("the bridge sent %s".formatted(type));
+    }
+  }
+
+  @Override
+  void onRetiring(boolean relayStops) {
+    requireNonNull(session).retire(inSession);
+    owner.onRetiring(relayStops);
+  }
+
+  @Override
+  void onEnd() {
+    owner.onEnd();
+  }
+}

@@ -1,0 +1,45 @@
+package org.beaconrelay.endpoint.tunnel.v2;
+
+/// The messages of a shared tunnel, `beacon-tunnel/2`. Each has a [FrameHeader].
+public enum SharedFrame {
+  /// The first frame of each end. The broker names the sessions that it wants to continue, the
+  /// bridge the one that the tunnel belongs to.
+  HELLO,
+  /// Bridge to broker, before its HELLO: a [ServiceOffer].
+  SERVICES,
+  /// Broker to bridge: begins a connection, or continues it in this tunnel.
+  OPEN,
+  /// Bridge to broker: answers OPEN.
+  OPENED,
+  /// Bridge to broker: the connection is not known, or not any more.
+  GONE,
+  /// Bytes of a connection.
+  DATA,
+  /// The end of one direction of a connection.
+  END,
+  /// The sender aborts the connection.
+  RESET,
+  /// Bridge to broker: the connection was not made.
+  REFUSED,
+  /// How much of a connection was received, and how far the peer may send.
+  CONFIRM,
+  /// How many bytes of DATA have come through this tunnel, so that not too many are on the way.
+  ARRIVED,
+  /// Asks for a PONG.
+  PING,
+  /// Answers a PING.
+  PONG,
+  /// The tunnel ends soon: its connections have to continue in another one. The number is 1 if the
+  /// relay stops, else 0.
+  CLOSE,
+  /// Bridge to broker: it stops, and starts no further connection of the session.
+  STOP,
+  /// The sender ends the session with all its connections.
+  QUIT,
+  /// Bridge to broker: the bridge does not serve this broker.
+  DENIED;
+
+  /// Offset and confirmed offset, each 32 bits, in front of the bytes of DATA, and in END, RESET
+  /// and REFUSED.
+  static final int OFFSETS_LENGTH = 8;
+}

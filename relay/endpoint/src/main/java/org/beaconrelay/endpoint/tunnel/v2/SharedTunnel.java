@@ -1,0 +1,364 @@
+package org.beaconrelay.endpoint.tunnel.v2;
+
+import static java.util.Objects.requireNonNull;
+
+import io.netty.buffer.ByteBuf;
+import java.io.EOFException;
+import java.io.IOException;
+import org.beaconrelay.endpoint.machine.Alarm;
+import org.beaconrelay.endpoint.machine.Events;
+import org.beaconrelay.endpoint.machine.Loop;
+import org.beaconrelay.endpoint.machine.Route;
+import org.beaconrelay.endpoint.machine.Socket;
+import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.session.Connection;
+import org.beaconrelay.endpoint.session.Counters;
+import org.beaconrelay.endpoint.session.EndKind;
+import org.beaconrelay.endpoint.session.ProtocolException;
+import org.beaconrelay.endpoint.session.Session;
+import org.beaconrelay.endpoint.session.SessionTunnel;
+import org.beaconrelay.endpoint.tunnel.FrameReader;
+import org.beaconrelay.endpoint.tunnel.UnreadFrames;
+import org.jspecify.annotations.Nullable;
+
+/// One end of a tunnel that many connections share. It decodes frames, notices a dead path, and
+/// asks for its own replacement. The rules for connections are in [Session].
+///
+/// | state | leads to | when |
+/// |---|---|---|
+/// | GREETING | ACTIVE | both ends have sent HELLO |
+/// | ACTIVE | RETIRING | either end sends CLOSE |
+/// | any | ENDED | the link ends, the path is dead, or the peer breaks the protocol |
+///
+/// **Thread:** the loop of its socket, which is also that of its session.
+public abstract class SharedTunnel {
+  private static final int RELAY_STOPS = 1;
+
+  /// What each connection can add to the unread frames, when all of them move or end at once.
+  private static final long UNREAD_BYTES_PER_CONNECTION = 256;
+
+  /// With less, large transfers stop and start more often, which costs processor time.
+  private static final int LOW_WATER_BYTES = 128 << 10;
+
+  private static final int HIGH_WATER_BYTES = 384 << 10;
+
+  enum State {
+    GREETING,
+    ACTIVE,
+    RETIRING,
+    ENDED
+  }
+
+  final SecuredLink link;
+  final Socket socket;
+  final UnreadFrames unread;
+  final FrameWriter writer;
+  final SessionTunnel inSession;
+  final PathProbe path;
+  private final FrameReader<SharedFrame> reader;
+  private final Events events;
+  private final long retireWallMs;
+  private long carriedBytesLeft;
+
+  private volatile State state = State.GREETING;
+  private volatile @Nullable IOException failure;
+  private @Nullable Session session;
+  private @Nullable TunnelGroup<?> group;
+  private @Nullable Connection receiving;
+  private int receivingAttempt;
+  private int mostConnections;
+  private boolean isFlushDue;
+
+  SharedTunnel(SecuredLink link, Events events, Counters counters) {
+    this.link = link;
+    this.socket = link.socket();
+    this.events = events;
+    this.unread = new UnreadFrames(socket);
+    this.writer = new FrameWriter(this, socket, unread);
+    this.inSession = new SessionTunnel(writer, link::isCertified, this::close);
+    this.path = new PathProbe(socket.loop().nowMs());
+    this.reader =
+        new FrameReader<>(
+            SharedFrame.values(), SharedFrame.DATA, SharedFrame.OFFSETS_LENGTH, new Frames());
+    this.carriedBytesLeft = counters.maxTunnelBytes();
+    long validMs = link.expiresWallMs() - socket.loop().wallMs();
+    this.retireWallMs = link.expiresWallMs() - Math.min(Timeouts.EXPIRY_MARGIN_MS, validMs / 2);
+    socket.whenClosed(this::end);
+  }
+
+  /// Any thread.
+  public final Socket socket() {
+    return socket;
+  }
+
+  public final Route route() {
+    return link.route();
+  }
+
+  /// Why the tunnel has ended, if there was a problem. Any thread.
+  public final @Nullable IOException failure() {
+    return failure;
+  }
+
+  /// Whether it carries no connection.
+  public final boolean isIdle() {
+    return inSession.size() == 0;
+  }
+
+  /// Any thread.
+  public final boolean isGreeting() {
+    return state == State.GREETING;
+  }
+
+  public final boolean isActive() {
+    return state == State.ACTIVE;
+  }
+
+  /// Any thread.
+  public final boolean isRetiring() {
+    return state == State.RETIRING;
+  }
+
+  final boolean hasEnded() {
+    return state == State.ENDED;
+  }
+
+  /// Whether it has got a session, also if it has ended since.
+  final boolean hasJoined() {
+    return session != null;
+  }
+
+  final void activate(Session in, TunnelGroup<?> among) {
+    session = in;
+    group = among;
+    state = State.ACTIVE;
+    socket.setWaterMarks(LOW_WATER_BYTES, HIGH_WATER_BYTES);
+    path.onReceived(socket.loop().nowMs());
+  }
+
+  // ---- events of the socket
+
+  /// @param bytes released by this method
+  public final void onData(ByteBuf bytes) {
+    try {
+      if (!hasEnded()) {
+        path.onReceived(socket.loop().nowMs());
+        countCarried(bytes.readableBytes());
+        reader.read(bytes);
+      }
+    } catch (IOException e) {
+      fail(e);
+    } finally {
+      bytes.release();
+    }
+  }
+
+  /// No more data is there at the moment.
+  public final void onReadComplete() {
+    flush();
+  }
+
+  public final void onWritabilityChanged() {
+    if (socket.isWritable() && hasJoined() && !hasEnded()) {
+      inSession.pump();
+      flush();
+    }
+  }
+
+  /// A shared tunnel is never half-closed.
+  public final void onInputEnd() {
+    close();
+  }
+
+  // ---- frames
+
+  private final class Frames implements FrameReader.Sink<SharedFrame> {
+    @Override
+    public void onFrame(SharedFrame type, int number, ByteBuf in) throws IOException {
+      receiving = null;
+      if (hasEnded()) {
+        return; // an earlier frame of the same read has ended it
+      }
+      mostConnections = Math.max(mostConnections, inSession.size());
+      unread.checkRead(mostConnections * UNREAD_BYTES_PER_CONNECTION);
+      switch (type) {
+        case PING -> writer.send(SharedFrame.PONG, number);
+        case HELLO, SERVICES, DENIED, PONG -> onOther(type, number, in);
+        default -> {
+          if (session == null) {
+            throw new ProtocolException("the peer sent %s before its HELLO".formatted(type));
+          }
+          onSessionFrame(session, type, number, in);
+        }
+      }
+    }
+
+    private void onSessionFrame(Session of, SharedFrame type, int number, ByteBuf in)
+        throws IOException {
+      switch (type) {
+        case DATA -> {
+          receiving = of.receiveHeader(inSession, number, in.readInt(), in.readInt());
+          receivingAttempt = receiving == null ? 0 : receiving.attempt();
+        }
+        case END -> receiveEnd(number, in, EndKind.END);
+        case RESET -> receiveEnd(number, in, EndKind.RESET);
+        case CONFIRM -> of.receiveConfirm(inSession, number, in.readLong(), in.readLong());
+        case ARRIVED -> inSession.onArrived(in.readLong());
+        case CLOSE -> beginRetiring(number == RELAY_STOPS);
+        default -> onOther(type, number, in);
+      }
+    }
+
+    @Override
+    public void onData(ByteBuf part) throws IOException {
+      inSession.countReceived(part.readableBytes());
+      if (receiving == null) {
+        part.release();
+      } else {
+        requireNonNull(session).receiveData(receiving, receivingAttempt, part);
+      }
+    }
+  }
+
+  final void receiveEnd(int number, ByteBuf in, EndKind kind) throws IOException {
+    int offset = in.readInt();
+    int received = in.readInt();
+    int reason = kind == EndKind.REFUSED ? in.readUnsignedByte() : 0;
+    requireNonNull(session).receiveEnd(inSession, number, offset, received, kind, reason);
+  }
+
+  /// A frame that each of the roles processes in its own way.
+  abstract void onOther(SharedFrame type, int number, ByteBuf payload) throws IOException;
+
+  /// Sends what was written, at the end of this turn of the loop: a burst of callers needs one TLS
+  /// record and one system call, not one each.
+  final void flush() {
+    if (!isFlushDue) {
+      isFlushDue = true;
+      socket.execute(this::flushNow);
+    }
+  }
+
+  private void flushNow() {
+    isFlushDue = false;
+    socket.flush();
+    try {
+      unread.update(0);
+    } catch (ProtocolException e) {
+      fail(e);
+    }
+    if (carriedBytesLeft <= 0) {
+      sendClose(false);
+    }
+  }
+
+  final void countCarried(int bytes) {
+    carriedBytesLeft -= bytes;
+  }
+
+  // ---- deadlines
+
+  /// A frame was sent that the peer answers.
+  final void awaitAnswer() {
+    if (path.askedMs() == Alarm.NEVER) {
+      long nowMs = socket.loop().nowMs();
+      path.onAsked(nowMs);
+      requireNonNull(group).onAsked(nowMs);
+    }
+  }
+
+  /// @param doubtMs see [PathProbe#deadlineMs]
+  final long deadlineMs(long doubtMs) {
+    Loop loop = socket.loop();
+    long retireMs = isActive() ? loop.nowMs() + (retireWallMs - loop.wallMs()) : Alarm.NEVER;
+    return Math.min(path.deadlineMs(doubtMs), retireMs);
+  }
+
+  final void onTime(long nowMs, long doubtMs) {
+    if (socket.loop().wallMs() >= retireWallMs) {
+      sendClose(false);
+    }
+    if (hasEnded() || nowMs < path.deadlineMs(doubtMs)) {
+      return;
+    }
+    if (path.hasPinged()) {
+      fail(
+          new EOFException(
+              "the path is dead: no answer for %d s".formatted(Timeouts.DEAD_PATH_MS / 1_000)));
+    } else {
+      path.onPinged(nowMs);
+      writer.send(SharedFrame.PING, 0);
+      flush();
+    }
+  }
+
+  // ---- the end
+
+  /// Lets the connections continue in another tunnel, and ends this one.
+  ///
+  /// @param relayStops whether this is because the relay stops
+  public final void sendClose(boolean relayStops) {
+    if (isActive() || (isRetiring() && relayStops)) {
+      writer.send(SharedFrame.CLOSE, relayStops ? RELAY_STOPS : 0);
+      socket.flush();
+      beginRetiring(relayStops);
+    }
+  }
+
+  private void beginRetiring(boolean relayStops) {
+    if (!hasEnded()) {
+      state = State.RETIRING;
+      onRetiring(relayStops);
+    }
+  }
+
+  /// The connections have to continue in another tunnel.
+  abstract void onRetiring(boolean relayStops);
+
+  /// Tells the peer that the session ends with all its connections, and ends the tunnel.
+  public final void quit() {
+    if (!hasEnded()) {
+      writer.send(SharedFrame.QUIT, 0);
+      socket.flush();
+      close();
+    }
+  }
+
+  /// Ends the tunnel because of a problem.
+  ///
+  /// @param problem its message is for the operator
+  public final void fail(IOException problem) {
+    if (failure == null && !hasEnded()) { // a write can fail after the end
+      failure = problem;
+    }
+    if (socket.pendingBytes() > 0) {
+      socket.reset(); // a close would keep the unread frames for seconds
+    }
+    close();
+  }
+
+  public final void close() {
+    end();
+    socket.close(); // which can take a second, until the peer has closed it, too
+  }
+
+  final void end() {
+    if (hasEnded()) {
+      return;
+    }
+    state = State.ENDED;
+    if (session != null) {
+      IOException problem = failure;
+      if (!isIdle()) {
+        String why = problem == null ? "the link was closed" : String.valueOf(problem.getMessage());
+        events.onTunnelLost(socket.loop(), route(), why);
+      }
+      requireNonNull(group).remove(this);
+      session.onEnd(inSession);
+    }
+    onEnd();
+  }
+
+  /// The tunnel has ended, and has left its session.
+  abstract void onEnd();
+}

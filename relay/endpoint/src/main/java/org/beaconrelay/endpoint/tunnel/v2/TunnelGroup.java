@@ -1,0 +1,62 @@
+package org.beaconrelay.endpoint.tunnel.v2;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.beaconrelay.endpoint.machine.Alarm;
+import org.beaconrelay.endpoint.machine.Loop;
+import org.beaconrelay.endpoint.machine.Timeouts;
+
+/// The tunnels of one session, also those that retire, and their deadlines.
+///
+/// **Thread:** the loop of the session.
+public final class TunnelGroup<T extends SharedTunnel> {
+  private final Set<T> tunnels = new LinkedHashSet<>();
+  private final Alarm alarm;
+
+  public TunnelGroup(Loop loop) {
+    this.alarm = new Alarm(loop, this::onTime);
+  }
+
+  /// A copy, the oldest first.
+  public List<T> all() {
+    return List.copyOf(tunnels);
+  }
+
+  public boolean isEmpty() {
+    return tunnels.isEmpty();
+  }
+
+  /// Whether a tunnel stays: it is open, and nobody has asked for another one.
+  public boolean hasActive() {
+    return tunnels.stream().anyMatch(SharedTunnel::isActive);
+  }
+
+  void add(T tunnel) {
+    tunnels.add(tunnel);
+    alarm.ringBy(tunnel.deadlineMs(Alarm.NEVER));
+  }
+
+  void remove(SharedTunnel tunnel) {
+    tunnels.remove(tunnel);
+    if (tunnels.isEmpty()) {
+      alarm.cancel();
+    }
+  }
+
+  /// A tunnel has begun to wait for an answer.
+  void onAsked(long nowMs) {
+    alarm.ringBy(nowMs + Timeouts.PROBE_MS);
+  }
+
+  private void onTime(long nowMs) {
+    long doubtMs = doubtMs();
+    all().forEach(tunnel -> tunnel.onTime(nowMs, doubtMs));
+    long nextDoubtMs = doubtMs();
+    tunnels.forEach(tunnel -> alarm.ringBy(tunnel.deadlineMs(nextDoubtMs)));
+  }
+
+  private long doubtMs() {
+    return tunnels.stream().mapToLong(tunnel -> tunnel.path.askedMs()).min().orElse(Alarm.NEVER);
+  }
+}

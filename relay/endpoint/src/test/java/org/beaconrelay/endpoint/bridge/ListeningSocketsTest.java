@@ -1,0 +1,66 @@
+package org.beaconrelay.endpoint.bridge;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Programs that listen on this host.
+final class ListeningSocketsTest {
+  @ParameterizedTest
+  @CsvSource({
+    "127.0.0.1, 127.0.0.1, true",
+    "0.0.0.0, 127.0.0.1, true",
+    "'::', 127.0.0.1, true",
+    "'::1', '::1', true",
+    "127.0.0.2, 127.0.0.1, false",
+    "'::1', 127.0.0.1, false"
+  })
+  void containTheAddressOfAProgram(String listens, String asked, boolean isFound)
+      throws IOException {
+    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.ofLiteral(listens))) {
+      InetSocketAddress address =
+          new InetSocketAddress(InetAddress.ofLiteral(asked), server.getLocalPort());
+      assertThat(ListeningSockets.contain(address)).isEqualTo(isFound);
+      server.close();
+      assertThat(ListeningSockets.contain(address)).isFalse();
+    }
+  }
+
+  @Test
+  void containAUnixSocket(@TempDir Path folder) throws Exception {
+    String path = folder.resolve("socket").toString();
+    UnixDomainSocketAddress address = UnixDomainSocketAddress.of(path);
+    assertThat(ListeningSockets.contain(path)).isFalse();
+    try (ServerSocketChannel server =
+        ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(address, 1)) {
+      assertThat(ListeningSockets.contain(path)).isTrue();
+      try (SocketChannel _ = SocketChannel.open(address)) {
+        assertThat(ListeningSockets.contain(path)).as("it accepts nothing").isFalse();
+        server.accept().close();
+      }
+    }
+    assertThat(ListeningSockets.contain(path)).isFalse();
+  }
+
+  @Test
+  void doNotContainAProgramThatAcceptsNothing() throws Exception {
+    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        Socket _ = new Socket(server.getInetAddress(), server.getLocalPort())) {
+      InetSocketAddress address = (InetSocketAddress) server.getLocalSocketAddress();
+      assertThat(ListeningSockets.contain(address)).isFalse();
+    }
+  }
+}

@@ -1,0 +1,146 @@
+package org.beaconrelay.endpoint.bridge;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.beaconrelay.endpoint.RecordingObserver;
+import org.beaconrelay.endpoint.net.ConnectionRace;
+import org.beaconrelay.endpoint.net.EndpointLoops;
+import org.beaconrelay.endpoint.net.ErrorText;
+import org.beaconrelay.endpoint.status.EventRecord;
+import org.beaconrelay.testing.Patience;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// How often a service sees connections that only check it.
+final class ServiceDiallerTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
+
+  @TempDir private Path folder;
+
+  private final EventLoopGroup loops = EndpointLoops.start("checks");
+  private final AtomicLong nowNs = new AtomicLong();
+  private final AtomicInteger accepted = new AtomicInteger();
+
+  @AfterEach
+  void stop() {
+    EndpointLoops.stop(loops);
+  }
+
+  private ServerSocketChannel startService(Path path) throws IOException {
+    ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
+    server.bind(UnixDomainSocketAddress.of(path));
+    Thread.ofVirtual()
+        .start(
+            () -> {
+              try {
+                while (true) {
+                  try (SocketChannel _ = server.accept()) {
+                    accepted.incrementAndGet();
+                  }
+                }
+              } catch (ClosedChannelException e) {
+                // The test has ended.
+              } catch (IOException e) {
+                throw new AssertionError(e);
+              }
+            });
+    return server;
+  }
+
+  private void checkForADay(Path path) throws InterruptedException {
+    EventLoop loop = loops.next();
+    ServiceDialler service =
+        new ServiceDialler(
+            new NamedService("", new ServiceAddress.Unix(path.toString())),
+            new EventRecord(new RecordingObserver()),
+            nowNs::get);
+    service.check(loop);
+    Patience.until(PATIENCE, "it is found", () -> service.status().isConnected());
+    for (Duration time = Duration.ZERO;
+        time.compareTo(Duration.ofDays(1)) < 0;
+        time = time.plus(CHECK_INTERVAL)) {
+      nowNs.addAndGet(CHECK_INTERVAL.toNanos());
+      service.check(loop);
+      loop.submit(() -> {}).sync(); // it connects, which takes no time with a Unix socket
+      loop.submit(() -> {}).sync(); // it closes the connection
+    }
+    assertThat(service.status().isConnected()).isTrue();
+  }
+
+  /// Netty reports on another thread that it has no socket. The result changes a session.
+  @Test
+  void aSocketThatCannotBeCreatedFailsOnTheLoop() throws Exception {
+    EventLoop loop = loops.next();
+    CompletableFuture<String> failure = new CompletableFuture<>();
+    ConnectionRace.Course<String> course =
+        new ConnectionRace.Course<>() {
+          @Override
+          public ChannelFuture connect(String address) {
+            ChannelFactory<Channel> none =
+                () -> {
+                  throw new ChannelException(new IOException("too many open files"));
+                };
+            return new Bootstrap()
+                .group(loop)
+                .channelFactory(none)
+                .handler(new ChannelInboundHandlerAdapter())
+                .connect(InetAddress.getLoopbackAddress(), 1);
+          }
+
+          @Override
+          public void onConnected(String address, Channel connection) {}
+
+          @Override
+          public void onFailure(String address, Throwable problem, boolean isLast) {
+            failure.complete(loop.inEventLoop() ? ErrorText.of(problem) : "on another thread");
+          }
+        };
+    loop.execute(new ConnectionRace<>(loop, List.of("a"), course)::start);
+    assertThat(failure.get()).isEqualTo("too many open files");
+  }
+
+  @Test
+  void aServiceOnThisHostNoticesNothing() throws Exception {
+    Path socket = folder.resolve("socket");
+    try (ServerSocketChannel _ = startService(socket)) {
+      checkForADay(socket);
+      assertThat(accepted).hasValue(0);
+    }
+  }
+
+  /// The kernel knows only the real name of the socket, so the dialler does not find the service
+  /// here, like one on another host.
+  @Test
+  void aServiceElsewhereSeesAtMostOneConnectionAnHour() throws Exception {
+    Path link = Files.createSymbolicLink(folder.resolve("link"), folder.resolve("socket"));
+    try (ServerSocketChannel _ = startService(folder.resolve("socket"))) {
+      checkForADay(link);
+      Patience.until(PATIENCE, "it is checked", () -> accepted.get() > 1);
+      assertThat(accepted.get()).isLessThanOrEqualTo(25);
+    }
+  }
+}

@@ -1,0 +1,117 @@
+package org.beaconrelay.endpoint.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoopGroup;
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.stream.Stream;
+import org.beaconrelay.endpoint.RecordingObserver;
+import org.beaconrelay.endpoint.net.EndpointLoops;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What a broker does to the files at the path of a Unix domain socket.
+final class SocketFileTest {
+  private final EventLoopGroup loops = EndpointLoops.start("test-socket");
+
+  @TempDir private Path folder;
+  private Path path;
+
+  @BeforeEach
+  void choosePath() {
+    path = folder.resolve("vault");
+  }
+
+  @AfterEach
+  void stop() {
+    EndpointLoops.stop(loops);
+  }
+
+  private Channel listen(SocketAccess access) throws IOException {
+    return CallerListener.start(
+        loops,
+        UnixDomainSocketAddress.of(path),
+        access,
+        caller -> caller.unsafe().closeForcibly(),
+        new RecordingObserver());
+  }
+
+  private void assertAnswers() throws IOException {
+    try (SocketChannel caller = SocketChannel.open(UnixDomainSocketAddress.of(path))) {
+      assertThat(caller.isConnected()).isTrue();
+    }
+  }
+
+  private void assertIsAlone() throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      assertThat(files).containsExactly(path);
+    }
+  }
+
+  @Test
+  void keepsAFileThatIsNoSocket() throws Exception {
+    Files.writeString(path, "precious");
+    assertThatThrownBy(() -> listen(SocketAccess.DEFAULT))
+        .hasMessage("a file that is no socket has this name");
+    assertThat(path).hasContent("precious");
+  }
+
+  @Test
+  void keepsTheSocketOfAnotherProgram() throws Exception {
+    try (ServerSocketChannel other = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+      other.bind(UnixDomainSocketAddress.of(path));
+      assertThatThrownBy(() -> listen(SocketAccess.DEFAULT))
+          .hasMessage("another program listens there");
+      assertAnswers();
+    }
+  }
+
+  @Test
+  void replacesTheSocketOfAKilledProcess() throws Exception {
+    ServerSocketChannel.open(StandardProtocolFamily.UNIX)
+        .bind(UnixDomainSocketAddress.of(path))
+        .close(); // the JDK leaves the file
+    Channel listener = listen(SocketAccess.DEFAULT);
+    assertAnswers();
+    assertIsAlone();
+    listener.close().sync();
+    assertThat(path).doesNotExist();
+  }
+
+  @Test
+  void keepsTheSocketOfItsSuccessor() throws Exception {
+    Channel old = listen(SocketAccess.DEFAULT);
+    Files.delete(path);
+    Channel successor = listen(SocketAccess.DEFAULT);
+    old.close().sync();
+    assertAnswers();
+    successor.close().sync();
+  }
+
+  @Test
+  void setsModeAndGroup() throws Exception {
+    String group = Files.readAttributes(folder, PosixFileAttributes.class).group().getName();
+    listen(new SocketAccess(PosixFilePermissions.fromString("rw-rw----"), group));
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
+        .isEqualTo("rw-rw----");
+  }
+
+  @Test
+  void namesAGroupThatDoesNotExist() {
+    assertThatThrownBy(() -> listen(new SocketAccess(null, "no-such-group")))
+        .hasMessage("there is no group \"no-such-group\"");
+    assertThat(folder).isEmptyDirectory();
+  }
+}

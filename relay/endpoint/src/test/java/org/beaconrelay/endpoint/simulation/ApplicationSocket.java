@@ -1,0 +1,73 @@
+package org.beaconrelay.endpoint.simulation;
+
+import io.netty.buffer.ByteBuf;
+import org.beaconrelay.endpoint.machine.ResetReason;
+import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.tunnel.FrameHeader;
+
+/// The socket of an endpoint to a caller or service, as [LocalSocketHandler] drives it.
+final class ApplicationSocket extends SimSocket {
+  private static final int MIN_READ_BYTES = 512;
+
+  final LocalSocket local;
+
+  /// Whether a session has taken it.
+  boolean hasSession;
+
+  ApplicationSocket(SimProcess process, SimLoop loop, TcpEnd tcp) {
+    super(process, loop, tcp);
+    this.local = new LocalSocket(this, process);
+    whenClosed(local::onClosed);
+    tcp.onEvent.run();
+  }
+
+  @Override
+  public void setWaterMarks(int low, int high) {
+    hasSession = true;
+    super.setWaterMarks(low, high);
+  }
+
+  /// Netty guesses the size from earlier reads.
+  @Override
+  ByteBuf allocate(int waitingBytes) {
+    int guess = time.pick(MIN_READ_BYTES, 2_048, waitingBytes, waitingBytes, 2 * waitingBytes);
+    int headroom = FrameHeader.HEADROOM_BYTES;
+    int length =
+        headroom
+            + Math.clamp(
+                Math.min(guess, local.creditBytes()),
+                MIN_READ_BYTES,
+                FrameHeader.MAX_DATA_BYTES - headroom);
+    return process.allocator.ioBuffer(length, length).setIndex(headroom, headroom);
+  }
+
+  @Override
+  void onData(ByteBuf data) {
+    local.onData(data);
+  }
+
+  @Override
+  void onReadComplete() {
+    local.onReadComplete();
+  }
+
+  @Override
+  void onInputEnd() {
+    local.onInputEnd();
+  }
+
+  @Override
+  void onWritabilityChanged() {
+    local.onWritabilityChanged();
+  }
+
+  @Override
+  void onBroken(boolean isReset) {
+    local.onBroken(isReset);
+  }
+
+  @Override
+  void onNoMemory() {
+    local.reset(ResetReason.OUT_OF_MEMORY);
+  }
+}

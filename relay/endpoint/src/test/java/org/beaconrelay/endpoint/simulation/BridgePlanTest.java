@@ -1,0 +1,418 @@
+package org.beaconrelay.endpoint.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.beaconrelay.endpoint.RawPeer.CLOSE;
+import static org.beaconrelay.endpoint.RawPeer.FIRST_LIMIT;
+import static org.beaconrelay.endpoint.RawPeer.OPEN;
+import static org.beaconrelay.endpoint.RawPeer.PONG;
+import static org.beaconrelay.endpoint.RawPeer.QUIT;
+import static org.beaconrelay.endpoint.RawPeer.REFUSED;
+import static org.beaconrelay.endpoint.RawPeer.RESET;
+import static org.beaconrelay.endpoint.RawPeer.STOP;
+import static org.beaconrelay.endpoint.RawPeer.frame;
+import static org.beaconrelay.endpoint.RawPeer.open;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.beaconrelay.endpoint.RawPeer;
+import org.beaconrelay.endpoint.bridge.plan.LinkPool;
+import org.beaconrelay.endpoint.machine.CallerRefusal;
+import org.beaconrelay.endpoint.machine.ResetReason;
+import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.RefuseReason;
+import org.beaconrelay.endpoint.tunnel.Answer;
+import org.beaconrelay.endpoint.tunnel.OpenRequest;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Access, limits and the stop of a bridge, against brokers that ignore what they are told.
+final class BridgePlanTest {
+  private final World world = new World(1);
+  private final SimRelay relay = world.addRelay();
+  private int lastNumber;
+
+  @BeforeEach
+  void allowAll() {
+    world.excuses.allowAll();
+  }
+
+  private boolean reachesService(RawEnd broker) {
+    int before = world.bridges.getFirst().connects;
+    broker.send(open(++lastNumber, FIRST_LIMIT));
+    return world.bridges.getFirst().connects > before;
+  }
+
+  private void openMany(RawEnd broker, int count) {
+    broker.send(
+        IntStream.range(0, count).mapToObj(_ -> open(++lastNumber, 0)).toArray(byte[][]::new));
+  }
+
+  private static void assertSays(SimProcess process, String text) {
+    assertThat(process.problems).anyMatch(problem -> problem.contains(text));
+  }
+
+  private SimCertificate expiringIn(long ms) {
+    return new SimCertificate("a", false, world.time.nowMs() + ms);
+  }
+
+  // ---- access
+
+  @Test
+  void theCertificateOfTheTunnelDecides() {
+    SimBridge bridge = world.addBridge();
+    RawEnd old = RawEnd.broker(world, expiringIn(6_000));
+    byte[] id = old.greet();
+    assertThat(reachesService(old)).isTrue();
+    RawEnd renewed = RawEnd.broker(world, SimCertificate.lasting("a"));
+    assertThat(renewed.greet(id)).isEqualTo(id);
+
+    world.time.run(6_000);
+    assertThat(reachesService(old)).isFalse();
+    assertThat(reachesService(renewed)).isTrue();
+    assertSays(bridge, "a certificate of its tunnel has expired");
+  }
+
+  @Test
+  void aConnectionThatHasWaitedForRoomNeedsAccessAgain() {
+    world.settings.maxConnections = 1;
+    SimBridge bridge = world.addBridge();
+    RawEnd broker = RawEnd.broker(world, expiringIn(3_000));
+    broker.greet();
+    openMany(broker, 2);
+    world.time.run(3_000);
+    broker.send(frame(RESET, 1, 0, 0));
+    assertThat(bridge.plan.openConnections()).isZero();
+    assertThat(bridge.connects).isOne();
+  }
+
+  @Test
+  void aConnectionThatWasResetWhileItWaitedDoesNotReachTheService() {
+    world.settings.maxConnections = 1;
+    SimBridge bridge = world.addBridge();
+    RawEnd broker = RawEnd.session(world, "a");
+    openMany(broker, 2);
+    broker.send(frame(QUIT, 0));
+    assertThat(bridge.connects).isOne();
+    assertThat(bridge.plan.openConnections()).isZero();
+  }
+
+  @Test
+  void anIdleTunnelWithAnExpiredCertificateEnds() {
+    world.addBridge();
+    RawEnd broker = RawEnd.broker(world, expiringIn(3_000));
+    broker.greet();
+    world.time.run(Timeouts.SWEEP_MS + Timeouts.RETIRE_MS);
+    assertThat(broker.isEnded()).isTrue();
+  }
+
+  @Test
+  void anEnrolmentCertificateGetsNoSession() {
+    SimBridge bridge = world.addBridge();
+    assertThat(RawEnd.broker(world, new SimCertificate("a", true, 1 << 30)).greet()).isEmpty();
+    assertSays(bridge, "only for enrolment");
+  }
+
+  @Test
+  void aBrokerGetsOnlyItsServices() {
+    SimBridge bridge = world.addBridge();
+    RawEnd broker = RawEnd.session(world, "a");
+    byte[] other = {2, 'd', 'b', 0};
+    assertThat(broker.ask(frame(OPEN, 9, 1, 0L, 0L, 1, (byte) 0, other))).contains(REFUSED);
+    bridge.allowedServices = Set.of("db");
+    assertThat(reachesService(RawEnd.session(world, "b"))).isFalse();
+    assertThat(bridge.connects).isZero();
+  }
+
+  @Test
+  void aBrokerWhoseRecordCannotBeReadGetsNoSession() {
+    world.addBridge().canCheck = false;
+    RawEnd broker = RawEnd.broker(world, SimCertificate.lasting("a"));
+    assertThat(broker.greet()).isEmpty();
+    assertThat(broker.isEnded()).isTrue();
+  }
+
+  @Test
+  void revocationEndsConnectionsThatHaveNoTunnel() {
+    world.settings.revokes = true;
+    SimBridge bridge = world.addBridge();
+    RawEnd broker = RawEnd.session(world, "a");
+    assertThat(reachesService(broker)).isTrue();
+    broker.hangUp();
+    world.revoke("a");
+    world.time.run(Exchange.REVOCATION_MS);
+    assertThat(bridge.resets).containsExactly(ResetReason.DENIED);
+  }
+
+  /// Asks as a tunnel of the first version does, which has no session that could have ended.
+  private List<RefuseReason> askDirectly(SimBridge bridge, int times) {
+    List<RefuseReason> refusals = new ArrayList<>();
+    Answer answer =
+        new Answer() {
+          @Override
+          public boolean isAwaited() {
+            return true;
+          }
+
+          @Override
+          public void onConnected(LocalSocket service) {}
+
+          @Override
+          public void onRefused(RefuseReason reason) {
+            refusals.add(reason);
+          }
+        };
+    for (int i = 0; i < times; i++) {
+      bridge
+          .checked
+          .getLast()
+          .connect(new OpenRequest("x", null), false, bridge.loops.getLast(), answer);
+    }
+    world.time.run(100);
+    return refusals;
+  }
+
+  @Test
+  void aBrokerThatWasDeniedGetsNoConnection() {
+    world.settings.revokes = true;
+    SimBridge bridge = world.addBridge();
+    RawEnd.session(world, "a");
+    world.revoke("a");
+    world.time.run(Exchange.REVOCATION_MS);
+    assertThat(askDirectly(bridge, 1)).containsExactly(RefuseReason.NOT_ALLOWED);
+  }
+
+  @Test
+  void requestsDoNotPileUpInFrontOfThePlan() {
+    world.settings.maxConnections = 10;
+    SimBridge bridge = world.addBridge();
+    RawEnd.session(world, "a");
+    assertThat(askDirectly(bridge, 10 + 4_096 + 3))
+        .filteredOn(RefuseReason.TOO_MANY_CONNECTIONS::equals)
+        .hasSize(3);
+  }
+
+  @Test
+  void accessEndsIfTheRecordStaysUnreadable() {
+    world.settings.revokes = true;
+    SimBridge bridge = world.addBridge();
+    RawEnd broker = RawEnd.session(world, "a");
+    bridge.canCheck = false;
+    world.time.run(Timeouts.UNCHECKED_MS - 2_000);
+    assertThat(reachesService(broker)).isTrue();
+    world.time.run(4_000);
+    assertThat(bridge.resets).containsExactly(ResetReason.DENIED);
+    assertThat(broker.isEnded()).isTrue();
+  }
+
+  @Test
+  void anotherInvitedBrokerContinuesNoSession() {
+    world.settings.revokes = true;
+    world.addBridge();
+    byte[] id = RawEnd.broker(world, SimCertificate.lasting("a")).greet();
+    assertThat(RawEnd.broker(world, SimCertificate.lasting("a")).greet(id)).isEqualTo(id);
+    assertThat(RawEnd.broker(world, SimCertificate.lasting("b")).greet(id)).isNotEqualTo(id);
+  }
+
+  /// The relay of the simulation pairs links of all CAs.
+  @Test
+  void aBrokerOfAnotherCaContinuesNoSession() {
+    world.settings.authorities = 2;
+    world.settings.pool = 1;
+    world.addBridge();
+    world.time.run(100);
+    RawEnd one = RawEnd.stranger(world);
+    RawEnd other = RawEnd.stranger(world);
+    world.time.run(300);
+    assertThat(other.greet(one.greet())).hasSize(RawPeer.ID_LENGTH);
+    assertThat(world.bridges.getFirst().plan.sessions()).isEqualTo(2);
+  }
+
+  @Test
+  void aSessionThatHasEndedClosesAllItsTunnels() {
+    world.addBridge();
+    RawEnd first = RawEnd.broker(world, SimCertificate.lasting("a"));
+    RawEnd second = RawEnd.broker(world, SimCertificate.lasting("a"));
+    second.greet(first.greet());
+    first.send(frame(QUIT, 0));
+    assertThat(second.isEnded()).isTrue();
+  }
+
+  // ---- limits
+
+  @Test
+  void helloHasADeadline() {
+    world.addBridge();
+    RawEnd silent = RawEnd.broker(world, SimCertificate.lasting("a"));
+    RawEnd greeted = RawEnd.session(world, "a");
+    world.time.run(Timeouts.BROKER_HELLO_MS);
+    assertThat(silent.isEnded()).isTrue();
+    assertThat(greeted.isEnded()).isFalse();
+  }
+
+  @Test
+  void limitsTheTunnelsOfEachBroker() {
+    world.settings.maxTunnelsPerBroker = 1;
+    SimBridge bridge = world.addBridge();
+    RawEnd first = RawEnd.session(world, "a");
+    assertThat(RawEnd.session(world, "a").isEnded()).isTrue();
+    assertSays(bridge, "it has too many tunnels");
+    assertThat(reachesService(RawEnd.session(world, "b"))).isTrue();
+    assertThat(first.isEnded()).isFalse();
+  }
+
+  @Test
+  void tunnelsThatRetireHaveAHigherLimit() {
+    world.settings.maxTunnelsPerBroker = 1;
+    world.addBridge();
+    byte[] id = {};
+    for (int i = 0; i < 3; i++) {
+      RawEnd next = RawEnd.broker(world, SimCertificate.lasting("a"));
+      id = next.greet(id);
+      next.send(frame(CLOSE, 0));
+      assertThat(next.isEnded()).isFalse();
+    }
+    assertThat(RawEnd.session(world, "a").isEnded()).isTrue();
+  }
+
+  @Test
+  void limitsTheSessionsOfEachBrokerForAMinute() {
+    world.settings.maxTunnelsPerBroker = 1;
+    SimBridge bridge = world.addBridge();
+    RawEnd.session(world, "a").hangUp();
+    RawEnd.session(world, "a").hangUp();
+    assertThat(RawEnd.session(world, "a").isEnded()).isTrue();
+    assertSays(bridge, "it has too many sessions");
+    world.time.run(Timeouts.RESUME_MS);
+    assertThat(RawEnd.session(world, "a").isEnded()).isFalse();
+  }
+
+  @Test
+  void aBrokerLeavesATenthOfTheConnectionsToOthers() {
+    world.settings.maxConnections = 10;
+    SimBridge bridge = world.addBridge();
+    RawEnd other = RawEnd.session(world, "b");
+    openMany(RawEnd.session(world, "a"), 11);
+    assertThat(bridge.connects).isEqualTo(9);
+    assertThat(reachesService(other)).isTrue();
+    assertThat(reachesService(other)).isFalse();
+    world.time.run(Timeouts.ROOM_MS);
+    assertThat(bridge.refusals).hasSize(3).containsOnly(CallerRefusal.TOO_MANY_CONNECTIONS);
+    assertThat(bridge.resets).isEmpty();
+  }
+
+  @Test
+  void aBrokerThatWasAloneGivesTheReserveBack() {
+    world.settings.maxConnections = 10;
+    SimBridge bridge = world.addBridge();
+    openMany(RawEnd.session(world, "a"), 12);
+    assertThat(reachesService(RawEnd.session(world, "b"))).isFalse();
+    world.time.run(3 * Timeouts.DISPLACE_MS);
+    assertThat(bridge.resets).containsExactly(ResetReason.DISPLACED);
+    assertThat(bridge.connects).isEqualTo(11);
+  }
+
+  @Test
+  void refusesConnectionsWhenTooManyWait() {
+    world.settings.maxConnections = 1;
+    SimBridge bridge = world.addBridge();
+    openMany(RawEnd.session(world, "a"), 1 + 1_024 + 2);
+    assertThat(bridge.refusals).hasSize(2);
+  }
+
+  @Test
+  void idleTunnelsGiveWayWhenTheRelayAllowsNoMoreLinks() {
+    relay.maxBridgeLinks = 20;
+    world.addBridge();
+    List<RawEnd> greedy = IntStream.range(0, 20).mapToObj(_ -> RawEnd.session(world, "a")).toList();
+    assertThat(reachesService(RawEnd.session(world, "b"))).isTrue();
+    world.time.run(Timeouts.RETIRE_MS);
+    assertThat(greedy).filteredOn(RawEnd::isEnded).hasSizeBetween(10, 12);
+  }
+
+  // ---- waiting links
+
+  @Test
+  void aLargePoolTriesARelayThatIsDownWithFewLinks() {
+    world.settings.pool = 1_000;
+    relay.kill();
+    world.addBridge();
+    world.time.run(30_000);
+    int before = world.dials;
+    world.time.run(1_000);
+    assertThat(world.dials - before).isLessThan(LinkPool.CONCURRENT_DIALS * 10);
+    relay.start();
+    world.time.run(5_000);
+    assertThat(relay.waitingBridges()).isEqualTo(1_000);
+  }
+
+  @Test
+  void aTunnelThatKeepsRetiringDoesNotKeepLinksChanging() {
+    world.addBridge();
+    RawEnd broker = RawEnd.session(world, "a");
+    broker.send(open(1, FIRST_LIMIT), frame(CLOSE, 0));
+    world.time.run(Timeouts.REPLACEMENT_MS + 1_000);
+    int before = world.dials;
+    world.time.run(60_000);
+    assertThat(world.dials).isEqualTo(before);
+  }
+
+  @Test
+  void resetsTheOldestStrangerWhenTooManyAreInTheirHandshake() {
+    world.settings.pool = 64;
+    SimBridge bridge = world.addBridge();
+    relay.losesHandshakes = true;
+    IntStream.range(0, LinkPool.MAX_UNPROVED + 1).forEach(_ -> RawEnd.stranger(world));
+    world.time.run(Timeouts.HANDSHAKE_GRACE_MS - 100);
+    assertThat(bridge.problems).isEmpty();
+    world.time.run(1_000);
+    assertThat(bridge.problems).containsExactly("rejected a broker: no answer in time");
+  }
+
+  @Test
+  void strangersGetAtMostFiftyLinksASecond() {
+    world.settings.delayUs = 25;
+    world.settings.pool = 1;
+    world.addBridge();
+    IntStream.range(0, 200).forEach(_ -> world.addBroker(new SimCertificate("expired", false, -1)));
+    world.time.run(2_000);
+    assertThat(world.handshakes).isBetween(50, 105);
+  }
+
+  // ---- the stop
+
+  @Test
+  void aBridgeThatStopsStartsOnlyWhatWasOnItsWay() {
+    SimBridge bridge = world.addBridge();
+    RawEnd confirming = RawEnd.session(world, "a");
+    RawEnd ignoring = RawEnd.session(world, "a");
+    assertThat(reachesService(confirming) && reachesService(ignoring)).isTrue();
+
+    bridge.stop(60_000);
+    assertThat(confirming.ask()).contains(STOP);
+    assertThat(relay.waitingBridges()).isZero();
+    assertThat(reachesService(confirming)).isTrue();
+    confirming.send(frame(PONG, 1));
+    assertThat(reachesService(confirming)).isFalse();
+    assertThat(reachesService(ignoring)).isTrue();
+    world.time.run(Timeouts.STOP_MS);
+    assertThat(reachesService(ignoring)).isFalse();
+  }
+
+  @Test
+  void aBridgeThatStopsCanBeFoundByConnectionsThatLoseTheirTunnel() {
+    SimBridge bridge = world.addBridge();
+    Exchange open = world.addBroker().call(Script.sending(9).idleFor(20_000), Script.sending(9));
+    world.time.run(1_000);
+    bridge.stop(60_000);
+    world.addBridge();
+    world.time.run(1_000);
+    relay.kill();
+    relay.start();
+    world.time.run(25_000);
+    assertThat(open.isWhole()).isTrue();
+    assertThat(bridge.isAlive()).isFalse();
+  }
+}

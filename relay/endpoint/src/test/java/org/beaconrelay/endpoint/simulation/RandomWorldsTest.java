@@ -1,0 +1,33 @@
+package org.beaconrelay.endpoint.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Arrays;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import org.beaconrelay.testing.Seeded;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// Random worlds. `-Dbeacon.worlds=100000` runs more, `-Dbeacon.world=SEED` one again.
+@ExtendWith(Seeded.class)
+@Timeout(value = 1, unit = TimeUnit.DAYS) // each world bounds itself
+final class RandomWorldsTest {
+  private static final int WORLDS = Integer.getInteger("beacon.worlds", Seeded.cases(3_000));
+
+  @Test
+  void noInvariantIsBroken(Random random) {
+    Long again = Long.getLong("beacon.world");
+    LongStream seeds = again == null ? random.longs(WORLDS) : LongStream.of(again);
+    Arrays.stream(seeds.toArray()).parallel().forEach(RandomWorld::run);
+  }
+
+  @Test
+  void aSeedReplaysExactly(Random random) {
+    for (long seed : random.longs(Seeded.cases(100)).toArray()) {
+      assertThat(RandomWorld.run(seed)).as("seed %d", seed).isEqualTo(RandomWorld.run(seed));
+    }
+  }
+}

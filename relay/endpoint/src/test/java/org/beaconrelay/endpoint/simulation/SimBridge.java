@@ -1,0 +1,207 @@
+package org.beaconrelay.endpoint.simulation;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.beaconrelay.endpoint.bridge.plan.BridgeCommands;
+import org.beaconrelay.endpoint.bridge.plan.BridgeLimits;
+import org.beaconrelay.endpoint.bridge.plan.BridgePlan;
+import org.beaconrelay.endpoint.bridge.plan.Guest;
+import org.beaconrelay.endpoint.bridge.plan.WaitingLink;
+import org.beaconrelay.endpoint.machine.Loop;
+import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.tunnel.DeniedException;
+import org.beaconrelay.endpoint.tunnel.DenyReason;
+import org.beaconrelay.endpoint.tunnel.OpenRequest;
+import org.beaconrelay.endpoint.tunnel.ServiceOffer;
+import org.beaconrelay.endpoint.tunnel.v2.SecuredLink;
+import org.jspecify.annotations.Nullable;
+
+/// A bridge process: the product's [BridgePlan], and what executes its commands.
+final class SimBridge extends SimProcess implements BridgeCommands {
+  static final String SERVICE = "store";
+
+  final BridgePlan plan;
+  final SequencedSet<Guest> checked = new LinkedHashSet<>();
+  final List<TcpEnd> silentServices = new ArrayList<>();
+
+  /// Whether the records of brokers can be read.
+  boolean canCheck = true;
+
+  /// What the rules allow each broker; empty for all.
+  Set<String> allowedServices = Set.of();
+
+  /// The connections to services that it has begun.
+  int connects;
+
+  /// How long a connection to the service takes.
+  long connectUs = 100;
+
+  SimBridge(World world, String name, SimCertificate certificate) {
+    super(world, name, certificate);
+    BridgeLimits limits =
+        new BridgeLimits(
+            settings.authorities,
+            settings.pool,
+            settings.maxConnections,
+            settings.maxTunnelsPerBroker,
+            settings.revokes,
+            settings.counters);
+    ServiceOffer offer = new ServiceOffer(List.of(SERVICE));
+    this.plan = new BridgePlan(loops, limits, offer, this, this, memory, time.random.split());
+    plan.onRoutes(List.copyOf(world.relays));
+  }
+
+  void stop(long timeoutMs) {
+    world.log(this, "stops");
+    loops.getFirst().run(plan::stop);
+    drain(plan::isDrained, timeoutMs, plan::close);
+  }
+
+  @Override
+  void checkAllIsBack() {
+    super.checkAllIsBack();
+    time.require(plan.openConnections() == 0, this, "counts connections");
+  }
+
+  // ---- commands
+
+  @Override
+  public void check(List<Guest> guests) {
+    checked.addAll(guests);
+    time.afterUs(time.random.nextInt(1 + lateUs), () -> guests.forEach(this::answer));
+  }
+
+  private void answer(Guest guest) {
+    SimCertificate shown = (SimCertificate) guest.credentials();
+    if (!canCheck) {
+      guest.onCheckFailed("too many open files");
+    } else if (settings.revokes && world.revokedMs.containsKey(shown.subject())) {
+      guest.onDenied(new DeniedException(shown.subject(), DenyReason.REVOKED));
+    } else if (settings.revokes && !accepts(shown)) {
+      guest.onDenied(new DeniedException(shown.subject(), DenyReason.EXPIRED));
+    } else {
+      guest.onAllowed("", allowedServices);
+    }
+  }
+
+  @Override
+  public void connect(
+      String service, OpenRequest request, Loop on, Consumer<@Nullable LocalSocket> result) {
+    SimLoop loop = (SimLoop) on;
+    connects++;
+    if (request.caller() == null) {
+      loop.schedule(
+          Duration.ofNanos(connectUs * 1_000), () -> result.accept(connectToSilentService(loop)));
+      return;
+    }
+    Exchange exchange = world.exchangeOf(request);
+    exchange.onStart(this);
+    loop.schedule(
+        Duration.ofNanos(connectUs * 1_000),
+        () -> {
+          if (exchange.service.script.isUnreachable) {
+            result.accept(null);
+            return;
+          }
+          TcpEnd end = TcpEnd.connect(time, Line.loopback(), Line.loopback(), settings.socketBytes);
+          exchange.service.start(end);
+          result.accept(new ApplicationSocket(this, loop, end.peer()).local);
+        });
+  }
+
+  /// The callers of a [RawEnd] get a service that neither reads nor writes.
+  private LocalSocket connectToSilentService(SimLoop loop) {
+    TcpEnd end = TcpEnd.connect(time, Line.loopback(), Line.loopback(), settings.socketBytes);
+    silentServices.add(end);
+    return new ApplicationSocket(this, loop, end.peer()).local;
+  }
+
+  @Override
+  public Dialling dial(WaitingLink waiting) {
+    Link link = new Link(waiting);
+    link.dial();
+    return new Dialling() {
+      @Override
+      public void secure() {
+        link.secure();
+      }
+
+      @Override
+      public void close() {
+        link.close();
+      }
+    };
+  }
+
+  private final class Link extends SimLink {
+    private final WaitingLink waiting;
+    private boolean isPaired;
+    private @Nullable SimCertificate shown;
+
+    Link(WaitingLink waiting) {
+      super(SimBridge.this, (SimRelay) waiting.route(), SimBridge.this.certificate);
+      this.waiting = waiting;
+    }
+
+    /// A renewal also counts for links that wait already.
+    @Override
+    SimCertificate certificate() {
+      return shown == null ? process.certificate : shown;
+    }
+
+    @Override
+    boolean isBridge() {
+      return true;
+    }
+
+    @Override
+    long waitMs() {
+      return 0;
+    }
+
+    @Override
+    void onWaiting() {
+      waiting.onWaiting();
+    }
+
+    @Override
+    void onPaired() {
+      isPaired = true;
+      waiting.onPaired();
+    }
+
+    @Override
+    void secure() {
+      shown = process.certificate;
+      super.secure();
+    }
+
+    @Override
+    void onFailure(IOException problem) {
+      if (isPaired) {
+        waiting.onHandshakeFailed(String.valueOf(problem.getMessage()));
+      } else {
+        waiting.onFailure(problem);
+      }
+    }
+
+    @Override
+    void onSecured(TcpEnd end, long expiresWallMs) {
+      SimLoop loop = time.pick(loops);
+      loop.run(
+          () -> {
+            TunnelSocket socket = new TunnelSocket(process, loop, end);
+            SecuredLink link = new SecuredLink(socket, relay, expiresWallMs);
+            socket.start(waiting.onSharedTunnel(link, requireNonNull(counterpart).certificate()));
+          });
+    }
+  }
+}

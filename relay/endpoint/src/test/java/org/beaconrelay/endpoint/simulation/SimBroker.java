@@ -1,0 +1,201 @@
+package org.beaconrelay.endpoint.simulation;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.beaconrelay.endpoint.broker.plan.BrokerCommands;
+import org.beaconrelay.endpoint.broker.plan.BrokerLimits;
+import org.beaconrelay.endpoint.broker.plan.BrokerPlan;
+import org.beaconrelay.endpoint.broker.plan.Dial;
+import org.beaconrelay.endpoint.broker.plan.FalseBridgeException;
+import org.beaconrelay.endpoint.tunnel.Call;
+import org.beaconrelay.endpoint.tunnel.SingleTunnel;
+import org.beaconrelay.endpoint.tunnel.v2.SecuredLink;
+
+/// A broker process: the product's [BrokerPlan], and what executes its commands.
+final class SimBroker extends SimProcess implements BrokerCommands {
+  private static final long HANDSHAKE_TIMEOUT_MS = 3_000;
+  private static final int MAX_HANDSHAKES = 32;
+
+  /// A message between two threads, and the way of a reset.
+  private static final long DEADLINE_SLACK_MS = 100;
+
+  final BrokerPlan plan;
+
+  /// Why it has no tunnel; empty if it has not said so.
+  String state = "";
+
+  /// Whether its handshakes select `beacon-tunnel/1`. Such a tunnel only keeps its first caller.
+  boolean meetsEarlierBridge;
+
+  final List<Call> singleCalls = new ArrayList<>();
+
+  private boolean listens = true;
+
+  SimBroker(World world, String name, SimCertificate certificate) {
+    super(world, name, certificate);
+    BrokerLimits limits =
+        new BrokerLimits(
+            settings.waitTimeoutMs,
+            settings.ready,
+            settings.maxCallers,
+            MAX_HANDSHAKES,
+            settings.counters);
+    this.plan = new BrokerPlan(loops, limits, this, this, memory, time.random.split());
+    plan.onAccess();
+  }
+
+  void renew(SimCertificate next) {
+    certificate = next;
+    plan.onAccess();
+  }
+
+  boolean listens() {
+    return listens && isAlive();
+  }
+
+  /// Connects a caller.
+  Exchange call(Script caller, Script service) {
+    Exchange exchange = new Exchange(world, this, caller, service);
+    TcpEnd end = TcpEnd.connect(time, Line.loopback(), Line.loopback(), settings.socketBytes);
+    SimLoop loop = loops.getFirst();
+    loop.run(
+        () -> {
+          ApplicationSocket socket = new ApplicationSocket(this, loop, end.peer());
+          plan.onCaller(new Call(socket.local, exchange.request()));
+          time.afterMs(settings.waitTimeoutMs + DEADLINE_SLACK_MS, () -> checkServed(socket));
+        });
+    exchange.caller.start(end);
+    return exchange;
+  }
+
+  /// Invariant 3.
+  private void checkServed(ApplicationSocket socket) {
+    time.require(socket.hasSession || !socket.isOpen(), this, "lets a caller wait too long");
+  }
+
+  void stop(long timeoutMs) {
+    world.log(this, "stops");
+    listens = false;
+    drain(
+        () -> plan.openCallers() + plan.waitingCallers() + memory.connections() == 0,
+        timeoutMs,
+        plan::close);
+  }
+
+  @Override
+  void checkAllIsBack() {
+    super.checkAllIsBack();
+    time.require(plan.openCallers() + plan.waitingCallers() == 0, this, "counts callers");
+  }
+
+  // ---- commands
+
+  @Override
+  public void lookUp() {
+    time.afterUs(world.lookupUs, () -> plan.onRoutes(List.copyOf(world.relays)));
+  }
+
+  @Override
+  public void onNoBridge(String problem) {
+    state = problem;
+  }
+
+  @Override
+  public Dialling dial(Dial dial) {
+    world.log(this, "dials " + dial.route());
+    Link link = new Link(dial);
+    link.dial();
+    return link;
+  }
+
+  private final class KeepingTunnel implements SingleTunnel {
+    @Override
+    public void begin(Call call) {
+      singleCalls.add(call);
+    }
+
+    @Override
+    public void check() {}
+
+    @Override
+    public void retire() {}
+  }
+
+  private final class Link extends SimLink implements Dialling {
+    private final Dial dial;
+    private boolean isPaired;
+
+    Link(Dial dial) {
+      super(SimBroker.this, (SimRelay) dial.route(), SimBroker.this.certificate);
+      this.dial = dial;
+    }
+
+    @Override
+    public void cancel() {
+      if (!isPaired) {
+        close();
+      }
+    }
+
+    @Override
+    boolean isBridge() {
+      return false;
+    }
+
+    @Override
+    long waitMs() {
+      return dial.waitMs();
+    }
+
+    @Override
+    void onConnected() {
+      dial.onConnected();
+    }
+
+    @Override
+    void onWaiting() {
+      dial.onWaiting();
+    }
+
+    @Override
+    void onPaired() {
+      isPaired = true;
+      dial.onPaired();
+      afterUs(HANDSHAKE_TIMEOUT_MS * 1_000, () -> fail(new IOException("no answer in time")));
+    }
+
+    @Override
+    void onFailure(IOException problem) {
+      world.log(process, "fails at %s: %s".formatted(relay, problem.getMessage()));
+      dial.onFailure(
+          isPaired ? new FalseBridgeException(relay, problem.toString(), null) : problem);
+    }
+
+    @Override
+    void onSecured(TcpEnd end, long expiresWallMs) {
+      if (meetsEarlierBridge) {
+        dial.onSingleTunnel(new KeepingTunnel());
+        return;
+      }
+      SimLoop loop = (SimLoop) dial.loop();
+      loop.run(
+          () -> {
+            TunnelSocket socket = new TunnelSocket(process, loop, end);
+            SecuredLink link = new SecuredLink(socket, relay, expiresWallMs);
+            socket.start(dial.onSharedTunnel(link, _ -> onAccepted(socket)));
+          });
+      world.onHello.accept(SimBroker.this);
+    }
+
+    private void onAccepted(TunnelSocket socket) {
+      String tunnel =
+          "a tunnel through %s to %s".formatted(relay, requireNonNull(counterpart).process);
+      world.log(process, "has " + tunnel);
+      socket.whenClosed(() -> world.log(process, "has closed " + tunnel));
+      state = "";
+    }
+  }
+}

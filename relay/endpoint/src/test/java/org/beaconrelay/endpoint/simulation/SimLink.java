@@ -1,0 +1,145 @@
+package org.beaconrelay.endpoint.simulation;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/// A link of an endpoint from its dial to the end of its end-to-end handshake.
+abstract class SimLink {
+  private static final long ANSWER_TIMEOUT_MS = 10_000;
+
+  final SimProcess process;
+  final SimRelay relay;
+  final Timeline time;
+
+  private final SimCertificate certificate;
+
+  @Nullable TcpEnd tcp;
+  @Nullable SimLink counterpart;
+  private boolean isOver;
+
+  SimLink(SimProcess process, SimRelay relay, SimCertificate certificate) {
+    this.process = process;
+    this.relay = relay;
+    this.time = process.time;
+    this.certificate = certificate;
+    process.links.add(this);
+  }
+
+  /// What it shows in the handshake.
+  SimCertificate certificate() {
+    return certificate;
+  }
+
+  abstract boolean isBridge();
+
+  /// How long it wants to wait for a counterpart; 0 for ever.
+  abstract long waitMs();
+
+  void onConnected() {}
+
+  abstract void onWaiting();
+
+  abstract void onPaired();
+
+  /// Before or after it was paired.
+  abstract void onFailure(IOException problem);
+
+  /// The handshake is done.
+  abstract void onSecured(TcpEnd end, long expiresWallMs);
+
+  final void dial() {
+    process.world.dials++;
+    long roundTripUs = 2 * process.settings.delayUs;
+    afterUs(
+        roundTripUs,
+        () -> {
+          if (relay.state == SimRelay.State.DOWN) {
+            fail(new IOException(relay.name() + ": connection refused"));
+            return;
+          }
+          onConnected();
+          afterUs(roundTripUs * 3 / 2, () -> relay.announce(this));
+        });
+  }
+
+  /// Ends it unless it is answered in time.
+  final void timeOut() {
+    afterUs(ANSWER_TIMEOUT_MS * 1_000, () -> fail(new IOException("no answer in time")));
+  }
+
+  /// Runs a step later, unless the link is over by then.
+  final void afterUs(long us, Runnable step) {
+    time.afterUs(
+        us,
+        () -> {
+          if (!isOver) {
+            step.run();
+          }
+        });
+  }
+
+  /// Runs a step when a message of the relay has arrived.
+  final void receive(Runnable step) {
+    afterUs(process.settings.delayUs, step);
+  }
+
+  final void fail(IOException problem) {
+    if (!isOver) {
+      close();
+      onFailure(problem);
+    }
+  }
+
+  /// The bridge begins the handshake. In TLS 1.3 the broker is done after one round trip, and the
+  /// bridge half of one later.
+  void secure() {
+    SimLink broker = requireNonNull(counterpart);
+    long oneWayUs = 2 * process.settings.delayUs;
+    timeOut();
+    time.afterUs(
+        2 * oneWayUs,
+        () -> {
+          if (broker.finishHandshake()) {
+            afterUs(oneWayUs, this::finishHandshake);
+          } else if (broker.isOver) {
+            afterUs(oneWayUs, () -> fail(new IOException("the peer has gone")));
+          }
+        });
+  }
+
+  /// Ends its handshake.
+  ///
+  /// @return whether it has succeeded
+  final boolean finishHandshake() {
+    TcpEnd end = requireNonNull(tcp);
+    SimCertificate shown = requireNonNull(counterpart).certificate();
+    if (isOver || end.isCut()) {
+      return false; // its timeout ends it
+    }
+    if (end.wasReset() || (end.hasFin() && end.readableBytes() == 0) || !process.accepts(shown)) {
+      fail(new IOException("the handshake has failed"));
+      return false;
+    }
+    isOver = true;
+    process.links.remove(this);
+    onSecured(end, SimProcess.wallMsAt(Math.min(certificate().expiresMs(), shown.expiresMs())));
+    return true;
+  }
+
+  final void close() {
+    if (!isOver) {
+      isOver = true;
+      process.links.remove(this);
+      time.afterUs(process.settings.delayUs, () -> relay.withdraw(this));
+      if (tcp != null) {
+        tcp.close(false);
+      }
+    }
+  }
+
+  final boolean isOver() {
+    return isOver;
+  }
+}

@@ -1,0 +1,202 @@
+package org.beaconrelay.endpoint.simulation;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.beaconrelay.endpoint.machine.CallerRefusal;
+import org.beaconrelay.endpoint.machine.Events;
+import org.beaconrelay.endpoint.machine.Loop;
+import org.beaconrelay.endpoint.machine.Moves;
+import org.beaconrelay.endpoint.machine.ResetReason;
+import org.beaconrelay.endpoint.machine.Route;
+import org.beaconrelay.endpoint.session.MemoryBudget;
+
+/// What a simulated bridge and broker have in common: loops, sockets, memory, and what they report.
+abstract class SimProcess implements Events {
+  private static final long WALL_START_MS = 1_800_000_000_000L;
+
+  /// What a socket can hold beyond the budget: its first window in both directions, and one read.
+  private static final long SLACK_BYTES_PER_SOCKET = 48 << 10;
+
+  /// A frame of each kind that has just been read.
+  private static final long SLACK_BYTES = 192 << 10;
+
+  final World world;
+  final Timeline time;
+  final WorldSettings settings;
+  final List<SimLoop> loops = new ArrayList<>();
+  final Set<SimSocket> sockets = new LinkedHashSet<>();
+  final Set<SimLink> links = new LinkedHashSet<>();
+  final SimAllocator allocator;
+  final MemoryBudget memory;
+
+  /// The path of a broker to the bridges, through any relay.
+  final Line up;
+
+  final Line down;
+
+  /// The clock that never goes back can begin anywhere.
+  final long clockStartMs;
+
+  /// How late a message between two threads can be.
+  int lateUs;
+
+  final List<String> problems = new ArrayList<>();
+  final List<ResetReason> resets = new ArrayList<>();
+  final List<CallerRefusal> refusals = new ArrayList<>();
+  final List<String> lostTunnels = new ArrayList<>();
+
+  SimCertificate certificate;
+
+  /// Callers that came before this time can use a certificate that lasts longer.
+  long expiringSinceMs;
+
+  /// How far its wall clock is behind.
+  long clockErrorMs;
+
+  private int busyPercent;
+  private long busyBeforeMs;
+  private long busySinceMs;
+  private final String name;
+  private final Moves moves = new Moves();
+  private boolean alive = true;
+
+  SimProcess(World world, String name, SimCertificate certificate) {
+    this.world = world;
+    this.time = world.time;
+    this.settings = world.settings;
+    this.name = name;
+    this.certificate = certificate;
+    this.up = new Line(2 * settings.delayUs, settings.bytesPerS);
+    this.down = new Line(2 * settings.delayUs, settings.bytesPerS);
+    this.allocator = new SimAllocator(time);
+    this.memory = new MemoryBudget(settings.memoryBytes);
+    this.clockStartMs = time.random.nextLong(1L << 40);
+    this.lateUs = settings.lateUs;
+    for (int i = 0; i < settings.processors; i++) {
+      loops.add(new SimLoop(this));
+    }
+  }
+
+  /// Sets what its loops say of their load.
+  void setBusyPercent(int percent) {
+    busyBeforeMs = busyMs();
+    busySinceMs = time.nowMs();
+    busyPercent = percent;
+  }
+
+  long busyMs() {
+    return busyBeforeMs + (time.nowMs() - busySinceMs) * busyPercent / 100;
+  }
+
+  long wallMs() {
+    return wallMsAt(time.nowMs()) - clockErrorMs;
+  }
+
+  static long wallMsAt(long worldMs) {
+    return WALL_START_MS + worldMs;
+  }
+
+  /// Whether a certificate is valid by the clock of this process.
+  boolean accepts(SimCertificate shown) {
+    return wallMs() <= wallMsAt(shown.expiresMs());
+  }
+
+  boolean isAlive() {
+    return alive;
+  }
+
+  void kill() {
+    alive = false;
+    List.copyOf(sockets).forEach(SimSocket::onKilled);
+    List.copyOf(links).forEach(SimLink::close);
+  }
+
+  /// Stops as after SIGTERM: when nothing is left to do, or the time is up.
+  ///
+  /// @param close ends what is left
+  final void drain(BooleanSupplier isDrained, long timeoutMs, Runnable close) {
+    if (!alive) {
+      return;
+    }
+    if (isDrained.getAsBoolean() || timeoutMs <= 0) {
+      loops.getFirst().run(close);
+      time.afterMs(1_000, this::kill);
+    } else {
+      time.afterMs(100, () -> drain(isDrained, timeoutMs - 100, close));
+    }
+  }
+
+  long tunnels() {
+    return sockets.stream().filter(TunnelSocket.class::isInstance).count();
+  }
+
+  // ---- invariant 4
+
+  void checkMemory() {
+    if (allocator.usedBytes() > settings.memoryBytes) {
+      long most =
+          settings.memoryBytes
+              + SLACK_BYTES
+              + SLACK_BYTES_PER_SOCKET * Math.max(sockets.size(), memory.connections());
+      time.require(
+          allocator.usedBytes() <= most, this, "uses", allocator.usedBytes(), "bytes, not", most);
+    }
+  }
+
+  void checkAllIsBack() {
+    time.require(
+        allocator.usedBytes() == 0 && memory.heldBytes() == 0 && memory.borrowedBytes() == 0,
+        this,
+        "keeps buffers, held and borrowed bytes:",
+        allocator.usedBytes(),
+        memory.heldBytes(),
+        memory.borrowedBytes());
+    time.require(memory.connections() == 0, this, "keeps connections");
+    time.require(sockets.size() == tunnels(), this, "keeps the socket of an application");
+    time.require(!moves.isWaiting(), this, "counts a connection that waits for a tunnel");
+  }
+
+  // ---- what the machines report
+
+  @Override
+  public void onProblem(String problem) {
+    world.log(this, problem);
+    problems.add(problem);
+    world.excuses.checkProblem(this, problem);
+  }
+
+  @Override
+  public void onOpened() {}
+
+  @Override
+  public void onRefused(CallerRefusal reason) {
+    refusals.add(reason);
+    world.excuses.checkRefusal(this, reason);
+  }
+
+  @Override
+  public void onReset(ResetReason reason) {
+    world.log(this, "resets a connection: " + reason);
+    resets.add(reason);
+    world.excuses.checkReset(this, reason);
+  }
+
+  @Override
+  public void onTunnelLost(Loop loop, Route route, String why) {
+    world.log(this, "lost a tunnel through %s: %s".formatted(route.name(), why));
+    lostTunnels.add(why);
+  }
+
+  @Override
+  public Moves moves() {
+    return moves;
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

@@ -1,0 +1,190 @@
+package org.beaconrelay.endpoint.simulation;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
+import java.util.Set;
+import org.beaconrelay.client.RejectedException;
+import org.beaconrelay.endpoint.machine.Route;
+import org.beaconrelay.protocol.RejectReason;
+import org.jspecify.annotations.Nullable;
+
+/// A relay: it pairs a link with the newest one of the other role, and can fail in several ways.
+final class SimRelay implements Route {
+
+  enum State {
+    UP,
+    /// It rejects new links, and keeps its pairs.
+    DRAINING,
+    /// It accepts TCP connections, and does nothing else.
+    FROZEN,
+    DOWN
+  }
+
+  private final World world;
+  private final Timeline time;
+  private final String name;
+  private final SequencedSet<SimLink> bridges = new LinkedHashSet<>();
+  private final SequencedSet<SimLink> brokers = new LinkedHashSet<>();
+
+  /// The brokers' ends.
+  private final List<TcpEnd> pairs = new ArrayList<>();
+
+  State state = State.UP;
+
+  /// Its answer to each broker, if it rejects them.
+  @Nullable RejectedException rejection;
+
+  /// Whether nothing passes through new pairs.
+  boolean losesHandshakes;
+
+  /// The links that the bridges may have here.
+  int maxBridgeLinks = Integer.MAX_VALUE;
+
+  SimRelay(World world, String name) {
+    this.world = world;
+    this.time = world.time;
+    this.name = name;
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+
+  /// The brokers' ends of the pairs that work.
+  List<TcpEnd> pairs() {
+    pairs.removeIf(end -> end.isCut() || (end.isClosed() && end.peer().isClosed()));
+    return pairs.stream().filter(TcpEnd::isIntact).toList();
+  }
+
+  int waitingBridges() {
+    return bridges.size();
+  }
+
+  // ---- pairing
+
+  void announce(SimLink link) {
+    switch (state) {
+      case DOWN -> end(link, new IOException(name + ": connection reset by peer"));
+      case FROZEN -> link.timeOut();
+      case DRAINING -> end(link, new RejectedException(RejectReason.DRAINING, 1));
+      case UP -> admit(link);
+    }
+  }
+
+  private void admit(SimLink link) {
+    SequencedSet<SimLink> others = link.isBridge() ? brokers : bridges;
+    if (!link.isBridge() && rejection != null) {
+      end(link, rejection);
+    } else if (link.isBridge()
+        && maxBridgeLinks < Integer.MAX_VALUE
+        && bridges.size() + pairs().size() >= maxBridgeLinks) {
+      end(link, new RejectedException(RejectReason.ADDRESS_LIMIT, 5));
+    } else if (others.isEmpty()) {
+      (link.isBridge() ? bridges : brokers).add(link);
+      link.receive(link::onWaiting);
+      if (link.waitMs() > 0) {
+        time.afterMs(link.waitMs(), () -> onWaitTimeout(link));
+      }
+    } else {
+      SimLink other = others.removeLast();
+      pair(link.isBridge() ? other : link, link.isBridge() ? link : other);
+    }
+  }
+
+  private void onWaitTimeout(SimLink link) {
+    if (brokers.remove(link)) {
+      end(link, new RejectedException(RejectReason.WAIT_TIMEOUT, 1));
+    }
+  }
+
+  private void pair(SimLink broker, SimLink bridge) {
+    world.handshakes++;
+    SimProcess at = broker.process;
+    TcpEnd end = TcpEnd.connect(time, at.up, at.down, world.settings.linkBytes);
+    pairs.add(end);
+    if (losesHandshakes) {
+      end.cut();
+    }
+    for (SimLink link : List.of(broker, bridge)) {
+      link.tcp = link.isBridge() ? end.peer() : end;
+      link.counterpart = link.isBridge() ? broker : bridge;
+      link.receive(link::onPaired);
+      if (link.isOver()) { // its FIN was on its way
+        link.tcp.close(false);
+        link.counterpart.afterUs(2 * world.settings.delayUs, link.counterpart::finishHandshake);
+      }
+    }
+  }
+
+  void withdraw(SimLink link) {
+    bridges.remove(link);
+    brokers.remove(link);
+  }
+
+  private static void end(SimLink link, IOException problem) {
+    link.receive(() -> link.fail(problem));
+  }
+
+  private void endWaiting(IOException problem) {
+    for (Set<SimLink> links : List.of(bridges, brokers)) {
+      links.forEach(link -> end(link, problem));
+      links.clear();
+    }
+  }
+
+  // ---- faults
+
+  /// Both ends of each link get a reset.
+  void kill() {
+    world.log(this, "is killed");
+    state = State.DOWN;
+    endWaiting(new IOException(name + ": connection reset by peer"));
+    List.copyOf(pairs).forEach(end -> cut(end, true, true));
+    pairs.clear();
+  }
+
+  void start() {
+    world.log(this, "starts");
+    state = State.UP;
+  }
+
+  void drain() {
+    world.log(this, "drains");
+    state = State.DRAINING;
+    endWaiting(new RejectedException(RejectReason.DRAINING, 1));
+  }
+
+  /// Nothing passes any more. The keepalive of TCP ends waiting links.
+  void freeze() {
+    world.log(this, "freezes");
+    state = State.FROZEN;
+    pairs.forEach(TcpEnd::cut);
+    pairs.clear();
+    for (Set<SimLink> links : List.of(bridges, brokers)) {
+      links.forEach(SimLink::timeOut);
+      links.clear();
+    }
+  }
+
+  /// Ends one pair.
+  ///
+  /// @param brokerEnd one of [#pairs]
+  void cut(TcpEnd brokerEnd, boolean brokerNotices, boolean bridgeNotices) {
+    brokerEnd.cut();
+    if (brokerNotices) {
+      time.afterUs(world.settings.delayUs, brokerEnd::onReset);
+    }
+    if (bridgeNotices) {
+      time.afterUs(world.settings.delayUs, brokerEnd.peer()::onReset);
+    }
+  }
+}

@@ -1,0 +1,130 @@
+package org.beaconrelay.endpoint.simulation;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import org.beaconrelay.endpoint.machine.Loop;
+import org.jspecify.annotations.Nullable;
+
+/// The virtual time of a world, and its only source of chance. It jumps from event to event.
+final class Timeline {
+  /// Work that takes no time can go round in circles. That shows as so many events.
+  private static final int MAX_EVENTS = 20_000_000;
+
+  /// Something that happens later.
+  static final class Event implements Loop.Scheduled, Comparable<Event> {
+    private final long atUs;
+    private final long number;
+    private @Nullable Runnable action;
+
+    private Event(long atUs, long number, Runnable action) {
+      this.atUs = atUs;
+      this.number = number;
+      this.action = action;
+    }
+
+    @Override
+    public void cancel() {
+      action = null;
+    }
+
+    @Override
+    public int compareTo(Event other) {
+      return atUs == other.atUs
+          ? Long.compare(number, other.number)
+          : Long.compare(atUs, other.atUs);
+    }
+  }
+
+  final SplittableRandom random;
+
+  /// The loop whose task is running.
+  @Nullable SimLoop running;
+
+  private final PriorityQueue<Event> events = new PriorityQueue<>();
+  private long nowUs;
+  private long scheduled;
+  private long digest;
+
+  Timeline(long seed) {
+    this.random = new SplittableRandom(seed);
+  }
+
+  long nowUs() {
+    return nowUs;
+  }
+
+  long nowMs() {
+    return nowUs / 1_000;
+  }
+
+  Event atUs(long us, Runnable action) {
+    Event event = new Event(Math.max(us, nowUs), scheduled++, action);
+    events.add(event);
+    return event;
+  }
+
+  Event afterUs(long us, Runnable action) {
+    return atUs(nowUs + us, action);
+  }
+
+  Event afterMs(long ms, Runnable action) {
+    return afterUs(ms * 1_000, action);
+  }
+
+  /// Lets time pass, until a condition holds or the time is up.
+  ///
+  /// @return whether the condition holds
+  boolean runUntil(BooleanSupplier condition, long atMostMs) {
+    long endUs = nowUs + atMostMs * 1_000;
+    while (!condition.getAsBoolean()) {
+      Event next = events.peek();
+      if (next == null || next.atUs > endUs) {
+        nowUs = endUs;
+        return false;
+      }
+      events.remove();
+      if (next.action != null) {
+        nowUs = next.atUs;
+        digest = 31 * digest + next.atUs + next.number;
+        require(scheduled < MAX_EVENTS, "the world does not come to rest");
+        next.action.run();
+      }
+    }
+    return true;
+  }
+
+  void run(long ms) {
+    runUntil(() -> false, ms);
+  }
+
+  /// Equal only if the same events have happened at the same times.
+  long digest() {
+    return digest;
+  }
+
+  boolean oneIn(int times) {
+    return random.nextInt(times) == 0;
+  }
+
+  int pick(int... choices) {
+    return choices[random.nextInt(choices.length)];
+  }
+
+  <T> T pick(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+
+  /// @param details are put together only for the message
+  void require(boolean holds, Object... details) {
+    if (!holds) {
+      throw new AssertionError(
+          Arrays.stream(details)
+              .map(String::valueOf)
+              .collect(Collectors.joining(" ", "at %d ms: ".formatted(nowMs()), "")));
+    }
+  }
+}

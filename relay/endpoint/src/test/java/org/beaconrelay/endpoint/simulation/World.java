@@ -1,0 +1,162 @@
+package org.beaconrelay.endpoint.simulation;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.beaconrelay.endpoint.tunnel.OpenRequest;
+
+/// Relays, bridges and brokers in one thread, with a virtual clock. Bridges and brokers are the
+/// product's state machines, and exchange real frames. A test can script it, or let a [RandomWorld]
+/// do that.
+///
+/// | invariant | checked by |
+/// |---|---|
+/// | 1. A reader gets a prefix of what was written. A clean end means all of it. | [Application] |
+/// | 2. No connection is reset without a cause that the manual names. Nothing reaches a service twice. | [Excuses], [Exchange] |
+/// | 3. Every caller is served or refused by its deadline. Every reset is counted. | [SimBroker], [#finish] |
+/// | 4. Memory is within the budget, and all of it is back at the end. | [SimProcess] |
+/// | 5. No connection starts without a valid certificate, or continues after a revocation. | [Exchange], [#revoke] |
+/// | 6. A quiet world has no handshakes and no dead paths, and the fewest tunnels. | [#checkQuiet] |
+final class World {
+  /// Longer than all faults of a random world, and than what follows from them.
+  static final long LONG_STALL_MS = 200_000;
+
+  private static final long FINISH_MS = 900_000;
+
+  /// A bridge keeps the connections of a killed broker for a minute, and its session for another.
+  private static final long SETTLE_MS = 140_000;
+
+  private static final long QUIET_MS = 20_000;
+  private static final boolean LOGS = Boolean.getBoolean("beacon.world.log");
+
+  final Timeline time;
+  final WorldSettings settings = new WorldSettings();
+  final Excuses excuses;
+  final List<SimRelay> relays = new ArrayList<>();
+  final List<SimBridge> bridges = new ArrayList<>();
+  final List<SimBroker> brokers = new ArrayList<>();
+  final List<Exchange> exchanges = new ArrayList<>();
+  final Map<String, Long> revokedMs = new HashMap<>();
+
+  /// For what an application has just read.
+  final byte[] scratch = new byte[1 << 16];
+
+  /// Runs when a broker has sent a HELLO.
+  Consumer<SimBroker> onHello = _ -> {};
+
+  long lookupUs = 100;
+  int dials;
+  int handshakes;
+
+  World(long seed) {
+    this.time = new Timeline(seed);
+    this.excuses = new Excuses(time);
+  }
+
+  void log(Object who, String what) {
+    if (LOGS) {
+      System.out.printf("%10.3f ms %s %s%n", time.nowUs() / 1_000.0, who, what);
+    }
+  }
+
+  // ---- its parts
+
+  SimRelay addRelay() {
+    relays.add(new SimRelay(this, "relay " + relays.size()));
+    return relays.getLast();
+  }
+
+  SimBridge addBridge() {
+    bridges.add(new SimBridge(this, "bridge " + bridges.size(), SimCertificate.lasting("bridge")));
+    return bridges.getLast();
+  }
+
+  SimBroker addBroker() {
+    return addBroker(SimCertificate.lasting("broker " + brokers.size()));
+  }
+
+  SimBroker addBroker(SimCertificate certificate) {
+    brokers.add(new SimBroker(this, "broker " + brokers.size(), certificate));
+    return brokers.getLast();
+  }
+
+  List<SimProcess> living() {
+    return Stream.concat(bridges.stream(), brokers.stream()).filter(SimProcess::isAlive).toList();
+  }
+
+  Exchange exchangeOf(OpenRequest request) {
+    return exchanges.get(requireNonNull(request.caller()).getPort());
+  }
+
+  /// Invariant 5: soon after, the services get nothing more from this broker. What a bridge has
+  /// received whole is still delivered.
+  void revoke(String subject) {
+    log(subject, "is revoked");
+    revokedMs.putIfAbsent(subject, time.nowMs());
+    time.afterMs(
+        Exchange.REVOCATION_MS,
+        () -> {
+          for (Exchange each : exchanges) {
+            boolean isComplete = each.service.hasSentFin || each.service.hasAborted;
+            time.require(
+                !each.broker.certificate.subject().equals(subject)
+                    || !each.service.isHeldByEndpoint()
+                    || (isComplete && (each.caller.hasSentFin || each.caller.hasAborted))
+                    || each.caller.hasAborted
+                    || each.caller.gotReset,
+                each,
+                "continues after the revocation");
+          }
+        });
+  }
+
+  // ---- its end
+
+  /// Runs until all connections are over, and checks what is left.
+  void finish() {
+    for (long leftMs = FINISH_MS; ; leftMs -= 1_000) {
+      Exchange open = exchanges.stream().filter(each -> !each.isOver()).findAny().orElse(null);
+      if (open == null) {
+        break;
+      }
+      time.require(leftMs > 0, open, "hangs");
+      time.run(1_000);
+    }
+    time.run(SETTLE_MS);
+    exchanges.forEach(each -> time.require(each.isOver(), each, "has started late"));
+    living().forEach(SimProcess::checkAllIsBack);
+
+    List<Exchange> cut =
+        exchanges.stream().filter(each -> each.wasCut() && !each.hasLostAProcess()).toList();
+    int counted =
+        Stream.concat(bridges.stream(), brokers.stream())
+            .mapToInt(process -> process.resets.size() + process.refusals.size())
+            .sum();
+    time.require(cut.size() <= counted, "only", counted, "of these resets were counted:", cut);
+  }
+
+  /// Invariant 6. All relays must be up, and all certificates valid.
+  void checkQuiet() {
+    int before = handshakes;
+    List<List<TcpEnd>> pairs = relays.stream().map(SimRelay::pairs).toList();
+    time.run(QUIET_MS);
+    time.require(handshakes == before, "a quiet world has", handshakes - before, "handshakes");
+    time.require(
+        pairs.equals(relays.stream().map(SimRelay::pairs).toList()),
+        "a quiet world loses a tunnel");
+    boolean hasBridge = bridges.stream().anyMatch(SimProcess::isAlive);
+    int most = Math.min(2, relays.size());
+    for (SimBroker broker : brokers) {
+      boolean isServed =
+          hasBridge && broker.isAlive() && !revokedMs.containsKey(broker.certificate.subject());
+      long least = isServed && settings.ready > 0 ? most : 0;
+      long tunnels = broker.tunnels();
+      time.require(least <= tunnels && tunnels <= most, broker, "has", tunnels, "tunnels");
+    }
+  }
+}

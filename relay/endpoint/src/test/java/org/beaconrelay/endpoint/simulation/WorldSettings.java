@@ -1,0 +1,56 @@
+package org.beaconrelay.endpoint.simulation;
+
+import org.beaconrelay.endpoint.session.Counters;
+
+/// The options of all processes in a world, and their network. Set them before the first process
+/// starts.
+final class WorldSettings {
+  int processors = 2;
+  long memoryBytes = 128 << 20;
+  Counters counters = Counters.PROTOCOL;
+
+  /// How late a message between two threads can be.
+  int lateUs;
+
+  /// From an endpoint to a relay.
+  long delayUs = 5_000;
+
+  long bytesPerS = 12_500_000;
+
+  /// Each buffer of the kernel for the socket of an application.
+  int socketBytes = 1 << 18;
+
+  /// The same for a tunnel.
+  int linkBytes = 4 << 20;
+
+  long waitTimeoutMs = 30_000;
+  int ready = 1;
+  int maxCallers = 10_000;
+  int authorities = 1;
+  int pool = 4;
+  int maxConnections = 10_000;
+  int maxTunnelsPerBroker = 1_024;
+
+  /// Whether bridges have invited their brokers, and can revoke them.
+  boolean revokes;
+
+  @Override
+  public String toString() {
+    return ("processors=%d memory=%d %s late=%d us delay=%d us bytes/s=%d socket=%d wait=%d ms"
+            + " ready=%d callers=%d pool=%d connections=%d revokes=%s")
+        .formatted(
+            processors,
+            memoryBytes,
+            counters,
+            lateUs,
+            delayUs,
+            bytesPerS,
+            socketBytes,
+            waitTimeoutMs,
+            ready,
+            maxCallers,
+            pool,
+            maxConnections,
+            revokes);
+  }
+}

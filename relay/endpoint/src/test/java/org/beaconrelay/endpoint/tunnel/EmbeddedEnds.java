@@ -1,0 +1,132 @@
+package org.beaconrelay.endpoint.tunnel;
+
+import static java.util.Objects.requireNonNull;
+
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.List;
+import java.util.function.BiConsumer;
+import org.beaconrelay.endpoint.RecordingObserver;
+import org.beaconrelay.endpoint.dial.SharedTunnelHandler;
+import org.beaconrelay.endpoint.machine.Events;
+import org.beaconrelay.endpoint.machine.Loop;
+import org.beaconrelay.endpoint.machine.ResetReason;
+import org.beaconrelay.endpoint.net.ChannelLoop;
+import org.beaconrelay.endpoint.net.ChannelSocket;
+import org.beaconrelay.endpoint.net.LocalSocketHandler;
+import org.beaconrelay.endpoint.session.BridgeSession;
+import org.beaconrelay.endpoint.session.BrokerSession;
+import org.beaconrelay.endpoint.session.Connection;
+import org.beaconrelay.endpoint.session.Counters;
+import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.MemoryBudget;
+import org.beaconrelay.endpoint.session.PeerBudget;
+import org.beaconrelay.endpoint.session.Session;
+import org.beaconrelay.endpoint.status.EventRecord;
+import org.beaconrelay.endpoint.tunnel.v2.SecuredLink;
+import org.beaconrelay.endpoint.tunnel.v2.SessionId;
+import org.beaconrelay.endpoint.tunnel.v2.SharedBridgeTunnel;
+import org.beaconrelay.endpoint.tunnel.v2.SharedBrokerTunnel;
+import org.beaconrelay.endpoint.tunnel.v2.TunnelGroup;
+import org.jspecify.annotations.Nullable;
+
+/// Makes the end of a shared tunnel on a channel without a socket, with one session and no plan.
+final class EmbeddedEnds {
+  final MemoryBudget memory = new MemoryBudget(1 << 20);
+  final PeerBudget budget = new PeerBudget(memory, 10);
+  private final EmbeddedChannel channel;
+  private final SecuredLink link;
+  private final Loop loop;
+  private final Events events = newEvents();
+  private @Nullable Session session;
+  private @Nullable SharedBridgeTunnel bridge;
+  private @Nullable SharedBrokerTunnel broker;
+  private boolean hasQuit;
+
+  EmbeddedEnds(EmbeddedChannel channel) {
+    this.channel = channel;
+    this.loop = new ChannelLoop(channel.eventLoop());
+    this.link =
+        new SecuredLink(new ChannelSocket(channel, channel.eventLoop()), () -> "relay", 1L << 60);
+  }
+
+  private static Events newEvents() {
+    return new EventRecord(new RecordingObserver());
+  }
+
+  static LocalSocket localSocket(EmbeddedChannel channel) {
+    return LocalSocketHandler.addTo(channel, channel.eventLoop(), newEvents());
+  }
+
+  /// Whether the peer has sent QUIT.
+  boolean hasQuit() {
+    return hasQuit;
+  }
+
+  /// Resets the connections of the session.
+  void close() {
+    if (session != null) {
+      session.close(ResetReason.STOPPED);
+    }
+  }
+
+  SharedBridgeTunnel sharedBridge(BiConsumer<BridgeSession, Connection> connect) {
+    BridgeSession served = new BridgeSession(loop, budget, events, Counters.PROTOCOL);
+    session = served;
+    SharedBridgeTunnel.Member member =
+        new SharedBridgeTunnel.Member() {
+          @Override
+          public void connect(Connection connection, OpenRequest request) {
+            connect.accept(served, connection);
+          }
+
+          @Override
+          public void onQuit() {
+            hasQuit = true;
+          }
+
+          @Override
+          public void onChange() {}
+        };
+    SessionId id = new SessionId(1, 2);
+    bridge =
+        new SharedBridgeTunnel(
+            link,
+            events,
+            Counters.PROTOCOL,
+            _ -> requireNonNull(bridge).join(served, new TunnelGroup<>(loop), member, id, false));
+    channel.pipeline().addLast(new SharedTunnelHandler(bridge));
+    return bridge;
+  }
+
+  /// @param callers begin when the bridge has sent its HELLO
+  SharedBrokerTunnel sharedBroker(List<LocalSocket> callers) {
+    BrokerSession own = new BrokerSession(loop, budget, events, Counters.PROTOCOL);
+    session = own;
+    SharedBrokerTunnel.Owner owner =
+        new SharedBrokerTunnel.Owner() {
+          @Override
+          public void onHello(SessionId id, boolean continues, ServiceOffer offer) {
+            requireNonNull(broker).join(own, new TunnelGroup<>(loop));
+            callers.forEach(caller -> own.begin(caller, new byte[2]));
+          }
+
+          @Override
+          public void onRetiring(boolean relayStops) {}
+
+          @Override
+          public void onStop() {}
+
+          @Override
+          public void onQuit(ResetReason reason) {
+            hasQuit = true;
+          }
+
+          @Override
+          public void onEnd() {}
+        };
+    broker = new SharedBrokerTunnel(link, events, Counters.PROTOCOL, owner);
+    channel.pipeline().addLast(new SharedTunnelHandler(broker));
+    broker.greet(List.of(), budget);
+    return broker;
+  }
+}

@@ -1,0 +1,193 @@
+package org.beaconrelay.endpoint.tunnel;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.nio.channels.ClosedChannelException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Supplier;
+import org.beaconrelay.endpoint.RawPeer;
+import org.beaconrelay.endpoint.RawTunnel;
+import org.beaconrelay.endpoint.RecordingObserver;
+import org.beaconrelay.endpoint.net.DuplexEmbeddedChannel;
+import org.beaconrelay.endpoint.net.LocalSocketHandler;
+import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.ProtocolException;
+import org.beaconrelay.endpoint.session.RefuseReason;
+import org.beaconrelay.endpoint.status.EventRecord;
+import org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel;
+import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
+import org.beaconrelay.endpoint.tunnel.v2.SharedBridgeTunnel;
+import org.jspecify.annotations.Nullable;
+
+/// Whatever a peer sends, a tunnel of either version and role ignores it or ends with a message. It
+/// throws nothing else, and releases all memory.
+///
+/// The first byte of the input selects the tunnel, and the second the size of the reads.
+public final class FramesFuzz {
+  /// Longer than any frame. No type is 0, so these bytes end every tunnel.
+  private static final int ZEROS = FrameHeader.MAX_DATA_BYTES + 100;
+
+  enum End {
+    SINGLE_BRIDGE,
+    SINGLE_BROKER,
+    SHARED_BRIDGE,
+    SHARED_BROKER
+  }
+
+  private final EmbeddedChannel link = new EmbeddedChannel();
+  private final EmbeddedEnds shared = new EmbeddedEnds(link);
+  private final List<EmbeddedChannel> applications = new ArrayList<>();
+
+  private FramesFuzz() {}
+
+  public static void fuzzerTestOneInput(byte[] input) {
+    if (input.length >= 2) {
+      End end = End.values()[input[0] & 3];
+      new FramesFuzz().run(end, 1 + (input[1] & 0xFF), Arrays.copyOfRange(input, 2, input.length));
+    }
+  }
+
+  private void run(End end, int readBytes, byte[] frames) {
+    Supplier<@Nullable Throwable> failure = start(end);
+    link.runPendingTasks();
+    ByteBuf all = Unpooled.wrappedBuffer(frames);
+    while (all.isReadable() && link.isOpen()) {
+      read(all.readRetainedSlice(Math.min(readBytes, all.readableBytes())));
+    }
+    boolean wasOpen = link.isOpen();
+    require(!wasOpen || failure.get() == null, "a tunnel that has failed stays open");
+    if (wasOpen) {
+      read(Unpooled.wrappedBuffer(new byte[ZEROS]));
+      require(!link.isOpen(), "bytes that are no frame do not end the tunnel");
+    }
+    check(failure.get());
+    shared.close();
+    link.finishAndReleaseAll();
+    applications.forEach(EmbeddedChannel::finishAndReleaseAll);
+    require(frames.length == 0 || all.refCnt() == 1, "a buffer is not released");
+    require(shared.memory.heldBytes() + shared.memory.connections() == 0, "the budget leaks");
+  }
+
+  /// Unlike a real channel, this one removes its handlers in the middle of a close. So the error of
+  /// a later frame of the same read reaches no handler.
+  private void read(ByteBuf bytes) {
+    try {
+      link.writeInbound(bytes);
+    } catch (Exception e) {
+      if (link.isOpen() || !(e instanceof ProtocolException)) {
+        throw e;
+      }
+    }
+  }
+
+  /// @param failure null, or that of a late write, if the peer has ended the tunnel properly
+  private static void check(@Nullable Throwable failure) {
+    if (failure != null
+        && !(failure instanceof ProtocolException
+            || failure instanceof DeniedException
+            || failure instanceof ClosedChannelException)) {
+      throw new AssertionError("the tunnel ends without a message for the operator", failure);
+    }
+  }
+
+  private static void require(boolean holds, String problem) {
+    if (!holds) {
+      throw new AssertionError(problem);
+    }
+  }
+
+  private LocalSocket newApplication() {
+    applications.add(new DuplexEmbeddedChannel());
+    return EmbeddedEnds.localSocket(applications.getLast());
+  }
+
+  /// @return why the tunnel has ended
+  private Supplier<@Nullable Throwable> start(End end) {
+    return switch (end) {
+      case SINGLE_BRIDGE -> {
+        BridgeTunnel tunnel =
+            new BridgeTunnel(link, (_, _, answer) -> answer.onConnected(newApplication()));
+        link.pipeline().addLast(tunnel);
+        tunnel.chargeTo(shared.budget);
+        yield tunnel::failure;
+      }
+      case SINGLE_BROKER -> {
+        BrokerTunnel tunnel = new BrokerTunnel(link, new Indifferent());
+        link.pipeline().addLast(tunnel);
+        DuplexEmbeddedChannel caller = new DuplexEmbeddedChannel();
+        applications.add(caller);
+        // On the loop of the link, so that it need not move.
+        tunnel.begin(
+            new Call(
+                LocalSocketHandler.addTo(
+                    caller, link.eventLoop(), new EventRecord(new RecordingObserver())),
+                new OpenRequest("", null)));
+        yield tunnel::failure;
+      }
+      case SHARED_BRIDGE -> {
+        SharedBridgeTunnel tunnel =
+            shared.sharedBridge(
+                (session, connection) -> {
+                  if (applications.size() < 2) { // the others wait for their service
+                    session.connect(connection, newApplication());
+                  }
+                });
+        tunnel.chargeTo(shared.budget);
+        tunnel.offer(new ServiceOffer(List.of("")));
+        yield tunnel::failure;
+      }
+      case SHARED_BROKER ->
+          shared.sharedBroker(List.of(newApplication(), newApplication()))::failure;
+    };
+  }
+
+  private static final class Indifferent implements BrokerTunnel.Owner {
+    @Override
+    public void onIdle(BrokerTunnel tunnel) {}
+
+    @Override
+    public void onNotStarted(Call call) {}
+
+    @Override
+    public void onRefused(RefuseReason reason) {}
+
+    @Override
+    public void onProblem(String problem) {}
+
+    @Override
+    public void onEnd(BrokerTunnel tunnel) {}
+  }
+
+  /// A short connection for each tunnel.
+  public static List<byte[]> seeds() {
+    return List.of(
+        input(
+            End.SINGLE_BRIDGE,
+            RawPeer.frame(RawTunnel.OPEN, 1, (Object) new byte[2]),
+            RawPeer.frame(RawTunnel.DATA, 1, 7),
+            RawPeer.frame(RawTunnel.END, 1)),
+        input(
+            End.SINGLE_BROKER,
+            RawPeer.frame(RawTunnel.DATA, 1, 7),
+            RawPeer.frame(RawTunnel.END, 1)),
+        input(
+            End.SHARED_BRIDGE,
+            RawPeer.frame(RawPeer.HELLO, 0),
+            RawPeer.open(1, RawPeer.FIRST_LIMIT),
+            RawPeer.frame(RawPeer.DATA, 1, 0, 0, 7),
+            RawPeer.frame(RawPeer.END, 1, 4, 0)),
+        input(
+            End.SHARED_BROKER,
+            RawPeer.frame(RawPeer.HELLO, 0, new byte[RawPeer.ID_LENGTH], (byte) 0),
+            RawPeer.frame(RawPeer.OPENED, 1, 1, 0L, 1L << 16),
+            RawPeer.frame(RawPeer.DATA, 1, 0, 0, 7),
+            RawPeer.frame(RawPeer.END, 1, 4, 0)));
+  }
+
+  private static byte[] input(End end, byte[]... frames) {
+    return RawPeer.join(new byte[] {(byte) end.ordinal(), -1}, RawPeer.join(frames));
+  }
+}
