@@ -1,6 +1,7 @@
 """Callers of a service, and the service: an echo that checks every byte. Shared by the scripts of this folder."""
 from __future__ import annotations
 
+import dataclasses
 import multiprocessing
 import os
 import resource
@@ -14,6 +15,9 @@ PIECE = 1 << 16
 # Each connection sends this text over and over, from an offset of its own. So foreign, lost and repeated bytes show.
 TEXT = os.urandom(1 << 16) * 3
 PERIOD = 1 << 16
+QUESTIONS_EVERY_S = 0.2
+BULK_BYTES = 1 << 20
+LAST_ANSWERS_S = 60
 
 
 def raise_descriptor_limit() -> None:
@@ -166,3 +170,72 @@ def slowest_s(callers: list[Caller]) -> float:
     """The longest time until an answer, or without one until now."""
     now_s = time.monotonic()
     return max((max(each.slowest_s, now_s - each.asked_s if each.missing else 0) for each in callers), default=0)
+
+
+@dataclasses.dataclass
+class Report:
+    """What the callers of a load have seen. Failures count from its start, times and data from the last report."""
+
+    still_open: int
+    waiting: int
+    failures: dict[str, int]
+    slowest_s: float
+    slowest_bulk_s: float
+    mib: float
+
+    def cells(self) -> list[str]:
+        return [str(self.still_open), str(self.failures or 0), f"{self.slowest_s:.2f}", f"{self.slowest_bulk_s:.2f}",
+                f"{self.mib:.0f}"]  # fmt: skip
+
+
+def call(address: tuple[str, int], counts: tuple[int, int, int], orders, results) -> None:  # noqa: ANN001
+    """Runs quiet callers, busy ones and bulk transfers. Answers each order with what has happened since the last."""
+    raise_descriptor_limit()
+    callers = Callers()
+    quiet, busy, bulk = counts
+    for number in range(quiet + busy + bulk):
+        every_s = 1e9 if number < quiet else 0 if number >= quiet + busy else QUESTIONS_EVERY_S
+        callers.add(Caller(address, number, every_s, BULK_BYTES if number >= quiet + busy else 64))
+    received = 0
+    while True:
+        callers.run(0.01)
+        callers.ask_when_due()
+        if orders.empty():
+            continue
+        if orders.get() == "last":
+            for caller in callers.open.values():
+                caller.every_s = 0 if caller.every_s > 1 else 1e9
+            callers.ask_when_due()
+            for caller in callers.open.values():
+                caller.every_s = 1e9
+            until_s = time.monotonic() + LAST_ANSWERS_S
+            while callers.waiting() and time.monotonic() < until_s:
+                callers.run(0.01)
+        before, received = received, sum(caller.received for caller in callers.open.values())
+        small = [caller for caller in callers.open.values() if caller.size < BULK_BYTES]
+        large = [caller for caller in callers.open.values() if caller.size == BULK_BYTES]
+        results.put(Report(len(callers.open), callers.waiting(), dict(callers.failures), slowest_s(small),
+                           slowest_s(large), (received - before) / 2**20))  # fmt: skip
+        for caller in callers.open.values():
+            caller.slowest_s = 0
+
+
+class Load:
+    """Callers in a process of their own."""
+
+    def __init__(self, address: tuple[str, int], quiet: int, busy: int, bulk: int) -> None:
+        fresh = multiprocessing.get_context("spawn")  # a fork would keep the sockets of other threads open
+        self.orders: multiprocessing.Queue = fresh.Queue()
+        self.results: multiprocessing.Queue = fresh.Queue()
+        arguments = (address, (quiet, busy, bulk), self.orders, self.results)
+        self.process = fresh.Process(target=call, args=arguments, daemon=True)
+        self.process.start()
+
+    def report(self, order: str = "state") -> Report:
+        """With the order "last", each caller asks once more first."""
+        self.orders.put(order)
+        return self.results.get()
+
+    def close(self) -> None:
+        self.process.kill()
+        self.process.join()

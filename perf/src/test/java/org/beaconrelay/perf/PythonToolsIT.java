@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /// Short runs of the Python tools.
 @Needs("python3")
@@ -30,6 +32,16 @@ final class PythonToolsIT {
     assertThat(rows("./keepalive", "--links=50", "--keepalive=2,1,2"))
         .hasSize(4)
         .allMatch(row -> row.matches("\\| [\\w, ]+ +\\| [0-9].*"));
+  }
+
+  @Test
+  @Needs(
+      value = {"ip", "nsenter", "openssl"},
+      root = true)
+  @Timeout(value = 8, unit = TimeUnit.MINUTES)
+  void aMinuteOfFaultsDamagesNothing() throws Exception {
+    assertThat(rows("./soak", "--minutes=1", "--lifetime=80s"))
+        .anyMatch(row -> row.matches("\\| transfers whole +\\| [1-9].*"));
   }
 
   @Test

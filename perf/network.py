@@ -1,0 +1,95 @@
+"""Two network namespaces, and a path between them with delay, bandwidth and loss. A process carries the packets between
+two tun devices, so TCP sees a real path, also on kernels without netem. Needs root and iproute2.
+"""
+
+from __future__ import annotations
+
+import collections
+import ctypes
+import fcntl
+import multiprocessing
+import os
+import random
+import select
+import struct
+import subprocess
+import time
+
+NEAR = "192.0.2.1"
+FAR = "192.0.2.2"
+# Larger than on the internet, because Python carries about 5,000 packets a second.
+MTU = 9000
+# A router drops packets that would wait longer.
+MAX_QUEUE_S = 0.1
+
+CLONE_NEWNET = 0x40000000
+TUNSETIFF = 0x400454CA
+IFF_TUN_WITHOUT_HEADER = 0x1001
+
+
+class Conditions(ctypes.Structure):
+    _fields_ = [("delay_s", ctypes.c_double), ("bytes_per_s", ctypes.c_double), ("loss", ctypes.c_double)]
+
+
+def enter_new_namespace(address: str, peer: str) -> int:
+    """Moves this thread into a namespace with one address. Returns the descriptor of its tun device."""
+    if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNET) != 0:
+        raise SystemExit(f"cannot create a network namespace: {os.strerror(ctypes.get_errno())}. Run this as root")
+    device = os.open("/dev/net/tun", os.O_RDWR | os.O_NONBLOCK)
+    fcntl.ioctl(device, TUNSETIFF, struct.pack("16sH22x", b"path", IFF_TUN_WITHOUT_HEADER))
+    commands = f"link set lo up\naddress add {address} peer {peer} dev path\nlink set path mtu {MTU} up\n"
+    subprocess.run(["ip", "-batch", "-"], input=commands, text=True, check=True)
+    return device
+
+
+class Network:
+    """Moves this process to the near side, for good. Create it before any thread. Both sides end with the process."""
+
+    def __init__(self, seed: int) -> None:
+        far = enter_new_namespace(FAR, NEAR)
+        self.far_namespace = os.open("/proc/self/ns/net", os.O_RDONLY)
+        near = enter_new_namespace(NEAR, FAR)
+        self.conditions = multiprocessing.Value(Conditions, 0, 1e9, 0, lock=False)
+        multiprocessing.Process(target=carry, args=(near, far, self.conditions, seed), daemon=True).start()
+
+    def set(self, round_trip_ms: float, mbit_per_s: float, loss: float) -> None:
+        """Loss is the share of the packets that are dropped, in each direction. With 1, the path is cut."""
+        self.conditions.delay_s = round_trip_ms / 2000
+        self.conditions.bytes_per_s = mbit_per_s * 125_000
+        self.conditions.loss = loss
+
+    def far(self) -> list[str]:
+        """What precedes a command that is to run on the far side."""
+        return ["nsenter", f"--net=/proc/{os.getpid()}/fd/{self.far_namespace}"]
+
+
+class Direction:
+    """The packets on their way from one device to the other."""
+
+    def __init__(self, source: int, sink: int) -> None:
+        self.source = source
+        self.sink = sink
+        self.packets: collections.deque[tuple[float, bytes]] = collections.deque()
+        self.busy_until_s = 0.0
+
+    def take(self, conditions: Conditions, chance: random.Random) -> None:
+        packet = os.read(self.source, MTU)
+        now_s = time.monotonic()
+        if chance.random() >= conditions.loss and self.busy_until_s - now_s <= MAX_QUEUE_S:
+            self.busy_until_s = max(self.busy_until_s, now_s) + len(packet) / conditions.bytes_per_s
+            self.packets.append((self.busy_until_s + conditions.delay_s, packet))
+
+    def deliver(self) -> float:
+        """Returns the time until the next packet is due."""
+        while self.packets and self.packets[0][0] <= time.monotonic():
+            os.write(self.sink, self.packets.popleft()[1])
+        return max(0, self.packets[0][0] - time.monotonic()) if self.packets else 1
+
+
+def carry(near: int, far: int, conditions: Conditions, seed: int) -> None:
+    chance = random.Random(seed)
+    directions = {near: Direction(near, far), far: Direction(far, near)}
+    while True:
+        timeout_s = min(direction.deliver() for direction in directions.values())
+        for device in select.select(list(directions), [], [], timeout_s)[0]:
+            directions[device].take(conditions, chance)

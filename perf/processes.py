@@ -1,0 +1,92 @@
+"""Processes of Beacon that a script can kill and start again. Shared by the scripts of this folder."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import pathlib
+import signal
+import subprocess
+import time
+import urllib.request
+from collections.abc import Sequence
+
+from relay_process import LAUNCHER
+
+
+class Part:
+    """A relay, bridge or broker. Its output goes to NAME.log in its folder."""
+
+    def __init__(self, folder: str, name: str, *arguments: str, launcher: Sequence[str] = (LAUNCHER,)) -> None:
+        self.name = name
+        self.launcher = launcher
+        self.arguments = arguments
+        self.folder = folder
+        self.log = pathlib.Path(folder, name + ".log")
+        self.start()
+
+    def start(self) -> None:
+        with self.log.open("a") as log:
+            said = self.log.stat().st_size
+            self.process = subprocess.Popen([*self.launcher, *self.arguments], cwd=self.folder, stdout=log, stderr=log)
+        while not (ready := [line for line in self.said(said) if line.startswith("ready ")]):
+            if self.process.poll() is not None:
+                raise SystemExit("\n".join(self.said(said)))
+            time.sleep(0.01)
+        self.ready = dict(field.split("=", 1) for field in ready[0].split() if "=" in field)
+
+    def said(self, from_byte: int = 0) -> list[str]:
+        """The complete lines of its output."""
+        return self.log.read_bytes()[from_byte:].decode(errors="replace").split("\n")[:-1]
+
+    def end(self, how: signal.Signals) -> None:
+        self.process.send_signal(how)
+        self.process.wait()
+
+    def descriptors(self) -> int:
+        """Its sockets and files, without what a JVM opens once: jars, and the descriptors of its pollers."""
+        count = 0
+        for descriptor in pathlib.Path(f"/proc/{self.process.pid}/fd").iterdir():
+            with contextlib.suppress(FileNotFoundError):  # closed meanwhile
+                target = os.readlink(descriptor)
+                count += not target.startswith("anon_inode:") and not target.endswith(".jar")
+        return count
+
+    def resident_mib(self) -> int:
+        pages = int(pathlib.Path(f"/proc/{self.process.pid}/statm").read_text().split()[1])
+        return pages * os.sysconf("SC_PAGE_SIZE") >> 20
+
+    def metrics(self) -> dict[str, float]:
+        """The samples of its admin port, by name and labels."""
+        direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        with direct.open(f"http://{self.ready['admin']}/metrics", timeout=30) as answer:
+            samples = (line.rpartition(" ") for line in answer.read().decode().splitlines() if line[:1] not in "#")
+            return {name: float(value) for name, _, value in samples}
+
+
+def start_relay(folder: str, address: str, *options: str, launcher: Sequence[str] = (LAUNCHER,)) -> Part:
+    """Needs the files of make_relay_certificate."""
+    limits = ["--max-links-per-address", "off", "--max-pending-per-address", "off",
+              "--announce-rate-per-address", "off"]  # fmt: skip
+    return Part(folder, "relay-" + address.rpartition(":")[2], "relay", "--listen", address, "--admin", "off",
+                "--tls-cert", "relay.pem", "--tls-key", "relay.key", *limits, *options, launcher=launcher)  # fmt: skip
+
+
+def kill_and_start(part: Part) -> None:
+    part.end(signal.SIGKILL)
+    time.sleep(1)
+    part.start()
+
+
+def restart(part: Part) -> None:
+    part.end(signal.SIGTERM)
+    part.start()
+
+
+def stand_still(part: Part) -> None:
+    part.process.send_signal(signal.SIGSTOP)
+    time.sleep(15)
+    part.process.send_signal(signal.SIGCONT)
+
+
+RELAY_FAULTS = {"kill": kill_and_start, "restart": restart, "freeze": stand_still}
