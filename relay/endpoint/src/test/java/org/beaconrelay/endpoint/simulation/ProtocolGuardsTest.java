@@ -264,6 +264,7 @@ final class ProtocolGuardsTest {
   /// Netty can read once more after it was told to stop.
   @Test
   void dataThatWasReadBeyondTheLimitIsNotSent() {
+    world.settings.socketBytes = 1 << 20;
     SimBroker broker = world.addBroker();
     IntStream.range(0, 50).forEach(_ -> broker.call(Script.sending(50_000), Script.sending(0)));
     RawEnd bridge = RawEnd.bridge(world, SimCertificate.lasting("bridge"));
