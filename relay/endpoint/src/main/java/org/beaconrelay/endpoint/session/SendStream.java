@@ -75,6 +75,10 @@ final class SendStream {
   /// @param why of [EndKind#REFUSED], else 0
   void finish(EndKind kind, int why, boolean peerHasEnded) {
     if (end == null) {
+      if (kind.aborts()) {
+        // Data beyond the limit would hold back the reset for as long as the reader stands still.
+        written = Math.min(written, limit);
+      }
       finalOffset = written + 1;
     } else if (end.aborts() || !kind.aborts() || peerHasEnded) {
       return;

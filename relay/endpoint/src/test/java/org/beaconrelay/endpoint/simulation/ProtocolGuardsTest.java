@@ -278,6 +278,22 @@ final class ProtocolGuardsTest {
   }
 
   @Test
+  void aResetDoesNotWaitBehindDataThatWasReadBeyondTheLimit() {
+    world.settings.socketBytes = 1 << 20;
+    SimBroker broker = world.addBroker();
+    for (int i = 0; i < 50; i++) {
+      Script caller = Script.sending(50_000).idleFor(1 << 30);
+      caller.abortMs = 2_000;
+      broker.call(caller, Script.sending(0));
+    }
+    RawEnd bridge = RawEnd.bridge(world, SimCertificate.lasting("bridge"));
+    bridge.welcome(1, false);
+    world.time.run(3 * Timeouts.LAST_DATA_MS);
+
+    assertThat(bridge.ask()).filteredOn(type -> type == RESET).hasSize(50);
+  }
+
+  @Test
   void aSlowReaderKeepsItsAnswerIfTheBridgeHasForgottenTheConnection() {
     SimBroker broker = world.addBroker();
     broker.call(Script.sending(0).stalledFor(1 << 30), Script.sending(0));
