@@ -43,7 +43,7 @@ def enter_new_namespace(address: str, peer: str) -> int:
 
 
 class Network:
-    """Moves this process to the near side, for good. Create it before any thread. Both sides end with the process."""
+    """Moves this process to the near side, permanently. Create it before any thread. Both sides last until exit."""
 
     def __init__(self, seed: int) -> None:
         far = enter_new_namespace(FAR, NEAR)
@@ -59,7 +59,7 @@ class Network:
         self.conditions.loss = loss
 
     def far(self) -> list[str]:
-        """What precedes a command that is to run on the far side."""
+        """The prefix that runs a command on the far side."""
         return ["nsenter", f"--net=/proc/{os.getpid()}/fd/{self.far_namespace}"]
 
 

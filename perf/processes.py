@@ -44,7 +44,7 @@ class Part:
         self.process.wait()
 
     def descriptors(self) -> int:
-        """Its sockets and files, without what a JVM opens once: jars, and the descriptors of its pollers."""
+        """Counts its sockets and files, except what a JVM opens once: jars, and the descriptors of its pollers."""
         count = 0
         for descriptor in pathlib.Path(f"/proc/{self.process.pid}/fd").iterdir():
             with contextlib.suppress(FileNotFoundError):  # closed meanwhile

@@ -1,5 +1,5 @@
 """Transfers of random sizes and endings between callers and a service. Both ends are in this process, so each knows
-what the other has sent, and how it has ended.
+what the other has sent, and how the other has ended the connection.
 """
 
 from __future__ import annotations
@@ -44,7 +44,7 @@ class Side:
                     resets=chance.random() < 0.05)  # fmt: skip
 
     def run(self, connection: socket.socket, other: Side) -> None:
-        """Sends and receives at the same time. One thread does both, because only the first call sees a reset."""
+        """Sends and receives at the same time. One thread does both, because only one system call sees a reset."""
         self.outcome = "running"
         connection.setblocking(False)
         try:

@@ -316,8 +316,8 @@ final class ArchitectureTest {
             .callMethod(System.class, "currentTimeMillis"));
   }
 
-  /// The machines of bridge and broker get their time, their threads and their sockets from
-  /// `machine`. So the simulation can run them.
+  /// The state machines of bridge and broker get their clock, threads and sockets from `machine`,
+  /// so that the simulation can run them.
   @ParameterizedTest
   @ValueSource(strings = {MACHINE, SESSION, TUNNEL, V2, BRIDGE_PLAN, BROKER_PLAN})
   void usesNoChannelThreadLockOrClock(String pure) {

@@ -53,7 +53,7 @@ final class ReplacedPartsIT {
     }
   }
 
-  /// The tunnel through the relay that has stopped still counts for a moment.
+  /// The tunnel through the relay that has stopped briefly still counts towards the limit.
   @Test
   void aBrokerAtItsLimitAsksForNoSurplusTunnelAfterARestart() throws Exception {
     String address = "127.0.0.1:" + StablePorts.next();

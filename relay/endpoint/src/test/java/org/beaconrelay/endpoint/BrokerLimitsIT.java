@@ -75,7 +75,7 @@ final class BrokerLimitsIT {
     try (RawRig rig = new RawRig()) {
       rig.startBridge(TestServer.start(TestServer::echo), new ChangingRules());
       KeyedCertificate invitation = invitation();
-      // Each tunnel ends after 10 s, so a slow machine needs more than 65 of them.
+      // Each tunnel ends after 10 s, so a slow machine needs more than 65 to exceed the limit.
       assertThatThrownBy(
               () -> {
                 for (int i = 0; i < 1_000; i++) {

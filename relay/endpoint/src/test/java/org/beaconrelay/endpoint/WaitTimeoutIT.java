@@ -39,7 +39,7 @@ final class WaitTimeoutIT {
     assertThatThrownBy(() -> caller.getInputStream().read()).isInstanceOf(SocketException.class);
   }
 
-  /// The link would wait for the relay's answer for ten seconds.
+  /// The caller must not wait the ten seconds that the link waits for the relay's answer.
   @Test
   void aRelayThatIsSilentDoesNotHoldTheCaller() throws Exception {
     RecordingObserver said = new RecordingObserver();

@@ -27,7 +27,7 @@ public record FuzzRun(boolean found, String output, String reproducer) {
   /// @param code has a method `fuzzerTestOneInput(byte[])` that throws on a defect
   /// @param seeds the initial corpus, mostly valid messages
   /// @param maxBytes maximum length of an input
-  /// @param instrumented the classes whose coverage guides it, as Jazzer patterns
+  /// @param instrumented the classes whose coverage guides the fuzzer, as Jazzer patterns
   public record Target(Class<?> code, List<byte[]> seeds, int maxBytes, String instrumented) {}
 
   private static final Path FOLDER = Path.of("target", "fuzz");

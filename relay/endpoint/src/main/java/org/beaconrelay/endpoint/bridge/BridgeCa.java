@@ -10,7 +10,7 @@ import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.Role;
 
-/// What a bridge shows and trusts for one bridge CA.
+/// The info_hash, the dialler and the end-to-end TLS of a bridge for one bridge CA.
 record BridgeCa(InfoHash infoHash, LinkDialler dialler, EndToEndTls endToEnd) {
   /// @param shares whether brokers may use a tunnel for many connections
   /// @throws IllegalArgumentException if the key does not match the certificate

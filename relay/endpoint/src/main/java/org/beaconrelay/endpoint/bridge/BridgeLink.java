@@ -58,7 +58,7 @@ final class BridgeLink implements BridgeCommands.Dialling {
     DialledLink link;
     try {
       link = pair();
-    } catch (IOException | RuntimeException e) { // else the pool would lack this link for ever
+    } catch (IOException | RuntimeException e) { // or the pool would never replace this link
       onFailure(e);
       return;
     }

@@ -25,7 +25,7 @@ final class RuleChecks {
   private final BrokerRules rules;
   private final EventRecord events;
 
-  /// The open tunnels of brokers that were allowed, with the names of these.
+  /// The open tunnels of admitted brokers, each with its broker's name.
   private final Map<Channel, String> names = new ConcurrentHashMap<>();
 
   RuleChecks(BrokerRules rules, EventRecord events) {
@@ -49,7 +49,7 @@ final class RuleChecks {
       guest.onAllowed(allowed.name(), allowed.services());
     } catch (DeniedException e) {
       guest.onDenied(e);
-    } catch (IOException | RuntimeException e) { // the next check must take place
+    } catch (IOException | RuntimeException e) { // without a result, no check would follow
       guest.onCheckFailed(ErrorText.of(e));
     }
   }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** any.
 final class ServiceConnector {
-  /// By the names that brokers see.
+  /// Keyed by the names that brokers see.
   private final Map<String, ServiceDialler> services = new LinkedHashMap<>();
 
   private final @Nullable CallerProxyHeader proxyHeader;

@@ -62,7 +62,7 @@ public final class Broker implements Endpoint {
   /// measured optimum.
   private static final int HANDSHAKES_PER_PROCESSOR = 16;
 
-  /// How often changes are reported that a limit has held back.
+  /// How often to report the changes that the log's rate limit has held back.
   private static final long NEWS_INTERVAL_S = 5;
 
   /// The settings of a broker.
@@ -117,7 +117,7 @@ public final class Broker implements Endpoint {
   private final MemoryBudget memory = Buffers.newBudget();
   private final BrokerPlan plan;
 
-  /// The listeners are on it too, so that a caller usually needs no other thread.
+  /// The listeners run on this loop too, so that a caller usually needs no other thread.
   private final ChannelLoop planLoop;
 
   private final RelayProbe probe = new RelayProbe(loops);

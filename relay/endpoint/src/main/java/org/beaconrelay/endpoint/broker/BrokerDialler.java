@@ -59,7 +59,7 @@ final class BrokerDialler implements BrokerCommands, BrokerTunnel.Owner {
     return access;
   }
 
-  /// Uses this access for new tunnels, also one of another bridge CA.
+  /// Uses this access for new tunnels, even if it belongs to another bridge CA.
   void use(Access next) {
     access = next;
     if (!next.enrols()) {
@@ -67,7 +67,7 @@ final class BrokerDialler implements BrokerCommands, BrokerTunnel.Owner {
     }
   }
 
-  /// Returns when no new tunnel can open. The plan must be closed.
+  /// Stops the dial threads, and waits for them. The plan must be closed first.
   void close() {
     Waits.stop(List.copyOf(threads));
   }
@@ -84,7 +84,7 @@ final class BrokerDialler implements BrokerCommands, BrokerTunnel.Owner {
               try {
                 found = relays.lookUp();
               } finally {
-                plan.get().onRoutes(found); // else the plan would never ask again
+                plan.get().onRoutes(found); // otherwise the plan would never ask again
               }
             });
   }
@@ -130,7 +130,7 @@ final class BrokerDialler implements BrokerCommands, BrokerTunnel.Owner {
         }
       } catch (IOException e) {
         dial.onFailure(e);
-      } catch (RuntimeException e) { // else the plan would wait for a dial that has ended
+      } catch (RuntimeException e) { // otherwise the plan would wait for this dial for ever
         dial.onFailure(new IOException(ErrorText.of(e), e));
       } finally {
         threads.remove(thread);
@@ -176,7 +176,7 @@ final class BrokerDialler implements BrokerCommands, BrokerTunnel.Owner {
     }
   }
 
-  // ---- the events of tunnels of the first version
+  // ---- events of `beacon-tunnel/1`
 
   @Override
   public void onIdle(BrokerTunnel tunnel) {

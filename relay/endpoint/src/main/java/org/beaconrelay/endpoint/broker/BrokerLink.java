@@ -106,8 +106,8 @@ final class BrokerLink implements AutoCloseable {
   ///
   /// @param owner gets a tunnel of `beacon-tunnel/1`
   /// @param share begins a tunnel of `beacon-tunnel/2`, on the event loop of the link
-  /// @return a tunnel of the first version whose bridge has accepted the broker; null for the
-  ///   second
+  /// @return a tunnel of `beacon-tunnel/1` whose bridge has accepted the broker; null for
+  ///   `beacon-tunnel/2`
   @Nullable BrokerTunnel secure(BrokerTunnel.Owner owner, Function<SecuredLink, SharedTunnel> share)
       throws IOException {
     try {

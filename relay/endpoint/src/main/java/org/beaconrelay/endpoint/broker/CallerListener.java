@@ -112,7 +112,7 @@ final class CallerListener extends ChannelInboundHandlerAdapter {
     return listener;
   }
 
-  /// By default Netty accepts one caller in each turn of the loop. On a busy loop, the others would
+  /// By default Netty accepts one caller in each loop iteration. On a busy loop, the others would
   /// stay in the kernel's queue, where they have no deadline.
   private void addTo(Channel listener) {
     listener

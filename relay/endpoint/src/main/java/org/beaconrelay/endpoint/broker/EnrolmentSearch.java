@@ -33,7 +33,7 @@ final class EnrolmentSearch {
   private final ChannelLoop loop;
   private final Routes routes = new Routes(ThreadLocalRandom.current());
 
-  /// @param bridge learns it if no bridge waits
+  /// @param bridge gets a failure if no bridge waits at any relay
   EnrolmentSearch(Access access, Relays relays, Reachability bridge, EventLoop loop) {
     this.access = access;
     this.relays = relays;
@@ -91,7 +91,7 @@ final class EnrolmentSearch {
     List<Replica> untried = new ArrayList<>(all);
     untried.retainAll(routes.ready(Set.of(), loop.nowMs()));
     while (!untried.isEmpty() && !Thread.currentThread().isInterrupted()) {
-      List<Replica> tried = List.copyOf(untried); // unless one of them answers
+      List<Replica> tried = List.copyOf(untried); // all have failed if `connect` throws
       try (BrokerLink link = BrokerLink.connect(access, relays, loop.netty(), tried)) {
         tried = List.of(link.replica());
         pair(link, waitMs, untried.size() == 1);

@@ -216,7 +216,7 @@ public final class DialledLink implements AutoCloseable {
     /// Runs on the event loop of the link, before its first frame is read.
     ///
     /// @param isShared whether the handshake has selected `beacon-tunnel/2`
-    /// @return gets what the counterpart sends
+    /// @return the handler for what the counterpart sends
     ChannelHandler create(SecuredLink link, boolean isShared) throws IOException;
   }
 

@@ -16,7 +16,7 @@ import org.beaconrelay.endpoint.net.ErrorText;
 import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.beaconrelay.endpoint.tunnel.v2.SecuredLink;
 
-/// Stands at the end of a pipeline until the end-to-end handshake is done. Then the handler of a
+/// The last handler of a pipeline until the end-to-end handshake is done. Then the handler of a
 /// tunnel takes its place, before the first frame is read.
 ///
 /// **Thread:** the event loop of its channel.
@@ -65,13 +65,13 @@ final class EndToEndHandshake extends ChannelInboundHandlerAdapter {
     tunnel.complete(handler);
   }
 
-  /// Only after a handshake that was refused.
+  /// Data arrives here only after a refused handshake.
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     ReferenceCountUtil.release(message);
   }
 
-  /// A reset could destroy a TLS alert on its way to the peer.
+  /// Closes instead of resetting, because a reset could discard a TLS alert that is still unsent.
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable problem) {
     tunnel.completeExceptionally(ErrorText.withoutDecoder(problem));

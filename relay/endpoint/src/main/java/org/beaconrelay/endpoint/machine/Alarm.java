@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// The next deadline of a state machine. When it rings, the machine does what is due, and says its
-/// next deadline again.
+/// A timer for the next deadline of a state machine. When it rings, the machine does what is due
+/// and sets the alarm again.
 ///
 /// **Thread:** its loop.
 public final class Alarm {
@@ -22,7 +22,7 @@ public final class Alarm {
     this.onTime = onTime;
   }
 
-  /// Rings at this time, unless it rings earlier.
+  /// Sets the alarm to this time, unless it is set to an earlier one.
   public void ringBy(long ms) {
     if (ms < deadlineMs) {
       cancel();

@@ -20,9 +20,9 @@ public interface Events {
 
   void onReset(ResetReason reason);
 
-  /// A tunnel was lost while it carried connections. They have not begun to move yet.
+  /// A tunnel was lost while it carried connections. Called before they move to another tunnel.
   ///
-  /// @param loop that of the tunnel
+  /// @param loop the loop of the tunnel
   void onTunnelLost(Loop loop, Route route, String why);
 
   /// Counts the connections that continue in another tunnel.

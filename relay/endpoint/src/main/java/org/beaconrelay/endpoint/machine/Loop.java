@@ -12,10 +12,10 @@ public interface Loop {
     void cancel();
   }
 
-  /// The time by a clock that never goes back. All loops of a process have the same.
+  /// The time of a monotonic clock, which all loops of a process share.
   long nowMs();
 
-  /// The time since 1970, for certificates. It can jump.
+  /// The wall-clock time since 1970, for certificates. It can jump.
   long wallMs();
 
   /// How long this loop has worked instead of waiting. Call it on the loop.

@@ -1,8 +1,8 @@
 package org.beaconrelay.endpoint.machine;
 
-/// One way to a relay. Routes are equal if the same was dialled: behind a proxy, all relays have
-/// the same remote address.
+/// A route to a relay. Routes are compared by what was dialled, not by the remote address: behind a
+/// proxy, that address is the same for all relays.
 public interface Route {
-  /// How messages name it, such as `relay relay.example.com:443 (192.0.2.1)`.
+  /// The name for messages, such as `relay relay.example.com:443 (192.0.2.1)`.
   String name();
 }

@@ -6,13 +6,13 @@ import io.netty.buffer.ByteBuf;
 ///
 /// **Thread:** its loop, except where a method says otherwise.
 public interface Socket {
-  /// The loop that it belongs to at the moment. Any thread.
+  /// The socket's current loop. Any thread.
   Loop loop();
 
-  /// Runs a task on its loop. During a move, the task waits for the new one. Any thread.
+  /// Runs a task on the socket's loop. During a move, the task waits for the new loop. Any thread.
   void execute(Runnable task);
 
-  /// Moves it to a loop. Nothing may be written meanwhile. Any thread.
+  /// Moves the socket to a loop. Nothing may be written meanwhile. Any thread.
   ///
   /// @param then runs on that loop, also if the socket has been closed
   void moveTo(Loop loop, Runnable then);
@@ -20,7 +20,7 @@ public interface Socket {
   /// Any thread.
   boolean isOpen();
 
-  /// Runs a task on its loop after it was closed. Any thread.
+  /// Runs a task on the socket's loop after the socket has closed. Any thread.
   void whenClosed(Runnable task);
 
   void setReading(boolean reads);
@@ -37,29 +37,29 @@ public interface Socket {
   /// Flushes, and runs a task when the kernel has taken all data, or the socket has failed.
   void whenWritten(Runnable task);
 
-  /// False from more than `highBytes` of pending data until there are fewer than `lowBytes`.
+  /// Turns false above `highBytes` of pending data, and true again below `lowBytes`.
   boolean isWritable();
 
   void setWaterMarks(int lowBytes, int highBytes);
 
-  /// What was written, and the kernel has not taken yet.
+  /// The bytes that were written, but that the kernel has not taken yet.
   long pendingBytes();
 
   /// The number of buffers that [#pendingBytes] are in.
   int pendingBuffers();
 
-  /// The kernel's send queue. It shows the progress of a slow reader long before the socket is
-  /// writable again.
+  /// The size of the kernel's send queue. It shows the progress of a slow reader long before the
+  /// socket is writable again.
   int kernelBytes();
 
   /// Sends a FIN.
   void shutdownOutput();
 
-  /// Sets whether [#close] sends a reset. That also holds if the process is killed.
+  /// Sets whether [#close] sends a reset. The setting also applies if the process is killed.
   void setResetOnClose(boolean resets);
 
   void close();
 
-  /// Closes it with a reset. Idempotent.
+  /// Closes the socket with a reset. Idempotent.
   void reset();
 }

@@ -1,5 +1,6 @@
-/// What the state machines of bridge and broker know of the world outside: an event loop, sockets,
-/// and where to report. Netty implements these in `net`, and the simulation in the tests.
+/// The interfaces through which the state machines of bridge and broker act: an event loop,
+/// sockets, and reports to the operator. `net` and `status` implement them, and so does the
+/// simulation in the tests.
 ///
 /// May use: `client`, `protocol`, buffers of Netty.
 @NullMarked

@@ -10,7 +10,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.beaconrelay.endpoint.machine.Loop;
 
-/// An event loop of Netty, for state machines. When it has ended, its tasks are dropped: the
+/// An event loop of Netty, for state machines. After the loop has shut down, tasks are dropped: the
 /// endpoint has stopped, and nobody waits for them.
 public record ChannelLoop(EventLoop netty) implements Loop {
   /// All loops of a group.
@@ -20,7 +20,7 @@ public record ChannelLoop(EventLoop netty) implements Loop {
     return all;
   }
 
-  /// The event loop behind a loop that a state machine has named.
+  /// The Netty event loop that a [Loop] wraps.
   public static EventLoop unwrap(Loop loop) {
     return ((ChannelLoop) loop).netty;
   }
@@ -45,7 +45,7 @@ public record ChannelLoop(EventLoop netty) implements Loop {
     try {
       netty.execute(task);
     } catch (RejectedExecutionException _) {
-      // It has ended.
+      // The loop has shut down.
     }
   }
 
@@ -56,7 +56,7 @@ public record ChannelLoop(EventLoop netty) implements Loop {
       Future<?> future = netty.schedule(() -> run(task), delay.toNanos(), TimeUnit.NANOSECONDS);
       return () -> future.cancel(false);
     } catch (RejectedExecutionException _) {
-      return () -> {}; // it has ended
+      return () -> {}; // the loop has shut down
     }
   }
 
@@ -70,12 +70,12 @@ public record ChannelLoop(EventLoop netty) implements Loop {
     }
   }
 
-  /// Runs a task on this loop, and waits for it, but not for ever.
+  /// Runs a task on this loop, and waits for it with a timeout.
   public void await(Runnable task) {
     try {
       netty.submit(() -> run(task)).awaitUninterruptibly(EndpointLoops.STOP_TIMEOUT_MS);
     } catch (RejectedExecutionException _) {
-      // It has ended.
+      // The loop has shut down.
     }
   }
 }

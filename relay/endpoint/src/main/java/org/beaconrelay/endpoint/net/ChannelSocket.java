@@ -35,8 +35,8 @@ public final class ChannelSocket implements Socket {
   /// The tasks that wait for the end of a move; null if there is no move.
   private @Nullable Queue<Runnable> held;
 
-  /// @param loop with which the channel is registered before any other method than a setter is
-  ///   called
+  /// @param loop the channel must be registered with this loop before any method other than a
+  ///   setter is called
   public ChannelSocket(Channel channel, EventLoop loop) {
     this.channel = channel;
     this.loop = new ChannelLoop(loop);
@@ -125,7 +125,7 @@ public final class ChannelSocket implements Socket {
 
   @Override
   public void flush() {
-    if (channel.isActive()) { // else it is still connecting
+    if (channel.isActive()) { // otherwise it is still connecting, or closed
       channel.flush();
     }
   }

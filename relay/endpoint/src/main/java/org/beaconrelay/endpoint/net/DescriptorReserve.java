@@ -27,7 +27,8 @@ public final class DescriptorReserve {
 
   /// Checks a new socket at once, because a burst creates many before any of them connects.
   ///
-  /// @throws ChannelException if it has taken a reserved descriptor; it is closed then
+  /// @throws ChannelException if the socket has taken a reserved descriptor; the socket is then
+  ///   closed
   public Channel check(UnixChannel created) {
     int needed = created.fd().intValue() + reserved;
     try {

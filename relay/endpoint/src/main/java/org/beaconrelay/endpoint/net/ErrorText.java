@@ -53,7 +53,7 @@ public final class ErrorText {
     };
   }
 
-  /// Netty wraps what TLS throws.
+  /// Unwraps a TLS error from Netty's [DecoderException].
   public static Throwable withoutDecoder(Throwable problem) {
     return problem instanceof DecoderException && problem.getCause() != null
         ? problem.getCause()

@@ -23,7 +23,7 @@ public final class HostNames {
     Security.setProperty("networkaddress.cache.negative.ttl", "1");
   }
 
-  /// Whether [#resolve] needs no lookup for it.
+  /// Whether [#resolve] is known to need no DNS lookup for this host.
   public static boolean isKnown(String host) {
     return host.equalsIgnoreCase("localhost") || NetUtil.isValidIpV4Address(host);
   }

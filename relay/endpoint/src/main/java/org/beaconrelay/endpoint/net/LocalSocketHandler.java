@@ -34,7 +34,7 @@ public final class LocalSocketHandler extends ChannelInboundHandlerAdapter {
 
   /// Adds a handler to a channel, which does not read until it has a connection.
   ///
-  /// @param loop with which the channel is registered, now or next
+  /// @param loop the loop with which the channel is registered, or is about to be
   public static LocalSocket addTo(Channel channel, EventLoop loop, Events events) {
     LocalSocket local = new LocalSocket(new ChannelSocket(channel, loop), events);
     channel.config().setRecvByteBufAllocator(new Headroom(local::creditBytes));
@@ -42,7 +42,7 @@ public final class LocalSocketHandler extends ChannelInboundHandlerAdapter {
     return local;
   }
 
-  /// The socket whose handler was added to a channel.
+  /// The [LocalSocket] that [#addTo] has created for a channel.
   public static LocalSocket of(Channel channel) {
     return channel.pipeline().get(LocalSocketHandler.class).local;
   }

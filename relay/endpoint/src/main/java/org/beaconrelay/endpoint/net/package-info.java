@@ -1,4 +1,5 @@
-/// Sockets and event loops: the implementation of `machine` by Netty, and what corrects Netty.
+/// Sockets and event loops: the interfaces of `machine` implemented with Netty, and workarounds for
+/// Netty.
 ///
 /// May use: `tunnel`, `session`, `machine`, `protocol`, Netty.
 @NullMarked

@@ -1,4 +1,4 @@
-/// The two TLS connections of an endpoint, and whom each trusts.
+/// The two TLS connections of an endpoint, and which certificates each trusts.
 ///
 /// May use: `pki`, `client`, `protocol`, Netty.
 @NullMarked

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public interface AcceptedTunnel {
   Socket socket();
 
-  /// Counts what waits in this tunnel towards the budget of the broker.
+  /// Counts the data queued in this tunnel towards the budget of the broker.
   void chargeTo(PeerBudget broker);
 
   /// Tells the broker that it is accepted, and what it can reach.
@@ -22,14 +22,15 @@ public interface AcceptedTunnel {
   /// Takes no further connections, because the bridge stops.
   void stop();
 
-  /// Lets further connections use another tunnel, and the open ones if they can move.
+  /// Makes new connections use another tunnel. Open connections move too, if the protocol allows
+  /// it.
   ///
   /// @param relayStops whether this is because the relay stops
   void retire(boolean relayStops);
 
-  /// Whether it carries no connection. On another loop than its own, this is an estimate.
+  /// Whether the tunnel carries no connection. From another loop, this is an estimate.
   boolean isIdle();
 
-  /// Why it has ended, if there was a problem.
+  /// Why the tunnel has ended, if there was a problem.
   @Nullable Throwable failure();
 }

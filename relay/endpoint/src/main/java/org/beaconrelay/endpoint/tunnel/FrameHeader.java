@@ -20,18 +20,18 @@ public final class FrameHeader {
   /// The most bytes of a connection in one frame.
   public static final int MAX_DATA_BYTES = 1 << 16;
 
-  /// What a read leaves free in front of its data: enough for the header and the fields of DATA.
+  /// The free space before the data in a read buffer: enough for the header and the fields of DATA.
   public static final int HEADROOM_BYTES = 16;
 
   private FrameHeader() {}
 
-  /// @param type its value on the wire is its position in its enum, from 1
+  /// @param type is sent as its position in its enum, counted from 1
   public static ByteBuf write(ByteBuf to, Enum<?> type, int payloadLength, int number) {
     return to.writeByte(type.ordinal() + 1).writeMedium(payloadLength).writeInt(number);
   }
 
-  /// An empty buffer on the heap: if direct memory ran out here, a frame would be missing in a
-  /// tunnel that goes on.
+  /// An empty heap buffer. A direct one could fail to allocate, and the tunnel would continue with
+  /// a frame missing.
   public static ByteBuf newBuffer(int length) {
     return Unpooled.wrappedBuffer(new byte[length]).clear();
   }

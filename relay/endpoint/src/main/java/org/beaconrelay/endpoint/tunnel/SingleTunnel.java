@@ -4,7 +4,7 @@ package org.beaconrelay.endpoint.tunnel;
 ///
 /// **Thread:** any.
 public interface SingleTunnel {
-  /// Connects a caller. If the tunnel is closing, its owner gets the call back.
+  /// Connects a caller. If the tunnel is closing, it returns the call to its owner.
   void begin(Call call);
 
   /// Finds out whether the bridge still answers, and whether a certificate expires soon.

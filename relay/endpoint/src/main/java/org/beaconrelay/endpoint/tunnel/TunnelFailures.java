@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 public final class TunnelFailures {
   private TunnelFailures() {}
 
-  /// The end of a tunnel is a problem if the peer wanted it or broke the protocol. For lost links,
-  /// see [Events#onTunnelLost].
+  /// Reports a denial or a protocol violation, and nothing else. For lost links, see
+  /// [Events#onTunnelLost].
   public static void report(@Nullable Throwable failure, Events to) {
     if (failure instanceof DeniedException || failure instanceof ProtocolException) {
       to.onProblem("ended a tunnel: " + failure.getMessage());

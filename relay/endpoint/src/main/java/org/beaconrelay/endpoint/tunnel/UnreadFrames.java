@@ -6,7 +6,7 @@ import org.beaconrelay.endpoint.session.PeerBudget;
 import org.beaconrelay.endpoint.session.ProtocolException;
 import org.jspecify.annotations.Nullable;
 
-/// Bounds what waits in a tunnel because the peer does not read.
+/// Limits the frames that queue up in a tunnel because the peer does not read.
 ///
 /// **Thread:** the loop of its socket.
 public final class UnreadFrames {
@@ -26,20 +26,20 @@ public final class UnreadFrames {
   private @Nullable PeerBudget budget;
   private long chargedBytes;
 
-  /// At most so much of what waits is frames other than DATA.
+  /// An upper bound on the queued bytes of frames other than DATA.
   private long controlBytes;
 
   public UnreadFrames(Socket socket) {
     this.socket = socket;
   }
 
-  /// What waits for a socket counts so much in a budget, so that many tiny buffers cannot fill the
-  /// heap.
+  /// What a socket's pending data costs in a budget. Each buffer adds a fixed cost, so that many
+  /// tiny buffers cannot fill the heap.
   public static long costBytes(Socket socket) {
     return socket.pendingBytes() + socket.pendingBuffers() * BUFFER_COST_BYTES;
   }
 
-  /// Counts what waits in this tunnel towards the budget of the peer.
+  /// Counts the data queued in this tunnel towards the budget of the peer.
   public void chargeTo(PeerBudget peer) {
     budget = peer;
     socket.whenClosed(() -> charge(peer, 0));
@@ -54,7 +54,7 @@ public final class UnreadFrames {
 
   /// Fails if the peer sends frames, but does not read the answers.
   ///
-  /// @param furtherBytes that may wait, beyond the usual limit
+  /// @param furtherBytes added to the usual limit
   public void checkRead(long furtherBytes) throws ProtocolException {
     if (socket.pendingBytes() > MAX_BYTES + furtherBytes) {
       throw new ProtocolException("the peer does not read the answers to its frames");

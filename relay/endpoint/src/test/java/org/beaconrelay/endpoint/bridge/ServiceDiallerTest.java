@@ -91,7 +91,8 @@ final class ServiceDiallerTest {
     assertThat(service.status().isConnected()).isTrue();
   }
 
-  /// Netty reports on another thread that it has no socket. The result changes a session.
+  /// Netty reports this failure on another thread. The result changes a session, so it must arrive
+  /// on the session's loop.
   @Test
   void aSocketThatCannotBeCreatedFailsOnTheLoop() throws Exception {
     EventLoop loop = loops.next();

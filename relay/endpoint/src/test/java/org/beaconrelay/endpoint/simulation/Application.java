@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A caller or a service. It follows its [Script], and checks invariant 1 for what it reads.
 final class Application {
-  /// The data of all streams is a part of this, repeated. Its length is a prime.
+  /// Every stream repeats this pattern, from an offset of its own. The length is a prime.
   private static final byte[] PATTERN = new byte[1_000_003];
 
   private static final int CHUNK_BYTES = 1 << 16;
@@ -34,7 +34,8 @@ final class Application {
   boolean gotFin;
   boolean gotReset;
 
-  /// Whether it has reset the connection itself, or has closed it before the other side's FIN.
+  /// Whether the application has reset the connection itself, or has closed it before the other
+  /// side's FIN.
   boolean hasAborted;
 
   Application(Exchange exchange, World world, Script script) {

@@ -11,7 +11,7 @@ final class ApplicationSocket extends SimSocket {
 
   final LocalSocket local;
 
-  /// Whether a session has taken it.
+  /// Whether a session has taken this socket.
   boolean hasSession;
 
   ApplicationSocket(SimProcess process, SimLoop loop, TcpEnd tcp) {

@@ -146,7 +146,7 @@ final class BridgePlanTest {
     assertThat(bridge.resets).containsExactly(ResetReason.DENIED);
   }
 
-  /// Asks as a tunnel of the first version does, which has no session that could have ended.
+  /// Asks as a tunnel of `beacon-tunnel/1` does: without a session, which could have ended first.
   private List<RefuseReason> askDirectly(SimBridge bridge, int times) {
     List<RefuseReason> refusals = new ArrayList<>();
     Answer answer =

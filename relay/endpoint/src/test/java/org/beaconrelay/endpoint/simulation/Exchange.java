@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
 
 /// One connection from a caller to a service.
 final class Exchange {
-  /// A check of the rules, and the messages after it.
+  /// The time for one access check, and for the messages that follow it.
   static final long REVOCATION_MS = 1_300;
 
-  /// The messages between the decision about an OPEN and its command.
+  /// The time for the messages between the decision about an OPEN and the connect.
   private static final long DECISION_MS = 100;
 
   final SimBroker broker;
@@ -76,12 +76,12 @@ final class Exchange {
     return !caller.isOpen() && !service.isOpen();
   }
 
-  /// Whether both sides have got everything, and its end.
+  /// Whether both sides have received all data and a FIN.
   boolean isWhole() {
     return caller.gotFin && service.gotFin;
   }
 
-  /// Whether it has failed although neither application has ended it early.
+  /// Whether the connection has failed although neither application has ended it early.
   boolean wasCut() {
     return isOver() && !isWhole() && !caller.hasAborted && !service.hasAborted;
   }

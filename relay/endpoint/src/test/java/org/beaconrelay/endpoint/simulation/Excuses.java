@@ -7,8 +7,8 @@ import java.util.Set;
 import org.beaconrelay.endpoint.machine.CallerRefusal;
 import org.beaconrelay.endpoint.machine.ResetReason;
 
-/// What the faults of a world allow the endpoints to do, as the manual announces it. Anything else
-/// breaks invariant 2.
+/// The resets, refusals and tunnel errors that the manual allows after the faults of a world. Any
+/// other one breaks invariant 2.
 final class Excuses {
   private final Timeline time;
   private final Set<ResetReason> resets = EnumSet.noneOf(ResetReason.class);

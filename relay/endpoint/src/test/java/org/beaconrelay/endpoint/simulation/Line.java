@@ -19,7 +19,7 @@ final class Line {
     return delayUs;
   }
 
-  /// What congestion control lets one connection have on the way.
+  /// The congestion window of one connection.
   long windowBytes() {
     return 2 * delayUs * bytesPerS / 1_000_000 + (1 << 15);
   }
@@ -30,7 +30,7 @@ final class Line {
     return busyUntilUs + delayUs;
   }
 
-  /// Nothing gets through until then, but nothing is lost: TCP sends it again.
+  /// Delivers nothing until this time. No data is lost, because TCP retransmits it.
   void stallUntil(long us) {
     busyUntilUs = Math.max(busyUntilUs, us);
   }

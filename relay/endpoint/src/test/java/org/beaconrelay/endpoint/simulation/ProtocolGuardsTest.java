@@ -212,7 +212,7 @@ final class ProtocolGuardsTest {
     assertThat(next.isEnded()).isFalse();
   }
 
-  /// Else the bridge would report a loss.
+  /// Otherwise the bridge would report a loss.
   @Test
   void aTunnelThatRetiresStaysUntilTheBridgeUsesTheNextOne() {
     RawEnd old = bridgeWithCaller(world.addBroker());
@@ -305,7 +305,7 @@ final class ProtocolGuardsTest {
     assertThat(broker.plan.openCallers()).isOne();
   }
 
-  /// So a small request does not wait behind more than that.
+  /// This limits how much data a small request has to wait behind.
   @Test
   void aboutAMebibyteIsOnItsWayInASharedTunnel() {
     SimBroker broker = world.addBroker();

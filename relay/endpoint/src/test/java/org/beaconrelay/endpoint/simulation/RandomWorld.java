@@ -12,7 +12,7 @@ final class RandomWorld {
   /// Callers and faults begin within this time.
   private static final int BUSY_MS = 20_000;
 
-  /// With [#BUSY_MS] and the time to notice, less than a connection can be without a tunnel.
+  /// This, [#BUSY_MS] and the time to notice an outage add up to less than the resume timeout.
   private static final int MAX_OUTAGE_MS = 15_000;
 
   private final World world;
@@ -21,7 +21,7 @@ final class RandomWorld {
   private final WorldSettings settings;
   private final Excuses excuses;
 
-  /// Whether something makes handshakes for ever, as a broker that is denied does.
+  /// Whether handshakes never stop in this world, for example because a broker is denied.
   private boolean staysRestless;
 
   private RandomWorld(long seed) {
@@ -98,7 +98,7 @@ final class RandomWorld {
             time.oneIn(2) ? 0 : (1L << time.pick(31, 32, 33)) - random.nextInt(40_000),
             time.oneIn(8) ? 100_000 : Counters.PROTOCOL.maxTunnelBytes());
     if (settings.counters.maxTunnelBytes() < Integer.MAX_VALUE) {
-      staysRestless = true; // PINGs wear tunnels out, too
+      staysRestless = true; // PINGs count towards a tunnel's byte limit, too
       tunnelsChange();
     }
     if (settings.counters.firstNumber() > 1) {
@@ -127,7 +127,7 @@ final class RandomWorld {
     world.addBridge().connectUs = time.pick(50, 50, 3_000, 400_000);
   }
 
-  /// A broker cannot ask a relay for a certain bridge. So with several, a connection that needs
+  /// A broker cannot ask a relay for a specific bridge. So with several, a connection that needs
   /// another tunnel can be lost.
   private void tunnelsChange() {
     time.afterMs(
@@ -223,7 +223,7 @@ final class RandomWorld {
     }
   }
 
-  /// This moment is too short for chance to hit it.
+  /// Random faults would almost never hit this short moment.
   private void cutDuringHello(SimBroker broker) {
     if (time.nowMs() < BUSY_MS && time.oneIn(2)) {
       List<TcpEnd> older =
@@ -283,7 +283,7 @@ final class RandomWorld {
   private void replaceBridge() {
     SimBridge old = time.pick(world.bridges);
     allowLossOfAProcess();
-    // An OPEN can be on its way for longer than the bridge waits for it.
+    // An OPEN can be in flight for longer than the bridge waits for it.
     excuses.allow(CallerRefusal.NO_BRIDGE, CallerRefusal.UNKNOWN_SERVICE);
     if (random.nextBoolean()) {
       world.log(old, "is killed");
@@ -317,7 +317,7 @@ final class RandomWorld {
     use(process, new SimCertificate(subject, false, time.nowMs() + validMs));
     process.expiringSinceMs = time.nowMs();
     world.log(process, "has a certificate for %d ms".formatted(validMs));
-    // So that nothing goes on with the certificate that lasts.
+    // Cuts all links, so that none keeps using the long-lived certificate.
     List.copyOf(process.links).forEach(link -> link.fail(new IOException("cut")));
     world.relays.forEach(relay -> relay.pairs().forEach(end -> relay.cut(end, true, true)));
     boolean isLate = time.oneIn(3);
@@ -325,7 +325,7 @@ final class RandomWorld {
         isLate ? validMs + 10_000 : random.nextInt(validMs / 3),
         () -> use(process, SimCertificate.lasting(subject)));
     if (isLate && process instanceof SimBroker && time.oneIn(2)) {
-      process.clockErrorMs = 60_000; // so only the bridge keeps it out
+      process.clockErrorMs = 60_000; // so only the bridge notices the expiry
     }
     // Other faults can keep a tunnel from being replaced in time.
     excuses.allow(CallerRefusal.NO_BRIDGE, CallerRefusal.UNKNOWN_SERVICE);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// Random worlds. `-Dbeacon.worlds=100000` runs more, `-Dbeacon.world=SEED` one again.
+/// Random worlds. `-Dbeacon.worlds=100000` runs more, and `-Dbeacon.world=SEED` replays one.
 @ExtendWith(Seeded.class)
 @Timeout(value = 1, unit = TimeUnit.DAYS) // each world bounds itself
 final class RandomWorldsTest {

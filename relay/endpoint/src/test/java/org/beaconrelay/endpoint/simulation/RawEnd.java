@@ -23,7 +23,7 @@ final class RawEnd extends SimLink {
   private ByteBuffer unparsed = ByteBuffer.allocate(0);
   private @Nullable TcpEnd end;
 
-  /// Whether it reads what arrives, and answers each PING but that after a STOP.
+  /// Whether this end reads, and answers PINGs. Its PONG never confirms a STOP.
   boolean reads = true;
 
   private RawEnd(World world, SimCertificate certificate, boolean isBridge) {
@@ -62,7 +62,7 @@ final class RawEnd extends SimLink {
 
   // ---- what the test does
 
-  /// Sends frames, and returns those that have arrived until they are answered.
+  /// Sends frames, waits for [#ANSWER_MS], and returns the frames received since the last call.
   List<RawTunnel.Frame> send(byte[]... frames) {
     byte[] all = RawPeer.join(frames);
     if (!requireNonNull(end).wasReset()) {

@@ -29,10 +29,10 @@ final class Script {
 
   long readPauseMs;
 
-  /// It reads nothing for so long.
+  /// It reads nothing for this long after the start.
   long stallMs;
 
-  /// It waits so long before its ending, as in a pool.
+  /// It waits this long before its ending, like an idle connection in a pool.
   long idleMs;
 
   /// It resets the connection after this time, whatever it has sent; 0 for never.

@@ -9,7 +9,7 @@ final class SimAllocator extends AbstractByteBufAllocator {
   private final Timeline time;
   private long usedBytes;
 
-  /// One in so many allocations fails; 0 for none.
+  /// One in this many allocations fails; 0 for none.
   int failsOneIn;
 
   SimAllocator(Timeline time) {
@@ -45,7 +45,7 @@ final class SimAllocator extends AbstractByteBufAllocator {
     return false;
   }
 
-  /// Unlike that of the JVM, which must end the test.
+  /// A simulated failure. A real [OutOfMemoryError] is not caught, and ends the test.
   static final class NoMemory extends OutOfMemoryError {
     private static final long serialVersionUID = 1L;
   }

@@ -38,7 +38,7 @@ final class SimBridge extends SimProcess implements BridgeCommands {
   /// What the rules allow each broker; empty for all.
   Set<String> allowedServices = Set.of();
 
-  /// The connections to services that it has begun.
+  /// The number of connections to services that this bridge has begun.
   int connects;
 
   /// How long a connection to the service takes.
@@ -151,7 +151,7 @@ final class SimBridge extends SimProcess implements BridgeCommands {
       this.waiting = waiting;
     }
 
-    /// A renewal also counts for links that wait already.
+    /// A renewal also applies to links that are already waiting.
     @Override
     SimCertificate certificate() {
       return shown == null ? process.certificate : shown;

@@ -19,12 +19,12 @@ final class SimBroker extends SimProcess implements BrokerCommands {
   private static final long HANDSHAKE_TIMEOUT_MS = 3_000;
   private static final int MAX_HANDSHAKES = 32;
 
-  /// A message between two threads, and the way of a reset.
+  /// The time for a message between two threads, and for a reset to arrive.
   private static final long DEADLINE_SLACK_MS = 100;
 
   final BrokerPlan plan;
 
-  /// Why it has no tunnel; empty if it has not said so.
+  /// Why the broker has no tunnel; empty if it has reported no reason.
   String state = "";
 
   /// Whether its handshakes select `beacon-tunnel/1`. Such a tunnel only keeps its first caller.

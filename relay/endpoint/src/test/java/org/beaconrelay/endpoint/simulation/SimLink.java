@@ -27,14 +27,14 @@ abstract class SimLink {
     process.links.add(this);
   }
 
-  /// What it shows in the handshake.
+  /// The certificate that this link shows in the handshake.
   SimCertificate certificate() {
     return certificate;
   }
 
   abstract boolean isBridge();
 
-  /// How long it wants to wait for a counterpart; 0 for ever.
+  /// How long the link waits for a counterpart; 0 for no limit.
   abstract long waitMs();
 
   void onConnected() {}
@@ -43,7 +43,7 @@ abstract class SimLink {
 
   abstract void onPaired();
 
-  /// Before or after it was paired.
+  /// The link has failed, before or after it was paired.
   abstract void onFailure(IOException problem);
 
   /// The handshake is done.
@@ -64,7 +64,7 @@ abstract class SimLink {
         });
   }
 
-  /// Ends it unless it is answered in time.
+  /// Fails the link unless it gets an answer in time.
   final void timeOut() {
     afterUs(ANSWER_TIMEOUT_MS * 1_000, () -> fail(new IOException("no answer in time")));
   }
@@ -93,7 +93,7 @@ abstract class SimLink {
   }
 
   /// The bridge begins the handshake. In TLS 1.3 the broker is done after one round trip, and the
-  /// bridge half of one later.
+  /// bridge half a round trip later.
   void secure() {
     SimLink broker = requireNonNull(counterpart);
     long oneWayUs = 2 * process.settings.delayUs;

@@ -20,7 +20,7 @@ abstract class SimProcess implements Events {
   /// What a socket can hold beyond the budget: its first window in both directions, and one read.
   private static final long SLACK_BYTES_PER_SOCKET = 48 << 10;
 
-  /// A frame of each kind that has just been read.
+  /// Allows for frames that have just been read.
   private static final long SLACK_BYTES = 192 << 10;
 
   final World world;
@@ -37,7 +37,7 @@ abstract class SimProcess implements Events {
 
   final Line down;
 
-  /// The clock that never goes back can begin anywhere.
+  /// The monotonic clock can start at any value.
   final long clockStartMs;
 
   /// How late a message between two threads can be.
@@ -80,7 +80,7 @@ abstract class SimProcess implements Events {
     }
   }
 
-  /// Sets what its loops say of their load.
+  /// Sets the load that the loops of this process report.
   void setBusyPercent(int percent) {
     busyBeforeMs = busyMs();
     busySinceMs = time.nowMs();

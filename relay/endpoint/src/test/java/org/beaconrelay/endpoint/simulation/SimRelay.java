@@ -29,12 +29,12 @@ final class SimRelay implements Route {
   private final SequencedSet<SimLink> bridges = new LinkedHashSet<>();
   private final SequencedSet<SimLink> brokers = new LinkedHashSet<>();
 
-  /// The brokers' ends.
+  /// The broker's end of each pair.
   private final List<TcpEnd> pairs = new ArrayList<>();
 
   State state = State.UP;
 
-  /// Its answer to each broker, if it rejects them.
+  /// If not null, the relay rejects each broker with this.
   @Nullable RejectedException rejection;
 
   /// Whether nothing passes through new pairs.

@@ -12,17 +12,17 @@ import org.beaconrelay.endpoint.machine.Socket;
 import org.beaconrelay.endpoint.tunnel.FrameHeader;
 import org.jspecify.annotations.Nullable;
 
-/// A socket that behaves as a channel of Netty does. It reads a buffer only when that is flushed
-/// and the kernel has room, and it reports changes of writability in the middle of a write or
-/// flush.
+/// A socket that behaves as a channel of Netty does. It takes the bytes of a written buffer only
+/// after a flush, when the kernel has room. It reports changes of writability in the middle of a
+/// write or flush.
 abstract class SimSocket implements Socket {
-  /// Netty counts so much for each pending buffer.
+  /// The overhead that Netty counts for each pending buffer.
   private static final int ENTRY_BYTES = 96;
 
   private static final int MAX_READS_IN_A_ROW = 16;
 
   /// @param task runs when the kernel has taken everything before it
-  /// @param start its first bytes when it was written, where a header could overwrite them
+  /// @param start a copy of the first bytes of `data`, to detect a header that overwrites them
   private record Entry(ByteBuf data, int countedBytes, @Nullable Runnable task, ByteBuf start) {
     boolean isUnchanged() {
       return ByteBufUtil.equals(

@@ -5,7 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Queue;
 
-/// One end of a TCP connection, as the kernel of Linux has it.
+/// One end of a TCP connection, modelled on Linux.
 final class TcpEnd {
   private static final int SEGMENT_BYTES = 1 << 14;
 
@@ -61,7 +61,7 @@ final class TcpEnd {
     return unsentBytes + inFlightBytes;
   }
 
-  /// What it has sent, and what it has received.
+  /// The bytes sent in both directions.
   long carriedBytes() {
     return carriedBytes + peer.carriedBytes;
   }
@@ -122,7 +122,7 @@ final class TcpEnd {
 
   // ---- receiving
 
-  /// What has arrived can be read also after a reset.
+  /// Data that has arrived can be read even after a reset.
   int readableBytes() {
     return receivedBytes;
   }
@@ -161,7 +161,7 @@ final class TcpEnd {
     return closed;
   }
 
-  /// Whether neither end has closed it, and it still carries data.
+  /// Whether neither end has closed the connection, and it still carries data.
   boolean isIntact() {
     return !(isCut || closed || wasReset || peer.closed);
   }
@@ -200,7 +200,7 @@ final class TcpEnd {
     inFlightBytes = 0;
   }
 
-  /// Nothing arrives any more, in either direction, and nobody is told.
+  /// Silently drops all further packets in both directions.
   void cut() {
     isCut = true;
     peer.isCut = true;

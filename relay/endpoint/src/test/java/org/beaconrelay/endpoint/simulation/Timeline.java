@@ -9,9 +9,9 @@ import java.util.stream.Collectors;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.jspecify.annotations.Nullable;
 
-/// The virtual time of a world, and its only source of chance. It jumps from event to event.
+/// The virtual time of a world, and its only source of randomness. Time jumps from event to event.
 final class Timeline {
-  /// Work that takes no time can go round in circles. That shows as so many events.
+  /// Detects a livelock: events that take no virtual time can trigger each other for ever.
   private static final int MAX_EVENTS = 20_000_000;
 
   /// Something that happens later.

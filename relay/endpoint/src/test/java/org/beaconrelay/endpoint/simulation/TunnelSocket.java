@@ -29,7 +29,7 @@ final class TunnelSocket extends SimSocket {
     return requireNonNull(tunnel);
   }
 
-  /// A frame can be cut anywhere.
+  /// A read can end anywhere in a frame.
   @Override
   ByteBuf allocate(int waitingBytes) {
     int length = Math.min(waitingBytes, time.oneIn(8) ? 1 + time.random.nextInt(40) : RECORD_BYTES);

@@ -23,7 +23,7 @@ import org.beaconrelay.endpoint.tunnel.OpenRequest;
 /// | 5. No connection starts without a valid certificate, or continues after a revocation. | [Exchange], [#revoke] |
 /// | 6. A quiet world has no handshakes and no dead paths, and the fewest tunnels. | [#checkQuiet] |
 final class World {
-  /// Longer than all faults of a random world, and than what follows from them.
+  /// Longer than all faults of a random world and their consequences.
   static final long LONG_STALL_MS = 200_000;
 
   private static final long FINISH_MS = 900_000;
@@ -43,7 +43,7 @@ final class World {
   final List<Exchange> exchanges = new ArrayList<>();
   final Map<String, Long> revokedMs = new HashMap<>();
 
-  /// For what an application has just read.
+  /// The read buffer that all applications share.
   final byte[] scratch = new byte[1 << 16];
 
   /// Runs when a broker has sent a HELLO.
@@ -93,8 +93,8 @@ final class World {
     return exchanges.get(requireNonNull(request.caller()).getPort());
   }
 
-  /// Invariant 5: soon after, the services get nothing more from this broker. What a bridge has
-  /// received whole is still delivered.
+  /// Revokes a broker, and checks invariant 5: soon after, the services get nothing more from this
+  /// broker. What a bridge has received completely is still delivered.
   void revoke(String subject) {
     log(subject, "is revoked");
     revokedMs.putIfAbsent(subject, time.nowMs());

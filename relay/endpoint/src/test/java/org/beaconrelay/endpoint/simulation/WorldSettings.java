@@ -12,12 +12,12 @@ final class WorldSettings {
   /// How late a message between two threads can be.
   int lateUs;
 
-  /// From an endpoint to a relay.
+  /// The one-way delay from an endpoint to a relay.
   long delayUs = 5_000;
 
   long bytesPerS = 12_500_000;
 
-  /// Each buffer of the kernel for the socket of an application.
+  /// The size of the kernel's send buffer and receive buffer for an application's socket.
   int socketBytes = 1 << 18;
 
   /// The same for a tunnel.

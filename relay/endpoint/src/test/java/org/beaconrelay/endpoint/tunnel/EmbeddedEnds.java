@@ -29,7 +29,7 @@ import org.beaconrelay.endpoint.tunnel.v2.SharedBrokerTunnel;
 import org.beaconrelay.endpoint.tunnel.v2.TunnelGroup;
 import org.jspecify.annotations.Nullable;
 
-/// Makes the end of a shared tunnel on a channel without a socket, with one session and no plan.
+/// Creates one end of a shared tunnel on an embedded channel, with one session and no plan.
 final class EmbeddedEnds {
   final MemoryBudget memory = new MemoryBudget(1 << 20);
   final PeerBudget budget = new PeerBudget(memory, 10);

@@ -83,7 +83,7 @@ public final class FramesFuzz {
     }
   }
 
-  /// @param failure null, or that of a late write, if the peer has ended the tunnel properly
+  /// @param failure after a proper end by the peer, null or the failure of a late write
   private static void check(@Nullable Throwable failure) {
     if (failure != null
         && !(failure instanceof ProtocolException
@@ -119,7 +119,7 @@ public final class FramesFuzz {
         link.pipeline().addLast(tunnel);
         DuplexEmbeddedChannel caller = new DuplexEmbeddedChannel();
         applications.add(caller);
-        // On the loop of the link, so that it need not move.
+        // On the loop of the link, so that the caller need not move.
         tunnel.begin(
             new Call(
                 LocalSocketHandler.addTo(

@@ -7,31 +7,33 @@ import org.beaconrelay.endpoint.session.LocalSocket;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
 import org.jspecify.annotations.Nullable;
 
-/// What a [BridgePlan] lets others do, because it blocks or needs the network. No method blocks.
+/// The work that a [BridgePlan] delegates, because it blocks or needs the network. These methods
+/// return at once.
 ///
 /// **Thread:** the loop of the plan.
 public interface BridgeCommands {
   /// A link to a relay, until it carries a tunnel.
   interface Dialling {
-    /// Does the end-to-end handshake on a paired link. [WaitingLink#onHandshakeFailed],
-    /// [WaitingLink#onSharedTunnel] or [WaitingLink#onSingleTunnel] has to follow.
+    /// Starts the end-to-end handshake on a paired link. The result must go to
+    /// [WaitingLink#onHandshakeFailed], [WaitingLink#onSharedTunnel] or
+    /// [WaitingLink#onSingleTunnel].
     void secure();
 
-    /// Closes the link. That is no failure of the relay.
+    /// Closes the link, without reporting a failure of the relay.
     void close();
   }
 
   /// Opens a link, and reports each step to `link`.
   Dialling dial(WaitingLink link);
 
-  /// Asks the rules about brokers. [Guest#onAllowed], [Guest#onDenied] or [Guest#onCheckFailed] has
-  /// to follow for each.
+  /// Checks brokers against the access rules. Each result must go to [Guest#onAllowed],
+  /// [Guest#onDenied] or [Guest#onCheckFailed].
   void check(List<Guest> guests);
 
   /// Connects to a service.
   ///
-  /// @param service a name of the bridge's [ServiceOffer]
-  /// @param result gets the socket on `loop`, or null if there is none
+  /// @param service a name in the bridge's [ServiceOffer]
+  /// @param result gets the socket on `loop`, or null if the attempt has failed
   void connect(
       String service, OpenRequest request, Loop loop, Consumer<@Nullable LocalSocket> result);
 }

@@ -21,14 +21,13 @@ import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.jspecify.annotations.Nullable;
 
 /// Decides what a bridge does. Each event changes a table: a [LinkPool], the [Guests], the
-/// [Sessions] or the [Rooms]. Then `reconcile` compares the links that are wanted with those that
-/// are there.
+/// [Sessions] or the [Rooms]. Then `reconcile` compares the wanted links with the existing ones.
 ///
 /// **Thread:** the first loop, except where a method says otherwise.
 public final class BridgePlan {
   private enum Phase {
     SERVING,
-    /// It takes no more callers. Open connections continue.
+    /// The bridge takes no more callers. Open connections continue.
     STOPPING,
     CLOSED
   }
@@ -50,7 +49,7 @@ public final class BridgePlan {
   private Phase phase = Phase.SERVING;
   private long stopDueMs = Alarm.NEVER;
 
-  /// When waiting links are replaced, because connections need a tunnel.
+  /// When to replace the oldest waiting links next, because connections need a tunnel.
   private long renewalMs = Alarm.NEVER;
 
   /// @param loops all event loops of the bridge
@@ -89,7 +88,7 @@ public final class BridgePlan {
     return sessions.inUse();
   }
 
-  /// Whether nothing is left to do after [#stop]. The end of an answer may still be on its way when
+  /// Whether nothing is left to do after [#stop]. The end of an answer may still be in flight after
   /// the service has closed its socket. Any thread.
   public boolean isDrained() {
     return rooms.open() == 0 && memory.connections() == 0 && guests.count() == 0;
@@ -97,7 +96,7 @@ public final class BridgePlan {
 
   // ---- events
 
-  /// Lets links wait at these relays, and at no others. Any thread.
+  /// Keeps waiting links at these relays, and at no others. Any thread.
   public void onRoutes(List<? extends Route> next) {
     post(() -> routes = next);
   }
@@ -118,7 +117,7 @@ public final class BridgePlan {
     rooms.sockets().forEach(local -> local.socket().execute(() -> local.resetWhenQuiet(time)));
   }
 
-  /// Ends all sessions with their connections, and lets no link wait.
+  /// Ends all sessions with their connections, and closes the waiting links.
   public void close() {
     phase = Phase.CLOSED;
     rooms.close();
@@ -170,13 +169,13 @@ public final class BridgePlan {
                   .formatted(open.service(), guest.services)
               + " must offer the same services");
       refuse(on, answer, RefuseReason.UNKNOWN_SERVICE);
-    } else if (phase != Phase.CLOSED) { // else the tunnel that waits for the answer ends
+    } else if (phase != Phase.CLOSED) { // after close, the tunnel ends without an answer
       String service = open.service().isEmpty() ? guest.services.names().first() : open.service();
       rooms.add(new Rooms.Request(guest, service, open, on, answer), loop.nowMs());
     }
   }
 
-  /// Decides again about a connection that has waited for room, and refuses it if necessary.
+  /// Checks access again for a connection that was queued, and refuses it if access has ended.
   boolean hasAccess(Rooms.Request request) {
     String fault = accessFault(request.guest);
     if (fault != null) {
@@ -207,7 +206,7 @@ public final class BridgePlan {
     on.execute(() -> answer.onRefused(reason));
   }
 
-  // ---- the links that are wanted, and those that are there
+  // ---- reconciling the waiting links
 
   private void reconcile(long nowMs) {
     Set<PoolKey> wanted = new LinkedHashSet<>();

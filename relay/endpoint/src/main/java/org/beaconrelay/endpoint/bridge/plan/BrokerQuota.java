@@ -9,8 +9,8 @@ import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.beaconrelay.endpoint.session.PeerBudget;
 import org.beaconrelay.endpoint.tunnel.v2.SharedBridgeTunnel;
 
-/// What one broker has of a bridge, so that it cannot keep others out. All processes whose
-/// certificates have the same subject count as one broker.
+/// Limits what one broker uses of a bridge, so that it cannot keep other brokers out. All processes
+/// whose certificates have the same subject count as one broker.
 ///
 /// **Thread:** the loop of the plan.
 final class BrokerQuota {
@@ -30,7 +30,7 @@ final class BrokerQuota {
   final PeerBudget budget;
   final Set<Guest> tunnels = new LinkedHashSet<>();
 
-  /// Its connections that have room, the oldest first.
+  /// The broker's connections that count towards `--max-connections`, the oldest first.
   final SequencedSet<Rooms.Request> open = new LinkedHashSet<>();
 
   final Queue<Rooms.Request> waiting = new ArrayDeque<>();

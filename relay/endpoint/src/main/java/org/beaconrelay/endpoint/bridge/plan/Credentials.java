@@ -2,7 +2,7 @@ package org.beaconrelay.endpoint.bridge.plan;
 
 /// What a broker has proved in the handshake of a tunnel.
 public interface Credentials {
-  /// The subject of its certificate. All processes with the same count as one broker.
+  /// The subject of its certificate. All processes with the same subject count as one broker.
   String subject();
 
   /// Whether the certificate is only for enrolment.

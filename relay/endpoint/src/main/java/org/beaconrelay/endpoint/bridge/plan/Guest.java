@@ -16,8 +16,8 @@ import org.beaconrelay.endpoint.tunnel.v2.SecuredLink;
 import org.beaconrelay.endpoint.tunnel.v2.SharedBridgeTunnel;
 import org.jspecify.annotations.Nullable;
 
-/// The access that the certificate of one tunnel gives to the services of a bridge. It takes the
-/// requests of that tunnel, and the answers of the rules.
+/// The broker at the other end of one tunnel, and the access that its certificate gives it.
+/// Receives the requests of that tunnel, and the results of access checks.
 ///
 /// | state | leads to | when |
 /// |---|---|---|
@@ -39,10 +39,10 @@ public final class Guest {
 
   volatile State state = State.UNCHECKED;
 
-  /// What its operator calls it; empty if it has no name.
+  /// The broker's name; empty if it has none.
   String name = "";
 
-  /// The services that it may use.
+  /// The services that the broker may use.
   ServiceOffer services = new ServiceOffer(List.of());
 
   @Nullable AcceptedTunnel tunnel;
@@ -51,14 +51,15 @@ public final class Guest {
   /// Null until the broker's HELLO.
   Sessions.@Nullable Row session;
 
-  /// Whether the rules were asked, and have not answered yet.
+  /// Whether an access check is running.
   boolean isBeingChecked;
 
-  /// The rounds of checks since the last answer. This is no clock, so that a process that was
-  /// suspended gets the time to check again.
+  /// The check intervals since the last result. Counted instead of timed, so that a process that
+  /// was suspended gets time to check again.
   int uncheckedRounds;
 
-  /// Its requests on their way to the plan. A broker that resets each at once has no other limit.
+  /// The requests that are queued for the plan's loop. Nothing else limits a broker that resets
+  /// each connection at once.
   private final AtomicInteger undecided = new AtomicInteger();
 
   Guest(BridgePlan plan, SecuredLink link, int authority, Credentials credentials) {
@@ -98,8 +99,9 @@ public final class Guest {
 
   /// The broker wants a connection.
   ///
-  /// @param loop that of the tunnel
-  /// @param isAfterStop whether the broker has confirmed that the bridge stops
+  /// @param loop the loop of the tunnel
+  /// @param isAfterStop whether the broker has confirmed the bridge's STOP, or the time for that is
+  ///   up
   public void connect(OpenRequest request, boolean isAfterStop, Loop loop, Answer answer) {
     if (undecided.incrementAndGet() > plan.limits.maxConnections() + BrokerQuota.MAX_UNFINISHED) {
       undecided.decrementAndGet();
@@ -113,7 +115,7 @@ public final class Guest {
         });
   }
 
-  /// The rules allow the broker.
+  /// The access rules allow the broker.
   ///
   /// @param brokerName empty if it has no name
   /// @param allowed the services that it may use; empty for all
@@ -125,12 +127,12 @@ public final class Guest {
     plan.post(() -> plan.guests.onDenied(this, denial));
   }
 
-  /// The rules could not be read.
+  /// The access rules could not be read.
   public void onCheckFailed(String why) {
     plan.post(() -> plan.guests.onCheckFailed(this, why));
   }
 
-  /// How messages name it.
+  /// The name for messages.
   @Override
   public String toString() {
     return name.isEmpty() ? "a broker" : "broker " + name;

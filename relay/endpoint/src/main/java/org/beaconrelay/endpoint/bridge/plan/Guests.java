@@ -23,12 +23,13 @@ import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.endpoint.tunnel.TunnelFailures;
 
-/// The tunnels of a bridge with the brokers at their other ends: whether each is admitted, and
-/// whether it still is.
+/// The tunnels of a bridge and their brokers. Admits each broker, and checks its access again at
+/// intervals.
 ///
 /// **Thread:** the loop of the plan, except where a method says otherwise.
 final class Guests {
-  /// A broker keeps so many idle tunnels also while the relay allows the bridge no further link.
+  /// The idle tunnels that a broker may keep even while the relay allows the bridge no further
+  /// link.
   private static final int KEPT_IDLE_TUNNELS = 8;
 
   private record BrokerKey(int authority, String subject) {}
@@ -39,7 +40,7 @@ final class Guests {
   private final Alarm checkAlarm;
   private final Alarm sweepAlarm;
 
-  /// Those whose tunnel is open.
+  /// The guests whose tunnel is open.
   private final Set<Guest> open = new LinkedHashSet<>();
 
   private final Map<BrokerKey, BrokerQuota> quotas = new LinkedHashMap<>();
@@ -140,14 +141,14 @@ final class Guests {
         });
   }
 
-  // ---- the rules
+  // ---- access checks
 
   private void check(List<Guest> guests) {
     guests.forEach(guest -> guest.isBeingChecked = true);
     plan.commands.check(guests);
   }
 
-  /// A session keeps the access of its newest tunnel, also when that is closed.
+  /// A session keeps the access of its newest tunnel, even after that tunnel has closed.
   private void checkAll(long nowMs) {
     Set<Guest> all = new LinkedHashSet<>(open);
     plan.sessions.all().forEach(session -> all.add(session.guest));
@@ -160,7 +161,7 @@ final class Guests {
         guest.state = Guest.State.DENIED;
         plan.sessions.endAllOf(guest);
         if (guest.isShared()) {
-          close(guest); // a reset could destroy the QUIT
+          close(guest); // a reset could discard the QUIT
         } else {
           reset(guest);
         }
@@ -215,9 +216,10 @@ final class Guests {
     }
   }
 
-  // ---- tunnels that have to go
+  // ---- closing tunnels
 
-  /// Shared tunnels ask for their replacement themselves.
+  /// Ends tunnels whose certificates expire, and drops unused quotas. A shared tunnel asks for its
+  /// own replacement, so it is closed here only if it is idle after the expiry.
   private void sweep(long nowMs) {
     for (Guest guest : open) {
       if (!guest.isShared() && guest.link.isExpiring()) {
@@ -244,7 +246,7 @@ final class Guests {
     resetAfter(Timeouts.RETIRE_MS, guest, guest.tunnel()::isIdle);
   }
 
-  /// A relay stops soon. Lets the brokers continue through another one while it still works.
+  /// A relay is draining. Lets the brokers move to another relay while this one still works.
   void onDraining(Route relay) {
     open.stream()
         .filter(guest -> guest.isAdmitted() && guest.link.route().equals(relay))

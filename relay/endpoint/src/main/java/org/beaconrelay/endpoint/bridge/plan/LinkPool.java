@@ -54,13 +54,13 @@ public final class LinkPool {
   private final int size;
   private final Alarm alarm;
 
-  /// Those that wait for a permit to dial.
+  /// The slots that wait for a permit to dial.
   private final Queue<Slot> due = new ArrayDeque<>();
 
   private int permits = CONCURRENT_DIALS;
   private final Set<WaitingLink> dialling = new LinkedHashSet<>();
 
-  /// Each of these has the oldest first.
+  /// These three collections have the oldest link first.
   private final SequencedSet<WaitingLink> waiting = new LinkedHashSet<>();
 
   private final Queue<WaitingLink> paired = new ArrayDeque<>();
@@ -123,7 +123,7 @@ public final class LinkPool {
     }
   }
 
-  /// @param keptPermits are given back after the pause
+  /// @param keptPermits the permits to release after the pause
   private void refillAfter(Duration pause, Slot slot, int keptPermits) {
     loop.schedule(
         pause,
@@ -182,7 +182,7 @@ public final class LinkPool {
       Duration lasted = Duration.ofMillis(loop.nowMs() - link.startMs);
       refillAfter(backoff.afterFailure(lasted), link.slot, keptPermits);
       if (wasWaiting && link.probes()) {
-        List.copyOf(waiting).forEach(this::renew); // they have taken the same way
+        List.copyOf(waiting).forEach(this::renew); // they use the same path
       }
     }
     reconcile(loop.nowMs());
@@ -209,10 +209,10 @@ public final class LinkPool {
     plan.onRejected(why);
   }
 
-  // ---- what the plan wants
+  // ---- calls from the plan
 
   /// Replaces the link that has waited longest. The relay pairs the newest link first, so a broker
-  /// meets this bridge soon, also if others wait at the same relay.
+  /// meets this bridge soon, even if other bridges wait at the same relay.
   void renewOldest() {
     if (!waiting.isEmpty()) {
       renew(waiting.getFirst());

@@ -20,8 +20,9 @@ import org.beaconrelay.endpoint.tunnel.Answer;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
 import org.jspecify.annotations.Nullable;
 
-/// Limits the connections to services. Further ones wait for room in the order of their arrival.
-/// While several brokers are connected, each has to leave a tenth to the others.
+/// Limits the connections to services to `--max-connections`. A connection within the limit *has
+/// room*; further ones queue in the order of their arrival. While several brokers are connected,
+/// each may use at most 90 % of the limit.
 ///
 /// **Thread:** the loop of the plan, except where a method says otherwise.
 final class Rooms {
@@ -43,10 +44,10 @@ final class Rooms {
     private long deadlineMs;
     private long displacesMs;
 
-    /// Null until the service is connected, and after it was displaced.
+    /// Null until the service is connected, and after the connection was displaced.
     private @Nullable LocalSocket socket;
 
-    /// @param loop that of its tunnel
+    /// @param loop the loop of the request's tunnel
     Request(Guest guest, String service, OpenRequest open, Loop loop, Answer answer) {
       this.guest = guest;
       this.service = service;
@@ -124,7 +125,7 @@ final class Rooms {
         break;
       }
       Request request = take(next);
-      if (plan.hasAccess(request)) { // it can have ended while the connection waited
+      if (plan.hasAccess(request)) { // access can have ended while the connection waited
         enter(request);
         dialIfAwaited(request);
       }
@@ -147,7 +148,8 @@ final class Rooms {
     return first;
   }
 
-  /// Resets a connection that exceeds the share of another broker, which was alone when it began.
+  /// Resets a connection of another broker that exceeds its share. A broker can exceed its share
+  /// while it is the only one.
   private void displaceIfDue(BrokerQuota quota, long nowMs) {
     Request first = quota.waiting.element();
     if (first.displacesMs <= nowMs) {
@@ -176,7 +178,7 @@ final class Rooms {
     plan.refuse(request.loop, request.answer, RefuseReason.TOO_MANY_CONNECTIONS);
   }
 
-  /// Forgets the connections that wait, so that they do not get the room of others that are closed.
+  /// Drops the queued connections, so that none of them starts when the open ones are closed.
   void close() {
     queued.forEach(quota -> quota.waiting.clear());
     queued.clear();

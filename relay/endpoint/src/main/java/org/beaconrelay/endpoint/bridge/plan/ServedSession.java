@@ -23,10 +23,10 @@ import org.beaconrelay.endpoint.tunnel.v2.TunnelGroup;
 final class ServedSession {
   enum State {
     IN_USE,
-    /// Its connections have no tunnel, or only those that have just begun to retire.
+    /// The session's connections have no tunnel, or only tunnels that have just begun to retire.
     NEEDS_TUNNEL,
-    /// It has neither tunnels nor connections. It stays for a while, because an OPEN can be on its
-    /// way, and no connection may start twice.
+    /// The session has neither tunnels nor connections. It is kept for a while, because an OPEN can
+    /// be in flight, and no connection may start twice.
     UNUSED,
     ENDED;
 
@@ -43,10 +43,10 @@ final class ServedSession {
   private State state = State.IN_USE;
   private long unusedSinceMs = Alarm.NEVER;
 
-  /// Since when it has had no tunnel that stays.
+  /// Since when the session has had no active tunnel.
   private long retiringSinceMs = Alarm.NEVER;
 
-  /// From then on, no OPEN can be on its way that was sent before the STOP.
+  /// After this time, no OPEN that the broker sent before it saw the STOP can still be in flight.
   private long stopDueMs = Alarm.NEVER;
 
   /// @param plan gets each new state
@@ -58,7 +58,7 @@ final class ServedSession {
     this.alarm = new Alarm(loop, this::reconcile);
   }
 
-  // ---- messages of the plan, from any thread
+  // ---- messages from the plan, from any thread
 
   /// @param guest decides about each connection that begins in this tunnel
   /// @param continues whether the broker knows the session
@@ -73,7 +73,7 @@ final class ServedSession {
             });
   }
 
-  /// Ends the session as soon as it has no connection, and none can come.
+  /// Ends the session as soon as it has no connection, and no OPEN can still arrive.
   void stop(long dueMs) {
     loop.execute(
         () -> {

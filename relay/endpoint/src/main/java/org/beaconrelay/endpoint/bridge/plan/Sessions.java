@@ -17,7 +17,8 @@ import org.beaconrelay.endpoint.session.BridgeSession;
 import org.beaconrelay.endpoint.tunnel.v2.SessionId;
 import org.beaconrelay.endpoint.tunnel.v2.SharedBridgeTunnel;
 
-/// The sessions of a bridge: which tunnel may continue which, and on which event loop each runs.
+/// The sessions of a bridge: which tunnel may continue which session, and on which event loop each
+/// session runs.
 ///
 /// **Thread:** the loop of the plan, except where a method says otherwise.
 final class Sessions {
@@ -26,7 +27,7 @@ final class Sessions {
     final SessionId id;
     final ServedSession served;
 
-    /// That of its newest tunnel.
+    /// The guest of the session's newest tunnel.
     Guest guest;
 
     ServedSession.State state = ServedSession.State.IN_USE;
@@ -63,7 +64,7 @@ final class Sessions {
     return inUse.get();
   }
 
-  /// Whether connections of brokers of this bridge CA have no tunnel that stays.
+  /// Whether a session of this bridge CA has connections, but no active tunnel.
   boolean needTunnel(int authority) {
     return needTunnel.stream().anyMatch(row -> row.guest.authority == authority);
   }
@@ -120,7 +121,7 @@ final class Sessions {
     return row;
   }
 
-  /// @param quota that of its first tunnel, which counts it
+  /// @param quota counts this session; it is the quota of the session's first tunnel
   private void onState(SessionId id, ServedSession.State state, Loop loop, BrokerQuota quota) {
     Row row = requireNonNull(rows.get(id));
     inUse.addAndGet((state.isInUse() ? 1 : 0) - (row.state.isInUse() ? 1 : 0));
@@ -135,7 +136,8 @@ final class Sessions {
     }
   }
 
-  /// Ends the session that depends on this access, with its connections and tunnels.
+  /// Ends the guest's session with its connections and tunnels, unless the session has a newer
+  /// guest.
   void endAllOf(Guest guest) {
     if (guest.session != null && guest.session.guest == guest) {
       guest.session.served.end(ResetReason.DENIED);

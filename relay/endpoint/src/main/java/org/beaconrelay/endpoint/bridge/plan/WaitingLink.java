@@ -11,19 +11,20 @@ import org.beaconrelay.endpoint.tunnel.v2.SharedBridgeTunnel;
 import org.beaconrelay.endpoint.tunnel.v2.SharedTunnel;
 import org.jspecify.annotations.Nullable;
 
-/// One link of a [LinkPool], until it carries a tunnel. It takes the reports of whoever dials it.
+/// One link of a [LinkPool], until it carries a tunnel. The code that dials the link reports each
+/// step here.
 ///
 /// **Thread:** any, except where a method says otherwise. Its fields belong to the loop of the
 /// plan.
 public final class WaitingLink {
   enum State {
-    /// It has one of the pool's permits.
+    /// The link holds one of the pool's permits.
     DIALLING,
     WAITING,
-    /// It waits for room among the handshakes.
+    /// The link waits until fewer than [LinkPool#MAX_UNPROVED] handshakes run.
     PAIRED,
     SECURING,
-    /// It carries a tunnel, or is closed.
+    /// The link carries a tunnel, or is closed.
     DONE
   }
 
@@ -50,8 +51,8 @@ public final class WaitingLink {
     return pool.authority;
   }
 
-  /// Whether it has to notice within ten seconds that the way to the relay is dead. One link does
-  /// so for its whole pool.
+  /// Whether this link must notice within ten seconds that the path to the relay is dead. One link
+  /// does so for its whole pool.
   public boolean probes() {
     return slot.probes;
   }
@@ -65,7 +66,7 @@ public final class WaitingLink {
     plan.post(() -> pool.onPaired(this));
   }
 
-  /// It has ended before it was paired.
+  /// The link has ended before it was paired.
   public void onFailure(IOException problem) {
     plan.post(() -> pool.onFailure(this, problem));
   }
@@ -76,7 +77,7 @@ public final class WaitingLink {
 
   /// The handshake has selected `beacon-tunnel/2`. Call it on the loop of the link.
   ///
-  /// @return has to get the events of the socket
+  /// @return the tunnel, which must get the events of the socket
   public SharedTunnel onSharedTunnel(SecuredLink link, Credentials broker) {
     Guest guest = new Guest(plan, link, authority(), broker);
     SharedBridgeTunnel tunnel = guest.newSharedTunnel();

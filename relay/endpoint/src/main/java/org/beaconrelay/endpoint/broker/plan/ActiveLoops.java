@@ -6,8 +6,8 @@ import org.beaconrelay.endpoint.machine.Timeouts;
 import org.jspecify.annotations.Nullable;
 
 /// Decides how many event loops take callers. It begins with one, adds one while all are saturated,
-/// and drops it when the others can do its work. So the number of tunnels follows the load, and not
-/// the number of processors.
+/// and drops one when the others can do its work. So the number of tunnels follows the load, and
+/// not the number of processors.
 ///
 /// **Thread:** the loop of the plan.
 final class ActiveLoops {
@@ -18,7 +18,7 @@ final class ActiveLoops {
 
   private final List<LoopRow> rows;
 
-  /// The first so many rows take callers.
+  /// The first `count` rows take callers.
   private int count = 1;
 
   private long saturatedSinceMs = Alarm.NEVER;
@@ -33,7 +33,7 @@ final class ActiveLoops {
     return rows.subList(0, count);
   }
 
-  /// @return its next deadline
+  /// @return when to call this method again
   long reconcile(long nowMs) {
     boolean isSaturated =
         count < rows.size()
@@ -61,8 +61,8 @@ final class ActiveLoops {
     return row.report.busyPercent() >= SATURATED_PERCENT;
   }
 
-  /// The loop for the next caller; null if none has a tunnel. One that is not active is taken only
-  /// if no active one has.
+  /// The loop for the next caller; null if no loop has a tunnel. An inactive loop is chosen only if
+  /// no active loop has one.
   @Nullable LoopRow select() {
     LoopRow best = null;
     for (int i = 0; i < rows.size() && (i < count || best == null); i++) {

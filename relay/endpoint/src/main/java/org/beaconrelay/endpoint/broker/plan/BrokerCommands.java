@@ -1,21 +1,22 @@
 package org.beaconrelay.endpoint.broker.plan;
 
-/// What a [BrokerPlan] lets others do, because it blocks or needs the network. No method blocks.
+/// The work that a [BrokerPlan] delegates, because it blocks or needs the network. These methods
+/// return at once.
 ///
 /// **Thread:** the loop of the plan.
 public interface BrokerCommands {
-  /// A dial that runs.
+  /// A dial in progress.
   interface Dialling {
-    /// Ends it, unless its link is paired already.
+    /// Ends the dial, unless its link is paired already.
     void cancel();
   }
 
-  /// Resolves the names of the relays. [BrokerPlan#onRoutes] has to follow.
+  /// Resolves the names of the relays. The result must go to [BrokerPlan#onRoutes].
   void lookUp();
 
   /// Opens a link, and reports each step to `dial`.
   Dialling dial(Dial dial);
 
-  /// There is no tunnel, and dials fail.
+  /// Reports that there is no tunnel, and that dials fail.
   void onNoBridge(String problem);
 }

@@ -2,12 +2,12 @@ package org.beaconrelay.endpoint.broker.plan;
 
 import org.beaconrelay.endpoint.session.Counters;
 
-/// The numbers that a [BrokerPlan] works with.
+/// The limits and settings of a [BrokerPlan].
 ///
-/// @param waitTimeoutMs how long a caller waits for room and for a bridge, together
-/// @param ready unused tunnels that are kept if the bridge cannot share them. With 0, no tunnel is
-///   opened before the first caller.
+/// @param waitTimeoutMs how long a caller may wait in total: at `maxConnections`, and for a bridge
+/// @param ready unused tunnels that are kept if the bridge speaks only `beacon-tunnel/1`. With 0,
+///   no tunnel is opened before the first caller.
 /// @param maxConnections concurrent callers
-/// @param maxHandshakes concurrent dials of one route that do not wait for a bridge
+/// @param maxHandshakes concurrent dials of one route, not counting those that wait for a bridge
 public record BrokerLimits(
     long waitTimeoutMs, int ready, int maxConnections, int maxHandshakes, Counters counters) {}

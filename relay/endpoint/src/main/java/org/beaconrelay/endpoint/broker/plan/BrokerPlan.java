@@ -22,8 +22,8 @@ import org.beaconrelay.protocol.RejectReason;
 import org.jspecify.annotations.Nullable;
 
 /// Decides what a broker does. Each event changes a table: the [Callers], the [Dials], the
-/// [SingleTunnels], or the reports of the [LoopSessions]. Then `reconcile` compares what is wanted
-/// with what is there.
+/// [SingleTunnels], or the reports of the [LoopSessions]. Then `reconcile` compares the desired
+/// state with the actual one.
 ///
 /// **Thread:** the first loop, except where a method says otherwise.
 public final class BrokerPlan {
@@ -53,10 +53,10 @@ public final class BrokerPlan {
 
   private int nextSingleLoop;
 
-  /// Until then, callers are refused at once.
+  /// Until this time, callers without a tunnel are refused at once.
   private long deniedUntilMs = Long.MIN_VALUE;
 
-  /// Since when tunnels are wanted, and there is none.
+  /// Since when the broker has needed a tunnel and has had none.
   private long unreachableSinceMs = Alarm.NEVER;
 
   private final AtomicInteger sessions = new AtomicInteger();
@@ -105,7 +105,7 @@ public final class BrokerPlan {
 
   // ---- events
 
-  /// The broker has its first certificate, another one, or other relays. Any thread.
+  /// The broker has got its first certificate, a new certificate, or other relays. Any thread.
   public void onAccess() {
     post(
         () -> {
@@ -120,7 +120,7 @@ public final class BrokerPlan {
     post(() -> dials.onRoutes(routes, loop.nowMs()));
   }
 
-  /// @param call its socket is on the loop of the plan
+  /// @param call its socket must be on the loop of the plan
   public void onCaller(Call call) {
     callers.add(call, loop.nowMs());
     call.socket().socket().whenClosed(() -> loop.execute(() -> onCallerClosed(call)));
@@ -139,7 +139,7 @@ public final class BrokerPlan {
     }
   }
 
-  /// A tunnel or session gives a call back. Any thread.
+  /// A tunnel or session returns a call that it has not started. Any thread.
   public void onNotStarted(Call call) {
     call.socket()
         .socket()
@@ -252,7 +252,7 @@ public final class BrokerPlan {
     }
   }
 
-  // ---- what is wanted, and what is there
+  // ---- reconciling
 
   private void reconcile(long nowMs) {
     if (phase == Phase.CLOSED) {
@@ -335,7 +335,7 @@ public final class BrokerPlan {
 
   /// An active loop has one tunnel, and a second one if that can lead through another relay.
   ///
-  /// @return whether it needs a tunnel, other than that second one
+  /// @return whether the loop needs a tunnel, not counting the second one
   private boolean dialFor(LoopRow row, boolean isActive, long nowMs) {
     LoopReport report = row.report;
     boolean servesCallers =

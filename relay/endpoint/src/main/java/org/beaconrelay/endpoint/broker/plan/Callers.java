@@ -23,8 +23,8 @@ import org.beaconrelay.endpoint.session.LocalSocket;
 import org.beaconrelay.endpoint.tunnel.Call;
 import org.jspecify.annotations.Nullable;
 
-/// The callers of a broker. Each has one deadline for all that it waits for: first room within
-/// `--max-connections`, then a tunnel.
+/// The callers of a broker. A caller waits first for *room*, a place within `--max-connections`,
+/// and then for a tunnel. One deadline covers both waits.
 ///
 /// **Thread:** the loop of the plan, except the counters.
 final class Callers {
@@ -40,13 +40,13 @@ final class Callers {
     final long number;
     long deadlineMs;
 
-    /// Whether its deadline is that for the successor of a bridge that stops.
+    /// Whether [#awaitSuccessor] has shortened the caller's deadline.
     boolean awaitsSuccessor;
 
-    /// Whether it counts towards `--max-connections`.
+    /// Whether the caller counts towards `--max-connections`.
     boolean hasRoom;
 
-    /// Null unless it was given to a session.
+    /// Null unless the caller was given to a session.
     @Nullable LoopRow loop;
 
     Caller(Call call, long number, long deadlineMs) {
@@ -73,12 +73,12 @@ final class Callers {
     this.events = events;
   }
 
-  /// Those that have room. Any thread.
+  /// The number of callers that have room. Any thread.
   int open() {
     return open.get();
   }
 
-  /// Those that wait for room. Any thread.
+  /// The number of callers that wait for room. Any thread.
   int waiting() {
     return waiting;
   }
@@ -109,7 +109,7 @@ final class Callers {
     forTunnel.add(caller);
   }
 
-  /// A tunnel or session has not started its connection, so it waits for another one.
+  /// Queues a caller again, because a tunnel or session has not started its connection.
   void takeBack(Call call) {
     Caller caller = all.get(call.socket());
     if (caller != null) {
@@ -125,7 +125,7 @@ final class Callers {
     }
   }
 
-  /// Its socket is closed. The one that has waited longest gets its room.
+  /// Removes a caller whose socket has closed. The caller that has waited longest gets its room.
   void remove(Call call) {
     Caller caller = requireNonNull(all.remove(call.socket()));
     forRoom.remove(caller);
@@ -145,7 +145,8 @@ final class Callers {
     return forTunnel.size();
   }
 
-  /// Takes the one whose deadline comes first. There must be one.
+  /// Removes and returns the caller with the earliest deadline. A caller must be waiting for a
+  /// tunnel.
   Caller next() {
     return forTunnel.removeFirst();
   }
@@ -161,11 +162,11 @@ final class Callers {
     }
   }
 
-  /// Refuses those whose deadline has come, or who cannot get a tunnel before it.
+  /// Refuses the callers whose deadline has passed, or that cannot get a tunnel before it.
   ///
   /// @param isHopelessUntil whether no tunnel can come before a time
   /// @param problem why there is no tunnel
-  /// @return whether one was refused for that problem
+  /// @return whether a caller was refused because of `problem`
   boolean refuseLate(long nowMs, LongPredicate isHopelessUntil, Supplier<String> problem) {
     while (!forRoom.isEmpty() && forRoom.getFirst().deadlineMs <= nowMs) {
       refuseForRoom(
@@ -207,7 +208,7 @@ final class Callers {
         forTunnel.isEmpty() ? Alarm.NEVER : forTunnel.first().deadlineMs);
   }
 
-  /// Resets all that wait, because the broker stops.
+  /// Resets all waiting callers, because the broker stops.
   void resetWaiting() {
     List<Caller> left = Stream.concat(forRoom.stream(), forTunnel.stream()).toList();
     forRoom.clear();

@@ -10,7 +10,7 @@ import org.beaconrelay.endpoint.tunnel.v2.SecuredLink;
 import org.beaconrelay.endpoint.tunnel.v2.SharedTunnel;
 import org.jspecify.annotations.Nullable;
 
-/// One attempt to open a tunnel through one route. It takes the reports of whoever executes it.
+/// One attempt to open a tunnel through one route. The code that dials reports each step here.
 ///
 /// **Thread:** any, except where a method says otherwise. Its fields belong to the loop of the
 /// plan.
@@ -30,7 +30,7 @@ public final class Dial {
     ANNOUNCING,
     /// The relay has no bridge yet.
     WAITING,
-    /// The end-to-end handshake runs, or HELLO is on its way.
+    /// The end-to-end handshake runs, or HELLO is in flight.
     GREETING
   }
 
@@ -43,13 +43,14 @@ public final class Dial {
 
   State state = State.CONNECTING;
 
-  /// From then on, another route is tried beside it.
+  /// After this time, another route is dialled in parallel.
   long overdueMs;
 
-  /// Whether a caller was refused before its result was known. The operator still needs that.
+  /// Whether a caller was refused while this dial ran. If the dial then fails, the operator is told
+  /// why.
   boolean hasOutlastedCaller;
 
-  /// When it has begun to wait for a bridge.
+  /// When the dial began to wait for a bridge.
   long waitingMs;
 
   BrokerCommands.@Nullable Dialling dialling;
@@ -105,7 +106,7 @@ public final class Dial {
   /// The handshake has selected `beacon-tunnel/2`. Call it on [#loop], and report nothing more.
   ///
   /// @param onAccepted runs when the bridge has accepted the broker
-  /// @return has to get the events of the socket
+  /// @return the tunnel, which must get the events of the socket
   public SharedTunnel onSharedTunnel(SecuredLink link, Consumer<ServiceOffer> onAccepted) {
     return sessions.greet(this, link, onAccepted);
   }

@@ -5,13 +5,13 @@ import org.beaconrelay.client.RejectedException;
 import org.beaconrelay.protocol.RejectReason;
 import org.jspecify.annotations.Nullable;
 
-/// Chooses which of the problems of dials the operator is told.
+/// Chooses which dial failure to report to the operator.
 ///
 /// **Thread:** confined to one.
 public final class DialProblems {
   public static final String UNRESOLVED = "the name of the relay cannot be resolved";
 
-  /// The same at any time, so that it is reported once.
+  /// Contains no duration, so that the text stays the same and is reported once.
   public static final String NO_BRIDGE_WAITS =
       "no bridge waits at the relay. Check that it runs, and that it has the same bridge CA";
 
@@ -34,7 +34,7 @@ public final class DialProblems {
 
   /// Forgets all problems.
   ///
-  /// @return the false bridge that has delayed the success, if there was one
+  /// @return the failure of a recent dial that reached a false bridge; null if there was none
   public @Nullable IOException onSuccess(long nowMs) {
     IOException delay = recentFalseBridge(nowMs);
     last = null;

@@ -20,8 +20,8 @@ import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.tunnel.SingleTunnel;
 import org.jspecify.annotations.Nullable;
 
-/// The dials that run, and the decision to begin another one. A dial that takes long does not hold
-/// up the other routes: after its head start, the next one is tried beside it.
+/// Tracks the dials in progress, and decides when to begin another one. A slow dial does not hold
+/// up the other routes: after its head start, the next route is dialled in parallel.
 ///
 /// **Thread:** the loop of the plan.
 final class Dials {
@@ -38,7 +38,7 @@ final class Dials {
   /// The tunnels that are missing for one purpose.
   ///
   /// @param isFor selects the dials that serve this purpose
-  /// @param used the routes of the tunnels that it has
+  /// @param used the routes that already have a tunnel
   /// @param loop selects the loop of a new dial
   record Demand(
       int tunnels,
@@ -57,7 +57,7 @@ final class Dials {
   private final DialProblems problems;
   private final Set<Dial> running = new LinkedHashSet<>();
 
-  /// When the routes were looked up; while a lookup runs, when it has begun.
+  /// When the last lookup ended or, while a lookup runs, when it began.
   private long lookupMs = Long.MIN_VALUE / 2;
 
   private boolean isLookingUp;
@@ -122,7 +122,7 @@ final class Dials {
     }
   }
 
-  /// Each route has its own limit, so that a silent relay cannot use up that of the others.
+  /// Each route has its own limit, so that a silent relay cannot block dials to the others.
   private int handshakesAt(Route route) {
     return (int)
         running.stream()
@@ -158,7 +158,7 @@ final class Dials {
 
   // ---- the addresses of the relays
 
-  /// Begins a lookup if the routes are old. If that takes long, the old ones are used.
+  /// Begins a lookup if the routes are old. If the lookup is slow, the old routes are used.
   private boolean hasFreshRoutes(long nowMs) {
     boolean isOld = nowMs - lookupMs >= Timeouts.LOOKUP_MS;
     if (isOld && !isLookingUp) {
@@ -182,7 +182,7 @@ final class Dials {
     }
   }
 
-  /// The certificate or the relays are others, so earlier answers no longer count.
+  /// The certificate or the relays have changed, so earlier answers no longer count.
   void forgetAnswers() {
     routes.resumeAll();
     if (!isLookingUp) {
@@ -248,17 +248,18 @@ final class Dials {
     return running.stream().anyMatch(dial -> dial.state == Dial.State.WAITING);
   }
 
-  /// For a caller that has waited in vain.
+  /// The reason to report when a caller is refused.
   String problem(long nowMs) {
     return String.valueOf(problems.cause(isWaiting(), nowMs).getMessage());
   }
 
-  /// For the status, where it must not change while the cause is the same.
+  /// The reason to show in the status. The text stays the same as long as the cause does.
   String state(long nowMs) {
     return problems.isNoBridge(isWaiting(), nowMs) ? DialProblems.NO_BRIDGE_WAITS : problem(nowMs);
   }
 
-  /// When it is clear that no relay has a bridge: all that can be dialled say so.
+  /// When to report that no relay has a bridge. [Alarm#NEVER] unless a link waits at each relay
+  /// that can be dialled.
   long noBridgeMs(long nowMs) {
     Set<Route> untried = new HashSet<>(routes.ready(Set.of(), nowMs));
     long latestMs = Long.MIN_VALUE;

@@ -7,8 +7,8 @@ import org.beaconrelay.endpoint.machine.Route;
 ///
 /// @param takesCallers whether a connection can begin at once
 /// @param bridgeStops whether a bridge takes no more callers, but still serves some
-/// @param needsTunnel whether open connections need one: they have none that stays, or a large
-///   transfer wants its own
+/// @param needsTunnel whether open connections need a new tunnel: they have no active one, or a
+///   large transfer wants its own
 /// @param sharedRoutes the routes of the tunnels for new callers
 /// @param tunnels the number of open tunnels
 /// @param busyPercent the share of the last second in which the loop has worked

@@ -7,10 +7,10 @@ final class LoopRow {
   final LoopSessions sessions;
   LoopReport report = LoopReport.UNUSED;
 
-  /// The open callers that it was given.
+  /// The number of open callers on this loop.
   int callers;
 
-  /// No dial begins for it before this time.
+  /// No dial begins for this loop before this time.
   long nextDialMs = Long.MIN_VALUE;
 
   /// The same for a tunnel through a second relay.

@@ -34,11 +34,11 @@ import org.beaconrelay.endpoint.tunnel.v2.SharedTunnel;
 import org.jspecify.annotations.Nullable;
 
 /// The sessions of a broker on one event loop: one for each bridge process. A caller moves to this
-/// loop, so that it and its tunnels need no lock.
+/// loop, so that the caller and its tunnels need no lock.
 ///
 /// **Thread:** its loop, except where a method says otherwise.
 final class LoopSessions {
-  /// Through two relays, so that one of them can fail.
+  /// Each leads through a different relay, so that one relay can fail.
   private static final int MAX_SHARED_TUNNELS = 2;
 
   /// Sends messages to the plan.
@@ -64,7 +64,7 @@ final class LoopSessions {
   private final Set<TunnelRow> tunnels = new LinkedHashSet<>();
   private LoopReport reported = LoopReport.UNUSED;
 
-  /// Whether the plan gives it callers.
+  /// Whether the plan gives callers to this loop.
   private boolean isActive;
 
   private boolean isClosed;
@@ -90,13 +90,13 @@ final class LoopSessions {
     return loop;
   }
 
-  // ---- messages of the plan, from any thread
+  // ---- messages from the plan, from any thread
 
   void setActive(boolean active) {
     post(() -> isActive = active);
   }
 
-  /// Closes the tunnels through relays that stop, although their connections have no other one.
+  /// Closes the tunnels through draining relays, even if their connections have no other tunnel.
   void leaveStoppingRelays() {
     post(
         () ->
@@ -147,7 +147,7 @@ final class LoopSessions {
     }
   }
 
-  /// The newest session that has a tunnel, also through a relay that stops.
+  /// The newest session that takes callers and has a tunnel, even one through a draining relay.
   private @Nullable SessionRow forNewCallers() {
     for (SessionRow row : sessions.sequencedValues().reversed()) {
       if (row.takesCallers() && row.session.canBegin()) {
@@ -191,12 +191,12 @@ final class LoopSessions {
     private final Dial dial;
     private final Consumer<ServiceOffer> onAccepted;
 
-    /// Null while it greets.
+    /// Null until the bridge's HELLO.
     private @Nullable SessionRow session;
 
     long helloDueMs = loop.nowMs() + Timeouts.BRIDGE_HELLO_MS;
 
-    /// When it is closed because its relay stops.
+    /// When to close the tunnel, because its relay is draining.
     long leaveMs = Alarm.NEVER;
 
     TunnelRow(Dial dial, SecuredLink link, Consumer<ServiceOffer> onAccepted) {
@@ -220,7 +220,7 @@ final class LoopSessions {
         tunnel.close();
         return;
       }
-      // The bridge does not know those in front of the one that it has named.
+      // The bridge names the first session that it knows, so it knows none of the earlier ones.
       wanted
           .subList(0, continues ? wanted.indexOf(row) : wanted.size())
           .forEach(unknown -> unknown.onStranger(loop.nowMs()));
@@ -230,7 +230,7 @@ final class LoopSessions {
       onAccepted.accept(offer);
       tunnel.join(row.session, row.tunnels);
       if (row.surplus(new HashSet<>(), MAX_SHARED_TUNNELS).contains(tunnel)) {
-        tunnel.sendClose(false); // it was meant for another session
+        tunnel.sendClose(false); // the tunnel was dialled for another session
       }
       reconcile(loop.nowMs());
       dial.onGreeted();
@@ -303,9 +303,10 @@ final class LoopSessions {
     }
   }
 
-  // ---- what is wanted, and what is there
+  // ---- reconciling
 
-  /// Events of tunnels can come in the middle of `reconcile`, and of a session's work.
+  /// Deferred, because a tunnel can raise an event in the middle of `reconcile` or of a session's
+  /// work.
   private void reconcileSoon() {
     alarm.ringBy(loop.nowMs());
   }
@@ -320,7 +321,7 @@ final class LoopSessions {
         alarm.ringBy(Math.min(row.helloDueMs, row.leaveMs));
       }
     }
-    if (forNewCallers() != null) { // else the network is down, and the bridge may still be there
+    if (forNewCallers() != null) { // otherwise the network may be down, not the bridge
       sessions.values().forEach(row -> alarm.ringBy(row.giveUpIfDue(nowMs)));
     }
     measure(nowMs);
@@ -358,7 +359,7 @@ final class LoopSessions {
   }
 
   /// An active loop keeps one shared tunnel for each of two routes, those of newer sessions first.
-  /// Beyond that, only a session with connections keeps one.
+  /// Any other session keeps a tunnel only while it has connections.
   private void retireSurplus(long nowMs) {
     Set<Route> kept = new HashSet<>();
     for (SessionRow row : List.copyOf(sessions.sequencedValues().reversed())) {

@@ -37,7 +37,7 @@ public final class Routes {
     this.random = random;
   }
 
-  /// Uses these routes and no others. Those that stay keep their pauses.
+  /// Uses these routes and no others. Routes that remain keep their pauses.
   public void replace(List<? extends Route> routes) {
     Map<Route, Row> next = new LinkedHashMap<>();
     routes.forEach(route -> next.put(route, rows.containsKey(route) ? rows.get(route) : new Row()));
@@ -48,8 +48,8 @@ public final class Routes {
     return rows.size();
   }
 
-  /// Those without a pause. The one that was good last comes first. Those that are used, or were
-  /// just lost, come last.
+  /// The routes that are not paused. The last one that succeeded comes first, except that routes in
+  /// `used` go to the end, followed by those that have just lost a tunnel.
   public List<Route> ready(Set<Route> used, long nowMs) {
     return rows.entrySet().stream()
         .filter(row -> row.getValue().pausedUntilMs <= nowMs)
@@ -72,7 +72,7 @@ public final class Routes {
         .orElse(Alarm.NEVER);
   }
 
-  /// Whether there are routes, and all pause until then.
+  /// Whether there are routes, and all are paused until this time.
   public boolean arePausedUntil(long ms) {
     return !rows.isEmpty() && rows.values().stream().allMatch(row -> row.pausedUntilMs >= ms);
   }
@@ -102,7 +102,7 @@ public final class Routes {
 
   private void update(Route route, Consumer<Row> change) {
     Row row = rows.get(route);
-    if (row != null) { // else the name has other addresses by now
+    if (row != null) { // otherwise a later lookup has removed the route
       change.accept(row);
     }
   }

@@ -30,14 +30,14 @@ public final class SessionRow {
   final TunnelGroup<SharedBrokerTunnel> tunnels;
   public State state = State.OPEN;
 
-  /// The tunnels that have asked for it, and wait for the answer. The session must stay: the bridge
-  /// may continue it, and starts no connection number twice.
+  /// The number of tunnels whose unanswered HELLO asks for this session. The session must be kept
+  /// meanwhile: the bridge may continue it, and never starts a connection number twice.
   int greetings;
 
-  /// Since when it has no tunnel, and other bridges answer.
+  /// Since when the session has had no tunnel, while other bridges answer.
   long strangersSinceMs = Alarm.NEVER;
 
-  /// Since when it has more tunnels than it needs.
+  /// Since when the session has had more tunnels than it needs.
   long surplusSinceMs = Alarm.NEVER;
 
   SessionRow(SessionId id, BrokerSession session, Loop loop) {
@@ -50,7 +50,7 @@ public final class SessionRow {
     return state == State.OPEN && session.hasNumbers();
   }
 
-  /// Whether its connections have no tunnel, or only those that retire.
+  /// Whether the session has connections, but no active tunnel.
   boolean needsTunnel() {
     return state != State.ENDED && session.size() > 0 && !tunnels.hasActive();
   }
@@ -63,10 +63,11 @@ public final class SessionRow {
     return tunnels.all().stream().filter(SharedBrokerTunnel::isShared).toList();
   }
 
-  /// The shared tunnels that it does not need. The oldest ones stay, and one for its connections.
+  /// The shared tunnels that the session does not need. It keeps the oldest ones, and at least one
+  /// while it has connections.
   ///
-  /// @param kept the routes that have a tunnel already; gets those of this session
-  /// @param most how many routes may have one
+  /// @param kept the routes that already have a tunnel; this method adds those of this session
+  /// @param most how many routes may have a tunnel
   List<SharedBrokerTunnel> surplus(Set<Route> kept, int most) {
     List<SharedBrokerTunnel> shared = sharedTunnels();
     List<SharedBrokerTunnel> surplus =
@@ -83,9 +84,9 @@ public final class SessionRow {
     }
   }
 
-  /// Resets its connections if only other bridges have answered for too long.
+  /// Resets the session's connections if only other bridges have answered for too long.
   ///
-  /// @return when that is due; [Alarm#NEVER] if it is not
+  /// @return when to check again; [Alarm#NEVER] if there is no need
   long giveUpIfDue(long nowMs) {
     if (strangersSinceMs == Alarm.NEVER) {
       return Alarm.NEVER;
@@ -98,7 +99,7 @@ public final class SessionRow {
     return Alarm.NEVER;
   }
 
-  /// Resets its connections, and ends its tunnels.
+  /// Resets the session's connections, and ends its tunnels.
   void end(ResetReason reason) {
     state = State.ENDED;
     session.close(reason);

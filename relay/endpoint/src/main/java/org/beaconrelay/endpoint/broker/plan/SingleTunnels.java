@@ -6,9 +6,9 @@ import java.util.Set;
 import org.beaconrelay.endpoint.tunnel.Call;
 import org.beaconrelay.endpoint.tunnel.SingleTunnel;
 
-/// The tunnels to bridges of earlier versions, which need one for each connection. It keeps as many
-/// as the busiest moment of the last minutes needed, and a few more, so that a caller rarely waits
-/// for a handshake.
+/// The tunnels to bridges of earlier versions, which need one for each connection. Keeps as many
+/// tunnels as the busiest moment of the last minutes needed, and a few more, so that a caller
+/// rarely waits for a handshake.
 ///
 /// **Thread:** the loop of the plan.
 final class SingleTunnels {
@@ -60,9 +60,9 @@ final class SingleTunnels {
     return Math.min(callers + Math.max(0, limits.ready() - idle.size()), room);
   }
 
-  /// Retires those that are not needed, and checks the others.
+  /// Retires the tunnels that are not needed, and checks the others.
   ///
-  /// @param areWanted false if the bridge shares tunnels by now
+  /// @param areWanted false if the bridge now speaks `beacon-tunnel/2`
   void check(boolean areWanted) {
     int wanted = areWanted ? busiest.highest() + limits.ready() : 0;
     while (open.size() > wanted && !idle.isEmpty()) {

@@ -75,7 +75,7 @@ public final class BridgeTunnel extends Tunnel implements AcceptedTunnel {
     execute(
         () -> {
           afterLastData(channel()::close);
-          // If the broker does not read.
+          // In case the broker does not read.
           socket().loop().schedule(Duration.ofMillis(Timeouts.DENIED_MS), this::reset);
         });
   }
@@ -128,7 +128,7 @@ public final class BridgeTunnel extends Tunnel implements AcceptedTunnel {
         request,
         socket().loop(),
         new Answer() {
-          // The attempt counts until one of the other methods is called.
+          // True even if the caller has gone: only the other two methods end the attempt.
           @Override
           public boolean isAwaited() {
             return channel().isOpen();

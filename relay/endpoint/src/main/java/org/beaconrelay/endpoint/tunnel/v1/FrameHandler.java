@@ -19,7 +19,7 @@ import org.beaconrelay.endpoint.tunnel.FrameReader;
 import org.beaconrelay.endpoint.tunnel.UnreadFrames;
 import org.jspecify.annotations.Nullable;
 
-/// The frames of a [Tunnel]: it reads and writes them, and knows why the tunnel has failed.
+/// Reads and writes the frames of a [Tunnel], and records why the tunnel has failed.
 ///
 /// **Thread:** the event loop of its channel.
 abstract class FrameHandler extends ChannelInboundHandlerAdapter

@@ -14,7 +14,7 @@ import org.beaconrelay.endpoint.tunnel.UnreadFrames;
 import org.jspecify.annotations.Nullable;
 
 /// One end of a tunnel that carries one connection after the other, `beacon-tunnel/1`: for
-/// enrolment, and for endpoints of earlier versions. It connects each with its [LocalSocket].
+/// enrolment, and for endpoints of earlier versions. It joins each connection to its [LocalSocket].
 ///
 /// Flow control is TCP's: an end that cannot write to one side stops reading from the other.
 ///

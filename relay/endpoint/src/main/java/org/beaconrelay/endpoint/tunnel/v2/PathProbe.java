@@ -10,7 +10,7 @@ import org.beaconrelay.endpoint.machine.Timeouts;
 final class PathProbe {
   private long receivedMs;
 
-  /// When the first frame was sent that has no answer yet.
+  /// When the oldest unanswered frame was sent.
   private long askedMs = Alarm.NEVER;
 
   private long pingedMs = Alarm.NEVER;
@@ -35,7 +35,7 @@ final class PathProbe {
     pingedMs = nowMs;
   }
 
-  /// [Alarm#NEVER] if it waits for no answer.
+  /// Returns [Alarm#NEVER] if no frame is unanswered.
   long askedMs() {
     return askedMs;
   }
@@ -44,7 +44,7 @@ final class PathProbe {
     return pingedMs != Alarm.NEVER;
   }
 
-  /// When the next PING is due; after one, when the path is dead.
+  /// When the next PING is due or, if a PING is unanswered, when the path counts as dead.
   ///
   /// @param doubtMs the earliest [#askedMs] of all tunnels of the session, which may share the path
   long deadlineMs(long doubtMs) {

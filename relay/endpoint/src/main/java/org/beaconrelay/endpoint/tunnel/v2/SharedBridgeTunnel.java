@@ -30,11 +30,11 @@ public final class SharedBridgeTunnel extends SharedTunnel implements AcceptedTu
   /// The number of the PING that follows a STOP.
   private static final int STOP_PING = 1;
 
-  /// Gets the events of one tunnel, on the loop that it has at that moment.
+  /// Gets the events of one tunnel, on the tunnel's current loop.
   public interface Owner {
-    /// An admitted broker has asked for a session. [#join] or [#close] has to follow.
+    /// An admitted broker has asked for a session. The owner must call [#join] or [#close].
     ///
-    /// @param wanted the sessions that it would like to continue
+    /// @param wanted the sessions that the broker asks to continue
     void onHello(List<SessionId> wanted);
   }
 
@@ -52,7 +52,7 @@ public final class SharedBridgeTunnel extends SharedTunnel implements AcceptedTu
 
   private enum Stop {
     NO,
-    /// STOP follows the HELLO.
+    /// STOP will be sent after the HELLO.
     DUE,
     SENT,
     /// The broker knows that it may begin no further connection.
@@ -65,7 +65,8 @@ public final class SharedBridgeTunnel extends SharedTunnel implements AcceptedTu
   private boolean isAdmitted;
   private Stop stop = Stop.NO;
 
-  /// The first frame of the broker can arrive before the bridge has decided about it.
+  /// The sessions in the broker's HELLO, which can arrive before the bridge has admitted the
+  /// broker.
   private @Nullable List<SessionId> wanted;
 
   public SharedBridgeTunnel(SecuredLink link, Events events, Counters counters, Owner owner) {
@@ -158,8 +159,8 @@ public final class SharedBridgeTunnel extends SharedTunnel implements AcceptedTu
     socket.flush();
   }
 
-  /// Whether the broker knows that it may begin no further connection. Before that, one can be on
-  /// its way.
+  /// Whether the broker knows that it may begin no further connection. Until then, an OPEN can be
+  /// in flight.
   public boolean isStopConfirmed() {
     return stop == Stop.CONFIRMED;
   }
@@ -205,7 +206,7 @@ public final class SharedBridgeTunnel extends SharedTunnel implements AcceptedTu
     try {
       parsed = OpenRequest.read(Unpooled.wrappedBuffer(request));
     } catch (ProtocolException e) {
-      // Else another tunnel could continue a connection that never gets a socket.
+      // Otherwise another tunnel could continue a connection that never gets a socket.
       requireNonNull(session).refuse(connection, RefuseReason.UNKNOWN_SERVICE);
       throw e;
     }

@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
 
 /// The broker's end of a shared tunnel.
 public final class SharedBrokerTunnel extends SharedTunnel {
-  /// The number of sessions that a HELLO can name.
+  /// The maximum number of sessions that a HELLO can name.
   public static final int MAX_WANTED = 8;
 
   /// Gets the events of one tunnel.
   public interface Owner {
     /// The bridge has accepted the broker, and has said which session the tunnel belongs to. The
-    /// owner has to call [#join] or [#close].
+    /// owner must call [#join] or [#close].
     ///
     /// @param continues whether the bridge still knows the session
     void onHello(SessionId id, boolean continues, ServiceOffer offer) throws ProtocolException;
@@ -71,7 +71,7 @@ public final class SharedBrokerTunnel extends SharedTunnel {
     to.add(inSession);
   }
 
-  /// Whether new connections of its session may use it.
+  /// Whether new connections of the session may use this tunnel.
   public boolean isShared() {
     return isActive() && requireNonNull(session).isShared(inSession);
   }

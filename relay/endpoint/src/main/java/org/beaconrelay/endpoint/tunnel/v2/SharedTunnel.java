@@ -34,10 +34,10 @@ import org.jspecify.annotations.Nullable;
 public abstract class SharedTunnel {
   private static final int RELAY_STOPS = 1;
 
-  /// What each connection can add to the unread frames, when all of them move or end at once.
+  /// The allowance of unread frames for each connection, because all can move or end at once.
   private static final long UNREAD_BYTES_PER_CONNECTION = 256;
 
-  /// With less, large transfers stop and start more often, which costs processor time.
+  /// With a lower mark, large transfers stop and start more often, which costs processor time.
   private static final int LOW_WATER_BYTES = 128 << 10;
 
   private static final int HIGH_WATER_BYTES = 384 << 10;
@@ -100,7 +100,7 @@ public abstract class SharedTunnel {
     return failure;
   }
 
-  /// Whether it carries no connection.
+  /// Whether the tunnel carries no connection.
   public final boolean isIdle() {
     return inSession.size() == 0;
   }
@@ -123,7 +123,7 @@ public abstract class SharedTunnel {
     return state == State.ENDED;
   }
 
-  /// Whether it has got a session, also if it has ended since.
+  /// Whether the tunnel has joined a session. Stays true after its end.
   final boolean hasJoined() {
     return session != null;
   }
@@ -153,7 +153,7 @@ public abstract class SharedTunnel {
     }
   }
 
-  /// No more data is there at the moment.
+  /// No more data can be read at the moment.
   public final void onReadComplete() {
     flush();
   }
@@ -177,7 +177,7 @@ public abstract class SharedTunnel {
     public void onFrame(SharedFrame type, int number, ByteBuf in) throws IOException {
       receiving = null;
       if (hasEnded()) {
-        return; // an earlier frame of the same read has ended it
+        return; // an earlier frame of the same read has ended the tunnel
       }
       mostConnections = Math.max(mostConnections, inSession.size());
       unread.checkRead(mostConnections * UNREAD_BYTES_PER_CONNECTION);
@@ -227,10 +227,10 @@ public abstract class SharedTunnel {
     requireNonNull(session).receiveEnd(inSession, number, offset, received, kind, reason);
   }
 
-  /// A frame that each of the roles processes in its own way.
+  /// Handles a frame that bridge and broker process differently.
   abstract void onOther(SharedFrame type, int number, ByteBuf payload) throws IOException;
 
-  /// Sends what was written, at the end of this turn of the loop: a burst of callers needs one TLS
+  /// Sends what was written, at the end of this loop iteration: a burst of callers needs one TLS
   /// record and one system call, not one each.
   final void flush() {
     if (!isFlushDue) {
@@ -258,7 +258,7 @@ public abstract class SharedTunnel {
 
   // ---- deadlines
 
-  /// A frame was sent that the peer answers.
+  /// A frame was sent that the peer has to answer.
   final void awaitAnswer() {
     if (path.askedMs() == Alarm.NEVER) {
       long nowMs = socket.loop().nowMs();
@@ -339,7 +339,7 @@ public abstract class SharedTunnel {
 
   public final void close() {
     end();
-    socket.close(); // which can take a second, until the peer has closed it, too
+    socket.close(); // can take a second: it waits for the peer to close, too
   }
 
   final void end() {

@@ -7,7 +7,7 @@ import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.Timeouts;
 
-/// The tunnels of one session, also those that retire, and their deadlines.
+/// The tunnels of one session, including retiring ones, and their deadlines.
 ///
 /// **Thread:** the loop of the session.
 public final class TunnelGroup<T extends SharedTunnel> {
@@ -27,7 +27,7 @@ public final class TunnelGroup<T extends SharedTunnel> {
     return tunnels.isEmpty();
   }
 
-  /// Whether a tunnel stays: it is open, and nobody has asked for another one.
+  /// Whether any tunnel is open and not retiring.
   public boolean hasActive() {
     return tunnels.stream().anyMatch(SharedTunnel::isActive);
   }
