@@ -39,7 +39,7 @@ public final class Reachability {
     this(peer, observer, System::nanoTime);
   }
 
-  public Reachability(Peer peer, EndpointObserver observer, LongSupplier clockNs) {
+  Reachability(Peer peer, EndpointObserver observer, LongSupplier clockNs) {
     this.peer = peer;
     this.observer = observer;
     this.clockNs = clockNs;

@@ -35,7 +35,7 @@ public final class DialProblems {
   /// Forgets all problems.
   ///
   /// @return the failure of a recent dial that reached a false bridge; null if there was none
-  public @Nullable IOException onSuccess(long nowMs) {
+  @Nullable IOException onSuccess(long nowMs) {
     IOException delay = recentFalseBridge(nowMs);
     last = null;
     falseBridge = null;

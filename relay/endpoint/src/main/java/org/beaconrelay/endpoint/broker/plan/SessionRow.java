@@ -16,7 +16,7 @@ import org.beaconrelay.endpoint.tunnel.v2.TunnelGroup;
 /// A session of a broker with one bridge process, and its tunnels.
 ///
 /// **Thread:** the loop of the session.
-public final class SessionRow {
+final class SessionRow {
   enum State {
     OPEN,
     /// The bridge stops, and takes no further connections.
@@ -25,10 +25,10 @@ public final class SessionRow {
     ENDED
   }
 
-  public final SessionId id;
+  final SessionId id;
   final BrokerSession session;
   final TunnelGroup<SharedBrokerTunnel> tunnels;
-  public State state = State.OPEN;
+  State state = State.OPEN;
 
   /// The number of tunnels whose unanswered HELLO asks for this session. The session must be kept
   /// meanwhile: the bridge may continue it, and never starts a connection number twice.

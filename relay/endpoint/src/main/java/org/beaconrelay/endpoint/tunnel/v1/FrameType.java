@@ -4,7 +4,7 @@ package org.beaconrelay.endpoint.tunnel.v1;
 ///
 /// The value of the type is its position in this enum, from 1. The broker numbers its connections
 /// from 1. A PONG has the number of its PING.
-public enum FrameType {
+enum FrameType {
   /// Broker to bridge: begins a connection. The payload is an [OpenRequest].
   OPEN,
   /// Bytes of the connection.

@@ -1,7 +1,7 @@
 package org.beaconrelay.endpoint.tunnel.v2;
 
 /// The messages of a shared tunnel, `beacon-tunnel/2`. Each has a [FrameHeader].
-public enum SharedFrame {
+enum SharedFrame {
   /// The first frame of each end. The broker names the sessions that it wants to continue, the
   /// bridge the one that the tunnel belongs to.
   HELLO,

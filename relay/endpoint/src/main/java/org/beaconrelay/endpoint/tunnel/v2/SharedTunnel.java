@@ -106,11 +106,11 @@ public abstract class SharedTunnel {
   }
 
   /// Any thread.
-  public final boolean isGreeting() {
+  final boolean isGreeting() {
     return state == State.GREETING;
   }
 
-  public final boolean isActive() {
+  final boolean isActive() {
     return state == State.ACTIVE;
   }
 
