@@ -55,11 +55,6 @@ public abstract class Session {
     return connections.size();
   }
 
-  /// Whether a tunnel is open.
-  public boolean hasTunnel() {
-    return !tunnels.isEmpty();
-  }
-
   Connection newConnection(int number, byte[] request) {
     Connection connection = new Connection(number, request, budget, firstOffset, loop.nowMs());
     connections.put(number, connection);

@@ -315,6 +315,17 @@ final class BridgePlanTest {
   }
 
   @Test
+  void aCallerThatHasGoneDisplacesNobody() {
+    world.settings.maxConnections = 10;
+    SimBridge bridge = world.addBridge();
+    openMany(RawEnd.session(world, "a"), 10);
+    RawEnd.session(world, "b").send(open(1, FIRST_LIMIT), frame(QUIT, 0));
+    RawEnd.session(world, "b");
+    world.time.run(3 * Timeouts.DISPLACE_MS);
+    assertThat(bridge.resets).isEmpty();
+  }
+
+  @Test
   void refusesConnectionsWhenTooManyWait() {
     world.settings.maxConnections = 1;
     SimBridge bridge = world.addBridge();

@@ -3,8 +3,11 @@ package org.beaconrelay.endpoint.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Arrays;
+import java.util.Queue;
 import java.util.Random;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.beaconrelay.testing.Seeded;
 import org.junit.jupiter.api.Test;
@@ -17,11 +20,31 @@ import org.junit.jupiter.api.extension.ExtendWith;
 final class RandomWorldsTest {
   private static final int WORLDS = Integer.getInteger("beacon.worlds", Seeded.cases(3_000));
 
+  /// A long run goes on after a failure, so that it finds several.
+  private static final int MAX_FAILURES = 10;
+
   @Test
   void noInvariantIsBroken(Random random) {
     Long again = Long.getLong("beacon.world");
     LongStream seeds = again == null ? random.longs(WORLDS) : LongStream.of(again);
-    Arrays.stream(seeds.toArray()).parallel().forEach(RandomWorld::run);
+    Queue<AssertionError> failures = new ConcurrentLinkedQueue<>();
+    Arrays.stream(seeds.toArray())
+        .parallel()
+        .forEach(
+            seed -> {
+              try {
+                if (failures.size() < MAX_FAILURES) {
+                  RandomWorld.run(seed);
+                }
+              } catch (AssertionError e) {
+                failures.add(e);
+              }
+            });
+    if (!failures.isEmpty()) {
+      throw new AssertionError(
+          failures.stream().map(Throwable::getMessage).collect(Collectors.joining("\n")),
+          failures.peek());
+    }
   }
 
   @Test

@@ -119,16 +119,11 @@ final class World {
 
   /// Runs until all connections are over, and checks what is left.
   void finish() {
-    for (long leftMs = FINISH_MS; ; leftMs -= 1_000) {
-      Exchange open = exchanges.stream().filter(each -> !each.isOver()).findAny().orElse(null);
-      if (open == null) {
-        break;
-      }
-      time.require(leftMs > 0, open, "hangs");
-      time.run(1_000);
-    }
-    time.run(SETTLE_MS);
-    exchanges.forEach(each -> time.require(each.isOver(), each, "has started late"));
+    // A service can still be reached after its caller has gone, so this can take a second round.
+    do {
+      runUntilAllAreOver();
+      time.run(SETTLE_MS);
+    } while (!exchanges.stream().allMatch(Exchange::isOver));
     living().forEach(SimProcess::checkAllIsBack);
 
     List<Exchange> cut =
@@ -138,6 +133,17 @@ final class World {
             .mapToInt(process -> process.resets.size() + process.refusals.size())
             .sum();
     time.require(cut.size() <= counted, "only", counted, "of these resets were counted:", cut);
+  }
+
+  private void runUntilAllAreOver() {
+    for (long leftMs = FINISH_MS; ; leftMs -= 1_000) {
+      Exchange open = exchanges.stream().filter(each -> !each.isOver()).findAny().orElse(null);
+      if (open == null) {
+        return;
+      }
+      time.require(leftMs > 0, open, "hangs");
+      time.run(1_000);
+    }
   }
 
   /// Invariant 6. All relays must be up, and all certificates valid.

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.CallerRefusal;
 import org.beaconrelay.endpoint.machine.Events;
@@ -154,14 +155,30 @@ final class Rooms {
     Request first = quota.waiting.element();
     if (first.displacesMs <= nowMs) {
       first.displacesMs = nowMs + Timeouts.DISPLACE_MS;
-      plan.guests.quotas().stream()
-          .filter(other -> isBelowShare(quota) && other != quota && other.open.size() > share)
-          .flatMap(other -> other.open.reversed().stream())
-          .filter(request -> request.socket != null)
-          .findFirst()
-          .ifPresent(this::displace);
+      askIfAwaited(
+          first,
+          isAwaited -> {
+            if (quota.waiting.peek() != first) {
+              return;
+            }
+            if (isAwaited) {
+              displaceFor(quota);
+            } else {
+              take(quota);
+              reconcile(plan.loop.nowMs());
+            }
+          });
     }
     alarm.ringBy(Math.min(first.deadlineMs, first.displacesMs));
+  }
+
+  private void displaceFor(BrokerQuota quota) {
+    plan.guests.quotas().stream()
+        .filter(other -> isBelowShare(quota) && other != quota && other.open.size() > share)
+        .flatMap(other -> other.open.reversed().stream())
+        .filter(request -> request.socket != null)
+        .findFirst()
+        .ifPresent(this::displace);
   }
 
   private void displace(Request request) {
@@ -192,18 +209,23 @@ final class Rooms {
   }
 
   /// Only the loop of a connection knows whether its caller has gone meanwhile.
-  private void dialIfAwaited(Request request) {
+  private void askIfAwaited(Request request, Consumer<Boolean> then) {
     request.loop.execute(
         () -> {
           boolean isAwaited = request.answer.isAwaited();
-          plan.loop.execute(
-              () -> {
-                if (isAwaited && !plan.isClosed()) {
-                  dial(request);
-                } else {
-                  leave(request);
-                }
-              });
+          plan.loop.execute(() -> then.accept(isAwaited));
+        });
+  }
+
+  private void dialIfAwaited(Request request) {
+    askIfAwaited(
+        request,
+        isAwaited -> {
+          if (isAwaited && !plan.isClosed()) {
+            dial(request);
+          } else {
+            leave(request);
+          }
         });
   }
 

@@ -105,11 +105,6 @@ public abstract class SharedTunnel {
     return inSession.size() == 0;
   }
 
-  /// Any thread.
-  final boolean isGreeting() {
-    return state == State.GREETING;
-  }
-
   final boolean isActive() {
     return state == State.ACTIVE;
   }
