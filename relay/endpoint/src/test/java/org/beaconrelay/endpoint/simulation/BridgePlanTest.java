@@ -240,6 +240,23 @@ final class BridgePlanTest {
     assertThat(second.isEnded()).isTrue();
   }
 
+  /// Its last tunnels follow each other quickly, and the newest one can be gone by then.
+  @Test
+  void aBrokerLearnsThatItsCertificateHasExpired() {
+    for (int seed = 0; seed < 200; seed++) {
+      World each = new World(seed);
+      each.excuses.allowAll();
+      each.settings.revokes = true;
+      each.settings.delayUs = each.time.pick(25, 5_000, 40_000);
+      each.addRelay();
+      each.addBridge();
+      SimBroker broker = each.addBroker(new SimCertificate("a", false, 10_000 + 37L * seed));
+      broker.call(Script.sending(1).idleFor(1 << 30), Script.sending(1).idleFor(1 << 30));
+      each.time.run(25_000);
+      assertThat(broker.resets).as("seed %d", seed).containsExactly(ResetReason.DENIED);
+    }
+  }
+
   // ---- limits
 
   @Test

@@ -197,7 +197,8 @@ final class Guests {
     guest.state = Guest.State.DENIED;
     if (denial.reason() == DenyReason.EXPIRED
         && guest.session != null
-        && guest.session.guest != guest) {
+        && guest.session.guest != guest
+        && guest.session.guest.link.isCertified()) {
       close(guest); // its connections continue with the new certificate
       return;
     }
