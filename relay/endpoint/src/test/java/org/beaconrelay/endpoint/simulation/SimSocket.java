@@ -182,7 +182,8 @@ abstract class SimSocket implements Socket {
   @Override
   public void setReading(boolean next) {
     loop.requireRunning();
-    if (next && !reads && (tcp.readableBytes() > 0 || tcp.hasFin() || tcp.wasReset())) {
+    // After each change, epoll reports again what is pending. It always reports an error.
+    if (next != reads && (tcp.wasReset() || (next && (tcp.readableBytes() > 0 || tcp.hasFin())))) {
       wake();
     }
     reads = next;
