@@ -2,6 +2,7 @@ package org.beaconrelay.endpoint;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetAddress;
@@ -81,6 +82,36 @@ final class RenewalIT {
       }
       assertThat(rig.bridgeSaid.problems()).isEmpty();
       assertThat(rig.brokerSaid.problems()).isEmpty();
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aRelayThatHangsDoesNotKeepABrokerFromAskingForACertificate() throws Exception {
+    try (RelayFixture relay = RelayFixture.start(true);
+        TestServer hanging = TestServer.start(socket -> socket.getInputStream().readAllBytes());
+        EndpointFixture rig =
+            EndpointFixture.ofFirstVersion(
+                EndpointFixture.bridge(
+                    List.of(relay.address()), relay.trust(), hanging.address(), 2),
+                EndpointFixture.brokerSettings(
+                    List.of(hanging.address(), relay.address()),
+                    relay.trust(),
+                    IDENTITIES.brokerIdentity(),
+                    EndpointFixture.broker(List.of(), relay.trust()).listen(),
+                    Duration.ofSeconds(1),
+                    0,
+                    1))) {
+      rig.bridgeSaid.awaitReady();
+      assertThatThrownBy(
+              () ->
+                  rig.broker.certify(
+                      IDENTITIES.brokerIdentity(),
+                      relay.trust(),
+                      _ -> {
+                        throw new IllegalStateException("a bridge was found");
+                      }))
+          .hasMessage("a bridge was found");
     }
   }
 

@@ -62,7 +62,9 @@ final class BrokerDialler implements BrokerCommands, BrokerTunnel.Owner {
   /// Uses this access for new tunnels, even if it belongs to another bridge CA.
   void use(Access next) {
     access = next;
-    if (!next.enrols()) {
+    if (next.enrols()) {
+      plan.get().onEnrolling();
+    } else {
       plan.get().onAccess();
     }
   }

@@ -1,5 +1,7 @@
 package org.beaconrelay.endpoint.broker;
 
+import static java.util.Comparator.comparing;
+
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.time.Duration;
@@ -12,10 +14,10 @@ import org.beaconrelay.endpoint.broker.plan.DialProblems;
 import org.beaconrelay.endpoint.broker.plan.Routes;
 import org.beaconrelay.endpoint.dial.Relays;
 import org.beaconrelay.endpoint.dial.Replica;
-import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.net.ChannelLoop;
 import org.beaconrelay.endpoint.net.Waits;
+import org.beaconrelay.endpoint.status.PeerStatus;
 import org.beaconrelay.endpoint.status.Reachability;
 import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
 import org.beaconrelay.endpoint.tunnel.v2.SecuredLink;
@@ -41,7 +43,7 @@ final class EnrolmentSearch {
     this.loop = new ChannelLoop(loop);
   }
 
-  /// Searches until the time is up.
+  /// Searches until the time is up, but tries each relay at least once.
   ///
   /// @throws IOException why no bridge was found
   BrokerTunnel find(Duration atMost) throws IOException {
@@ -50,7 +52,7 @@ final class EnrolmentSearch {
     while (true) {
       List<Replica> all = lookUp(problems);
       long waitMs = all.size() == 1 ? dueMs - loop.nowMs() : Timeouts.PAIRING_HEAD_START_MS;
-      BrokerTunnel found = tryEach(all, Math.max(1, waitMs), dueMs, problems);
+      BrokerTunnel found = tryEach(all, Math.max(1, waitMs), problems);
       if (found != null) {
         return found;
       }
@@ -69,8 +71,7 @@ final class EnrolmentSearch {
   /// @throws IOException why no bridge was found
   BrokerTunnel findOnce() throws IOException {
     DialProblems problems = new DialProblems(Timeouts.PAIRING_HEAD_START_MS);
-    BrokerTunnel found =
-        tryEach(lookUp(problems), Timeouts.PAIRING_HEAD_START_MS, Alarm.NEVER, problems);
+    BrokerTunnel found = tryEach(lookUp(problems), Timeouts.PAIRING_HEAD_START_MS, problems);
     if (found == null) {
       throw problems.cause(false, loop.nowMs());
     }
@@ -86,10 +87,12 @@ final class EnrolmentSearch {
     return all;
   }
 
-  private @Nullable BrokerTunnel tryEach(
-      List<Replica> all, long waitMs, long dueMs, DialProblems problems) {
+  private @Nullable BrokerTunnel tryEach(List<Replica> all, long waitMs, DialProblems problems) {
     List<Replica> untried = new ArrayList<>(all);
     untried.retainAll(routes.ready(Set.of(), loop.nowMs()));
+    // A relay that hangs costs ten seconds, so those with a tunnel go first.
+    Set<PeerStatus.Peer> working = Relays.count(bridge.links()).keySet();
+    untried.sort(comparing(replica -> !working.contains(replica.peer())));
     while (!untried.isEmpty() && !Thread.currentThread().isInterrupted()) {
       List<Replica> tried = List.copyOf(untried); // all have failed if `connect` throws
       try (BrokerLink link = BrokerLink.connect(access, relays, loop.netty(), tried)) {
@@ -100,9 +103,6 @@ final class EnrolmentSearch {
         untried.removeAll(tried);
         tried.forEach(replica -> routes.onFailure(replica, e, loop.nowMs()));
         problems.onFailure(e, loop.nowMs());
-        if (loop.nowMs() >= dueMs) {
-          break;
-        }
       }
     }
     return null;

@@ -17,7 +17,7 @@ public record Replica(HostPort relay, InetSocketAddress address, @Nullable HttpP
     return peer().toString();
   }
 
-  PeerStatus.Peer peer() {
+  public PeerStatus.Peer peer() {
     String ip = address.getAddress().getHostAddress();
     String shown = ip.equals(address.getHostString()) ? "" : ip;
     return new PeerStatus.Peer(

@@ -120,6 +120,10 @@ public final class Timeouts {
   /// works.
   public static final long REPLACEMENT_MS = 10_000;
 
+  /// How long a bridge that stops keeps no waiting links after it has met a broker that did not
+  /// need it. That is enough for the broker's next dial, which then meets another bridge.
+  public static final long STEP_ASIDE_MS = 1_200;
+
   /// How often the access of each broker is checked.
   public static final long ACCESS_CHECK_MS = 1_000;
 

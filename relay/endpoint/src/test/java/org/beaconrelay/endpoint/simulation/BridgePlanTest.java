@@ -27,6 +27,8 @@ import org.beaconrelay.endpoint.tunnel.Answer;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Access, limits and the stop of a bridge, against brokers that ignore what they are told.
 final class BridgePlanTest {
@@ -427,6 +429,26 @@ final class BridgePlanTest {
     assertThat(reachesService(ignoring)).isTrue();
     world.time.run(Timeouts.STOP_MS);
     assertThat(reachesService(ignoring)).isFalse();
+  }
+
+  /// It waits a minute for a killed broker, and a relay pairs its links first.
+  @ParameterizedTest
+  @ValueSource(longs = {25, 5_000, 40_000})
+  void aBridgeThatStopsDoesNotKeepBrokersFromItsSuccessor(long delayUs) {
+    world.settings.delayUs = delayUs;
+    SimBridge old = world.addBridge();
+    SimBroker killed = world.addBroker();
+    killed.call(Script.sending(9).idleFor(1 << 30), Script.sending(9).idleFor(1 << 30));
+    world.time.run(2_000);
+    old.stop(120_000);
+    world.addBridge();
+    world.time.run(2_000);
+    killed.kill();
+    world.time.run(2_000);
+
+    Exchange next = world.addBroker().call(Script.sending(9), Script.answering(9));
+
+    assertThat(world.time.runUntil(next::isWhole, 4_000)).isTrue();
   }
 
   @Test

@@ -315,6 +315,45 @@ final class BrokerPlanTest {
   }
 
   @Test
+  void callersOfAKilledBridgeAreResetAlsoIfTheNextBridgeIsOfTheFirstVersion() {
+    world.excuses.allowAll();
+    SimBridge bridge = world.addBridge();
+    SimBroker broker = world.addBroker();
+    Exchange open = pooled(broker, 1 << 30);
+    world.time.run(1_000);
+    bridge.kill();
+    broker.meetsEarlierBridge = true;
+    world.addBridge();
+    assertThat(awaitReset(open)).isLessThan(Timeouts.BRIDGE_GONE_MS + 2_000);
+  }
+
+  @Test
+  void aLateRejectionOfTheOldCertificateDoesNotPauseTheNewOne() {
+    world.addBridge();
+    world.time.run(1_000);
+    relay.rejection = new RejectedException(RejectReason.PROOF_INVALID, 0);
+    SimBroker broker = world.addBroker();
+    world.time.run(5 * world.settings.delayUs / 1_000 + 2); // the rejection is on its way
+    relay.rejection = null;
+    broker.renew(broker.certificate);
+    world.time.run(100);
+    request(broker);
+    finishWhole();
+  }
+
+  @Test
+  void aBrokerThatEnrolsAgainOpensNoTunnelUntilItHasItsCertificate() {
+    SimBroker broker = world.addBroker();
+    broker.plan.onEnrolling();
+    world.addBridge();
+    request(broker);
+    world.time.run(3_000);
+    assertThat(world.handshakes).isZero();
+    broker.renew(broker.certificate);
+    finishWhole();
+  }
+
+  @Test
   void connectionsLeaveARelayThatDrains() {
     world.addRelay();
     world.addBridge();

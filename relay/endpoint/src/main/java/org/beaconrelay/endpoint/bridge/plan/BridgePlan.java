@@ -52,6 +52,9 @@ public final class BridgePlan {
   /// When to replace the oldest waiting links next, because connections need a tunnel.
   private long renewalMs = Alarm.NEVER;
 
+  /// See [#stepAside].
+  private long asideUntilMs = Long.MIN_VALUE / 2;
+
   /// @param loops all event loops of the bridge
   /// @param offer all its services
   /// @param memory for the buffers of all connections
@@ -149,6 +152,16 @@ public final class BridgePlan {
     return stopDueMs;
   }
 
+  /// A broker that looks for another bridge has met this one. While it stops, that would happen
+  /// again and again, because a relay pairs the newest link. So it withdraws its links, for at most
+  /// half of the time.
+  void stepAside() {
+    long nowMs = loop.nowMs();
+    if (phase == Phase.STOPPING && nowMs >= asideUntilMs + Timeouts.STEP_ASIDE_MS) {
+      asideUntilMs = nowMs + Timeouts.STEP_ASIDE_MS;
+    }
+  }
+
   /// A link was paired, but gets no tunnel.
   void onRejected(String why) {
     if (phase == Phase.SERVING) {
@@ -215,7 +228,8 @@ public final class BridgePlan {
       boolean isNeeded = sessions.needTunnel(authority);
       needsTunnel |= isNeeded;
       // A bridge that takes no more callers is only needed by connections without a tunnel.
-      if (phase == Phase.SERVING || (phase == Phase.STOPPING && isNeeded)) {
+      if (phase == Phase.SERVING
+          || (phase == Phase.STOPPING && isNeeded && nowMs >= asideUntilMs)) {
         for (Route route : routes) {
           wanted.add(new PoolKey(route, authority));
         }
@@ -239,6 +253,6 @@ public final class BridgePlan {
           .forEach(LinkPool::renewOldest);
     }
     renewalMs = needsTunnel ? Math.min(renewalMs, nowMs + Timeouts.LINK_RENEWAL_MS) : Alarm.NEVER;
-    alarm.ringBy(renewalMs);
+    alarm.ringBy(nowMs < asideUntilMs ? asideUntilMs : renewalMs);
   }
 }

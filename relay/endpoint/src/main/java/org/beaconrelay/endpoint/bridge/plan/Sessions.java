@@ -82,6 +82,9 @@ final class Sessions {
             .findFirst()
             .orElse(null);
     boolean continues = row != null;
+    if (!needTunnel.contains(row)) {
+      plan.stepAside();
+    }
     if (row == null) {
       if (!guest.quota().addSession()) {
         plan.events.onProblem(

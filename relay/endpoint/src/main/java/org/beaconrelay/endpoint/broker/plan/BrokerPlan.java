@@ -115,6 +115,15 @@ public final class BrokerPlan {
         });
   }
 
+  /// The broker has only an enrolment certificate again. Its tunnels stay. Any thread.
+  public void onEnrolling() {
+    post(
+        () -> {
+          phase = phase == Phase.CLOSED ? phase : Phase.ENROLLING;
+          dials.cancelAll();
+        });
+  }
+
   /// Answers [BrokerCommands#lookUp]. Any thread.
   public void onRoutes(List<? extends Route> routes) {
     post(() -> dials.onRoutes(routes, loop.nowMs()));
@@ -189,6 +198,7 @@ public final class BrokerPlan {
         rowOf(dial.sessions()).nextDialMs = loop.nowMs() + Timeouts.TUNNEL_INTERVAL_MS;
       }
       if (single != null) {
+        dial.sessions().onBridgeWithoutSessions();
         singles.add(single);
         singlesAlarm.ringBy(loop.nowMs() + Timeouts.SINGLE_TUNNEL_CHECK_MS);
       }

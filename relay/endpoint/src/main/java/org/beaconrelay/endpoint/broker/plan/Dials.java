@@ -17,6 +17,7 @@ import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.Route;
 import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.SingleTunnel;
 import org.jspecify.annotations.Nullable;
 
@@ -185,6 +186,11 @@ final class Dials {
   /// The certificate or the relays have changed, so earlier answers no longer count.
   void forgetAnswers() {
     routes.resumeAll();
+    // Their answers would be for the old certificate.
+    running.stream()
+        .filter(dial -> dial.state == Dial.State.CONNECTING || dial.state == Dial.State.ANNOUNCING)
+        .toList()
+        .forEach(this::cancel);
     if (!isLookingUp) {
       lookupMs = Long.MIN_VALUE / 2;
     }
@@ -213,7 +219,7 @@ final class Dials {
   void onFailure(Dial dial, IOException problem) {
     if (running.remove(dial)) {
       routes.onFailure(dial.route(), problem, loop.nowMs());
-      if (dial.purpose != Dial.Purpose.SPARE) {
+      if (dial.purpose != Dial.Purpose.SPARE || problem instanceof DeniedException) {
         problems.onFailure(problem, loop.nowMs());
       }
       owner.onFailure(dial, problem);

@@ -118,6 +118,11 @@ final class LoopSessions {
         });
   }
 
+  /// A dial has met a bridge that knows only `beacon-tunnel/1`, and so none of these sessions.
+  void onBridgeWithoutSessions() {
+    post(() -> wanted().forEach(row -> row.onStranger(loop.nowMs())));
+  }
+
   private void post(Runnable message) {
     loop.execute(
         () -> {
