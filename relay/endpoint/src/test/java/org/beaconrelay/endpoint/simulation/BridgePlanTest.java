@@ -256,6 +256,7 @@ final class BridgePlanTest {
       broker.call(Script.sending(1).idleFor(1 << 30), Script.sending(1).idleFor(1 << 30));
       each.time.run(25_000);
       assertThat(broker.resets).as("seed %d", seed).containsExactly(ResetReason.DENIED);
+      assertSays(broker, "denies access to this broker: its certificate has expired");
     }
   }
 

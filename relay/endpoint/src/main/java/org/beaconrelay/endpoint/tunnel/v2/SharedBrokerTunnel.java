@@ -98,9 +98,10 @@ public final class SharedBrokerTunnel extends SharedTunnel {
         close();
       }
       case DENIED -> {
-        DenyReason reason = DenyReason.of(in.readByte());
+        DeniedException denial = new DeniedException("this broker", DenyReason.of(in.readByte()));
+        recordFailure(denial); // first, because the end of the session closes this tunnel
         owner.onQuit(ResetReason.DENIED);
-        throw new DeniedException("this broker", reason);
+        throw denial;
       }
       default -> throw new ProtocolException("the bridge sent %s".formatted(type));
     }

@@ -323,13 +323,17 @@ public abstract class SharedTunnel {
   ///
   /// @param problem its message is for the operator
   public final void fail(IOException problem) {
-    if (failure == null && !hasEnded()) { // a write can fail after the end
-      failure = problem;
-    }
+    recordFailure(problem);
     if (socket.pendingBytes() > 0) {
       socket.reset(); // a close would keep the unread frames for seconds
     }
     close();
+  }
+
+  final void recordFailure(IOException problem) {
+    if (failure == null && !hasEnded()) { // a write can fail after the end
+      failure = problem;
+    }
   }
 
   public final void close() {
