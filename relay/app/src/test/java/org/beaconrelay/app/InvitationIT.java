@@ -236,16 +236,14 @@ final class InvitationIT {
     try (RelayJar next = RelayJar.readyWithTls(folder)) {
       bridge.terminate();
       bridge.awaitEnd();
-      BeaconProcess moved =
-          startBridge(
-              "--certificate-lifetime=10s",
-              "--relay=127.0.0.1:" + next.address().getPort(),
-              "--relay-pin=" + next.readyLine().certificateSha256());
-      // A second request means that the first answer has arrived.
-      Patience.until(
-          PATIENCE,
-          "two certificates",
-          () -> moved.allErr().split("has a certificate until", -1).length > 2);
+      String nextAddress = "127.0.0.1:" + next.address().getPort();
+      startBridge(
+          "--certificate-lifetime=10s",
+          "--relay=" + nextAddress,
+          "--relay-pin=" + next.readyLine().certificateSha256());
+      // The first certificate can come before the bridge has connected to the next relay.
+      broker.awaitErr(
+          "are in use: 127.0.0.1:%d,%s".formatted(relay.address().getPort(), nextAddress));
       relay.kill();
       Patience.until(PATIENCE, "the new relay is in use", () -> ask(address).equals("done"));
     }
