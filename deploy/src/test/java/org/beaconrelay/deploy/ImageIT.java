@@ -12,6 +12,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Relay, bridge and broker run from the container image, and a client downloads a file through
@@ -27,6 +28,7 @@ final class ImageIT {
   @AutoClose private static Podman podman;
 
   @BeforeAll
+  @Timeout(Release.TIMEOUT_S)
   static void start() throws IOException, InterruptedException {
     podman = Podman.start(folder, Release.make());
 

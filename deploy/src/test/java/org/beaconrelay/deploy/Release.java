@@ -12,6 +12,10 @@ import java.util.stream.Stream;
 /// @param tree what all packages have in common, unpacked, for the architecture of this machine
 record Release(Path tree) {
   static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
+
+  /// For [#make], which can take five minutes while the tests of `perf` use the same processors.
+  static final int TIMEOUT_S = 600;
+
   private static final String ARCHITECTURE =
       System.getProperty("os.arch").replace("amd64", "x86_64");
 

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The packages as people use them.
@@ -21,6 +22,7 @@ final class ReleaseIT {
   @TempDir private Path folder;
 
   @BeforeAll
+  @Timeout(Release.TIMEOUT_S)
   static void make() throws IOException, InterruptedException {
     release = Release.make();
   }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,6 +22,7 @@ final class RootSafetyIT {
   @TempDir private Path folder;
 
   @BeforeAll
+  @Timeout(Release.TIMEOUT_S)
   static void make() throws IOException, InterruptedException {
     release = Release.make();
   }

@@ -20,7 +20,7 @@ final class SystemIT {
   /// relay, and write nothing outside their own folders. No service can read the files of another.
   /// They survive a rollback to a package in which all share a user, and the upgrade from there.
   @Test
-  @Timeout(600) // the script bounds itself
+  @Timeout(Release.TIMEOUT_S + 600) // the script bounds itself
   @Needs(
       value = {"mmdebstrap", "systemd-nspawn"},
       root = true)

@@ -14,7 +14,9 @@ import java.util.function.Consumer;
 /// **Owns:** the listener of the bridges.
 public record ForwardedPairs(ServerSocketChannel bridges, InetSocketAddress relay)
     implements PairSource {
-  private static final int ACCEPT_TIMEOUT_MS = 5_000;
+  /// As long as a broker lets a caller wait. A connection that came later would be taken for the
+  /// next pair's.
+  private static final int ACCEPT_TIMEOUT_MS = 30_000;
 
   /// Pairs through a relay that will forward to [#bridgePort].
   public static ForwardedPairs through(InetSocketAddress relay) throws IOException {
