@@ -2,9 +2,11 @@ package org.beaconrelay.server;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import org.beaconrelay.testing.Patience;
 
 /// Makes the JDK open the descriptors that it creates with the first socket and the first blocked
 /// virtual thread. Otherwise they look like a leak.
@@ -14,8 +16,12 @@ final class FirstSocket {
   static void use() {
     try (ServerSocketChannel listener = ServerSocketChannel.open().bind(null);
         SocketChannel channel = SocketChannel.open(listener.getLocalAddress())) {
-      channel.socket().setSoTimeout(1);
-      Thread.ofVirtual().start(() -> readUntilTimeout(channel.socket())).join();
+      Thread reader = Thread.ofVirtual().start(() -> readToEnd(channel));
+      // Not a read with a timeout: on a busy machine, that can end before the thread has blocked.
+      Patience.until(
+          Duration.ofMinutes(1), "it blocks", () -> reader.getState() == Thread.State.WAITING);
+      channel.shutdownInput();
+      reader.join();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {
@@ -23,12 +29,11 @@ final class FirstSocket {
     }
   }
 
-  private static void readUntilTimeout(Socket socket) {
+  private static void readToEnd(SocketChannel channel) {
     try {
-      int _ = socket.getInputStream().read();
+      int _ = channel.read(ByteBuffer.allocate(1));
     } catch (IOException e) {
-      return; // the timeout
+      throw new UncheckedIOException(e);
     }
-    throw new AssertionError("read() must time out");
   }
 }
