@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.beaconrelay.app.prove.Program;
 import org.beaconrelay.app.prove.ReadyLine;
@@ -60,9 +59,6 @@ class BeaconProcess implements AutoCloseable {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("@" + config.resolve("jvm.options"));
-    if (Set.of("bridge", "broker").contains(name)) {
-      command.add("@" + config.resolve("endpoint.options"));
-    }
     // `prove` searches gigabytes of memory, so it needs the optimizing compiler.
     if (!COMPILER.isEmpty() && !name.equals("prove")) {
       command.add(COMPILER);

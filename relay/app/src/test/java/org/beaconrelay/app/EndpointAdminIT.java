@@ -123,8 +123,30 @@ final class EndpointAdminIT {
     try (RelayJar relay = RelayJar.ready(folder, "--require-proof", "on");
         ServerSocket service = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         BeaconProcess bridge =
-            start(relay, "bridge", "--service", "127.0.0.1:" + service.getLocalPort())) {
+            start(
+                relay,
+                "bridge",
+                "--service",
+                "127.0.0.1:" + service.getLocalPort(),
+                "--buffer-memory",
+                "300MiB");
+        BeaconProcess broker =
+            start(relay, "broker", "--listen", "127.0.0.1:0", "--buffer-memory", "90MiB")) {
       awaitReadiness(bridge, "ok");
+      for (BeaconProcess endpoint : List.of(bridge, broker)) {
+        Patience.until(
+            PATIENCE,
+            "a round trip",
+            () -> get(endpoint, "/metrics").body().contains("tunnel=\"1\"} "));
+      }
+      Patience.until(
+          PATIENCE,
+          "the pool is full",
+          () -> status(bridge, "--json").contains("\"waiting_links\": 4"));
+      assertThat(
+              Metrics.parse(get(broker, "/metrics").body())
+                  .get("beacon_endpoint_buffer_limit_bytes"))
+          .isEqualTo(60 << 20);
       Metrics metrics = Metrics.parse(get(bridge, "/metrics").body());
       assertThat(metrics.types().keySet())
           .containsExactlyInAnyOrderElementsOf(
@@ -134,6 +156,7 @@ final class EndpointAdminIT {
                   .toList());
       assertThat(metrics.get("beacon_ready")).isEqualTo(1);
       assertThat(metrics.get("beacon_endpoint_waiting_links")).isEqualTo(4);
+      assertThat(metrics.get("beacon_endpoint_buffer_limit_bytes")).isEqualTo(200 << 20);
     }
   }
 

@@ -15,7 +15,6 @@ import java.time.Instant;
 import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
-import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.beaconrelay.protocol.Role;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -62,7 +61,7 @@ final class AccessIT {
       Broker broker = rig.startBroker();
       rig.call(broker);
       KeyedCertificate expiring = IDENTITIES.ca().issueBridge(SHORT);
-      RawPeer old = rig.connect(Role.BRIDGE, expiring, EndToEndTls.SHARED_ALPN);
+      RawPeer old = rig.connect(Role.BRIDGE, expiring, RawPeer.SECOND_VERSION);
       old.welcome(new byte[ID_LENGTH], false);
       old.await(OPEN);
       awaitExpiry(expiring, old);

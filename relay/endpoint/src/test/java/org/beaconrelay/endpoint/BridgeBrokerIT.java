@@ -52,7 +52,7 @@ final class BridgeBrokerIT {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
   private static final int MIB = 1 << 20;
 
-  @Parameter private Versions versions = Versions.BOTH_SHARE;
+  @Parameter private Versions versions = Versions.NEWEST;
 
   private EndpointFixture start(RelayFixture relay, TestServer service) throws Exception {
     return start(relay, service, 2);

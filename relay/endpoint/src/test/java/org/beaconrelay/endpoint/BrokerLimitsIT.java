@@ -14,7 +14,6 @@ import java.util.List;
 import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.pki.CertificateAuthority;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
-import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.Patience;
@@ -61,7 +60,7 @@ final class BrokerLimitsIT {
   void anInvitationOpensNothing(String service) throws Exception {
     try (RawRig rig = new RawRig()) {
       rig.startBridge(TestServer.start(TestServer::echo), new ChangingRules());
-      RawTunnel tunnel = rig.connect(Role.BROKER, invitation(), EndToEndTls.ALPN).frames();
+      RawTunnel tunnel = rig.connect(Role.BROKER, invitation(), RawPeer.FIRST_VERSION).frames();
       tunnel.await(RawTunnel.SERVICES);
       tunnel.send(RawTunnel.OPEN, 1, new OpenRequest(service, null).toBytes());
       assertThat(tunnel.receive().type()).isEqualTo(RawTunnel.REFUSED);
@@ -79,7 +78,7 @@ final class BrokerLimitsIT {
       assertThatThrownBy(
               () -> {
                 for (int i = 0; i < 1_000; i++) {
-                  rig.connect(Role.BROKER, invitation, EndToEndTls.ALPN).frames().receive();
+                  rig.connect(Role.BROKER, invitation, RawPeer.FIRST_VERSION).frames().receive();
                 }
               })
           .isInstanceOf(IOException.class);
@@ -93,7 +92,7 @@ final class BrokerLimitsIT {
     try (RawRig rig = new RawRig()) {
       rig.startBridge(TestServer.start(TestServer::echo), new ChangingRules());
       RawPeer silent = rig.rawBroker(OTHER);
-      RawPeer enrolling = rig.connect(Role.BROKER, invitation(), EndToEndTls.ALPN);
+      RawPeer enrolling = rig.connect(Role.BROKER, invitation(), RawPeer.FIRST_VERSION);
 
       silent.assertIsClosed();
       enrolling.assertIsClosed();
@@ -101,7 +100,7 @@ final class BrokerLimitsIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {EndToEndTls.ALPN, EndToEndTls.SHARED_ALPN})
+  @ValueSource(strings = {RawPeer.FIRST_VERSION, RawPeer.SECOND_VERSION})
   void limitsTheTunnelsOfEachBroker(String protocol) throws Exception {
     try (RawRig rig = new RawRig()) {
       rig.startBridge(TestServer.start(TestServer::echo), new ChangingRules(), 10, 2);
@@ -156,7 +155,7 @@ final class BrokerLimitsIT {
     try (RawRig rig = new RawRig(RelayFixture.withAddressLimit(12))) {
       rig.startBridge(TestServer.start(TestServer::echo));
       for (int i = 0; i < 12; i++) {
-        rig.connect(Role.BROKER, IDENTITIES.broker(), EndToEndTls.ALPN).frames().receive();
+        rig.connect(Role.BROKER, IDENTITIES.broker(), RawPeer.FIRST_VERSION).frames().receive();
       }
 
       assertThat(rig.rawSession(OTHER).reachesService(1)).isTrue();
@@ -198,7 +197,8 @@ final class BrokerLimitsIT {
     try (RawRig rig = new RawRig()) {
       rig.startBridge(TestServer.start(TestServer::echo), new ChangingRules(), 10, 2);
       for (int i = 0; i < allowed; i++) {
-        RawTunnel tunnel = rig.connect(Role.BROKER, IDENTITIES.broker(), EndToEndTls.ALPN).frames();
+        RawTunnel tunnel =
+            rig.connect(Role.BROKER, IDENTITIES.broker(), RawPeer.FIRST_VERSION).frames();
         tunnel.await(RawTunnel.SERVICES);
         tunnel.send(RawTunnel.OPEN, 1, isConnected ? new byte[2] : new byte[] {1, 'x', 0});
         tunnel.send(RawTunnel.DATA, 1, (byte) 1);

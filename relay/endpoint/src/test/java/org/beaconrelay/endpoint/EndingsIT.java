@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("slow")
 final class EndingsIT {
   private final BlockingQueue<Socket> atService = new LinkedBlockingQueue<>();
-  @Parameter private Versions versions = Versions.BOTH_SHARE;
+  @Parameter private Versions versions = Versions.NEWEST;
 
   /// Sends until all buffers on the way are full.
   private static void fill(Socket socket) throws InterruptedException {

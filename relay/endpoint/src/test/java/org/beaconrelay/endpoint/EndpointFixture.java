@@ -33,9 +33,8 @@ public final class EndpointFixture implements AutoCloseable {
 
   private EndpointFixture(Bridge.Settings bridge, Broker.Settings broker, Versions versions)
       throws IOException {
-    this.bridge = Bridge.start(bridge, bridgeSaid, versions != Versions.EARLIER_BRIDGE);
-    this.broker =
-        Broker.start(broker, brokerSaid, versions != Versions.EARLIER_BROKER, new HashMap<>());
+    this.bridge = Bridge.start(bridge, bridgeSaid, versions.bridge);
+    this.broker = Broker.start(broker, brokerSaid, versions.broker, new HashMap<>());
   }
 
   /// Starts both, and waits until the bridge is ready.
@@ -44,7 +43,7 @@ public final class EndpointFixture implements AutoCloseable {
   }
 
   static EndpointFixture start(RelayFixture relay, TestServer service, int pool) throws Exception {
-    return start(relay, service, pool, Versions.BOTH_SHARE);
+    return start(relay, service, pool, Versions.NEWEST);
   }
 
   static EndpointFixture start(RelayFixture relay, TestServer service, int pool, Versions versions)
@@ -59,13 +58,13 @@ public final class EndpointFixture implements AutoCloseable {
   }
 
   static EndpointFixture of(Bridge.Settings bridge, Broker.Settings broker) throws IOException {
-    return new EndpointFixture(bridge, broker, Versions.BOTH_SHARE);
+    return new EndpointFixture(bridge, broker, Versions.NEWEST);
   }
 
   /// The same with a bridge that knows only `beacon-tunnel/1`.
   static EndpointFixture ofFirstVersion(Bridge.Settings bridge, Broker.Settings broker)
       throws IOException {
-    return new EndpointFixture(bridge, broker, Versions.EARLIER_BRIDGE);
+    return new EndpointFixture(bridge, broker, Versions.BRIDGE_V1);
   }
 
   static Bridge.Settings bridge(

@@ -20,6 +20,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.dial.DialledLink;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.session.ProtocolException;
 import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
@@ -194,8 +195,9 @@ final class HostileTunnelIT {
 
   private static void secure(DialledLink link, Role role, Tunnel tunnel) throws IOException {
     link.secure(
-        new EndToEndTls(role, identity(role), InstantSource.system(), false, false, false),
-        (_, _) -> tunnel);
+        new EndToEndTls(
+            role, identity(role), InstantSource.system(), false, false, TunnelVersion.V1),
+        _ -> tunnel);
   }
 
   private static void sendInvalidBytes(DialledLink link) {

@@ -21,7 +21,6 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.beaconrelay.endpoint.net.HostPort;
-import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.TrustingAll;
@@ -125,7 +124,7 @@ final class LyingRelay implements AutoCloseable {
       tls.setUseClientMode(asClient);
       tls.setWantClientAuth(!asClient);
       SSLParameters parameters = tls.getSSLParameters();
-      parameters.setApplicationProtocols(new String[] {EndToEndTls.ALPN});
+      parameters.setApplicationProtocols(new String[] {RawPeer.FIRST_VERSION});
       tls.setSSLParameters(parameters);
       tls.startHandshake();
       if (!asClient) {

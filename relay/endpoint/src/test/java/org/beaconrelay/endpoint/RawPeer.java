@@ -39,11 +39,21 @@ public record RawPeer(Socket link, RawTunnel frames) implements AutoCloseable {
   public static final int RESET = 8;
   public static final int REFUSED = 9;
   public static final int CONFIRM = 10;
+  public static final int ARRIVED = 11;
   public static final int PING = 12;
   public static final int PONG = 13;
   public static final int CLOSE = 14;
   public static final int STOP = 15;
   public static final int QUIT = 16;
+  public static final int REWIND = 18;
+  public static final int ABORTING = 19;
+  public static final int NOTICE = 20;
+
+  /// The number of a PING that is a mark.
+  public static final int MARK = 2;
+
+  public static final String FIRST_VERSION = "beacon-tunnel/1";
+  public static final String SECOND_VERSION = "beacon-tunnel/2";
   public static final int FIRST_LIMIT = 1 << 14;
   public static final int ID_LENGTH = 16;
 

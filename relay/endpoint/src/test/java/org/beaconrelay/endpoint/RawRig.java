@@ -10,7 +10,6 @@ import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.bridge.BrokerRules;
 import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
-import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.beaconrelay.protocol.Role;
 
 /// A relay and a real bridge or broker, whose counterparts are [RawPeer]s.
@@ -79,7 +78,7 @@ final class RawRig implements AutoCloseable {
 
   /// A broker that has not sent its HELLO yet.
   RawPeer rawBroker(KeyedCertificate certificate) throws Exception {
-    return connect(Role.BROKER, certificate, EndToEndTls.SHARED_ALPN);
+    return connect(Role.BROKER, certificate, RawPeer.SECOND_VERSION);
   }
 
   /// A broker with a new session.
@@ -95,7 +94,7 @@ final class RawRig implements AutoCloseable {
 
   /// A bridge that has not sent anything yet.
   RawPeer rawBridge() throws Exception {
-    return connect(Role.BRIDGE, IDENTITIES.bridge(), EndToEndTls.SHARED_ALPN);
+    return connect(Role.BRIDGE, IDENTITIES.bridge(), RawPeer.SECOND_VERSION);
   }
 
   @Override

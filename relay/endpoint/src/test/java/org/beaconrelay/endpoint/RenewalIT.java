@@ -14,6 +14,7 @@ import java.time.InstantSource;
 import java.util.List;
 import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.endpoint.dial.DialledLink;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
@@ -44,8 +45,8 @@ final class RenewalIT {
               InstantSource.system(),
               false,
               false,
-              false),
-          (_, _) -> new BrokerTunnel(link.channel(), owner));
+              TunnelVersion.V1),
+          _ -> new BrokerTunnel(link.channel(), owner));
       return link.channel()
           .pipeline()
           .get(SslHandler.class)

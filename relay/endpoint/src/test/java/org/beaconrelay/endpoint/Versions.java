@@ -1,12 +1,23 @@
 package org.beaconrelay.endpoint;
 
-/// Which ends know `beacon-tunnel/2`. If one does not, they speak `beacon-tunnel/1`.
+import org.beaconrelay.endpoint.machine.TunnelVersion;
+
+/// The newest protocol of each end. They speak the older one of the two.
 enum Versions {
-  BOTH_SHARE,
-  EARLIER_BRIDGE,
-  EARLIER_BROKER;
+  NEWEST(TunnelVersion.NEWEST, TunnelVersion.NEWEST),
+  BRIDGE_V2(TunnelVersion.V2, TunnelVersion.NEWEST),
+  BRIDGE_V1(TunnelVersion.V1, TunnelVersion.NEWEST),
+  BROKER_V1(TunnelVersion.NEWEST, TunnelVersion.V1);
+
+  final TunnelVersion bridge;
+  final TunnelVersion broker;
+
+  Versions(TunnelVersion bridge, TunnelVersion broker) {
+    this.bridge = bridge;
+    this.broker = broker;
+  }
 
   boolean share() {
-    return this == BOTH_SHARE;
+    return bridge.isShared() && broker.isShared();
   }
 }

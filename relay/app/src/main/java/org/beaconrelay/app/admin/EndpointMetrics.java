@@ -3,6 +3,7 @@ package org.beaconrelay.app.admin;
 import static org.beaconrelay.app.admin.Metric.counter;
 import static org.beaconrelay.app.admin.Metric.gauge;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -99,6 +100,21 @@ public final class EndpointMetrics {
               "Memory for the data of connections, until the peer has confirmed it or a socket"
                   + " takes it.",
               status -> status.sessions().bufferBytes()),
+          gauge(
+              "beacon_endpoint_buffer_limit_bytes",
+              "The budget for that memory: two thirds of --buffer-memory.",
+              status -> status.sessions().bufferLimitBytes()),
+          counter(
+              "beacon_endpoint_credit_wait_seconds_total",
+              "Time for which connections could not send because their reader was slow or memory"
+                  + " was short, added up.",
+              status -> status.sessions().creditWaitMs() / 1_000.0),
+          gauge(
+              "beacon_endpoint_round_trip_seconds",
+              "relay, tunnel",
+              "Latest round trip of each tunnel, including queues. Absent for tunnels to earlier"
+                  + " versions.",
+              EndpointMetrics::roundTrips),
           counter(
               "beacon_endpoint_problems_total",
               "Everything that has failed, also what the log leaves out because it is repeated.",
@@ -129,6 +145,18 @@ public final class EndpointMetrics {
 
   private static int reachable(PeerStatus peer) {
     return peer.isConnected() ? 1 : 0;
+  }
+
+  /// Tunnels are numbered from 1 for each relay, so that a new tunnel needs no new series.
+  private static Stream<Sample> roundTrips(EndpointStatus status) {
+    Map<String, Integer> counts = new TreeMap<>();
+    List<Sample> samples = new ArrayList<>();
+    for (EndpointStatus.RoundTrip each : status.sessions().roundTrips()) {
+      String relay = each.relay().name();
+      samples.add(
+          new Sample(each.ms() / 1_000.0, relay, counts.merge(relay, 1, Integer::sum).toString()));
+    }
+    return samples.stream();
   }
 
   private static Stream<Sample> relayTunnels(EndpointStatus status) {

@@ -30,6 +30,7 @@ public final class BridgeCommand extends ServiceCommand {
 
   @Override
   protected @Nullable Service configure(OptionValues values) {
+    BufferMemory.apply(values);
     HostNames.limitCache();
     return BridgeConfig.read(values);
   }

@@ -29,6 +29,7 @@ public final class BrokerCommand extends ServiceCommand {
 
   @Override
   protected @Nullable Service configure(OptionValues values) {
+    BufferMemory.apply(values);
     HostNames.limitCache();
     return BrokerConfig.read(values);
   }

@@ -99,6 +99,19 @@ public final class EndpointOptions {
               "Open connections. Further ones wait, and are reset if none ends in time. Tunnels and"
                   + " waiting links do not count.");
 
+  /// Below this, the chunks of the allocator leave too little for connections.
+  public static final long MIN_BUFFER_MEMORY_BYTES = 64L << 20;
+
+  public static final Option<Long> BUFFER_MEMORY =
+      ALL.addDerived(
+              LIMITS,
+              "buffer-memory",
+              ValueType.size(MIN_BUFFER_MEMORY_BYTES, 1L << 40),
+              "192MiB, or half of a smaller container")
+          .help(
+              "Memory for all buffers. Two thirds of it are the budget for the data of connections."
+                  + " When that runs short, connections slow down.");
+
   public static final Option<Duration> DRAIN_TIMEOUT =
       ALL.add(
               TIMES,

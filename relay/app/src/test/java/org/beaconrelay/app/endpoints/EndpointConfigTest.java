@@ -160,20 +160,33 @@ final class EndpointConfigTest {
         .isEqualTo(new RelayTrust.Plain());
   }
 
+  @ParameterizedTest
+  @CsvSource({"100, 64", "257, 128", "384, 192", "65536, 192"})
+  void theBuffersFitTheContainer(long containerMib, long bufferMib) {
+    assertThat(BufferMemory.read(bridge(), containerMib << 20)).isEqualTo(bufferMib << 20);
+  }
+
+  @Test
+  void warnsOfBuffersThatAreLargerThanTheContainer() {
+    OptionValues bridge = bridge("--buffer-memory", "1GiB");
+    assertThat(BufferMemory.read(bridge, 384 << 20)).isEqualTo(1 << 30);
+    assertThat(bridge.warnings()).singleElement().asString().contains("has only 384 MiB");
+  }
+
   @Test
   void describesWhatIsInEffect() {
     OptionValues bridge = bridge("--relay-pin", PIN);
+    BufferMemory.read(bridge, 1L << 40);
     parse(bridge);
     assertThat(bridge.line())
         .isEqualTo(
             ("config relay=relay.example.com:443(flag) relay-pin=%s(flag) relay-ca=none"
-                    + " relay-tls=on proxy=off identity=none ca=%s(flag) cert=%s(flag)"
-                    + " key=%s(flag) show-names=off require-post-quantum=off"
-                    + " max-connections=10000 drain-timeout=30s drain-idle-timeout=off"
-                    + " finish-timeout=1d admin=off"
-                    + " service=127.0.0.1:8200(flag) pool=4 send-proxy=off"
-                    + " caller-addresses=off certificate-lifetime=7d"
-                    + " max-tunnels-per-broker=1024 log-level=info")
+                 + " relay-tls=on proxy=off identity=none ca=%s(flag) cert=%s(flag) key=%s(flag)"
+                 + " show-names=off require-post-quantum=off max-connections=10000"
+                 + " buffer-memory=192MiB(derived) drain-timeout=30s drain-idle-timeout=off"
+                 + " finish-timeout=1d admin=off service=127.0.0.1:8200(flag) pool=4 send-proxy=off"
+                 + " caller-addresses=off certificate-lifetime=7d max-tunnels-per-broker=1024"
+                 + " log-level=info")
                 .formatted(PIN, file("ca.pem"), file("bridge.pem"), file("bridge.key")));
     OptionValues broker = broker();
     BrokerConfig.read(broker);

@@ -26,6 +26,7 @@ import org.beaconrelay.endpoint.dial.Relays;
 import org.beaconrelay.endpoint.dial.Replica;
 import org.beaconrelay.endpoint.dial.SharedTunnelHandler;
 import org.beaconrelay.endpoint.machine.Loop;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.Buffers;
 import org.beaconrelay.endpoint.net.ChannelLoop;
 import org.beaconrelay.endpoint.net.EndpointLoops;
@@ -118,7 +119,8 @@ public final class Bridge implements Endpoint {
   private final ChannelLoop planLoop;
   private final List<Thread> tasks = new CopyOnWriteArrayList<>();
 
-  private Bridge(Settings settings, EndpointObserver observer, boolean shares) throws IOException {
+  private Bridge(Settings settings, EndpointObserver observer, TunnelVersion newest)
+      throws IOException {
     this.settings = settings;
     this.events = new EventRecord(observer);
     this.relays = new Relays(events, HostNames::resolve);
@@ -126,7 +128,7 @@ public final class Bridge implements Endpoint {
     this.services = new ServiceConnector(settings.services(), settings.proxyHeader(), events);
     this.rules = new RuleChecks(settings.brokers(), events);
     for (EndpointIdentity identity : settings.identities()) {
-      authorities.add(BridgeCa.of(identity, settings, loops, shares));
+      authorities.add(BridgeCa.of(identity, settings, loops, newest));
     }
     List<ChannelLoop> all = ChannelLoop.of(loops);
     this.planLoop = all.getFirst();
@@ -174,14 +176,13 @@ public final class Bridge implements Endpoint {
   /// @throws IllegalArgumentException if the key does not match the certificate
   /// @throws IOException if the authorities for the relay cannot be loaded
   public static Bridge start(Settings settings, EndpointObserver observer) throws IOException {
-    return start(settings, observer, true);
+    return start(settings, observer, TunnelVersion.NEWEST);
   }
 
-  /// @param shares whether connections can share tunnels. Tests switch it off, to act as an earlier
-  ///   version.
-  public static Bridge start(Settings settings, EndpointObserver observer, boolean shares)
+  /// @param newest the newest protocol to offer. Tests lower it, to act as an earlier version.
+  public static Bridge start(Settings settings, EndpointObserver observer, TunnelVersion newest)
       throws IOException {
-    Bridge bridge = new Bridge(settings, observer, shares);
+    Bridge bridge = new Bridge(settings, observer, newest);
     bridge.repeat("beacon-bridge", bridge::lookUp);
     return bridge;
   }
@@ -233,7 +234,12 @@ public final class Bridge implements Endpoint {
         tunnels.size(),
         Relays.count(tunnels),
         EndToEndTls.countKeyExchanges(tunnels),
-        events.sessions(plan.sessions(), memory.heldBytes()),
+        events.sessions(
+            plan.sessions(),
+            memory.heldBytes(),
+            memory.limitBytes(),
+            memory.creditWaits().totalMs(planLoop::nowMs),
+            SharedTunnelHandler.roundTrips(tunnels)),
         events.connections(plan.openConnections(), 0, settings.maxConnections()),
         events.outages(),
         events.problems(),

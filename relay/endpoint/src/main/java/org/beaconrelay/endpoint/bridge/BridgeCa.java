@@ -4,6 +4,7 @@ import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.time.InstantSource;
 import org.beaconrelay.endpoint.dial.LinkDialler;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tls.RelayTrust;
@@ -12,11 +13,14 @@ import org.beaconrelay.protocol.Role;
 
 /// The info_hash, the dialler and the end-to-end TLS of a bridge for one bridge CA.
 record BridgeCa(InfoHash infoHash, LinkDialler dialler, EndToEndTls endToEnd) {
-  /// @param shares whether brokers may use a tunnel for many connections
+  /// @param newest the newest protocol to offer
   /// @throws IllegalArgumentException if the key does not match the certificate
   /// @throws IOException if the authorities for the relay cannot be loaded
   static BridgeCa of(
-      EndpointIdentity identity, Bridge.Settings settings, EventLoopGroup loops, boolean shares)
+      EndpointIdentity identity,
+      Bridge.Settings settings,
+      EventLoopGroup loops,
+      TunnelVersion newest)
       throws IOException {
     return new BridgeCa(
         identity.infoHash(),
@@ -27,7 +31,7 @@ record BridgeCa(InfoHash infoHash, LinkDialler dialler, EndToEndTls endToEnd) {
             InstantSource.system(),
             settings.brokers().issuesCertificates(),
             settings.requirePostQuantum(),
-            shares));
+            newest));
   }
 
   /// See [Endpoint#renew].

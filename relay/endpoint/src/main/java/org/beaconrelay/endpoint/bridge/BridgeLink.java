@@ -65,7 +65,7 @@ final class BridgeLink implements BridgeCommands.Dialling {
     try {
       plan.onPaired();
       maySecure.await();
-      link.secure(ca.endToEnd(), (secured, isShared) -> newTunnel(link, secured, isShared));
+      link.secure(ca.endToEnd(), secured -> newTunnel(link, secured));
     } catch (InterruptedException | InterruptedIOException _) {
       link.reset();
     } catch (IOException | RuntimeException e) {
@@ -108,11 +108,10 @@ final class BridgeLink implements BridgeCommands.Dialling {
     plan.onFailure(problem instanceof IOException known ? known : new IOException(problem));
   }
 
-  private ChannelHandler newTunnel(DialledLink link, SecuredLink secured, boolean isShared)
-      throws IOException {
+  private ChannelHandler newTunnel(DialledLink link, SecuredLink secured) throws IOException {
     Channel channel = link.channel();
     ShownCertificate broker = new ShownCertificate(EndToEndTls.peerOf(channel), channel);
-    return isShared
+    return secured.version().isShared()
         ? new SharedTunnelHandler(plan.onSharedTunnel(secured, broker))
         : plan.onSingleTunnel(
             secured, broker, guest -> new BridgeTunnel(channel, rules.servicesOf(guest)));

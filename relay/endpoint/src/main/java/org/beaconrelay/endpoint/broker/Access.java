@@ -4,6 +4,7 @@ import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.time.InstantSource;
 import org.beaconrelay.endpoint.dial.LinkDialler;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tls.RelayTrust;
@@ -15,7 +16,7 @@ import org.beaconrelay.protocol.Role;
 ///
 /// @param enrols whether it can only enrol: see [EnrolmentMark]
 record Access(LinkDialler dialler, EndToEndTls endToEnd, boolean enrols) {
-  /// @param shares whether tunnels can be shared
+  /// @param newest the newest protocol to offer
   /// @throws IllegalArgumentException if the key does not match the certificate
   /// @throws IOException if the authorities for the relay cannot be loaded
   static Access of(
@@ -23,7 +24,7 @@ record Access(LinkDialler dialler, EndToEndTls endToEnd, boolean enrols) {
       RelayTrust trust,
       Broker.Settings settings,
       EventLoopGroup loops,
-      boolean shares)
+      TunnelVersion newest)
       throws IOException {
     boolean enrols = EnrolmentMark.isOn(identity.certificate());
     return new Access(
@@ -34,7 +35,7 @@ record Access(LinkDialler dialler, EndToEndTls endToEnd, boolean enrols) {
             InstantSource.system(),
             false,
             settings.requirePostQuantum(),
-            shares && !enrols), // certificates are issued through a tunnel of the first version
+            enrols ? TunnelVersion.V1 : newest), // only the first version issues certificates
         enrols);
   }
 }

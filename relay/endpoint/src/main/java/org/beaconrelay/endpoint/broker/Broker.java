@@ -25,6 +25,7 @@ import org.beaconrelay.endpoint.broker.plan.BrokerPlan;
 import org.beaconrelay.endpoint.dial.HttpProxy;
 import org.beaconrelay.endpoint.dial.Relays;
 import org.beaconrelay.endpoint.dial.SharedTunnelHandler;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.Buffers;
 import org.beaconrelay.endpoint.net.ChannelLoop;
 import org.beaconrelay.endpoint.net.EndpointLoops;
@@ -110,7 +111,7 @@ public final class Broker implements Endpoint {
   private final EventLoopGroup loops = EndpointLoops.start("beacon-broker");
   private final ChannelGroup callers = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
   private final List<Channel> listeners = new ArrayList<>();
-  private final boolean shares;
+  private final TunnelVersion newest;
   private final Relays relays;
   private final Reachability bridge;
   private final BrokerDialler dialler;
@@ -122,9 +123,10 @@ public final class Broker implements Endpoint {
 
   private final RelayProbe probe = new RelayProbe(loops);
 
-  private Broker(Settings settings, EndpointObserver observer, boolean shares) throws IOException {
+  private Broker(Settings settings, EndpointObserver observer, TunnelVersion newest)
+      throws IOException {
     this.settings = settings;
-    this.shares = shares;
+    this.newest = newest;
     this.events = new EventRecord(observer);
     this.relays = new Relays(events, HostNames::resolve);
     relays.use(settings.relays(), settings.proxies());
@@ -148,7 +150,7 @@ public final class Broker implements Endpoint {
   }
 
   private Access newAccess(EndpointIdentity identity, RelayTrust trust) throws IOException {
-    return Access.of(identity, trust, settings, loops, shares);
+    return Access.of(identity, trust, settings, loops, newest);
   }
 
   private void begin() {
@@ -181,18 +183,17 @@ public final class Broker implements Endpoint {
   public static Broker start(
       Settings settings, EndpointObserver observer, Map<SocketAddress, Integer> inherited)
       throws IOException {
-    return start(settings, observer, true, inherited);
+    return start(settings, observer, TunnelVersion.NEWEST, inherited);
   }
 
-  /// @param shares whether connections can share tunnels. Tests switch it off, to act as an earlier
-  ///   version.
+  /// @param newest the newest protocol to offer. Tests lower it, to act as an earlier version.
   public static Broker start(
       Settings settings,
       EndpointObserver observer,
-      boolean shares,
+      TunnelVersion newest,
       Map<SocketAddress, Integer> inherited)
       throws IOException {
-    Broker broker = new Broker(settings, observer, shares);
+    Broker broker = new Broker(settings, observer, newest);
     try {
       for (Listener listen : settings.listen()) {
         broker.listeners.add(broker.listen(listen, inherited.remove(listen.address())));
@@ -323,7 +324,12 @@ public final class Broker implements Endpoint {
         tunnels.size(),
         Relays.count(tunnels),
         EndToEndTls.countKeyExchanges(tunnels),
-        events.sessions(plan.sessions(), memory.heldBytes()),
+        events.sessions(
+            plan.sessions(),
+            memory.heldBytes(),
+            memory.limitBytes(),
+            memory.creditWaits().totalMs(planLoop::nowMs),
+            SharedTunnelHandler.roundTrips(tunnels)),
         events.connections(plan.openCallers(), plan.waitingCallers(), settings.maxConnections()),
         events.outages(),
         events.problems(),

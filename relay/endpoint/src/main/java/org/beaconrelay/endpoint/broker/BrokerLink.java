@@ -105,17 +105,17 @@ final class BrokerLink implements AutoCloseable {
   /// Does the end-to-end handshake.
   ///
   /// @param owner gets a tunnel of `beacon-tunnel/1`
-  /// @param share begins a tunnel of `beacon-tunnel/2`, on the event loop of the link
-  /// @return a tunnel of `beacon-tunnel/1` whose bridge has accepted the broker; null for
-  ///   `beacon-tunnel/2`
+  /// @param share begins a shared tunnel, on the event loop of the link
+  /// @return a tunnel of `beacon-tunnel/1` whose bridge has accepted the broker; null for a shared
+  ///   one
   @Nullable BrokerTunnel secure(BrokerTunnel.Owner owner, Function<SecuredLink, SharedTunnel> share)
       throws IOException {
     try {
       ChannelHandler handler =
           link.secure(
               access.endToEnd(),
-              (secured, isShared) ->
-                  isShared
+              secured ->
+                  secured.version().isShared()
                       ? new SharedTunnelHandler(share.apply(secured))
                       : new BrokerTunnel(link.channel(), owner));
       BrokerTunnel single = handler instanceof BrokerTunnel tunnel ? tunnel : null;

@@ -3,6 +3,7 @@ package org.beaconrelay.endpoint.broker;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import org.beaconrelay.endpoint.dial.Relays;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.HostNames;
 import org.beaconrelay.endpoint.status.EndpointObserver;
 import org.beaconrelay.endpoint.status.PeerStatus;
@@ -40,7 +41,7 @@ final class RelayProbe {
   /// See [Broker#probe].
   synchronized void check(Broker.Settings settings) throws IOException {
     if (access == null || !settings.equals(tried)) {
-      access = Access.of(settings.identity(), settings.trust(), settings, loops, false);
+      access = Access.of(settings.identity(), settings.trust(), settings, loops, TunnelVersion.V1);
       tried = settings;
     }
     Relays relays = new Relays(SILENT, HostNames::resolve);

@@ -215,9 +215,8 @@ public final class DialledLink implements AutoCloseable {
   public interface TunnelFactory {
     /// Runs on the event loop of the link, before its first frame is read.
     ///
-    /// @param isShared whether the handshake has selected `beacon-tunnel/2`
     /// @return the handler for what the counterpart sends
-    ChannelHandler create(SecuredLink link, boolean isShared) throws IOException;
+    ChannelHandler create(SecuredLink link) throws IOException;
   }
 
   /// Does the end-to-end handshake with the counterpart of a paired link.

@@ -11,6 +11,7 @@ import io.netty.util.ReferenceCountUtil;
 import java.io.EOFException;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.ChannelSocket;
 import org.beaconrelay.endpoint.net.ErrorText;
 import org.beaconrelay.endpoint.tls.EndToEndTls;
@@ -54,13 +55,14 @@ final class EndToEndHandshake extends ChannelInboundHandlerAdapter {
   }
 
   private void begin(Channel channel) throws IOException {
-    EndToEndTls.check(channel, tls);
+    TunnelVersion version = EndToEndTls.check(channel, tls);
     SecuredLink link =
         new SecuredLink(
             new ChannelSocket(channel, channel.eventLoop()),
             replica,
+            version,
             endToEnd.recordExpiry(channel).toEpochMilli());
-    ChannelHandler handler = factory.create(link, EndToEndTls.isShared(tls));
+    ChannelHandler handler = factory.create(link);
     channel.pipeline().replace(this, null, handler);
     tunnel.complete(handler);
   }

@@ -6,7 +6,10 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import org.beaconrelay.endpoint.net.ErrorText;
+import org.beaconrelay.endpoint.status.EndpointStatus;
 import org.beaconrelay.endpoint.tunnel.v2.SharedTunnel;
 
 /// Passes the events of a link's channel to its [SharedTunnel].
@@ -22,6 +25,19 @@ public final class SharedTunnelHandler extends ChannelInboundHandlerAdapter {
   /// Whether a channel carries a shared tunnel. Any thread.
   public static boolean isOn(Channel channel) {
     return channel.pipeline().get(SharedTunnelHandler.class) != null;
+  }
+
+  /// The round trips of the tunnels on these channels, in an order that stays the same. Any thread.
+  public static List<EndpointStatus.RoundTrip> roundTrips(List<Channel> channels) {
+    List<EndpointStatus.RoundTrip> all = new ArrayList<>();
+    for (Channel channel : channels.stream().sorted().toList()) {
+      SharedTunnelHandler handler = channel.pipeline().get(SharedTunnelHandler.class);
+      long ms = handler == null ? -1 : handler.tunnel.roundTripMs();
+      if (ms >= 0) {
+        all.add(new EndpointStatus.RoundTrip(Relays.of(channel), ms));
+      }
+    }
+    return all;
   }
 
   @Override

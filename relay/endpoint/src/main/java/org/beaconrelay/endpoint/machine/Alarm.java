@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 public final class Alarm {
   public static final long NEVER = Long.MAX_VALUE;
 
+  /// Before any time of a clock, but still safe to subtract from one.
+  public static final long LONG_AGO = Long.MIN_VALUE / 2;
+
   private final Loop loop;
   private final LongConsumer onTime;
   private long deadlineMs = NEVER;

@@ -40,6 +40,12 @@ public final class Timeouts {
   /// A tunnel is dead if nothing arrives for this long after a PING.
   public static final long DEAD_PATH_MS = 5_000;
 
+  /// A tunnel remembers the highest bandwidth of its path for one to two such intervals.
+  public static final long BANDWIDTH_MS = 1_000;
+
+  /// After this time, a tunnel measures its shortest round trip again if it has reason to doubt it.
+  public static final long ROUND_TRIP_AGE_MS = 10_000;
+
   /// A tunnel is replaced this long before a certificate expires. If less than twice this time is
   /// left when the tunnel opens, it is replaced after half of what is left.
   public static final long EXPIRY_MARGIN_MS = 60_000;

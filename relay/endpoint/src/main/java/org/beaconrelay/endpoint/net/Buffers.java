@@ -23,7 +23,7 @@ public final class Buffers {
 
   private Buffers() {}
 
-  /// Leaves a third of the JVM's direct memory to TLS, new links and the allocator's overhead.
+  /// Leaves a third of Netty's direct memory to TLS, new links and the allocator's overhead.
   public static MemoryBudget newBudget() {
     return new MemoryBudget(PlatformDependent.maxDirectMemory() / 3 * 2);
   }

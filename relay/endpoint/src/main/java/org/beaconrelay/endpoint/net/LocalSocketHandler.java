@@ -27,9 +27,11 @@ public final class LocalSocketHandler extends ChannelInboundHandlerAdapter {
       new IntegerUnixChannelOption("SO_ERROR", 1, 4);
 
   private final LocalSocket local;
+  private final KernelBuffers kernel;
 
-  private LocalSocketHandler(LocalSocket local) {
+  private LocalSocketHandler(LocalSocket local, KernelBuffers kernel) {
     this.local = local;
+    this.kernel = kernel;
   }
 
   /// Adds a handler to a channel, which does not read until it has a connection.
@@ -38,7 +40,7 @@ public final class LocalSocketHandler extends ChannelInboundHandlerAdapter {
   public static LocalSocket addTo(Channel channel, EventLoop loop, Events events) {
     LocalSocket local = new LocalSocket(new ChannelSocket(channel, loop), events);
     channel.config().setRecvByteBufAllocator(new Headroom(local::creditBytes));
-    channel.pipeline().addLast(new LocalSocketHandler(local));
+    channel.pipeline().addLast(new LocalSocketHandler(local, new KernelBuffers(channel)));
     return local;
   }
 
@@ -60,7 +62,9 @@ public final class LocalSocketHandler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
-    local.onData((ByteBuf) message);
+    ByteBuf data = (ByteBuf) message;
+    kernel.onRead(data.readableBytes());
+    local.onData(data);
   }
 
   @Override

@@ -4,6 +4,7 @@ import java.io.IOException;
 import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.ResetReason;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
 
 /// The bridge's end. It starts a connection once, whatever the broker repeats.
 public final class BridgeSession extends Session {
@@ -24,8 +25,9 @@ public final class BridgeSession extends Session {
   private int gaps;
   private boolean closed;
 
-  public BridgeSession(Loop loop, PeerBudget budget, Events events, Counters counters) {
-    super(loop, budget, events, counters);
+  public BridgeSession(
+      TunnelVersion version, Loop loop, PeerBudget budget, Events events, Counters counters) {
+    super(version, loop, budget, events, counters);
   }
 
   public void add(SessionTunnel tunnel) {
@@ -63,7 +65,7 @@ public final class BridgeSession extends Session {
     connection.attempt = open.attempt();
     connection.sending.confirm(open.received());
     connection.sending.rewind();
-    connection.sending.raiseLimit(open.limit());
+    connection.sending.setLimit(open.limit());
     from.output.opened(
         number,
         open.attempt(),

@@ -10,13 +10,13 @@ import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.jspecify.annotations.Nullable;
 
 /// The broker's end. It decides which tunnel carries a connection.
 public final class BrokerSession extends Session {
-  /// A connection that moves more in a second is a large transfer: it gets a dedicated tunnel, so
-  /// that it does not slow down others, nor they it. It is little, because the connections of a
-  /// shared tunnel have 10 MB/s together if the peer is 100 ms away.
+  /// With `beacon-tunnel/2`, a connection that moves more in a second gets a dedicated tunnel,
+  /// because the connections of a shared one have 10 MB/s together if the peer is 100 ms away.
   private static final long LARGE_BYTES = 1 << 20;
 
   /// A large transfer that moves less in a second has ended.
@@ -29,8 +29,9 @@ public final class BrokerSession extends Session {
 
   private int lastNumber;
 
-  public BrokerSession(Loop loop, PeerBudget budget, Events events, Counters counters) {
-    super(loop, budget, events, counters);
+  public BrokerSession(
+      TunnelVersion version, Loop loop, PeerBudget budget, Events events, Counters counters) {
+    super(version, loop, budget, events, counters);
     this.lastNumber = counters.firstNumber() - 1;
   }
 
@@ -72,6 +73,9 @@ public final class BrokerSession extends Session {
 
   /// Looks for large transfers. Call it every second.
   public void findLarge() {
+    if (version != TunnelVersion.V2) {
+      return;
+    }
     large.clear();
     for (Connection connection : connections.values()) {
       long moved = connection.takeMovedBytes();
@@ -197,8 +201,7 @@ public final class BrokerSession extends Session {
             connections.sequencedKeySet().getFirst(),
             connection.sending.isAborted(),
             connection.request));
-    in.offer(connection);
-    in.pump();
+    offer(connection);
   }
 
   // ---- the answers to OPEN
@@ -221,7 +224,7 @@ public final class BrokerSession extends Session {
       connection.sending.rewind();
       completeMove(connection);
     }
-    connection.sending.raiseLimit(limit);
+    connection.sending.setLimit(limit);
     connection.state = Connection.State.ATTACHED;
     SessionTunnel left = connection.completeLeaving();
     afterDelivery(connection); // the caller can have taken what the bridge waits for

@@ -3,6 +3,7 @@ package org.beaconrelay.endpoint.session;
 import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.jspecify.annotations.Nullable;
 
 /// One end of a connection. It keeps what it has sent until the peer has received it, and what it
@@ -54,11 +55,21 @@ public final class Connection {
 
   private long movedBefore;
 
-  Connection(int number, byte[] request, PeerBudget budget, long firstOffset, long nowMs) {
+  private final CreditWaits creditWaits;
+  private boolean waitsForCredit;
+
+  Connection(
+      int number,
+      byte[] request,
+      TunnelVersion version,
+      PeerBudget budget,
+      long firstOffset,
+      long nowMs) {
+    this.creditWaits = budget.process.creditWaits;
     this.number = number;
     this.request = request;
-    this.sending = new SendStream(budget, firstOffset);
-    this.receiving = new ReceiveStream(budget, firstOffset, nowMs);
+    this.sending = new SendStream(version, budget, firstOffset);
+    this.receiving = new ReceiveStream(version, budget, firstOffset, nowMs);
     this.movedBefore = 2 * firstOffset;
   }
 
@@ -93,12 +104,22 @@ public final class Connection {
   /// Reads from the socket while there is credit.
   void adjustReading() {
     if (socket != null) {
-      socket.local.setCredit(sending.creditBytes());
+      int creditBytes = sending.creditBytes();
+      countWait(creditBytes == 0 && state != State.CLOSED && sending.waitsForCredit());
+      socket.local.setCredit(creditBytes);
+    }
+  }
+
+  void countWait(boolean waits) {
+    if (waits != waitsForCredit) {
+      waitsForCredit = waits;
+      creditWaits.add(waits ? 1 : -1, requireNonNull(socket).local.socket().loop().nowMs());
     }
   }
 
   void finish(EndKind kind, int reason) {
     sending.finish(kind, reason, receiving.hasEnd());
+    countWait(false);
   }
 
   /// Ends both directions. What still comes for the socket is discarded.
@@ -131,17 +152,18 @@ public final class Connection {
   // ---- from the peer to the socket
 
   /// Processes the offsets of a frame, which has only their low 32 bits.
-  void receiveOffsets(int offset, int confirmed) throws ProtocolException {
+  ///
+  /// @return whether the rest of the frame counts
+  boolean receiveOffsets(int offset, int confirmed) throws ProtocolException {
     sending.confirmLowBits(confirmed);
-    if (offset != (int) receiving.received()) {
-      throw new ProtocolException(
-          "the peer sent position %d of connection %d instead of %d"
-              .formatted(Integer.toUnsignedLong(offset), number, receiving.received()));
-    }
+    return receiving.continuesAt(number, offset);
   }
 
   void receive(ByteBuf data) throws ProtocolException {
     receiving.receive(number, data, socket != null && socket.canTakeMore());
+    if (receiving.hasGap()) {
+      requireNonNull(tunnel).output.rewind(number, receiving.confirm(), receiving.advertiseLimit());
+    }
   }
 
   /// Gives the socket what it takes.

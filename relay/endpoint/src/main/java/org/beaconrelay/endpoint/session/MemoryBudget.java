@@ -14,11 +14,20 @@ public final class MemoryBudget {
 
   final long limitBytes;
 
-  /// What connections can borrow for larger windows, and separately for unconfirmed data.
+  /// What connections can use beyond their small amounts: once for receiving, and once for sending.
   final long poolBytes;
 
   final AtomicLong heldBytes = new AtomicLong();
   final AtomicLong sendBytes = new AtomicLong();
+  final AtomicLong receiveBytes = new AtomicLong();
+
+  /// The connections whose send buffer holds memory.
+  final AtomicInteger senders = new AtomicInteger();
+
+  /// The same for receive buffers.
+  final AtomicInteger receivers = new AtomicInteger();
+
+  final CreditWaits creditWaits = new CreditWaits();
   final AtomicInteger sendingPeers = new AtomicInteger();
   final AtomicInteger connections = new AtomicInteger();
   final AtomicInteger peers = new AtomicInteger();
@@ -36,7 +45,30 @@ public final class MemoryBudget {
     return connections.get();
   }
 
-  /// Changes how much a receive window has borrowed.
+  public long limitBytes() {
+    return limitBytes;
+  }
+
+  public CreditWaits creditWaits() {
+    return creditWaits;
+  }
+
+  /// An equal part for each connection that has data to send. Idle ones do not count.
+  int partOfSenders(int totalBytes) {
+    return totalBytes / Math.max(1, senders.get());
+  }
+
+  /// An equal part for each connection that has data for its socket.
+  int partOfReceivers(int totalBytes) {
+    return totalBytes / Math.max(1, receivers.get());
+  }
+
+  /// Whether so little waits for sockets that a connection may exceed its share.
+  boolean hasAmpleReceivePool() {
+    return receiveBytes.get() < poolBytes / 2;
+  }
+
+  /// Changes how much a [PromisedWindow] has borrowed.
   ///
   /// @param promisedBytes what it has to keep, because the peer may send it already
   /// @return how much it has now

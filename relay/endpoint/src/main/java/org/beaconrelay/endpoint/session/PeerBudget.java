@@ -11,6 +11,10 @@ public final class PeerBudget {
   private static final int MAX_BASE_WINDOW_BYTES = 1 << 16;
   private static final int TIGHT_WINDOW_BYTES = 1 << 12;
 
+  /// The n-th connection that holds data may hold the receive pool divided by this and by n. So
+  /// 10,000 readers that stand still do not empty the pool: their shares add up to ln(n) / 10.
+  private static final int SHARE_DIVISOR = 10;
+
   /// The range of what a connection may keep for sending when the pool is empty.
   private static final int MIN_SEND_BYTES = 1 << 11;
 
@@ -63,11 +67,6 @@ public final class PeerBudget {
     return process.connections() > COPY_ABOVE_CONNECTIONS;
   }
 
-  /// An equal part for each connection of the process.
-  int partOf(int totalBytes) {
-    return totalBytes / Math.max(1, process.connections());
-  }
-
   // ---- bytes
 
   /// Counts buffers that wait for a socket.
@@ -86,8 +85,18 @@ public final class PeerBudget {
     process.sendBytes.addAndGet((long) newBytes - oldBytes);
     int change = Integer.signum(newBytes) - Integer.signum(oldBytes);
     if (change != 0) {
+      process.senders.addAndGet(change);
       int before = senders.getAndAdd(change);
       process.sendingPeers.addAndGet(Integer.signum(before + change) - Integer.signum(before));
+    }
+  }
+
+  /// The same for its receive buffer.
+  void holdForReceiving(long oldBytes, long newBytes) {
+    if (newBytes != oldBytes) {
+      hold(newBytes - oldBytes);
+      process.receiveBytes.addAndGet(newBytes - oldBytes);
+      process.receivers.addAndGet(Long.signum(newBytes) - Long.signum(oldBytes));
     }
   }
 
@@ -109,6 +118,16 @@ public final class PeerBudget {
     return isAbove(process.limitBytes / 3 * 2);
   }
 
+  /// Whether a fast reader may hold more than its share.
+  boolean hasSpareMemory() {
+    return !isTight() && unusedBytes() > 0;
+  }
+
+  /// What the pools may still take. The last sixth of the budget is left to the small amounts.
+  private long unusedBytes() {
+    return process.limitBytes / 6 * 5 - process.heldBytes.get();
+  }
+
   /// How large the send buffer of a connection may be, whatever the peer allows it to send.
   long maxSendBytes(int ownBytes) {
     if (isExhausted()) {
@@ -120,17 +139,28 @@ public final class PeerBudget {
             / 16
             / Math.max(1, process.sendingPeers.get())
             / Math.max(1, senders.get());
-    long free = process.poolBytes - process.sendBytes.get() + ownBytes;
+    long free = Math.min(process.poolBytes - process.sendBytes.get(), unusedBytes()) + ownBytes;
     return Math.max(
         Math.clamp(part, MIN_SEND_BYTES, MAX_SEND_BYTES),
         Math.min(free / 4, MAX_POOLED_SEND_BYTES));
   }
 
-  /// The receive window that a connection has without borrowing.
+  /// How much may wait for the socket of a connection, whatever its reader does: a small amount,
+  /// and a share of the pool.
+  long receiveShareBytes(long ownBytes) {
+    int receivers = Math.max(1, process.receivers.get() + (ownBytes == 0 ? 1 : 0));
+    long small = isTight() ? 0 : process.limitBytes / 16 / receivers;
+    long free = Math.min(process.poolBytes - process.receiveBytes.get(), unusedBytes()) + ownBytes;
+    return Math.max(
+        Math.clamp(small, TIGHT_WINDOW_BYTES, PromisedWindow.FIRST_BYTES),
+        Math.min(process.poolBytes / SHARE_DIVISOR / receivers, free / 4));
+  }
+
+  /// The [PromisedWindow] that a connection has without borrowing.
   int baseWindowBytes() {
     long part = process.limitBytes / 8 / Math.max(1, process.connections());
     return isTight()
         ? TIGHT_WINDOW_BYTES
-        : Math.clamp(part, ReceiveWindow.FIRST_BYTES, MAX_BASE_WINDOW_BYTES);
+        : Math.clamp(part, PromisedWindow.FIRST_BYTES, MAX_BASE_WINDOW_BYTES);
   }
 }

@@ -38,6 +38,14 @@ final class ReceiveBuffer {
     return queue.isEmpty();
   }
 
+  long queuedBytes() {
+    return queuedBytes;
+  }
+
+  long heldBytes() {
+    return heldBytes;
+  }
+
   boolean holdsMemory() {
     return heldBytes > 0;
   }
@@ -122,7 +130,7 @@ final class ReceiveBuffer {
   }
 
   private void count(long bytes) {
-    budget.hold(bytes - heldBytes);
+    budget.holdForReceiving(heldBytes, bytes);
     heldBytes = bytes;
   }
 }

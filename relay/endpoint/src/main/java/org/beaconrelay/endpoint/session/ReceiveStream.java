@@ -3,9 +3,10 @@ package org.beaconrelay.endpoint.session;
 import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.jspecify.annotations.Nullable;
 
-/// The direction of a connection from the peer to its socket: `taken <= received <= limit`.
+/// The direction of a connection from the peer to its socket: `taken <= received`.
 ///
 /// **Thread:** the loop of its session.
 final class ReceiveStream {
@@ -30,9 +31,18 @@ final class ReceiveStream {
 
   private boolean discardsInput;
 
-  ReceiveStream(PeerBudget budget, long firstOffset, long nowMs) {
+  /// Whether data was dropped, and has not come again. The frames behind it do not count.
+  private boolean hasGap;
+
+  /// Whether the peer has announced a reset that waits behind its data.
+  private boolean expectsReset;
+
+  ReceiveStream(TunnelVersion version, PeerBudget budget, long firstOffset, long nowMs) {
     this.buffer = new ReceiveBuffer(budget);
-    this.window = new ReceiveWindow(budget, firstOffset, nowMs);
+    this.window =
+        version == TunnelVersion.V2
+            ? new PromisedWindow(budget, firstOffset, nowMs)
+            : new RevocableWindow(budget, buffer, firstOffset);
     received = firstOffset;
     taken = firstOffset;
     confirmed = firstOffset;
@@ -42,16 +52,43 @@ final class ReceiveStream {
     return received;
   }
 
+  /// Checks where a frame begins.
+  ///
+  /// @param offset its low 32 bits
+  /// @return false if the frame follows dropped data
+  boolean continuesAt(int number, int offset) throws ProtocolException {
+    if (offset == (int) received) {
+      hasGap = false;
+    } else if (!hasGap) {
+      throw new ProtocolException(
+          "the peer sent position %d of connection %d instead of %d"
+              .formatted(Integer.toUnsignedLong(offset), number, received));
+    }
+    return !hasGap;
+  }
+
+  boolean hasGap() {
+    return hasGap;
+  }
+
+  /// Stores data, or drops it and has a gap.
+  ///
   /// @param data released when the socket has taken it
   /// @param isTakenAtOnce whether the socket takes data at the moment
   void receive(int number, ByteBuf data, boolean isTakenAtOnce) throws ProtocolException {
     int length = data.readableBytes();
-    if (end != null || received + length > window.limit()) {
+    try {
+      if (end != null) {
+        throw new ProtocolException("the peer sent data behind the end of connection " + number);
+      }
+      hasGap = !window.admits(taken, received + length) && !discardsInput;
+    } catch (ProtocolException e) {
       data.release();
-      throw new ProtocolException(
-          end == null
-              ? "the peer sent more than it was allowed to"
-              : "the peer sent data behind the end of connection " + number);
+      throw e;
+    }
+    if (hasGap) {
+      data.release();
+      return;
     }
     if (discardsInput) {
       taken += length;
@@ -60,6 +97,10 @@ final class ReceiveStream {
       buffer.add(data, isTakenAtOnce);
     }
     received += length; // last, so that the peer sends again what could not be stored
+  }
+
+  void expectReset() {
+    expectsReset = true;
   }
 
   void receiveEnd(int number, EndKind kind, int why) throws ProtocolException {
@@ -92,7 +133,7 @@ final class ReceiveStream {
       taken = received;
       return true;
     }
-    if (isAborted()) {
+    if (isAborted() || (expectsReset && isBlocked())) {
       to.local.expectReset();
     }
     return false;

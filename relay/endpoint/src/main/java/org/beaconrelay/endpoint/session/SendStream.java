@@ -3,6 +3,7 @@ package org.beaconrelay.endpoint.session;
 import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.jspecify.annotations.Nullable;
 
 /// The direction of a connection from its socket to the peer. An offset is the number of bytes
@@ -10,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** the loop of its session.
 final class SendStream {
-  /// What waits for its turn while the tunnel is slow, of all connections together.
-  private static final int UNSENT_BYTES = 1 << 23;
+  /// What waits for its turn while the tunnel is slow, divided among the connections that send.
+  private static final int UNSENT_BYTES = 1 << 22;
 
   private static final int MIN_UNSENT_BYTES = 1 << 13;
   private static final int MAX_UNSENT_BYTES = 1 << 19;
@@ -21,9 +22,13 @@ final class SendStream {
 
   private final PeerBudget budget;
   private final SendBuffer buffer;
+
+  /// Whether the peer can lower its limit, and drop data.
+  private final boolean isRevocable;
+
   private long confirmed;
 
-  /// Goes back to `confirmed` when the connection changes its tunnel.
+  /// Goes back to `confirmed` when the connection changes its tunnel, or the peer drops data.
   private long sent;
 
   private long highestSent;
@@ -38,14 +43,18 @@ final class SendStream {
   private @Nullable EndKind end;
   private int reason;
 
-  SendStream(PeerBudget budget, long firstOffset) {
+  /// Whether ABORTING was sent since the last [#rewind].
+  private boolean hasAnnouncedReset;
+
+  SendStream(TunnelVersion version, PeerBudget budget, long firstOffset) {
+    this.isRevocable = version != TunnelVersion.V2;
     this.budget = budget;
     this.buffer = new SendBuffer(budget);
     confirmed = firstOffset;
     sent = firstOffset;
     highestSent = firstOffset;
     written = firstOffset;
-    limit = firstOffset + ReceiveWindow.FIRST_BYTES;
+    limit = firstOffset + (isRevocable ? RevocableWindow.FIRST_BYTES : PromisedWindow.FIRST_BYTES);
   }
 
   /// How many bytes the socket may give at the moment.
@@ -53,9 +62,24 @@ final class SendStream {
     if (end != null) {
       return 0;
     }
-    int most = Math.clamp(budget.partOf(UNSENT_BYTES), MIN_UNSENT_BYTES, MAX_UNSENT_BYTES);
-    long room = Math.min(Math.min(limit - written, most - unsentBytes()), buffer.roomBytes());
+    int most =
+        Math.clamp(budget.process.partOfSenders(UNSENT_BYTES), MIN_UNSENT_BYTES, MAX_UNSENT_BYTES);
+    long room = Math.min(allowedBytes(), most - unsentBytes());
     return room < MIN_READ_BYTES ? 0 : (int) room;
+  }
+
+  private long allowedBytes() {
+    return Math.min(limit - written, buffer.roomBytes());
+  }
+
+  /// Whether the peer's limit or the budget stops it, and not a busy tunnel.
+  boolean waitsForCredit() {
+    return end == null && allowedBytes() < MIN_READ_BYTES;
+  }
+
+  /// Whether the budget will stop it unless the peer confirms data soon.
+  boolean needsConfirm() {
+    return end == null && buffer.roomBytes() < Math.max(written - confirmed, MIN_READ_BYTES);
   }
 
   /// @param data released when the peer has confirmed it
@@ -75,7 +99,7 @@ final class SendStream {
   /// @param why of [EndKind#REFUSED], else 0
   void finish(EndKind kind, int why, boolean peerHasEnded) {
     if (end == null) {
-      if (kind.aborts()) {
+      if (kind.aborts() && !isRevocable) {
         // Data beyond the limit would hold back the reset for as long as the reader stands still.
         written = Math.min(written, limit);
       }
@@ -89,7 +113,16 @@ final class SendStream {
   }
 
   boolean hasToSend() {
-    return sendableBytes() > 0 || (end != null && sent >= finalOffset - 1 && sent < written);
+    return sendableBytes() > 0 || isEndDue() || hasToAnnounceReset();
+  }
+
+  private boolean isEndDue() {
+    return end != null && sent >= finalOffset - 1 && sent < written;
+  }
+
+  /// A reset waits behind data beyond the limit, for as long as the reader stands still.
+  private boolean hasToAnnounceReset() {
+    return isRevocable && !hasAnnouncedReset && isAborted() && sent < finalOffset - 1;
   }
 
   long unsentBytes() {
@@ -107,14 +140,17 @@ final class SendStream {
   int send(TunnelOutput output, int number, long received, int atMostBytes) {
     long from = sent;
     int length = 0;
-    if (sendableBytes() <= 0) {
+    if (sendableBytes() > 0) {
+      length =
+          buffer.send(output, number, from, received, (int) Math.min(sendableBytes(), atMostBytes));
+      sent += length;
+    } else if (isEndDue()) {
       sent++;
       output.end(
           number, from, received, sent < written ? EndKind.END : requireNonNull(end), reason);
     } else {
-      length =
-          buffer.send(output, number, from, received, (int) Math.min(sendableBytes(), atMostBytes));
-      sent += length;
+      hasAnnouncedReset = true;
+      output.aborting(number, received);
     }
     highestSent = Math.max(highestSent, sent);
     return length;
@@ -137,12 +173,13 @@ final class SendStream {
     confirm(confirmed + (offset - (int) confirmed));
   }
 
-  void raiseLimit(long offset) {
-    limit = Math.max(limit, offset);
+  void setLimit(long offset) {
+    limit = isRevocable ? offset : Math.max(limit, offset);
   }
 
-  /// Sends again what the peer has not confirmed, in another tunnel.
+  /// Sends again what the peer has not confirmed.
   void rewind() {
+    hasAnnouncedReset = false;
     buffer.rewind();
     sent = confirmed;
   }

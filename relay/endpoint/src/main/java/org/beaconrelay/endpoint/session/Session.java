@@ -15,6 +15,7 @@ import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.jspecify.annotations.Nullable;
 
 /// One end of a session: the connections between a broker process and a bridge process, and the
@@ -36,18 +37,25 @@ public abstract class Session {
   /// Since when connections have needed another tunnel, until both ends use it.
   private final Map<Connection, Long> movingMs = new HashMap<>();
 
+  final TunnelVersion version;
   final Loop loop;
   final PeerBudget budget;
   final Events events;
   final Alarm alarm;
   private final long firstOffset;
 
-  Session(Loop loop, PeerBudget budget, Events events, Counters counters) {
+  Session(TunnelVersion version, Loop loop, PeerBudget budget, Events events, Counters counters) {
+    this.version = version;
     this.loop = loop;
     this.budget = budget;
     this.events = events;
     this.alarm = new Alarm(loop, this::onTime);
     this.firstOffset = counters.firstOffset();
+  }
+
+  /// The protocol of all its tunnels.
+  public TunnelVersion version() {
+    return version;
   }
 
   /// The number of open connections.
@@ -56,7 +64,8 @@ public abstract class Session {
   }
 
   Connection newConnection(int number, byte[] request) {
-    Connection connection = new Connection(number, request, budget, firstOffset, loop.nowMs());
+    Connection connection =
+        new Connection(number, request, version, budget, firstOffset, loop.nowMs());
     connections.put(number, connection);
     budget.countConnections(1);
     return connection;
@@ -104,7 +113,7 @@ public abstract class Session {
     afterDelivery(connection);
   }
 
-  private static void offer(Connection connection) {
+  static void offer(Connection connection) {
     SessionTunnel tunnel = connection.tunnel;
     if (tunnel != null) {
       tunnel.offer(connection);
@@ -166,13 +175,19 @@ public abstract class Session {
 
   // ---- deadlines
 
-  void onTime(long nowMs) {
+  /// Sends the CONFIRMs that were delayed.
+  public void confirmAll() {
     for (Connection connection : confirmPending) {
       if (connection.isAttached() && connection.receiving.isConfirmPending()) {
         connection.sendConfirm(requireNonNull(connection.tunnel));
+        connection.flushTunnel();
       }
     }
     confirmPending.clear();
+  }
+
+  void onTime(long nowMs) {
+    confirmAll();
     if (budget.isExhausted()) {
       connections.values().stream()
           .filter(connection -> connection.receiving.holdsMemory())
@@ -215,8 +230,9 @@ public abstract class Session {
   public @Nullable Connection receiveHeader(
       SessionTunnel from, int number, int offset, int received) throws ProtocolException {
     Connection connection = find(from, number);
-    if (connection != null) {
-      connection.receiveOffsets(offset, received);
+    if (connection != null && !connection.receiveOffsets(offset, received)) {
+      resume(connection); // what the frame confirms still counts
+      return null;
     }
     return connection;
   }
@@ -226,8 +242,10 @@ public abstract class Session {
   /// @param attempt that of the connection when the frame began
   public void receiveData(Connection connection, int attempt, ByteBuf part)
       throws ProtocolException {
-    if (connection.attempt != attempt || !connection.isAttached()) {
-      part.release(); // it has ended, or moved, between two parts
+    if (connection.attempt != attempt
+        || !connection.isAttached()
+        || connection.receiving.hasGap()) {
+      part.release(); // it has ended, moved or dropped data since the frame began
       return;
     }
     connection.receive(part);
@@ -237,7 +255,7 @@ public abstract class Session {
     }
   }
 
-  /// Windows promise more than there is, because most of them are never filled.
+  /// The small amounts of very many connections can exceed the budget, and so can promised windows.
   private void resetIfOutOfMemory(Connection connection) {
     if (budget.isExhausted()) {
       events.onProblem(
@@ -267,9 +285,32 @@ public abstract class Session {
     Connection connection = find(from, number);
     if (connection != null) {
       connection.sending.confirm(received);
-      connection.sending.raiseLimit(limit);
+      connection.sending.setLimit(limit);
       resume(connection);
       endIfOver(connection);
+    }
+  }
+
+  /// The peer has dropped the data behind `received`.
+  public void receiveRewind(SessionTunnel from, int number, long received, long limit)
+      throws ProtocolException {
+    Connection connection = find(from, number);
+    if (connection != null) {
+      connection.sending.rewind();
+      receiveConfirm(from, number, received, limit);
+    }
+  }
+
+  /// The peer's reset waits behind data.
+  ///
+  /// @param received the low 32 bits of what the peer has received
+  public void receiveAborting(SessionTunnel from, int number, int received)
+      throws ProtocolException {
+    Connection connection = find(from, number);
+    if (connection != null) {
+      connection.sending.confirmLowBits(received);
+      connection.receiving.expectReset();
+      onWritable(connection);
     }
   }
 
@@ -332,6 +373,7 @@ public abstract class Session {
     detach(connection);
     connection.state = last;
     connection.sending.discard();
+    connection.countWait(false);
     connection.completeLeaving();
     if (movingMs.remove(connection) != null) {
       events.moves().onAbandon();

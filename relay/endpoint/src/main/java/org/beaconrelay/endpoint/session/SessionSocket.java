@@ -6,8 +6,8 @@ import io.netty.buffer.ByteBuf;
 ///
 /// **Thread:** the loop of the session, which is also that of the socket.
 final class SessionSocket implements LocalSocket.Peer {
-  /// What all sockets together may get at once.
-  private static final int WRITE_BYTES = 8 << 20;
+  /// What a socket may get at once is this, divided among the sockets for which data waits.
+  private static final int WRITE_BYTES = 2 << 20;
 
   private static final int MAX_WRITE_BYTES = 1 << 16;
 
@@ -30,7 +30,8 @@ final class SessionSocket implements LocalSocket.Peer {
   /// After a `false`, [Session#onWritable] is called.
   boolean canTakeMore() {
     return local.canTakeMore()
-        || pendingBytes() < Math.min(MAX_WRITE_BYTES, session.budget.partOf(WRITE_BYTES));
+        || pendingBytes()
+            < Math.min(MAX_WRITE_BYTES, session.budget.process.partOfReceivers(WRITE_BYTES));
   }
 
   long pendingBytes() {

@@ -10,21 +10,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** the loop of its session.
 public final class SessionTunnel {
-  /// So much of one connection is sent before the next one has its turn.
-  private static final int TURN_BYTES = 1 << 16;
-
   /// A connection with at most this many bytes queued is sent before bulk transfers.
   private static final int SMALL_BYTES = 1 << 14;
 
   /// After so many turns of these, a bulk transfer has one.
   private static final int SMALL_TURNS = 16;
-
-  /// How much may be on the way, so that a small request never waits behind more than that. The
-  /// buffers of the relay and of the kernel could hold many times as much.
-  private static final int MAX_IN_FLIGHT_BYTES = 1 << 20;
-
-  private static final int ARRIVED_INTERVAL_BYTES = MAX_IN_FLIGHT_BYTES / 4;
-  private static final int DEDICATED_ARRIVED_INTERVAL_BYTES = MAX_IN_FLIGHT_BYTES;
 
   final TunnelOutput output;
   final Set<Connection> connections = new LinkedHashSet<>();
@@ -41,17 +31,16 @@ public final class SessionTunnel {
 
   private final BooleanSupplier isCertified;
   private final Runnable close;
+  private final InFlightLimit inFlight;
   private final SequencedSet<Connection> turns = new LinkedHashSet<>();
   private final SequencedSet<Connection> smallTurns = new LinkedHashSet<>();
   private int smallInARow;
-  private long sentBytes;
-  private long arrivedBytes;
-  private long receivedBytes;
-  private long reportedBytes;
 
   /// @param isCertified whether its certificates are valid now, so that a connection may begin here
   /// @param close ends the tunnel, which carries no connection any more
-  public SessionTunnel(TunnelOutput output, BooleanSupplier isCertified, Runnable close) {
+  public SessionTunnel(
+      TunnelOutput output, InFlightLimit inFlight, BooleanSupplier isCertified, Runnable close) {
+    this.inFlight = inFlight;
     this.output = output;
     this.isCertified = isCertified;
     this.close = close;
@@ -70,7 +59,7 @@ public final class SessionTunnel {
     close.run();
   }
 
-  private boolean hasOneConnection() {
+  public boolean hasOneConnection() {
     return connections.size() == 1;
   }
 
@@ -104,36 +93,20 @@ public final class SessionTunnel {
     return queue.isEmpty() ? null : queue.removeFirst();
   }
 
-  /// So many bytes of DATA have arrived at the peer.
-  public void onArrived(long totalBytes) {
-    arrivedBytes = totalBytes;
-    pump();
-  }
-
-  /// Bytes of DATA have arrived, whether they belong to a connection or not.
-  public void countReceived(int bytes) {
-    receivedBytes += bytes;
-    int intervalBytes =
-        hasOneConnection() ? DEDICATED_ARRIVED_INTERVAL_BYTES : ARRIVED_INTERVAL_BYTES;
-    if (receivedBytes - reportedBytes >= intervalBytes) {
-      reportedBytes = receivedBytes;
-      output.arrived(receivedBytes);
-    }
-  }
-
   /// Sends as much as the tunnel takes.
   public void pump() {
-    while (output.canTakeMore()
-        && (hasOneConnection() || sentBytes - arrivedBytes < MAX_IN_FLIGHT_BYTES)) {
-      Connection next = next();
+    while (output.canTakeMore()) {
+      int turnBytes = inFlight.turnBytes(hasOneConnection());
+      Connection next = turnBytes == 0 ? null : next();
       if (next == null) {
-        return;
+        break;
       }
       if (next.hasToSend()) {
-        sentBytes += next.send(output, TURN_BYTES);
+        inFlight.onSent(next.send(output, turnBytes), next.sending.needsConfirm());
         next.adjustReading();
       }
       offer(next);
     }
+    inFlight.onPause();
   }
 }

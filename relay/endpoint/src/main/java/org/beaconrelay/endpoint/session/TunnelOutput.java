@@ -23,6 +23,15 @@ public interface TunnelOutput {
 
   void confirm(int number, long received, long limit);
 
+  /// Data was dropped: the peer has to send again from `received`.
+  void rewind(int number, long received, long limit);
+
+  /// A reset waits behind data that the limit holds back.
+  void aborting(int number, long received);
+
+  /// Asks the peer to answer when everything in front of this has arrived.
+  void mark();
+
   /// @param totalBytes of DATA that have come through this tunnel
   void arrived(long totalBytes);
 

@@ -45,7 +45,21 @@ public record EndpointStatus(
   /// @param moves how often a connection has continued in another tunnel
   /// @param longestPauseMs how long a connection was without a tunnel before it continued
   /// @param bufferBytes the memory that the data of connections takes
-  public record Sessions(int open, long moves, long longestPauseMs, long bufferBytes) {}
+  /// @param bufferLimitBytes the budget for `bufferBytes`
+  /// @param creditWaitMs how long connections could not be read for lack of credit, added up
+  /// @param roundTrips one for each tunnel that has measured it
+  public record Sessions(
+      int open,
+      long moves,
+      long longestPauseMs,
+      long bufferBytes,
+      long bufferLimitBytes,
+      long creditWaitMs,
+      List<RoundTrip> roundTrips) {}
+
+  /// The latest round trip of a tunnel, from this endpoint through a relay to the other one and
+  /// back.
+  public record RoundTrip(Peer relay, long ms) {}
 
   /// The connections of callers.
   ///

@@ -2,6 +2,7 @@ package org.beaconrelay.endpoint.status;
 
 import java.time.Instant;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -109,9 +110,20 @@ public final class EventRecord implements EndpointObserver, Events {
   }
 
   /// @param open number of sessions
-  public EndpointStatus.Sessions sessions(int open, long bufferBytes) {
+  public EndpointStatus.Sessions sessions(
+      int open,
+      long bufferBytes,
+      long bufferLimitBytes,
+      long creditWaitMs,
+      List<EndpointStatus.RoundTrip> roundTrips) {
     return new EndpointStatus.Sessions(
-        open, moves.completed(), moves.longestPauseMs(), bufferBytes);
+        open,
+        moves.completed(),
+        moves.longestPauseMs(),
+        bufferBytes,
+        bufferLimitBytes,
+        creditWaitMs,
+        roundTrips);
   }
 
   public EndpointStatus.Connections connections(int open, int waiting, int limit) {

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.pki.OwnKeyManager;
 import org.beaconrelay.protocol.Role;
 
@@ -33,12 +34,6 @@ import org.beaconrelay.protocol.Role;
 ///
 /// **Thread:** any.
 public final class EndToEndTls {
-  /// The names of the tunnel protocols in ALPN (RFC 7301): one connection after the other, and many
-  /// at a time.
-  public static final String ALPN = "beacon-tunnel/1";
-
-  public static final String SHARED_ALPN = "beacon-tunnel/2";
-
   /// Safe as long as X25519 or ML-KEM-768 is, so also against quantum computers. BoringSSL prefers
   /// it, and Netty offers it first.
   public static final String POST_QUANTUM = "X25519MLKEM768";
@@ -63,14 +58,14 @@ public final class EndToEndTls {
   private final Duration timeout;
   private final boolean mayEnrol;
   private final boolean requirePostQuantum;
-  private final boolean shares;
+  private final TunnelVersion newest;
   private volatile SslContext context;
   private volatile X509Certificate expiring;
 
   /// @param role the role of this end
   /// @param mayEnrol whether the peer may show an enrolment certificate
   /// @param requirePostQuantum whether peers without [#POST_QUANTUM] are refused
-  /// @param shares whether this end can share tunnels
+  /// @param newest the newest protocol that this end offers
   /// @throws IllegalArgumentException if the identity's key cannot be used
   public EndToEndTls(
       Role role,
@@ -78,8 +73,8 @@ public final class EndToEndTls {
       InstantSource clock,
       boolean mayEnrol,
       boolean requirePostQuantum,
-      boolean shares) {
-    this.shares = shares;
+      TunnelVersion newest) {
+    this.newest = newest;
     this.mayEnrol = mayEnrol;
     this.requirePostQuantum = requirePostQuantum;
     this.role = role;
@@ -115,9 +110,7 @@ public final class EndToEndTls {
       }
       builder.trustManager(
           new CounterpartCheck(identity.bridgeCa(), role.counterpart(), clock, mayEnrol));
-      return shares
-          ? TlsContexts.build(builder, SHARED_ALPN, ALPN)
-          : TlsContexts.build(builder, ALPN);
+      return TlsContexts.build(builder, newest.alpnUpToThis());
     } catch (SSLException e) {
       throw new IllegalArgumentException("the key cannot be used for TLS: " + e.getMessage(), e);
     }
@@ -179,15 +172,11 @@ public final class EndToEndTls {
     return ((ReferenceCountedOpenSslEngine) handler.engine()).sslPointer();
   }
 
-  /// Whether the peers have agreed on a tunnel for many connections.
-  public static boolean isShared(SslHandler handler) {
-    return SHARED_ALPN.equals(handler.applicationProtocol());
-  }
-
   /// Checks the finished handshake of a tunnel, on its event loop.
   ///
+  /// @return the protocol that the peers have agreed on
   /// @throws IOException if the peer's certificate was not checked, or it speaks another protocol
-  public static void check(Channel tunnel, SslHandler handler) throws IOException {
+  public static TunnelVersion check(Channel tunnel, SslHandler handler) throws IOException {
     long ssl = sslOf(handler);
     if (ssl == 0) {
       throw new EOFException("the peer closed the link");
@@ -196,13 +185,15 @@ public final class EndToEndTls {
       throw new IOException(
           "the peer resumed a TLS session, which skips the check of certificates");
     }
-    if (!ALPN.equals(handler.applicationProtocol()) && !isShared(handler)) {
-      throw new IOException("the peer speaks another version of the tunnel protocol");
-    }
+    TunnelVersion version =
+        TunnelVersion.ofAlpn(handler.applicationProtocol())
+            .orElseThrow(
+                () -> new IOException("the peer speaks another version of the tunnel protocol"));
     try {
       tunnel.attr(KEY_EXCHANGE).set(SSL.getGroupName(ssl));
     } catch (Exception e) { // by its signature; it fails only without a connection
       throw new IOException("TLS does not tell its key exchange: " + e.getMessage(), e);
     }
+    return version;
   }
 }

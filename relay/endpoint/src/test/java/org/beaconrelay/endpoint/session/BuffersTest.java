@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.beaconrelay.endpoint.RecordingObserver;
 import org.beaconrelay.endpoint.machine.Loop;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.ChannelLoop;
 import org.beaconrelay.endpoint.status.EventRecord;
 import org.junit.jupiter.api.Test;
@@ -64,7 +65,7 @@ final class BuffersTest {
 
   private Connection newConnection(PeerBudget of) {
     of.countConnections(1);
-    return new Connection(1, new byte[0], of, 0, 0);
+    return new Connection(1, new byte[0], TunnelVersion.V2, of, 0, 0);
   }
 
   @Test
@@ -100,12 +101,12 @@ final class BuffersTest {
 
   /// @return the window after a fast transfer, which then keeps it
   private long windowAfterTransfer() {
-    ReceiveWindow window = new ReceiveWindow(peer, 0, 0);
+    PromisedWindow window = new PromisedWindow(peer, 0, 0);
     for (long taken = 0; taken < 10 * MIB; taken += 1 << 14) {
       window.resize(taken, true, 0);
       window.advertise(taken);
     }
-    return window.limit() - 10 * MIB;
+    return window.advertise(0) - 10 * MIB;
   }
 
   @Test
@@ -125,7 +126,7 @@ final class BuffersTest {
   void aPeerThatConfirmsNothingLeavesRoomForOthers() {
     for (int i = 0; i < 1_000; i++) {
       Connection connection = newConnection(peer);
-      connection.sending.raiseLimit(Long.MAX_VALUE);
+      connection.sending.setLimit(Long.MAX_VALUE);
       while (connection.sending.creditBytes() > 0) {
         connection.sending.write(read(connection.sending.creditBytes()));
         connection.send(output, MIB);
@@ -145,7 +146,7 @@ final class BuffersTest {
 
     assertThat(greedy).anyMatch(connection -> !connection.isAlive());
     assertThat(modest).hasSize(3).allMatch(Connection::isAlive);
-    assertThat(small.heldBytes.get()).isLessThanOrEqualTo(MIB + 3L * ReceiveWindow.FIRST_BYTES);
+    assertThat(small.heldBytes.get()).isLessThanOrEqualTo(MIB + 3L * PromisedWindow.FIRST_BYTES);
   }
 
   /// Fills the first windows of connections whose service does not answer.
@@ -153,15 +154,19 @@ final class BuffersTest {
     Loop loop = new ChannelLoop(new EmbeddedChannel().eventLoop());
     BridgeSession session =
         new BridgeSession(
-            loop, budget, new EventRecord(new RecordingObserver()), Counters.PROTOCOL);
-    SessionTunnel tunnel = new SessionTunnel(output, () -> true, () -> {});
+            TunnelVersion.V2,
+            loop,
+            budget,
+            new EventRecord(new RecordingObserver()),
+            Counters.PROTOCOL);
+    SessionTunnel tunnel = new SessionTunnel(output, new FixedLimit(output), () -> true, () -> {});
     List<Connection> all = new ArrayList<>();
     for (int number = 1; number <= count; number++) {
       session.receiveOpen(
           tunnel, new Open(number, 1, 0, 0, 1, false, new byte[0]), (opened, _) -> all.add(opened));
     }
     for (Connection connection : all) {
-      session.receiveData(connection, 1, read(ReceiveWindow.FIRST_BYTES));
+      session.receiveData(connection, 1, read(PromisedWindow.FIRST_BYTES));
     }
     return all;
   }

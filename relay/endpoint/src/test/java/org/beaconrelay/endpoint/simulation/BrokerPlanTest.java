@@ -13,6 +13,7 @@ import org.beaconrelay.client.RejectedException;
 import org.beaconrelay.endpoint.machine.CallerRefusal;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.session.Counters;
 import org.beaconrelay.protocol.RejectReason;
 import org.junit.jupiter.api.Test;
@@ -111,7 +112,8 @@ final class BrokerPlanTest {
   }
 
   @Test
-  void aLargeTransferGetsATunnelOfItsOwnForItsTime() {
+  void aLargeTransferOfTheSecondVersionGetsATunnelOfItsOwnForItsTime() {
+    world.settings.version = TunnelVersion.V2;
     world.addBridge();
     SimBroker broker = world.addBroker();
     pooled(broker, 30_000);

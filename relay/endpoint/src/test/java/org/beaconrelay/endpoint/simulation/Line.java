@@ -2,8 +2,8 @@ package org.beaconrelay.endpoint.simulation;
 
 /// One direction of a network path, which several connections can share.
 final class Line {
-  private final long delayUs;
-  private final long bytesPerS;
+  long delayUs;
+  long bytesPerS;
   private long busyUntilUs;
 
   Line(long delayUs, long bytesPerS) {
@@ -13,10 +13,6 @@ final class Line {
 
   static Line loopback() {
     return new Line(20, 2_000_000_000);
-  }
-
-  long delayUs() {
-    return delayUs;
   }
 
   /// The congestion window of one connection.

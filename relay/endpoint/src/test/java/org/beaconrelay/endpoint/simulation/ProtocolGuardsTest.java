@@ -28,20 +28,29 @@ import org.beaconrelay.endpoint.RawPeer;
 import org.beaconrelay.endpoint.RawTunnel;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// What an endpoint does with frames that no honest peer sends, or only in a race.
+@ParameterizedClass
+@EnumSource(names = {"V2", "V3"})
 final class ProtocolGuardsTest {
   private final World world = new World(1);
+
+  @Parameter private TunnelVersion version = TunnelVersion.NEWEST;
 
   @BeforeEach
   void begin() {
     world.excuses.allowAll();
+    world.settings.version = version;
     world.settings.socketBytes = 1 << 14;
     world.addRelay();
   }
@@ -60,8 +69,6 @@ final class ProtocolGuardsTest {
 
   /// What a peer of either role sends while connection 1 is open.
   private static Stream<Arguments> toBoth() {
-    byte[][] flood =
-        IntStream.range(0, 200).mapToObj(i -> data(1, i << 16, 1 << 16)).toArray(byte[][]::new);
     return Stream.of(
         wrong("bytes that are no frame", new byte[8]),
         wrong("a frame PING of 4097 bytes", RawTunnel.frame(PING, 4_097, 0)),
@@ -74,7 +81,6 @@ final class ProtocolGuardsTest {
         wrong("data behind the end", frame(END, 1, 0, 0), data(1, 1, 1)),
         wrong("ended connection 1 twice", frame(END, 1, 0, 0), frame(END, 1, 1, 0)),
         wrong("ended connection 1 twice", frame(RESET, 1, 0, 0), frame(RESET, 1, 1, 0)),
-        wrong("sent more than it was allowed to", flood),
         wrong("a second HELLO", frame(HELLO, 0)));
   }
 
@@ -131,6 +137,66 @@ final class ProtocolGuardsTest {
   void aBrokerEndsTheTunnelOfAFalseBridge(String message, byte[] frames) {
     SimBroker broker = world.addBroker();
     assertEnds(broker, bridgeWithCaller(broker), message, frames);
+  }
+
+  /// What one version forbids, and the other one allows.
+  static Stream<Arguments> ofOneVersion() {
+    byte[][] flood =
+        IntStream.range(0, 200).mapToObj(i -> data(1, i << 16, 1 << 16)).toArray(byte[][]::new);
+    return Stream.of(
+        forbidden(TunnelVersion.V2, "sent more than it was allowed to", flood),
+        forbidden(TunnelVersion.V2, "bytes that are no frame", frame(RawPeer.REWIND, 1, 0L, 0L)),
+        forbidden(TunnelVersion.V2, "bytes that are no frame", frame(RawPeer.NOTICE, 77, 5L)),
+        forbidden(TunnelVersion.V3, "sent ARRIVED", frame(RawPeer.ARRIVED, 0, 0L)),
+        forbidden(TunnelVersion.V3, "a mark that was not sent", frame(RawPeer.PONG, RawPeer.MARK)));
+  }
+
+  private static Arguments forbidden(TunnelVersion in, String message, byte[]... frames) {
+    return Arguments.argumentSet(message, in, message, join(frames));
+  }
+
+  @ParameterizedTest
+  @MethodSource("ofOneVersion")
+  void eachVersionHasItsOwnRules(TunnelVersion forbids, String message, byte[] frames) {
+    SimBridge bridge = world.addBridge();
+    RawEnd broker = RawEnd.session(world, "a");
+    broker.send(open(1, FIRST_LIMIT));
+    if (version == forbids) {
+      assertEnds(bridge, broker, message, frames);
+    } else {
+      broker.send(frames);
+      world.time.run(3_000);
+      assertThat(broker.isEnded()).isFalse();
+    }
+  }
+
+  private TunnelVersion otherVersion() {
+    return version == TunnelVersion.V2 ? TunnelVersion.V3 : TunnelVersion.V2;
+  }
+
+  @Test
+  void aBrokerContinuesNoSessionInAnotherVersion() {
+    world.settings.version = TunnelVersion.NEWEST;
+    world.addBridge();
+    world.settings.version = version;
+    byte[] id = RawEnd.broker(world, SimCertificate.lasting("a")).greet();
+    world.settings.version = otherVersion();
+    assertThat(RawEnd.broker(world, SimCertificate.lasting("a")).greet(id)).isNotEqualTo(id);
+  }
+
+  @Test
+  void aBridgeContinuesNoSessionInAnotherVersion() {
+    world.settings.version = TunnelVersion.NEWEST;
+    SimBroker broker = world.addBroker();
+    world.settings.version = version;
+    bridgeWithCaller(broker).hangUp();
+    world.settings.version = otherVersion();
+    RawEnd.bridge(world, SimCertificate.lasting("bridge")).welcome(1, true);
+    assertThat(broker.problems).anyMatch(problem -> problem.contains("named a wrong session"));
+  }
+
+  private int firstLimit() {
+    return version == TunnelVersion.V2 ? FIRST_LIMIT : 1 << 18;
   }
 
   @Test
@@ -258,15 +324,17 @@ final class ProtocolGuardsTest {
     SimBroker broker = world.addBroker();
     broker.call(Script.sending(500_000), Script.sending(0));
     RawEnd.bridge(world, SimCertificate.lasting("bridge")).welcome(1, false);
-    assertThat(broker.memory.heldBytes()).isBetween(FIRST_LIMIT - 1_024L, 2L * FIRST_LIMIT);
+    assertThat(broker.memory.heldBytes())
+        .isBetween(firstLimit() - 1_024L, firstLimit() * 3 / 2L + 8_192);
   }
 
   /// Netty can read once more after it was told to stop.
   @Test
   void dataThatWasReadBeyondTheLimitIsNotSent() {
+    world.settings.bytesPerS = 1L << 30;
     world.settings.socketBytes = 1 << 20;
     SimBroker broker = world.addBroker();
-    IntStream.range(0, 50).forEach(_ -> broker.call(Script.sending(50_000), Script.sending(0)));
+    IntStream.range(0, 20).forEach(_ -> broker.call(Script.sending(500_000), Script.sending(0)));
     RawEnd bridge = RawEnd.bridge(world, SimCertificate.lasting("bridge"));
     Map<Integer, Integer> bytes =
         bridge.send(frame(HELLO, 0, new byte[RawPeer.ID_LENGTH], (byte) 0)).stream()
@@ -274,7 +342,7 @@ final class ProtocolGuardsTest {
             .collect(
                 Collectors.toMap(
                     RawTunnel.Frame::number, frame -> frame.payload().length - 8, Integer::sum));
-    assertThat(Collections.max(bytes.values())).isEqualTo(FIRST_LIMIT);
+    assertThat(Collections.max(bytes.values())).isEqualTo(firstLimit());
   }
 
   @Test
@@ -282,7 +350,7 @@ final class ProtocolGuardsTest {
     world.settings.socketBytes = 1 << 20;
     SimBroker broker = world.addBroker();
     for (int i = 0; i < 50; i++) {
-      Script caller = Script.sending(50_000).idleFor(1 << 30);
+      Script caller = Script.sending(firstLimit() + 50_000).idleFor(1 << 30);
       caller.abortMs = 2_000;
       broker.call(caller, Script.sending(0));
     }
@@ -290,7 +358,9 @@ final class ProtocolGuardsTest {
     bridge.welcome(1, false);
     world.time.run(3 * Timeouts.LAST_DATA_MS);
 
-    assertThat(bridge.ask()).filteredOn(type -> type == RESET).hasSize(50);
+    assertThat(bridge.ask())
+        .filteredOn(type -> type == RESET || type == RawPeer.ABORTING)
+        .hasSize(50);
   }
 
   @Test
@@ -307,16 +377,18 @@ final class ProtocolGuardsTest {
 
   /// This limits how much data a small request has to wait behind.
   @Test
-  void aboutAMebibyteIsOnItsWayInASharedTunnel() {
+  void littleIsOnItsWayUntilThePeerReportsItsArrival() {
     SimBroker broker = world.addBroker();
     broker.call(Script.sending(10 << 20), Script.sending(0));
     RawEnd bridge = bridgeWithCaller(broker);
+    bridge.answersMarks = false;
+    int limit = version == TunnelVersion.V2 ? 1 << 20 : 1 << 19;
     assertThat(bridge.send(frame(CONFIRM, 1, 0L, Long.MAX_VALUE)))
         .extracting(frame -> frame.payload().length)
         .satisfies(
             lengths ->
                 assertThat(lengths.stream().mapToInt(Integer::intValue).sum())
-                    .isBetween(1_000_000, 1_200_000));
+                    .isBetween(limit / 2, limit + 100_000));
   }
 
   @Test
@@ -344,17 +416,17 @@ final class ProtocolGuardsTest {
 
   @Test
   void readersThatStandStillLoseTheirConnectionsWhenTheMemoryIsUsedUp() {
-    world.settings.memoryBytes = 1 << 20;
+    world.settings.memoryBytes = 1 << 19;
     world.settings.socketBytes = 1 << 10;
     SimBridge bridge = world.addBridge();
     RawEnd broker = RawEnd.session(world, "a");
     broker.send(IntStream.rangeClosed(1, 200).mapToObj(i -> open(i, 0)).toArray(byte[][]::new));
     broker.send(
         IntStream.rangeClosed(1, 200)
-            .mapToObj(i -> data(i, 0, FIRST_LIMIT))
+            .mapToObj(i -> join(data(i, 0, 4_096), data(i, 4_096, 4_096)))
             .toArray(byte[][]::new));
     world.time.run(1_000);
     assertThat(bridge.resets).isNotEmpty().containsOnly(ResetReason.OUT_OF_MEMORY);
-    assertThat(bridge.memory.heldBytes()).isLessThanOrEqualTo(1 << 20);
+    assertThat(bridge.memory.heldBytes()).isLessThanOrEqualTo(1 << 19);
   }
 }

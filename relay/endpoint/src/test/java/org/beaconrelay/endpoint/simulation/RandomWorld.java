@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.beaconrelay.endpoint.machine.CallerRefusal;
 import org.beaconrelay.endpoint.machine.ResetReason;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.session.Counters;
 
 /// Fills a [World] from its seed: sizes, limits, applications and faults.
@@ -61,6 +62,7 @@ final class RandomWorld {
     }
     for (int i = 0; i < brokers; i++) {
       // Pods can share an identity.
+      chooseVersion();
       world.addBroker(SimCertificate.lasting("identity " + random.nextInt(i + 1)));
     }
     if (brokers > 3) {
@@ -106,7 +108,7 @@ final class RandomWorld {
       tunnelsChange();
     }
     if (time.oneIn(6)) {
-      settings.memoryBytes = time.pick(1 << 17, 1 << 20);
+      settings.memoryBytes = time.pick(1 << 17, 1 << 20, 1 << 22);
       // A bridge refuses connections then, and a peer that holds too much loses tunnels.
       excuses.allow(ResetReason.OUT_OF_MEMORY, ResetReason.PEER_ENDED).allowEndOfTunnel("used up");
       tunnelsChange();
@@ -123,7 +125,12 @@ final class RandomWorld {
     }
   }
 
+  private void chooseVersion() {
+    settings.version = time.oneIn(6) ? TunnelVersion.V2 : TunnelVersion.NEWEST;
+  }
+
   private void addBridge() {
+    chooseVersion();
     world.addBridge().connectUs = time.pick(50, 50, 3_000, 400_000);
   }
 

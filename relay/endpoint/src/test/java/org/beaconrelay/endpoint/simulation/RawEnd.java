@@ -26,6 +26,8 @@ final class RawEnd extends SimLink {
   /// Whether this end reads, and answers PINGs. Its PONG never confirms a STOP.
   boolean reads = true;
 
+  boolean answersMarks = true;
+
   private RawEnd(World world, SimCertificate certificate, boolean isBridge) {
     super(new SimProcess(world, "the test", certificate) {}, world.relays.getFirst(), certificate);
     this.isBridge = isBridge;
@@ -160,7 +162,8 @@ final class RawEnd extends SimLink {
       if (header >>> 24 != RawPeer.PING) {
         received.add(new RawTunnel.Frame(header >>> 24, number, payload));
       } else if (!from.wasReset()) {
-        byte[] pong = RawPeer.frame(RawPeer.PONG, 0);
+        byte[] pong =
+            RawPeer.frame(RawPeer.PONG, number == RawPeer.MARK && answersMarks ? number : 0);
         from.send(pong, 0, pong.length);
       }
     }

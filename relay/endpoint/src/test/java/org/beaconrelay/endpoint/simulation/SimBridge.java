@@ -199,7 +199,7 @@ final class SimBridge extends SimProcess implements BridgeCommands {
       loop.run(
           () -> {
             TunnelSocket socket = new TunnelSocket(process, loop, end);
-            SecuredLink link = new SecuredLink(socket, relay, expiresWallMs);
+            SecuredLink link = new SecuredLink(socket, relay, version(), expiresWallMs);
             socket.start(waiting.onSharedTunnel(link, requireNonNull(counterpart).certificate()));
           });
     }

@@ -184,7 +184,7 @@ final class SimBroker extends SimProcess implements BrokerCommands {
       loop.run(
           () -> {
             TunnelSocket socket = new TunnelSocket(process, loop, end);
-            SecuredLink link = new SecuredLink(socket, relay, expiresWallMs);
+            SecuredLink link = new SecuredLink(socket, relay, version(), expiresWallMs);
             socket.start(dial.onSharedTunnel(link, _ -> onAccepted(socket)));
           });
       world.onHello.accept(SimBroker.this);

@@ -3,6 +3,9 @@ package org.beaconrelay.endpoint.simulation;
 import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.jspecify.annotations.Nullable;
 
 /// A link of an endpoint from its dial to the end of its end-to-end handshake.
@@ -30,6 +33,11 @@ abstract class SimLink {
   /// The certificate that this link shows in the handshake.
   SimCertificate certificate() {
     return certificate;
+  }
+
+  /// The protocol that the handshake selects.
+  final TunnelVersion version() {
+    return Collections.min(List.of(process.newest, requireNonNull(counterpart).process.newest));
   }
 
   abstract boolean isBridge();

@@ -11,6 +11,8 @@ import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.Moves;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.Route;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
+import org.beaconrelay.endpoint.session.CreditWaits;
 import org.beaconrelay.endpoint.session.MemoryBudget;
 
 /// What a simulated bridge and broker have in common: loops, sockets, memory, and what they report.
@@ -31,6 +33,7 @@ abstract class SimProcess implements Events {
   final Set<SimLink> links = new LinkedHashSet<>();
   final SimAllocator allocator;
   final MemoryBudget memory;
+  final TunnelVersion newest;
 
   /// The path of a broker to the bridges, through any relay.
   final Line up;
@@ -75,6 +78,7 @@ abstract class SimProcess implements Events {
     this.memory = new MemoryBudget(settings.memoryBytes);
     this.clockStartMs = time.random.nextLong(1L << 40);
     this.lateUs = settings.lateUs;
+    this.newest = settings.version;
     for (int i = 0; i < settings.processors; i++) {
       loops.add(new SimLoop(this));
     }
@@ -155,6 +159,9 @@ abstract class SimProcess implements Events {
         memory.heldBytes(),
         memory.borrowedBytes());
     time.require(memory.connections() == 0, this, "keeps connections");
+    CreditWaits waits = memory.creditWaits();
+    time.require(
+        waits.totalMs(() -> 0) == waits.totalMs(() -> 1), this, "counts a wait for credit");
     time.require(sockets.size() == tunnels(), this, "keeps the socket of an application");
     time.require(!moves.isWaiting(), this, "counts a connection that waits for a tunnel");
   }

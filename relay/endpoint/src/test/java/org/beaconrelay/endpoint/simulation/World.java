@@ -22,6 +22,7 @@ import org.beaconrelay.endpoint.tunnel.OpenRequest;
 /// | 4. Memory is within the budget, and all of it is back at the end. | [SimProcess] |
 /// | 5. No connection starts without a valid certificate, or continues after a revocation. | [Exchange], [#revoke] |
 /// | 6. A quiet world has no handshakes and no dead paths, and the fewest tunnels. | [#checkQuiet] |
+/// | 7. A transfer that is alone reaches 80 % of its path's bandwidth. | [FlowControlTest] |
 final class World {
   /// Longer than all faults of a random world and their consequences.
   static final long LONG_STALL_MS = 200_000;

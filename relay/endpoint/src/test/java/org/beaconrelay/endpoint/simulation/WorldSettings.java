@@ -1,5 +1,6 @@
 package org.beaconrelay.endpoint.simulation;
 
+import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.session.Counters;
 
 /// The options of all processes in a world, and their network. Set them before the first process
@@ -8,6 +9,9 @@ final class WorldSettings {
   int processors = 2;
   long memoryBytes = 128 << 20;
   Counters counters = Counters.PROTOCOL;
+
+  /// The newest protocol of the next process that starts.
+  TunnelVersion version = TunnelVersion.NEWEST;
 
   /// How late a message between two threads can be.
   int lateUs;

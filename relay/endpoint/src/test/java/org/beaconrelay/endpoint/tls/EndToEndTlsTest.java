@@ -25,6 +25,7 @@ import javax.net.ssl.TrustManager;
 import org.beaconrelay.endpoint.Identities;
 import org.beaconrelay.endpoint.RelayFixture;
 import org.beaconrelay.endpoint.dial.LinkDialler;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.EndpointLoops;
 import org.beaconrelay.endpoint.net.ErrorText;
 import org.beaconrelay.endpoint.net.HostPort;
@@ -87,7 +88,12 @@ final class EndToEndTlsTest {
 
   private EndToEndTls bridge(boolean requirePostQuantum) {
     return new EndToEndTls(
-        Role.BRIDGE, IDENTITIES.bridgeIdentity(), now::get, false, requirePostQuantum, false);
+        Role.BRIDGE,
+        IDENTITIES.bridgeIdentity(),
+        now::get,
+        false,
+        requirePostQuantum,
+        TunnelVersion.V1);
   }
 
   @Test
@@ -106,7 +112,8 @@ final class EndToEndTlsTest {
   @Test
   void agreesOnPostQuantumKeys() throws Exception {
     EndToEndTls broker =
-        new EndToEndTls(Role.BROKER, IDENTITIES.brokerIdentity(), now::get, false, false, false);
+        new EndToEndTls(
+            Role.BROKER, IDENTITIES.brokerIdentity(), now::get, false, false, TunnelVersion.V1);
     for (boolean require : new boolean[] {false, true}) {
       SslHandler client = broker.newHandler(new EmbeddedChannel());
       Channel tunnel = new EmbeddedChannel();

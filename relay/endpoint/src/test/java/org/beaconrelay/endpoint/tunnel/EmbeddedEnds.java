@@ -10,6 +10,7 @@ import org.beaconrelay.endpoint.dial.SharedTunnelHandler;
 import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.ResetReason;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.ChannelLoop;
 import org.beaconrelay.endpoint.net.ChannelSocket;
 import org.beaconrelay.endpoint.net.LocalSocketHandler;
@@ -42,11 +43,12 @@ final class EmbeddedEnds {
   private @Nullable SharedBrokerTunnel broker;
   private boolean hasQuit;
 
-  EmbeddedEnds(EmbeddedChannel channel) {
+  EmbeddedEnds(EmbeddedChannel channel, TunnelVersion version) {
     this.channel = channel;
     this.loop = new ChannelLoop(channel.eventLoop());
     this.link =
-        new SecuredLink(new ChannelSocket(channel, channel.eventLoop()), () -> "relay", 1L << 60);
+        new SecuredLink(
+            new ChannelSocket(channel, channel.eventLoop()), () -> "relay", version, 1L << 60);
   }
 
   private static Events newEvents() {
@@ -70,7 +72,8 @@ final class EmbeddedEnds {
   }
 
   SharedBridgeTunnel sharedBridge(BiConsumer<BridgeSession, Connection> connect) {
-    BridgeSession served = new BridgeSession(loop, budget, events, Counters.PROTOCOL);
+    BridgeSession served =
+        new BridgeSession(link.version(), loop, budget, events, Counters.PROTOCOL);
     session = served;
     SharedBridgeTunnel.Member member =
         new SharedBridgeTunnel.Member() {
@@ -100,7 +103,7 @@ final class EmbeddedEnds {
 
   /// @param callers begin when the bridge has sent its HELLO
   SharedBrokerTunnel sharedBroker(List<LocalSocket> callers) {
-    BrokerSession own = new BrokerSession(loop, budget, events, Counters.PROTOCOL);
+    BrokerSession own = new BrokerSession(link.version(), loop, budget, events, Counters.PROTOCOL);
     session = own;
     SharedBrokerTunnel.Owner owner =
         new SharedBrokerTunnel.Owner() {

@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import org.beaconrelay.endpoint.RawPeer;
 import org.beaconrelay.endpoint.RawTunnel;
 import org.beaconrelay.endpoint.RecordingObserver;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.DuplexEmbeddedChannel;
 import org.beaconrelay.endpoint.net.LocalSocketHandler;
 import org.beaconrelay.endpoint.session.LocalSocket;
@@ -22,13 +23,16 @@ import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
 import org.beaconrelay.endpoint.tunnel.v2.SharedBridgeTunnel;
 import org.jspecify.annotations.Nullable;
 
-/// Whatever a peer sends, a tunnel of either version and role ignores it or ends with a message. It
+/// Whatever a peer sends, a tunnel of any version and role ignores it or ends with a message. It
 /// throws nothing else, and releases all memory.
 ///
 /// The first byte of the input selects the tunnel, and the second the size of the reads.
 public final class FramesFuzz {
   /// Longer than any frame. No type is 0, so these bytes end every tunnel.
   private static final int ZEROS = FrameHeader.MAX_DATA_BYTES + 100;
+
+  /// This bit of the first byte makes a shared tunnel speak `beacon-tunnel/3`.
+  private static final int THIRD_VERSION = 4;
 
   enum End {
     SINGLE_BRIDGE,
@@ -38,15 +42,18 @@ public final class FramesFuzz {
   }
 
   private final EmbeddedChannel link = new EmbeddedChannel();
-  private final EmbeddedEnds shared = new EmbeddedEnds(link);
+  private final EmbeddedEnds shared;
   private final List<EmbeddedChannel> applications = new ArrayList<>();
 
-  private FramesFuzz() {}
+  private FramesFuzz(TunnelVersion version) {
+    this.shared = new EmbeddedEnds(link, version);
+  }
 
   public static void fuzzerTestOneInput(byte[] input) {
     if (input.length >= 2) {
       End end = End.values()[input[0] & 3];
-      new FramesFuzz().run(end, 1 + (input[1] & 0xFF), Arrays.copyOfRange(input, 2, input.length));
+      new FramesFuzz((input[0] & THIRD_VERSION) == 0 ? TunnelVersion.V2 : TunnelVersion.V3)
+          .run(end, 1 + (input[1] & 0xFF), Arrays.copyOfRange(input, 2, input.length));
     }
   }
 
@@ -184,7 +191,22 @@ public final class FramesFuzz {
             RawPeer.frame(RawPeer.HELLO, 0, new byte[RawPeer.ID_LENGTH], (byte) 0),
             RawPeer.frame(RawPeer.OPENED, 1, 1, 0L, 1L << 16),
             RawPeer.frame(RawPeer.DATA, 1, 0, 0, 7),
-            RawPeer.frame(RawPeer.END, 1, 4, 0)));
+            RawPeer.frame(RawPeer.END, 1, 4, 0)),
+        RawPeer.join(
+            new byte[] {(byte) (End.SHARED_BRIDGE.ordinal() | THIRD_VERSION), -1},
+            RawPeer.frame(RawPeer.HELLO, 0),
+            RawPeer.open(1, RawPeer.FIRST_LIMIT),
+            RawPeer.frame(RawPeer.PONG, RawPeer.MARK),
+            RawPeer.frame(RawPeer.DATA, 1, 0, 0, 7),
+            RawPeer.frame(RawPeer.REWIND, 1, 0L, 0L),
+            RawPeer.frame(RawPeer.ABORTING, 1, 0)),
+        RawPeer.join(
+            new byte[] {(byte) (End.SHARED_BROKER.ordinal() | THIRD_VERSION), -1},
+            RawPeer.frame(RawPeer.HELLO, 0, new byte[RawPeer.ID_LENGTH], (byte) 0),
+            RawPeer.frame(RawPeer.OPENED, 1, 1, 0L, 1L << 16),
+            RawPeer.frame(RawPeer.PING, RawPeer.MARK),
+            RawPeer.frame(RawPeer.REWIND, 1, 0L, 0L),
+            RawPeer.frame(RawPeer.NOTICE, 9)));
   }
 
   private static byte[] input(End end, byte[]... frames) {

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.DuplexEmbeddedChannel;
 import org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel;
 import org.beaconrelay.endpoint.tunnel.v2.SharedBridgeTunnel;
@@ -59,7 +60,7 @@ final class TunnelDocTest {
     DuplexEmbeddedChannel service = new DuplexEmbeddedChannel();
     EmbeddedChannel link = new EmbeddedChannel();
     SharedBridgeTunnel tunnel =
-        new EmbeddedEnds(link)
+        new EmbeddedEnds(link, TunnelVersion.V2)
             .sharedBridge(
                 (session, connection) ->
                     session.connect(connection, EmbeddedEnds.localSocket(service)));

@@ -53,7 +53,7 @@ public final class BridgePlan {
   private long renewalMs = Alarm.NEVER;
 
   /// See [#stepAside].
-  private long asideUntilMs = Long.MIN_VALUE / 2;
+  private long asideUntilMs = Alarm.LONG_AGO;
 
   /// @param loops all event loops of the bridge
   /// @param offer all its services

@@ -101,6 +101,7 @@ final class Sessions {
 
   private boolean mayContinue(Guest guest, Guest owner) {
     return guest.authority == owner.authority
+        && guest.link.version() == owner.link.version()
         && (!plan.limits.revokes()
             || guest.credentials.subject().equals(owner.credentials.subject()));
   }
@@ -112,7 +113,8 @@ final class Sessions {
     ServedSession served =
         new ServedSession(
             loop,
-            new BridgeSession(loop, quota.budget, plan.events, plan.limits.counters()),
+            new BridgeSession(
+                guest.link.version(), loop, quota.budget, plan.events, plan.limits.counters()),
             state -> plan.post(() -> onState(id, state, loop, quota)));
     Row row = new Row(id, served, guest);
     rows.put(id, row);

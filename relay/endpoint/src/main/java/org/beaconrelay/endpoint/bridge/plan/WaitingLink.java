@@ -75,7 +75,7 @@ public final class WaitingLink {
     plan.post(() -> pool.onHandshakeFailed(this, why));
   }
 
-  /// The handshake has selected `beacon-tunnel/2`. Call it on the loop of the link.
+  /// The handshake has selected a shared tunnel. Call it on the loop of the link.
   ///
   /// @return the tunnel, which must get the events of the socket
   public SharedTunnel onSharedTunnel(SecuredLink link, Credentials broker) {

@@ -103,7 +103,7 @@ public final class Dial {
     dials.post(() -> dials.onSuccess(this, tunnel));
   }
 
-  /// The handshake has selected `beacon-tunnel/2`. Call it on [#loop], and report nothing more.
+  /// The handshake has selected a shared tunnel. Call it on [#loop], and report nothing more.
   ///
   /// @param onAccepted runs when the bridge has accepted the broker
   /// @return the tunnel, which must get the events of the socket

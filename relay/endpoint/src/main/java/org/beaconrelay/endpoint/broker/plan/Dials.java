@@ -59,7 +59,7 @@ final class Dials {
   private final Set<Dial> running = new LinkedHashSet<>();
 
   /// When the last lookup ended or, while a lookup runs, when it began.
-  private long lookupMs = Long.MIN_VALUE / 2;
+  private long lookupMs = Alarm.LONG_AGO;
 
   private boolean isLookingUp;
 
@@ -192,7 +192,7 @@ final class Dials {
         .toList()
         .forEach(this::cancel);
     if (!isLookingUp) {
-      lookupMs = Long.MIN_VALUE / 2;
+      lookupMs = Alarm.LONG_AGO;
     }
   }
 

@@ -19,6 +19,7 @@ import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.Route;
 import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.session.BrokerSession;
 import org.beaconrelay.endpoint.session.Counters;
 import org.beaconrelay.endpoint.session.PeerBudget;
@@ -194,6 +195,7 @@ final class LoopSessions {
     final SharedBrokerTunnel tunnel;
     final List<SessionRow> wanted = wanted();
     private final Dial dial;
+    private final TunnelVersion version;
     private final Consumer<ServiceOffer> onAccepted;
 
     /// Null until the bridge's HELLO.
@@ -206,6 +208,7 @@ final class LoopSessions {
 
     TunnelRow(Dial dial, SecuredLink link, Consumer<ServiceOffer> onAccepted) {
       this.dial = dial;
+      this.version = link.version();
       this.onAccepted = onAccepted;
       this.tunnel = new SharedBrokerTunnel(link, events, counters, this);
       wanted.forEach(row -> row.greetings++);
@@ -215,11 +218,13 @@ final class LoopSessions {
     public void onHello(SessionId id, boolean continues, ServiceOffer offer)
         throws ProtocolException {
       SessionRow row = sessions.get(id);
-      if (continues ? !wanted.contains(row) : row != null) {
+      if (row == null
+          ? continues
+          : !continues || !wanted.contains(row) || row.session.version() != version) {
         throw new ProtocolException("the bridge named a wrong session in its HELLO");
       }
       if (row == null) {
-        row = new SessionRow(id, new BrokerSession(loop, budget, events, counters), loop);
+        row = new SessionRow(id, new BrokerSession(version, loop, budget, events, counters), loop);
         sessions.put(id, row);
       } else if (row.state == SessionRow.State.ENDED) {
         tunnel.close();

@@ -21,12 +21,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** confined to one.
 public final class Routes {
-  private static final long LONG_AGO_MS = Long.MIN_VALUE / 2;
 
   private final class Row {
     final Backoff backoff = new Backoff(random);
-    long pausedUntilMs = LONG_AGO_MS;
-    long lostMs = LONG_AGO_MS;
+    long pausedUntilMs = Alarm.LONG_AGO;
+    long lostMs = Alarm.LONG_AGO;
   }
 
   private final RandomGenerator random;

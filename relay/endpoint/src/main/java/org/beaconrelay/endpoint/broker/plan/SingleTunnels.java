@@ -62,7 +62,7 @@ final class SingleTunnels {
 
   /// Retires the tunnels that are not needed, and checks the others.
   ///
-  /// @param areWanted false if the bridge now speaks `beacon-tunnel/2`
+  /// @param areWanted false if the bridge now shares tunnels
   void check(boolean areWanted) {
     int wanted = areWanted ? busiest.highest() + limits.ready() : 0;
     while (open.size() > wanted && !idle.isEmpty()) {

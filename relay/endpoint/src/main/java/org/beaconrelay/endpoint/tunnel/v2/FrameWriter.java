@@ -117,6 +117,22 @@ final class FrameWriter implements TunnelOutput {
   }
 
   @Override
+  public void rewind(int number, long received, long limit) {
+    write(unread.newFrame(SharedFrame.REWIND, 16, number).writeLong(received).writeLong(limit));
+  }
+
+  @Override
+  public void aborting(int number, long received) {
+    write(unread.newFrame(SharedFrame.ABORTING, 4, number).writeInt((int) received));
+  }
+
+  @Override
+  public void mark() {
+    send(SharedFrame.PING, SharedFrame.MARK);
+    flush();
+  }
+
+  @Override
   public void arrived(long totalBytes) {
     write(unread.newFrame(SharedFrame.ARRIVED, 8, 0).writeLong(totalBytes));
   }

@@ -147,6 +147,7 @@ public final class SharedBridgeTunnel extends SharedTunnel implements AcceptedTu
     among.add(this);
     to.add(inSession);
     writer.bridgeHello(id, continues);
+    measureRoundTrip();
     sendStopIfDue(); // in the same TLS record, so that the broker begins nothing in between
   }
 

@@ -68,6 +68,7 @@ public final class SharedBrokerTunnel extends SharedTunnel {
     session = to;
     activate(to, among);
     among.add(this);
+    measureRoundTrip(); // first, while no data is in front of it
     to.add(inSession);
   }
 

@@ -1,6 +1,9 @@
 package org.beaconrelay.endpoint.tunnel.v2;
 
-/// The messages of a shared tunnel, `beacon-tunnel/2`. Each has a [FrameHeader].
+import java.util.Arrays;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
+
+/// The messages of a shared tunnel. Each has a [FrameHeader].
 enum SharedFrame {
   /// The first frame of each end. The broker names the sessions that it wants to continue, the
   /// bridge the one that the tunnel belongs to.
@@ -23,7 +26,7 @@ enum SharedFrame {
   REFUSED,
   /// How much of a connection was received, and how far the peer may send.
   CONFIRM,
-  /// How many bytes of DATA have come through this tunnel, so that not too many are on the way.
+  /// How many bytes of DATA have come through this tunnel. Only in `beacon-tunnel/2`.
   ARRIVED,
   /// Asks for a PONG.
   PING,
@@ -37,9 +40,23 @@ enum SharedFrame {
   /// The sender ends the session with all its connections.
   QUIT,
   /// Bridge to broker: the bridge does not serve this broker.
-  DENIED;
+  DENIED,
+  /// The sender has dropped data of a connection, and needs it again.
+  REWIND,
+  /// A RESET or REFUSED waits behind data that the limit holds back.
+  ABORTING,
+  /// For later additions. The number is its kind, and kinds that are not known are ignored.
+  NOTICE;
+
+  /// The number of a PING that is a mark: see [PathLimit].
+  static final int MARK = 2;
 
   /// Offset and confirmed offset, each 32 bits, in front of the bytes of DATA, and in END, RESET
   /// and REFUSED.
   static final int OFFSETS_LENGTH = 8;
+
+  /// The frames that a version knows.
+  static SharedFrame[] of(TunnelVersion version) {
+    return version == TunnelVersion.V2 ? Arrays.copyOf(values(), REWIND.ordinal()) : values();
+  }
 }

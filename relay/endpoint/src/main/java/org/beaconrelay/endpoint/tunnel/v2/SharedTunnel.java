@@ -11,9 +11,13 @@ import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.Route;
 import org.beaconrelay.endpoint.machine.Socket;
 import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.session.Connection;
 import org.beaconrelay.endpoint.session.Counters;
 import org.beaconrelay.endpoint.session.EndKind;
+import org.beaconrelay.endpoint.session.FixedLimit;
+import org.beaconrelay.endpoint.session.InFlightLimit;
+import org.beaconrelay.endpoint.session.PathLimit;
 import org.beaconrelay.endpoint.session.ProtocolException;
 import org.beaconrelay.endpoint.session.Session;
 import org.beaconrelay.endpoint.session.SessionTunnel;
@@ -55,6 +59,7 @@ public abstract class SharedTunnel {
   final FrameWriter writer;
   final SessionTunnel inSession;
   final PathProbe path;
+  private final InFlightLimit inFlight;
   private final FrameReader<SharedFrame> reader;
   private final Events events;
   private final long retireWallMs;
@@ -75,11 +80,18 @@ public abstract class SharedTunnel {
     this.events = events;
     this.unread = new UnreadFrames(socket);
     this.writer = new FrameWriter(this, socket, unread);
-    this.inSession = new SessionTunnel(writer, link::isCertified, this::close);
+    this.inFlight =
+        link.version() == TunnelVersion.V2
+            ? new FixedLimit(writer)
+            : new PathLimit(writer, socket.loop()::nowMs);
+    this.inSession = new SessionTunnel(writer, inFlight, link::isCertified, this::close);
     this.path = new PathProbe(socket.loop().nowMs());
     this.reader =
         new FrameReader<>(
-            SharedFrame.values(), SharedFrame.DATA, SharedFrame.OFFSETS_LENGTH, new Frames());
+            SharedFrame.of(link.version()),
+            SharedFrame.DATA,
+            SharedFrame.OFFSETS_LENGTH,
+            new Frames());
     this.carriedBytesLeft = counters.maxTunnelBytes();
     long validMs = link.expiresWallMs() - socket.loop().wallMs();
     this.retireWallMs = link.expiresWallMs() - Math.min(Timeouts.EXPIRY_MARGIN_MS, validMs / 2);
@@ -93,6 +105,18 @@ public abstract class SharedTunnel {
 
   public final Route route() {
     return link.route();
+  }
+
+  /// The latest round trip; -1 if none was measured. Any thread.
+  public final long roundTripMs() {
+    return inFlight instanceof PathLimit limit ? limit.roundTripMs() : -1;
+  }
+
+  /// Sends a mark, if the protocol has them and none is unanswered.
+  ///
+  /// @return whether a mark was sent
+  final boolean measureRoundTrip() {
+    return inFlight instanceof PathLimit limit && limit.probe();
   }
 
   /// Why the tunnel has ended, if there was a problem. Any thread.
@@ -177,8 +201,10 @@ public abstract class SharedTunnel {
       mostConnections = Math.max(mostConnections, inSession.size());
       unread.checkRead(mostConnections * UNREAD_BYTES_PER_CONNECTION);
       switch (type) {
-        case PING -> writer.send(SharedFrame.PONG, number);
-        case HELLO, SERVICES, DENIED, PONG -> onOther(type, number, in);
+        case PING -> onPing(number);
+        case PONG -> onPong(number, in);
+        case NOTICE -> {}
+        case HELLO, SERVICES, DENIED -> onOther(type, number, in);
         default -> {
           if (session == null) {
             throw new ProtocolException("the peer sent %s before its HELLO".formatted(type));
@@ -186,6 +212,30 @@ public abstract class SharedTunnel {
           onSessionFrame(session, type, number, in);
         }
       }
+    }
+
+    private void onPing(int number) {
+      if (number == SharedFrame.MARK && session != null) {
+        session.confirmAll();
+      }
+      writer.send(SharedFrame.PONG, number);
+    }
+
+    private void onPong(int number, ByteBuf in) throws IOException {
+      if (number == SharedFrame.MARK && inFlight instanceof PathLimit limit) {
+        limit.onAnswer();
+        inSession.pump();
+      } else {
+        onOther(SharedFrame.PONG, number, in);
+      }
+    }
+
+    private void onArrived(long totalBytes) throws ProtocolException {
+      if (!(inFlight instanceof FixedLimit limit)) {
+        throw new ProtocolException("the peer sent ARRIVED, which this version does not have");
+      }
+      limit.onArrived(totalBytes);
+      inSession.pump();
     }
 
     private void onSessionFrame(Session of, SharedFrame type, int number, ByteBuf in)
@@ -198,7 +248,9 @@ public abstract class SharedTunnel {
         case END -> receiveEnd(number, in, EndKind.END);
         case RESET -> receiveEnd(number, in, EndKind.RESET);
         case CONFIRM -> of.receiveConfirm(inSession, number, in.readLong(), in.readLong());
-        case ARRIVED -> inSession.onArrived(in.readLong());
+        case REWIND -> of.receiveRewind(inSession, number, in.readLong(), in.readLong());
+        case ABORTING -> of.receiveAborting(inSession, number, in.readInt());
+        case ARRIVED -> onArrived(in.readLong());
         case CLOSE -> beginRetiring(number == RELAY_STOPS);
         default -> onOther(type, number, in);
       }
@@ -206,7 +258,9 @@ public abstract class SharedTunnel {
 
     @Override
     public void onData(ByteBuf part) throws IOException {
-      inSession.countReceived(part.readableBytes());
+      if (inFlight instanceof FixedLimit limit) {
+        limit.onReceived(part.readableBytes(), inSession.hasOneConnection());
+      }
       if (receiving == null) {
         part.release();
       } else {
@@ -282,7 +336,9 @@ public abstract class SharedTunnel {
               "the path is dead: no answer for %d s".formatted(Timeouts.DEAD_PATH_MS / 1_000)));
     } else {
       path.onPinged(nowMs);
-      writer.send(SharedFrame.PING, 0);
+      if (!measureRoundTrip()) {
+        writer.send(SharedFrame.PING, 0);
+      }
       flush();
     }
   }

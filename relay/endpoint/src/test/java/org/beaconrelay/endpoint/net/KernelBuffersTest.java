@@ -1,0 +1,41 @@
+package org.beaconrelay.endpoint.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.unix.IntegerUnixChannelOption;
+import org.junit.jupiter.api.Test;
+
+final class KernelBuffersTest {
+  private static final ChannelOption<Integer> SO_BUF_LOCK =
+      new IntegerUnixChannelOption("SO_BUF_LOCK", 1, 72);
+
+  @Test
+  void oneOfManySocketsHasSmallBuffersUntilItsDataMoves() {
+    EventLoopGroup loops = EndpointLoops.start("test");
+    try {
+      for (int i = 0; i < 128; i++) {
+        var _ = new KernelBuffers(newSocket(loops));
+      }
+      EpollSocketChannel socket = newSocket(loops);
+      KernelBuffers buffers = new KernelBuffers(socket);
+      buffers.onRead(500_000);
+      assertThat(socket.config().getTcpNotSentLowAt()).isEqualTo(4_096);
+      assertThat(socket.config().getReceiveBufferSize()).isEqualTo(40_960);
+      assertThat(socket.config().getOption(SO_BUF_LOCK)).isNotZero();
+
+      buffers.onRead(600_000);
+      assertThat(socket.config().getOption(SO_BUF_LOCK)).isZero();
+    } finally {
+      EndpointLoops.stop(loops);
+    }
+  }
+
+  private static EpollSocketChannel newSocket(EventLoopGroup loops) {
+    EpollSocketChannel socket = new EpollSocketChannel();
+    loops.register(socket).syncUninterruptibly();
+    return socket;
+  }
+}
