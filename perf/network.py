@@ -11,12 +11,16 @@ import multiprocessing
 import os
 import random
 import select
+import socket
 import struct
 import subprocess
 import time
+from collections.abc import Callable
 
 NEAR = "192.0.2.1"
 FAR = "192.0.2.2"
+# A packet to this address crosses the path, and comes back to NEAR: the way through a relay, without the relay.
+MIRROR = "192.0.2.3"
 # Larger than on the internet, because Python carries about 5,000 packets a second.
 MTU = 9000
 # A router drops packets that would wait longer.
@@ -38,6 +42,7 @@ def enter_new_namespace(address: str, peer: str) -> int:
     device = os.open("/dev/net/tun", os.O_RDWR | os.O_NONBLOCK)
     fcntl.ioctl(device, TUNSETIFF, struct.pack("16sH22x", b"path", IFF_TUN_WITHOUT_HEADER))
     commands = f"link set lo up\naddress add {address} peer {peer} dev path\nlink set path mtu {MTU} up\n"
+    commands += f"link set path txqueuelen 10000\nroute add {MIRROR} dev path\n"
     subprocess.run(["ip", "-batch", "-"], input=commands, text=True, check=True)
     return device
 
@@ -64,32 +69,41 @@ class Network:
 
 
 class Direction:
-    """The packets on their way from one device to the other."""
+    """The packets on their way from one side to the other."""
 
-    def __init__(self, source: int, sink: int) -> None:
-        self.source = source
-        self.sink = sink
+    def __init__(self, conditions: Conditions, chance: random.Random, arrive: Callable[[bytes], object]) -> None:
+        self.conditions = conditions
+        self.chance = chance
+        self.arrive = arrive
         self.packets: collections.deque[tuple[float, bytes]] = collections.deque()
         self.busy_until_s = 0.0
 
-    def take(self, conditions: Conditions, chance: random.Random) -> None:
-        packet = os.read(self.source, MTU)
+    def send(self, packet: bytes) -> None:
         now_s = time.monotonic()
-        if chance.random() >= conditions.loss and self.busy_until_s - now_s <= MAX_QUEUE_S:
-            self.busy_until_s = max(self.busy_until_s, now_s) + len(packet) / conditions.bytes_per_s
-            self.packets.append((self.busy_until_s + conditions.delay_s, packet))
+        if self.chance.random() >= self.conditions.loss and self.busy_until_s - now_s <= MAX_QUEUE_S:
+            self.busy_until_s = max(self.busy_until_s, now_s) + len(packet) / self.conditions.bytes_per_s
+            self.packets.append((self.busy_until_s + self.conditions.delay_s, packet))
 
     def deliver(self) -> float:
         """Returns the time until the next packet is due."""
         while self.packets and self.packets[0][0] <= time.monotonic():
-            os.write(self.sink, self.packets.popleft()[1])
+            self.arrive(self.packets.popleft()[1])
         return max(0, self.packets[0][0] - time.monotonic()) if self.packets else 1
 
 
 def carry(near: int, far: int, conditions: Conditions, seed: int) -> None:
+    mirror = socket.inet_aton(MIRROR)
+
+    def arrive_far(packet: bytes) -> None:
+        if packet[16:20] == mirror:  # swapping the two addresses changes no checksum
+            back.send(packet[:12] + mirror + packet[12:16] + packet[20:])
+        else:
+            os.write(far, packet)
+
     chance = random.Random(seed)
-    directions = {near: Direction(near, far), far: Direction(far, near)}
+    out = Direction(conditions, chance, arrive_far)
+    back = Direction(conditions, chance, lambda packet: os.write(near, packet))
     while True:
-        timeout_s = min(direction.deliver() for direction in directions.values())
-        for device in select.select(list(directions), [], [], timeout_s)[0]:
-            directions[device].take(conditions, chance)
+        timeout_s = min(out.deliver(), back.deliver())
+        for device in select.select([near, far], [], [], timeout_s)[0]:
+            (out if device == near else back).send(os.read(device, MTU))

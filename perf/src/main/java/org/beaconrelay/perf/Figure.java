@@ -1,5 +1,6 @@
 package org.beaconrelay.perf;
 
+import java.util.EnumSet;
 import java.util.Locale;
 
 /// What a run measures.
@@ -27,6 +28,15 @@ public enum Figure {
   /// Latencies divided by the round trip of the network between the ends of a chain.
   FIRST_BYTE("first byte p50, round trips", "%.1f"),
   FIRST_BYTE_MAX("first byte max, round trips", "%.1f"),
+  /// From the connect until the last byte of the answer.
+  DOWNLOAD_SMALL("download 200 KiB, ms", "%.1f"),
+  DOWNLOAD_MEDIUM("download 2 MiB, ms", "%.1f"),
+  DOWNLOAD_LARGE("download 50 MiB, ms", "%.0f"),
+  UPLOAD_SMALL("upload 200 KiB, ms", "%.1f"),
+  UPLOAD_MEDIUM("upload 2 MiB, ms", "%.1f"),
+  UPLOAD_LARGE("upload 50 MiB, ms", "%.0f"),
+  REQUEST("small request, median, ms", "%.0f"),
+  REQUEST_MAX("small request, max, ms", "%.0f"),
   LINKS("opened", "%.0f"),
   PROCESS_MEMORY_EACH("process each, bytes", "%.0f"),
   KERNEL_MEMORY_EACH("kernel each, bytes", "%.0f"),
@@ -64,7 +74,12 @@ public enum Figure {
     return switch (this) {
       case GIB_PER_SECOND, CPU_PER_GIB, PER_SECOND, CPU_EACH, P50, P99 -> true;
       case FIRST_BYTE, FIRST_BYTE_MAX, BRIDGE_MEMORY, BROKER_MEMORY -> true;
-      default -> false;
+      default -> isTransferTime();
     };
+  }
+
+  /// Whether it depends on the path and not on the generator, so that `direct` is a contender too.
+  boolean isTransferTime() {
+    return EnumSet.range(DOWNLOAD_SMALL, REQUEST_MAX).contains(this);
   }
 }

@@ -35,8 +35,11 @@ record RunTables(String scenario, List<MeasuredRun> runs, List<String> targets) 
   }
 
   private String ratios() {
-    List<String> relays =
-        targets.stream().filter(target -> !target.equals(MeasuredRun.DIRECT)).toList();
+    List<String> relays = new ArrayList<>(targets);
+    if (relays.remove(MeasuredRun.DIRECT)
+        && runs.getFirst().figures().keySet().stream().anyMatch(Figure::isTransferTime)) {
+      relays.add(MeasuredRun.DIRECT);
+    }
     if (relays.size() < 2) {
       return "";
     }

@@ -3,8 +3,10 @@ package org.beaconrelay.perf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.beaconrelay.perf.compare.CompareCommand;
 import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -42,6 +44,36 @@ final class PythonToolsIT {
   void aMinuteOfFaultsDamagesNothing() throws Exception {
     assertThat(rows("./soak", "--minutes=1", "--lifetime=80s"))
         .anyMatch(row -> row.matches("\\| transfers whole +\\| [1-9].*"));
+  }
+
+  @Test
+  @Needs("ss")
+  void readersThatStandStillGoOnLater() throws Exception {
+    assertThat(rows("./standstill", "--connections=300", "--seconds=2"))
+        .contains("failed connections: 0");
+  }
+
+  @Test
+  @Needs(
+      value = {"ip", "nsenter", "haproxy"},
+      root = true)
+  void comparesOnAPath() throws Exception {
+    // Not through ./compare, which would build the modules again while other tests use them.
+    assertThat(
+            rows(
+                "./on-path",
+                "20,10,0",
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp",
+                System.getProperty("java.class.path"),
+                CompareCommand.class.getName(),
+                "--path=20,10,0",
+                "--scenario=busy-line",
+                "--contender=chain-haproxy,direct",
+                "--rounds=1",
+                "--set=warmup=0s",
+                "--set=duration=1s"))
+        .anyMatch(row -> row.matches("\\| small request, median, ms( +\\| \\d+){2} +\\|"));
   }
 
   @Test

@@ -1,6 +1,7 @@
 package org.beaconrelay.perf.compare;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,8 +46,8 @@ public final class CompareCommand extends ToolCommand {
       paramLabel = "NAME",
       defaultValue = "direct,beacon,haproxy,nginx,go",
       description =
-          "Scripts of perf/peers; direct is sockets without a relay. The first"
-              + " relay is compared with the others. Default: ${DEFAULT-VALUE}")
+          "Scripts of perf/peers, each with any arguments after =; direct is sockets without a"
+              + " relay. The first relay is compared with the others. Default: ${DEFAULT-VALUE}")
   private List<String> contenders;
 
   @Option(
@@ -61,6 +62,14 @@ public final class CompareCommand extends ToolCommand {
       paramLabel = "KEY=VALUE",
       description = "Replaces a value of all scenarios. Repeatable.")
   private @Nullable Map<String, String> changes;
+
+  /// perf/compare has built the path before this program starts.
+  @Option(
+      names = "--path",
+      paramLabel = "MS,MBIT,PERCENT",
+      description =
+          "Puts the ends of chains on a path with this round trip, bandwidth and loss. Needs root.")
+  private @Nullable String path;
 
   @Option(names = "--out", paramLabel = "FILE", description = "Writes all figures as JSON.")
   private @Nullable Path out;
@@ -80,10 +89,15 @@ public final class CompareCommand extends ToolCommand {
       if (!name.equals(MeasuredRun.DIRECT) && !Files.isExecutable(script(name))) {
         throw new IllegalArgumentException("--contender %s: no %s".formatted(name, script(name)));
       }
+      if (path != null && !name.equals(MeasuredRun.DIRECT) && !name.contains("chain-")) {
+        throw new IllegalArgumentException(
+            "--contender %s: --path needs chains, such as chain-beacon".formatted(name));
+      }
     }
     Map<String, String> facts =
         MeasuredRuns.facts("perf/compare --rounds %d --set %s".formatted(rounds, changes));
     facts.put("cores", CORE.isEmpty() ? "shared with the generator" : "one, without the generator");
+    facts.put("path", path == null ? "loopback" : path + " (round trip in ms, Mbit/s, loss in %)");
     List<MeasuredRun> runs = new ArrayList<>();
     for (Scenario scenario : all) {
       for (int round = 1; round <= rounds; round++) {
@@ -103,13 +117,21 @@ public final class CompareCommand extends ToolCommand {
   }
 
   private static Path script(String name) {
-    return PERF.resolve("peers", name);
+    return PERF.resolve("peers").resolve(Contender.words(name).getFirst());
   }
 
-  private static Map<Figure, Double> measure(Scenario scenario, String name)
+  private PairSource direct() throws IOException {
+    return path == null
+        ? ForwardedPairs.direct()
+        : ForwardedPairs.direct(
+            InetAddress.ofLiteral(System.getenv("END_HOST")),
+            InetAddress.ofLiteral(System.getenv("MIRROR_HOST")));
+  }
+
+  private Map<Figure, Double> measure(Scenario scenario, String name)
       throws IOException, InterruptedException {
     if (name.equals(MeasuredRun.DIRECT)) {
-      try (PairSource direct = ForwardedPairs.direct()) {
+      try (PairSource direct = direct()) {
         return new LoadRunner(scenario, direct, null).run();
       }
     }

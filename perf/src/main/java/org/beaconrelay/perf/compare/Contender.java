@@ -43,7 +43,7 @@ public record Contender(
   public static Contender start(
       Path scripts, String name, List<String> launcher, Duration roundTrip)
       throws IOException, InterruptedException {
-    Path script = scripts.resolve(name).toAbsolutePath();
+    Path script = scripts.resolve(words(name).getFirst()).toAbsolutePath();
     Path folder = Files.createTempDirectory("beacon-perf-");
     InetSocketAddress address = freeAddress();
     ForwardedPairs forwarded = ForwardedPairs.through(address);
@@ -57,6 +57,7 @@ public record Contender(
         };
     List<String> command = new ArrayList<>(launcher);
     command.add(script.toString());
+    command.addAll(words(name).stream().skip(1).toList());
     ProcessBuilder builder =
         new ProcessBuilder(command)
             .directory(folder.toFile())
@@ -86,6 +87,11 @@ public record Contender(
       contender.close();
       throw e;
     }
+  }
+
+  /// The script of a contender, and its arguments.
+  static List<String> words(String name) {
+    return List.of(name.split("=", -1));
   }
 
   /// Never the same one twice, and below the ports that Linux gives to other sockets meanwhile

@@ -39,6 +39,8 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
     return switch (scenario.load()) {
       case WAITING -> idleLinks(source::openWaiting);
       case IDLE -> idleLinks(this::openIdlePair);
+      case TRANSFERS -> Transfers.oneAtATime(source, scenario);
+      case BUSY -> Transfers.besideOthers(source, scenario);
       case ACCOUNTING ->
           Accounting.check(
               source,

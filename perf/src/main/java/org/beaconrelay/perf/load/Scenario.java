@@ -25,6 +25,8 @@ public record Scenario(String name, Kind load, Map<String, String> settings) {
     BULK("pairs directions warmup duration"),
     MIXED("pairs messages size pairings mbit warmup duration"),
     REQUESTS("callers connections interval size round-trip warmup duration"),
+    TRANSFERS("idle interval"),
+    BUSY("transfers direction interval warmup duration"),
     ACCOUNTING("pairs callers log admin"),
     WAITING("links"),
     IDLE("links");

@@ -20,18 +20,23 @@ public record ForwardedPairs(ServerSocketChannel bridges, InetSocketAddress rela
 
   /// Pairs through a relay that will forward to [#bridgePort].
   public static ForwardedPairs through(InetSocketAddress relay) throws IOException {
-    return new ForwardedPairs(listen(), relay);
+    return new ForwardedPairs(listen(InetAddress.getLoopbackAddress()), relay);
   }
 
   /// Pairs without a relay: the broker dials the bridge.
   public static ForwardedPairs direct() throws IOException {
-    ServerSocketChannel bridges = listen();
-    return new ForwardedPairs(bridges, (InetSocketAddress) bridges.getLocalAddress());
+    return direct(InetAddress.getLoopbackAddress(), InetAddress.getLoopbackAddress());
   }
 
-  private static ServerSocketChannel listen() throws IOException {
-    return ServerSocketChannel.open()
-        .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+  /// The same through an address that leads back to this host.
+  public static ForwardedPairs direct(InetAddress own, InetAddress dialled) throws IOException {
+    ServerSocketChannel bridges = listen(own);
+    return new ForwardedPairs(
+        bridges, new InetSocketAddress(dialled, bridges.socket().getLocalPort()));
+  }
+
+  private static ServerSocketChannel listen(InetAddress address) throws IOException {
+    return ServerSocketChannel.open().bind(new InetSocketAddress(address, 0));
   }
 
   /// The port of the bridges, which the relay must forward to.

@@ -116,7 +116,7 @@ record PlanText(CapacityPlan plan, @Nullable Latency latency, int needed) {
       case PAIRING -> "pairings per second";
       case MESSAGES -> "messages per second";
       case BULK -> "Gbit/s";
-      case MIXED, REQUESTS, ACCOUNTING ->
+      case MIXED, REQUESTS, TRANSFERS, BUSY, ACCOUNTING ->
           throw new IllegalArgumentException("not planned: " + kind);
     };
   }

@@ -48,7 +48,7 @@ final class CompareIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"chain-beacon", "chain-stunnel", "chain-ssh"})
+  @ValueSource(strings = {"chain-beacon", "chain-haproxy", "chain-stunnel", "chain-ssh"})
   @Needs({"haproxy", "stunnel", "sshd"})
   void runsTheSameLoadThroughEachChain(String name) throws Exception {
     try (Contender chain = Contender.start(PEERS, name, List.of(), Duration.ZERO)) {
@@ -57,6 +57,16 @@ final class CompareIT {
       }
       assertThat(run(chain, "open-connections", Map.of("links", "10")))
           .containsKeys(Figure.BRIDGE_MEMORY, Figure.BROKER_MEMORY);
+    }
+  }
+
+  @Test
+  void measuresTransfersBesideIdleConnections() throws Exception {
+    Scenario scenario =
+        Scenario.read(
+            Path.of("scenarios", "transfers.properties"), Map.of("idle", "100", "interval", "0s"));
+    try (Contender chain = Contender.start(PEERS, "chain-beacon", List.of(), Duration.ZERO)) {
+      assertThat(new LoadRunner(scenario, chain.pairs(), chain.process()).run()).hasSize(6);
     }
   }
 
