@@ -50,8 +50,15 @@ final class FalseBridgeIT {
     /// @return the bytes received from the broker
     String with(Socket broker) throws IOException, GeneralSecurityException {
       switch (this) {
-        case CLOSES -> TestSockets.close(broker);
-        case RESETS -> TestSockets.reset(broker);
+        case CLOSES -> {
+          broker.shutdownOutput(); // a close would send a reset if the ClientHello is unread
+          return new String(broker.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
+        }
+        case RESETS -> {
+          int _ =
+              broker.getInputStream().read(); // before its handshake, a broker sees only the end
+          TestSockets.reset(broker);
+        }
         case STAYS_SILENT -> {
           return new String(broker.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
         }

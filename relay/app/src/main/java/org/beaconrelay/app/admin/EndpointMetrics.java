@@ -105,6 +105,10 @@ public final class EndpointMetrics {
               "The budget for that memory: two thirds of --buffer-memory.",
               status -> status.sessions().bufferLimitBytes()),
           counter(
+              "beacon_endpoint_buffer_drops_total",
+              "How often data was dropped for lack of memory. The peer sends it again.",
+              status -> status.sessions().drops()),
+          counter(
               "beacon_endpoint_credit_wait_seconds_total",
               "Time for which connections could not send because their reader was slow or memory"
                   + " was short, added up.",

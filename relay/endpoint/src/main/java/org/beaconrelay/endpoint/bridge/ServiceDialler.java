@@ -28,6 +28,7 @@ import org.beaconrelay.endpoint.net.DescriptorReserve;
 import org.beaconrelay.endpoint.net.ErrorText;
 import org.beaconrelay.endpoint.net.HostNames;
 import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.endpoint.net.KernelBuffers;
 import org.beaconrelay.endpoint.net.LocalSocketHandler;
 import org.beaconrelay.endpoint.net.Resets;
 import org.beaconrelay.endpoint.net.TcpOptions;
@@ -125,6 +126,7 @@ final class ServiceDialler {
                   @Override
                   protected void initChannel(Channel channel) {
                     TcpOptions.apply(channel);
+                    KernelBuffers.limitSegments(channel);
                     LocalSocketHandler.addTo(channel, loop, events);
                   }
                 })

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.beaconrelay.endpoint.net.ErrorText;
+import org.beaconrelay.endpoint.net.KernelBuffers;
 import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.endpoint.status.EndpointObserver;
 import org.jspecify.annotations.Nullable;
@@ -115,6 +116,7 @@ final class CallerListener extends ChannelInboundHandlerAdapter {
   /// By default Netty accepts one caller in each loop iteration. On a busy loop, the others would
   /// stay in the kernel's queue, where they have no deadline.
   private void addTo(Channel listener) {
+    KernelBuffers.limitSegments(listener);
     listener
         .config()
         .setRecvByteBufAllocator(

@@ -43,8 +43,8 @@ public final class Timeouts {
   /// A tunnel remembers the highest bandwidth of its path for one to two such intervals.
   public static final long BANDWIDTH_MS = 1_000;
 
-  /// After this time, a tunnel measures its shortest round trip again if it has reason to doubt it.
-  public static final long ROUND_TRIP_AGE_MS = 10_000;
+  /// A tunnel measures the delay of its empty path at least this often while it sends.
+  public static final long BASE_DELAY_MS = 10_000;
 
   /// A tunnel is replaced this long before a certificate expires. If less than twice this time is
   /// left when the tunnel opens, it is replaced after half of what is left.

@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.epoll.EpollDomainSocketChannel;
+import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.unix.IntegerUnixChannelOption;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -15,7 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// small receive buffer, until it has shown that its data moves.
 ///
 /// **Thread:** the event loop of its channel.
-final class KernelBuffers {
+public final class KernelBuffers {
   /// So many sockets keep the kernel's own receive buffer, which begins at 128 KiB and grows.
   private static final int UNRESTRICTED_SOCKETS = 128;
 
@@ -32,6 +33,16 @@ final class KernelBuffers {
   private static final ChannelOption<Integer> SO_BUF_LOCK =
       new IntegerUnixChannelOption("SO_BUF_LOCK", 1, 72);
 
+  /// Half of the default of `net.ipv4.tcp_rmem`.
+  private static final int USUAL_BUFFER_BYTES = 64 << 10;
+
+  /// IPPROTO_TCP and TCP_MAXSEG of tcp(7).
+  private static final ChannelOption<Integer> TCP_MAXSEG =
+      new IntegerUnixChannelOption("TCP_MAXSEG", 6, 2);
+
+  /// That of jumbo frames, so that only loopback is affected.
+  private static final int MAX_SEGMENT_BYTES = 9_000;
+
   private static final AtomicInteger OPEN = new AtomicInteger();
 
   private final Channel channel;
@@ -41,6 +52,18 @@ final class KernelBuffers {
 
   KernelBuffers(Channel channel) {
     this.channel = channel;
+  }
+
+  /// Call it before a TCP socket connects or accepts. A segment on loopback can be larger than a
+  /// small window, and the sender would then wait 200 ms for each.
+  public static void limitSegments(Channel channel) {
+    if (channel instanceof EpollSocketChannel || channel instanceof EpollServerSocketChannel) {
+      channel.config().setOption(TCP_MAXSEG, MAX_SEGMENT_BYTES);
+    }
+  }
+
+  /// Not earlier, because a small buffer in the handshake would limit the window for good.
+  void onConnected() {
     channel.closeFuture().addListener(_ -> OPEN.decrementAndGet());
     boolean isRestricted = OPEN.incrementAndGet() > UNRESTRICTED_SOCKETS;
     if (channel instanceof EpollSocketChannel tcp) {
@@ -64,6 +87,7 @@ final class KernelBuffers {
   }
 
   private void grow() {
+    channel.config().setOption(ChannelOption.SO_RCVBUF, USUAL_BUFFER_BYTES);
     try {
       channel.config().setOption(SO_BUF_LOCK, 0);
     } catch (ChannelException _) {

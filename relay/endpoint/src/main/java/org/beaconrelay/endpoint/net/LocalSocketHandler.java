@@ -57,6 +57,9 @@ public final class LocalSocketHandler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
+    if (context.channel().isOpen()) { // its connection can have reset it already
+      kernel.onConnected();
+    }
     context.channel().flush();
   }
 

@@ -18,7 +18,7 @@ public final class FixedLimit implements InFlightLimit {
   }
 
   @Override
-  public int turnBytes(boolean isAlone) {
+  public int nextTurnBytes(boolean isAlone) {
     return isAlone || sentBytes - arrivedBytes < MAX_BYTES ? TURN_BYTES : 0;
   }
 

@@ -5,10 +5,10 @@ package org.beaconrelay.endpoint.session;
 ///
 /// **Thread:** the loop of its tunnel.
 public sealed interface InFlightLimit permits FixedLimit, PathLimit {
-  /// How many bytes the next connection may send; 0 if the tunnel has to wait.
+  /// A connection wants to send. Returns how many bytes it may; 0 if the tunnel has to wait.
   ///
   /// @param isAlone whether the tunnel carries only one connection
-  int turnBytes(boolean isAlone);
+  int nextTurnBytes(boolean isAlone);
 
   /// @param needsConfirm whether the connection is short of memory for unconfirmed data
   void onSent(int bytes, boolean needsConfirm);

@@ -297,7 +297,11 @@ public final class LocalSocket {
   void expectReset() {
     if (!expectsReset) {
       expectsReset = true;
-      afterSilence(Timeouts.LAST_DATA_MS, this::outputProgress, () -> true, this::resetBoth);
+      afterSilence(
+          Timeouts.LAST_DATA_MS,
+          this::outputProgress,
+          () -> socket.pendingBytes() > 0,
+          this::resetBoth);
     }
   }
 

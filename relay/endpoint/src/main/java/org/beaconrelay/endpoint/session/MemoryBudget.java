@@ -2,6 +2,7 @@ package org.beaconrelay.endpoint.session;
 
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 
 /// The memory for buffers that all peers of a process share. Each peer uses it through a
 /// [PeerBudget].
@@ -14,7 +15,7 @@ public final class MemoryBudget {
 
   final long limitBytes;
 
-  /// What connections can use beyond their small amounts: once for receiving, and once for sending.
+  /// What connections can use beyond their minimum: once for receiving, and once for sending.
   final long poolBytes;
 
   final AtomicLong heldBytes = new AtomicLong();
@@ -28,6 +29,8 @@ public final class MemoryBudget {
   final AtomicInteger receivers = new AtomicInteger();
 
   final CreditWaits creditWaits = new CreditWaits();
+  final LongAdder drops = new LongAdder();
+  final AtomicInteger receivingPeers = new AtomicInteger();
   final AtomicInteger sendingPeers = new AtomicInteger();
   final AtomicInteger connections = new AtomicInteger();
   final AtomicInteger peers = new AtomicInteger();
@@ -51,6 +54,11 @@ public final class MemoryBudget {
 
   public CreditWaits creditWaits() {
     return creditWaits;
+  }
+
+  /// How often data was dropped for lack of memory.
+  public long drops() {
+    return drops.sum();
   }
 
   /// An equal part for each connection that has data to send. Idle ones do not count.

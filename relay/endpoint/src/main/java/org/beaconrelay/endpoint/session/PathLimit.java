@@ -5,10 +5,12 @@ import java.util.function.LongSupplier;
 import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.Timeouts;
 
-/// The limit of `beacon-tunnel/3`: twice the bandwidth of the path times its shortest round trip,
-/// as in BBR. The sender measures both with *marks*, PINGs between its data. When the answer to a
-/// mark comes, everything that was on its way in front of the mark has arrived within one round
-/// trip.
+/// The limit of `beacon-tunnel/3`. It fills the path, and keeps a queue of about one round trip.
+///
+/// The sender puts *marks* between its data, and the peer answers each with the time of its
+/// arrival. The round trip of a mark gives the bandwidth, as in BBR. Its time of arrival gives the
+/// queue in this direction alone, as in LEDBAT (RFC 6817), so data in the other direction does not
+/// disturb it.
 ///
 /// **Thread:** the loop of its tunnel, except where a method says otherwise.
 public final class PathLimit implements InFlightLimit {
@@ -18,22 +20,27 @@ public final class PathLimit implements InFlightLimit {
   private static final int MAX_TURN_BYTES = 1 << 16;
   private static final int MARKS_PER_LIMIT = 4;
 
-  /// No mark is sent only for a confirmation while so many are unanswered.
+  /// While so many marks are unanswered, no mark is sent just to get a confirmation.
   private static final int MAX_MARKS = 64;
 
-  /// Added to the shortest round trip, because processes do not run at once when data arrives.
+  /// Added to the queue, because processes do not run at once when data arrives.
   private static final int SLACK_MS = 5;
 
   /// @param sentBytes the total when the mark was sent
-  private record Mark(long sentBytes, long inFlightBytes, long sentMs) {}
+  /// @param isProbe whether it was sent into an empty path
+  private record Mark(long sentBytes, long inFlightBytes, long sentMs, boolean isProbe) {}
 
   private final TunnelOutput output;
-  private final LongSupplier nowMs;
+  private final LongSupplier clockMs;
   private final ArrayDeque<Mark> marks = new ArrayDeque<>();
   private long sentBytes;
   private long markedBytes;
   private long arrivedBytes;
+  private long lastSentMs;
   private boolean needsConfirm;
+
+  /// Whether the last mark has waited in a queue.
+  private boolean hasQueue;
 
   /// The highest estimates of this interval and of the one before. The limit is the greater one.
   private long peakBytes = FIRST_BYTES;
@@ -41,17 +48,19 @@ public final class PathLimit implements InFlightLimit {
   private long earlierPeakBytes;
   private long intervalStartMs = Alarm.LONG_AGO;
 
-  private long shortestMs = Long.MAX_VALUE / 8;
-  private long shortestSeenMs;
+  /// The one-way delay of the empty path, plus the difference between the two clocks.
+  private long baseDelayMs;
 
-  /// Whether it empties the queues of the path, to measure the shortest round trip again.
-  private boolean isDraining;
+  /// The shortest delay of the way back, minus that difference.
+  private long returnDelayMs = Long.MAX_VALUE;
 
+  private long probedMs = Alarm.LONG_AGO;
+  private long shortestRoundTripMs = Long.MAX_VALUE;
   private volatile long roundTripMs = -1;
 
-  public PathLimit(TunnelOutput output, LongSupplier nowMs) {
+  public PathLimit(TunnelOutput output, LongSupplier clockMs) {
     this.output = output;
-    this.nowMs = nowMs;
+    this.clockMs = clockMs;
   }
 
   /// The round trip of the last mark, with the time in queues; -1 before the first. Any thread.
@@ -60,26 +69,38 @@ public final class PathLimit implements InFlightLimit {
   }
 
   private long limitBytes() {
-    return isDraining
-        ? MIN_BYTES
-        : Math.clamp(Math.max(peakBytes, earlierPeakBytes), MIN_BYTES, MAX_BYTES);
+    return Math.clamp(Math.max(peakBytes, earlierPeakBytes), MIN_BYTES, MAX_BYTES);
   }
 
   private boolean isFull() {
     return sentBytes - arrivedBytes >= limitBytes();
   }
 
+  /// Paths change and clocks drift, so the base delay is measured again: in front of new data if
+  /// the path is empty. A path that seems to have a queue all the time is allowed to drain for
+  /// that.
   @Override
-  public int turnBytes(boolean isAlone) {
+  public int nextTurnBytes(boolean isAlone) {
+    long ageMs = clockMs.getAsLong() - probedMs;
+    if (ageMs > Timeouts.BASE_DELAY_MS / 4
+        && !probe()
+        && ageMs > Timeouts.BASE_DELAY_MS
+        && hasQueue) {
+      if (sentBytes > markedBytes) {
+        mark(false);
+      }
+      return 0;
+    }
     return isFull() ? 0 : (int) Math.min(limitBytes() / MARKS_PER_LIMIT, MAX_TURN_BYTES);
   }
 
   @Override
   public void onSent(int bytes, boolean isShortOfMemory) {
     sentBytes += bytes;
+    lastSentMs = clockMs.getAsLong();
     needsConfirm |= isShortOfMemory;
     if (sentBytes - markedBytes >= limitBytes() / MARKS_PER_LIMIT) {
-      mark();
+      mark(false);
     }
   }
 
@@ -87,64 +108,65 @@ public final class PathLimit implements InFlightLimit {
   @Override
   public void onPause() {
     if (needsConfirm ? marks.size() < MAX_MARKS : marks.isEmpty() && isFull()) {
-      mark();
+      mark(false);
     }
   }
 
-  /// Measures the round trip, unless that is under way.
+  /// Measures the path, if it is empty.
   ///
   /// @return whether a mark was sent
   public boolean probe() {
-    boolean isDue = marks.isEmpty();
-    if (isDue) {
-      mark();
+    long nowMs = clockMs.getAsLong();
+    boolean isEmpty =
+        marks.isEmpty()
+            && (sentBytes == arrivedBytes || nowMs - lastSentMs > 2 * roundTripMs + SLACK_MS);
+    if (isEmpty) {
+      probedMs = nowMs;
+      mark(true);
     }
-    return isDue;
+    return isEmpty;
   }
 
-  private void mark() {
-    marks.add(new Mark(sentBytes, sentBytes - arrivedBytes, nowMs.getAsLong()));
+  private void mark(boolean isProbe) {
+    marks.add(new Mark(sentBytes, sentBytes - arrivedBytes, clockMs.getAsLong(), isProbe));
     markedBytes = sentBytes;
     needsConfirm = false;
     output.mark();
   }
 
   /// The peer has answered the oldest mark.
-  public void onAnswer() throws ProtocolException {
+  ///
+  /// @param arrivalMs when the mark has arrived, by the peer's clock
+  public void onAnswer(long arrivalMs) throws ProtocolException {
     Mark mark = marks.poll();
     if (mark == null) {
       throw new ProtocolException("the peer answered a mark that was not sent");
     }
-    long now = nowMs.getAsLong();
+    long nowMs = clockMs.getAsLong();
     arrivedBytes = mark.sentBytes();
-    roundTripMs = now - mark.sentMs();
-    updateShortest(mark.inFlightBytes(), now);
-    updatePeak(mark.inFlightBytes(), now);
+    roundTripMs = nowMs - mark.sentMs();
+    shortestRoundTripMs = Math.min(shortestRoundTripMs, roundTripMs);
+    returnDelayMs = Math.min(returnDelayMs, nowMs - arrivalMs);
+    long delayMs = arrivalMs - mark.sentMs();
+    baseDelayMs = mark.isProbe() ? delayMs : Math.min(baseDelayMs, delayMs);
+    estimate(mark.inFlightBytes(), Math.clamp(delayMs - baseDelayMs, 0, roundTripMs), nowMs);
   }
 
-  /// Its own data makes a round trip at most twice as long. If it is much longer, the path may have
-  /// changed, and only a mark with little in front of it can tell.
-  private void updateShortest(long inFlightBytes, long now) {
-    isDraining |=
-        roundTripMs > 3 * (shortestMs + SLACK_MS)
-            && now - shortestSeenMs > Timeouts.ROUND_TRIP_AGE_MS;
-    if (roundTripMs <= shortestMs || (isDraining && inFlightBytes <= MIN_BYTES)) {
-      shortestMs = roundTripMs;
-      shortestSeenMs = now;
-      isDraining = false;
-    }
-  }
-
-  /// Old estimates are forgotten only while the path is the limit. A pause or a slow sender says
-  /// nothing about the bandwidth.
-  private void updatePeak(long inFlightBytes, long now) {
-    long unqueuedMs = shortestMs + SLACK_MS;
-    long estimateBytes = 2 * inFlightBytes * unqueuedMs / Math.max(roundTripMs, unqueuedMs);
+  /// The bytes in front of a mark have taken one round trip. Scales them to a round trip with the
+  /// wanted queue, which at most doubles them.
+  private void estimate(long inFlightBytes, long queueMs, long nowMs) {
+    // The sum follows a path that gets longer, but drifts with the clocks.
+    long wantedQueueMs =
+        Math.clamp(baseDelayMs + returnDelayMs, shortestRoundTripMs, roundTripMs) + SLACK_MS;
+    long tripMs = Math.max(roundTripMs, wantedQueueMs);
+    long estimateBytes = inFlightBytes * (tripMs - queueMs + wantedQueueMs) / tripMs;
+    hasQueue = queueMs > wantedQueueMs / 2;
+    // A pause or a slow sender says nothing about the bandwidth, so it lets no estimate expire.
     boolean isPathLimited =
-        inFlightBytes > MIN_BYTES
-            && (estimateBytes < inFlightBytes || 2 * inFlightBytes >= limitBytes());
-    if (isPathLimited && now - intervalStartMs > Math.max(Timeouts.BANDWIDTH_MS, 4 * unqueuedMs)) {
-      intervalStartMs = now;
+        inFlightBytes > MIN_BYTES && (queueMs > wantedQueueMs || 2 * inFlightBytes >= limitBytes());
+    if (isPathLimited
+        && nowMs - intervalStartMs > Math.max(Timeouts.BANDWIDTH_MS, 4 * wantedQueueMs)) {
+      intervalStartMs = nowMs;
       earlierPeakBytes = peakBytes;
       peakBytes = 0;
     }

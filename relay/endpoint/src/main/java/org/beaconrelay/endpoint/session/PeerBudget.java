@@ -20,7 +20,7 @@ public final class PeerBudget {
 
   private static final int MAX_SEND_BYTES = 1 << 20;
 
-  /// More than the largest window, because buffers are not always full.
+  /// Enough for 80 MB/s if the peer is 150 ms away.
   private static final int MAX_POOLED_SEND_BYTES = 12 << 20;
 
   final MemoryBudget process;
@@ -34,6 +34,9 @@ public final class PeerBudget {
 
   /// The connections whose send buffer is not empty.
   private final AtomicInteger senders = new AtomicInteger();
+
+  /// The same for receive buffers.
+  private final AtomicInteger receivers = new AtomicInteger();
 
   /// @param maxConnections that the peer may begin, including refused ones until it confirms that
   public PeerBudget(MemoryBudget process, int maxConnections) {
@@ -84,11 +87,7 @@ public final class PeerBudget {
     hold((long) newBytes - oldBytes);
     process.sendBytes.addAndGet((long) newBytes - oldBytes);
     int change = Integer.signum(newBytes) - Integer.signum(oldBytes);
-    if (change != 0) {
-      process.senders.addAndGet(change);
-      int before = senders.getAndAdd(change);
-      process.sendingPeers.addAndGet(Integer.signum(before + change) - Integer.signum(before));
-    }
+    count(change, senders, process.senders, process.sendingPeers);
   }
 
   /// The same for its receive buffer.
@@ -96,7 +95,17 @@ public final class PeerBudget {
     if (newBytes != oldBytes) {
       hold(newBytes - oldBytes);
       process.receiveBytes.addAndGet(newBytes - oldBytes);
-      process.receivers.addAndGet(Long.signum(newBytes) - Long.signum(oldBytes));
+      int change = Long.signum(newBytes) - Long.signum(oldBytes);
+      count(change, receivers, process.receivers, process.receivingPeers);
+    }
+  }
+
+  /// Counts the connections that hold memory, and the peers that have such connections.
+  private static void count(int change, AtomicInteger own, AtomicInteger all, AtomicInteger peers) {
+    if (change != 0) {
+      all.addAndGet(change);
+      int before = own.getAndAdd(change);
+      peers.addAndGet(Integer.signum(before + change) - Integer.signum(before));
     }
   }
 
@@ -123,7 +132,7 @@ public final class PeerBudget {
     return !isTight() && unusedBytes() > 0;
   }
 
-  /// What the pools may still take. The last sixth of the budget is left to the small amounts.
+  /// What the pools may still take. The last sixth of the budget is left to the minimum windows.
   private long unusedBytes() {
     return process.limitBytes / 6 * 5 - process.heldBytes.get();
   }
@@ -145,15 +154,17 @@ public final class PeerBudget {
         Math.min(free / 4, MAX_POOLED_SEND_BYTES));
   }
 
-  /// How much may wait for the socket of a connection, whatever its reader does: a small amount,
-  /// and a share of the pool.
+  /// How much may wait for the socket of a connection, whatever its reader does. The pool is
+  /// divided by peers first, so that the readers of one do not slow down the others.
   long receiveShareBytes(long ownBytes) {
-    int receivers = Math.max(1, process.receivers.get() + (ownBytes == 0 ? 1 : 0));
-    long small = isTight() ? 0 : process.limitBytes / 16 / receivers;
+    int others = receivers.get();
+    int peers = Math.max(1, process.receivingPeers.get() + (others == 0 ? 1 : 0));
+    int ofPeer = Math.max(1, others + (ownBytes == 0 ? 1 : 0));
     long free = Math.min(process.poolBytes - process.receiveBytes.get(), unusedBytes()) + ownBytes;
+    long least = isTight() ? 0 : process.limitBytes / 16 / (process.receivers.get() + 1);
     return Math.max(
-        Math.clamp(small, TIGHT_WINDOW_BYTES, PromisedWindow.FIRST_BYTES),
-        Math.min(process.poolBytes / SHARE_DIVISOR / receivers, free / 4));
+        Math.clamp(least, TIGHT_WINDOW_BYTES, PromisedWindow.FIRST_BYTES),
+        Math.min(process.poolBytes / SHARE_DIVISOR / peers / ofPeer, free / 4));
   }
 
   /// The [PromisedWindow] that a connection has without borrowing.

@@ -15,19 +15,26 @@ final class RevocableWindow implements ReceiveWindow {
   /// The kernel takes about this much for a reader that stands still, so it proves nothing.
   private static final int UNPROVED_BYTES = 1 << 18;
 
-  /// Enough for 100 MB/s if the peer is 150 ms away.
+  /// The kernel takes at least this much for a new socket, so it needs no share.
+  private static final int KERNEL_BYTES = 1 << 17;
+
+  /// More than a sender keeps for one connection.
   private static final int MAX_BYTES = 1 << 24;
 
   private final PeerBudget budget;
   private final ReceiveBuffer buffer;
+  private final long firstOffset;
   private long limit;
 
   /// What the socket had taken when data was last dropped.
   private long takenAtDrop;
 
+  private boolean hasDropped;
+
   RevocableWindow(PeerBudget budget, ReceiveBuffer buffer, long firstOffset) {
     this.budget = budget;
     this.buffer = buffer;
+    this.firstOffset = firstOffset;
     this.limit = firstOffset + FIRST_BYTES;
     this.takenAtDrop = firstOffset;
   }
@@ -43,7 +50,11 @@ final class RevocableWindow implements ReceiveWindow {
 
   private long bytes(long taken) {
     long share = shareBytes();
-    return buffer.queuedBytes() >= share ? share : Math.max(share, earnedBytes(taken));
+    if (buffer.queuedBytes() >= share) {
+      return share;
+    }
+    long kernelBytes = hasDropped ? 0 : firstOffset + KERNEL_BYTES - taken;
+    return Math.max(share, Math.max(kernelBytes, earnedBytes(taken)));
   }
 
   @Override
@@ -55,6 +66,8 @@ final class RevocableWindow implements ReceiveWindow {
       return true;
     }
     takenAtDrop = taken;
+    hasDropped = true;
+    budget.process.drops.increment();
     return false;
   }
 

@@ -255,7 +255,8 @@ public abstract class Session {
     }
   }
 
-  /// The small amounts of very many connections can exceed the budget, and so can promised windows.
+  /// The minimum windows of very many connections can exceed the budget, and so can promised
+  /// windows.
   private void resetIfOutOfMemory(Connection connection) {
     if (budget.isExhausted()) {
       events.onProblem(

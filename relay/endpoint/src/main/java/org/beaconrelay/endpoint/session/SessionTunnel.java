@@ -86,21 +86,20 @@ public final class SessionTunnel {
     }
   }
 
-  private @Nullable Connection next() {
+  private Connection next() {
     boolean small = turns.isEmpty() || (!smallTurns.isEmpty() && smallInARow < SMALL_TURNS);
     smallInARow = small ? smallInARow + 1 : 0;
-    SequencedSet<Connection> queue = small ? smallTurns : turns;
-    return queue.isEmpty() ? null : queue.removeFirst();
+    return (small ? smallTurns : turns).removeFirst();
   }
 
   /// Sends as much as the tunnel takes.
   public void pump() {
-    while (output.canTakeMore()) {
-      int turnBytes = inFlight.turnBytes(hasOneConnection());
-      Connection next = turnBytes == 0 ? null : next();
-      if (next == null) {
+    while (output.canTakeMore() && !(turns.isEmpty() && smallTurns.isEmpty())) {
+      int turnBytes = inFlight.nextTurnBytes(hasOneConnection());
+      if (turnBytes == 0) {
         break;
       }
+      Connection next = next();
       if (next.hasToSend()) {
         inFlight.onSent(next.send(output, turnBytes), next.sending.needsConfirm());
         next.adjustReading();

@@ -46,6 +46,7 @@ public record EndpointStatus(
   /// @param longestPauseMs how long a connection was without a tunnel before it continued
   /// @param bufferBytes the memory that the data of connections takes
   /// @param bufferLimitBytes the budget for `bufferBytes`
+  /// @param drops how often data was dropped for lack of memory, and asked for again
   /// @param creditWaitMs how long connections could not be read for lack of credit, added up
   /// @param roundTrips one for each tunnel that has measured it
   public record Sessions(
@@ -54,6 +55,7 @@ public record EndpointStatus(
       long longestPauseMs,
       long bufferBytes,
       long bufferLimitBytes,
+      long drops,
       long creditWaitMs,
       List<RoundTrip> roundTrips) {}
 

@@ -114,6 +114,7 @@ public final class EventRecord implements EndpointObserver, Events {
       int open,
       long bufferBytes,
       long bufferLimitBytes,
+      long drops,
       long creditWaitMs,
       List<EndpointStatus.RoundTrip> roundTrips) {
     return new EndpointStatus.Sessions(
@@ -122,6 +123,7 @@ public final class EventRecord implements EndpointObserver, Events {
         moves.longestPauseMs(),
         bufferBytes,
         bufferLimitBytes,
+        drops,
         creditWaitMs,
         roundTrips);
   }

@@ -17,16 +17,18 @@ final class KernelBuffersTest {
     EventLoopGroup loops = EndpointLoops.start("test");
     try {
       for (int i = 0; i < 128; i++) {
-        var _ = new KernelBuffers(newSocket(loops));
+        new KernelBuffers(newSocket(loops)).onConnected();
       }
       EpollSocketChannel socket = newSocket(loops);
       KernelBuffers buffers = new KernelBuffers(socket);
+      buffers.onConnected();
       buffers.onRead(500_000);
       assertThat(socket.config().getTcpNotSentLowAt()).isEqualTo(4_096);
       assertThat(socket.config().getReceiveBufferSize()).isEqualTo(40_960);
       assertThat(socket.config().getOption(SO_BUF_LOCK)).isNotZero();
 
       buffers.onRead(600_000);
+      assertThat(socket.config().getReceiveBufferSize()).isEqualTo(128 << 10);
       assertThat(socket.config().getOption(SO_BUF_LOCK)).isZero();
     } finally {
       EndpointLoops.stop(loops);

@@ -126,6 +126,7 @@ final class BridgePlanTest {
     bridge.allowedServices = Set.of("db");
     assertThat(reachesService(RawEnd.session(world, "b"))).isFalse();
     assertThat(bridge.connects).isZero();
+    assertSays(bridge, "may use none of the services");
   }
 
   @Test

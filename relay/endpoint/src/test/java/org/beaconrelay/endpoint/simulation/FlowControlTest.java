@@ -119,17 +119,34 @@ final class FlowControlTest {
     world.time.run(1_000);
     broker.down.bytesPerS = 250_000;
     world.time.run(12_000);
-    assertThat(awaitMs(transfer(broker, false, 500))).isLessThan(200);
+    assertThat(awaitMs(transfer(broker, false, 500))).isLessThan(300);
   }
 
-  @Test
-  void theLimitFollowsAPathThatGetsLonger() {
-    SimBroker broker = start(10, 20);
-    Exchange download = transfer(broker, false, 100 * MIB);
-    world.time.run(1_000);
-    broker.down.delayUs = 150_000;
-    world.time.run(Timeouts.ROUND_TRIP_AGE_MS + 3_000);
-    assertThat(percentOfLine(broker, download.caller, 2_000)).isGreaterThan(80);
+  @ParameterizedTest
+  @CsvSource({"1, 300", "60, 1", "60, 2"})
+  void theLimitFollowsAPathThatGetsLonger(int steps, int stepMs) {
+    SimBroker broker = start(40, 20);
+    Exchange download = transfer(broker, false, 1_000 * MIB);
+    for (int i = 0; i < steps; i++) {
+      world.time.run(100);
+      broker.down.delayUs += stepMs * 1_000L;
+    }
+    world.time.run(2 * Timeouts.BASE_DELAY_MS);
+    assertThat(percentOfLine(broker, download.caller, 10_000)).isGreaterThan(80);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 20})
+  void bothDirectionsAreFilledAtOnce(int upMbitPerS) {
+    SimBroker broker = start(20, 20);
+    broker.up.bytesPerS = upMbitPerS * 125_000L;
+    Exchange download = transfer(broker, false, 1_000 * MIB);
+    transfer(broker, true, 1_000 * MIB);
+    world.time.run(8_000);
+    for (int i = 0; i < 20; i++) {
+      assertThat(percentOfLine(broker, download.caller, 3_000)).isGreaterThan(65);
+      assertThat(awaitMs(transfer(broker, false, 500))).isLessThan(350);
+    }
   }
 
   @Test
@@ -138,9 +155,9 @@ final class FlowControlTest {
     awaitMs(transfer(broker, false, 10 * MIB));
     for (int i = 0; i < 20; i++) {
       awaitMs(transfer(broker, false, 50_000));
-      world.time.run(3_000);
+      world.time.run(5_000);
     }
-    assertThat(awaitMs(transfer(broker, false, 2 * MIB))).isLessThan(150 + 168 + 30);
+    assertThat(awaitMs(transfer(broker, false, 2 * MIB))).isLessThan(150 + 168 + 10);
   }
 
   /// The simulation fails at any reset, and checks the memory at each step.
@@ -155,7 +172,7 @@ final class FlowControlTest {
     world.time.run(3_000);
     for (SimBroker from : world.brokers) {
       for (int i = 0; i < each; i++) {
-        Script writer = Script.sending(300_000);
+        Script writer = Script.sending(600_000);
         Script reader = Script.sending(0).stalledFor(60_000);
         from.call(areUploads ? writer : reader, areUploads ? reader : writer);
       }
@@ -165,7 +182,7 @@ final class FlowControlTest {
     long waitedMs =
         world.living().stream()
             .mapToLong(
-                process -> process.memory.creditWaits().totalMs(process.loops.getFirst()::nowMs))
+                process -> process.memory.creditWaits().totalMs(process.loops.getFirst().nowMs()))
             .sum();
     assertThat(waitedMs / brokers / each).isBetween(5_000L, 10_000L);
 
@@ -186,19 +203,6 @@ final class FlowControlTest {
     SimBroker broker = world.addBroker();
     world.time.run(1_000);
     assertThat(percentOfLine(broker, false, 100, 1_000)).isGreaterThan(40);
-  }
-
-  @Test
-  void aResetReachesAReaderThatStandsStillBehindTheLimit() {
-    world.settings.memoryBytes = MIB;
-    world.settings.socketBytes = 1 << 14;
-    SimBroker broker = start(40, 100);
-    Script service = Script.sending(10 * MIB);
-    service.abortMs = 1_000;
-    Exchange exchange = broker.call(Script.sending(1).stalledFor(FOREVER_MS), service);
-    world.time.run(1_000 + 4 * Timeouts.LAST_DATA_MS);
-    assertThat(exchange.caller.isHeldByEndpoint()).isFalse();
-    world.living().forEach(SimProcess::checkAllIsBack);
   }
 
   // ---- frames
@@ -225,6 +229,7 @@ final class FlowControlTest {
             .toList();
 
     assertThat(rewinds).hasSize(1);
+    assertThat(bridge.memory.drops()).isOne();
     assertThat(bridge.memory.heldBytes()).isLessThan(MIB / 4);
     int received = (int) ByteBuffer.wrap(rewinds.getFirst().payload()).getLong();
     TcpEnd service = bridge.silentServices.getFirst();
@@ -245,6 +250,44 @@ final class FlowControlTest {
       world.time.run(10);
     }
     return total;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void afterAbortingAReaderIsResetOnlyIfItStandsStill(boolean standsStill) {
+    world.settings.socketBytes = 1 << 14;
+    world.addRelay();
+    SimBridge bridge = world.addBridge();
+    RawEnd broker = RawEnd.session(world, "a");
+    broker.send(
+        RawPeer.open(1, 0),
+        data(0, 1 << 16),
+        data(1 << 16, 1 << 16),
+        data(2 << 16, 1 << 16),
+        frame(RawPeer.ABORTING, 1, 0));
+    if (!standsStill) {
+      readAll(bridge.silentServices.getFirst());
+    }
+    world.time.run(3 * Timeouts.LAST_DATA_MS);
+    assertThat(bridge.silentServices.getFirst().wasReset()).isEqualTo(standsStill);
+  }
+
+  @Test
+  void aResetBehindDroppedDataIsAnnouncedAfterEachRewind() {
+    world.addRelay();
+    SimBroker broker = world.addBroker();
+    Script caller = Script.sending(1_000).idleFor(FOREVER_MS);
+    caller.abortMs = 2_000;
+    broker.call(caller, Script.sending(0));
+    RawEnd bridge = RawEnd.bridge(world, SimCertificate.lasting("bridge"));
+    bridge.welcome(1, false);
+    world.time.run(2_000);
+    assertThat(bridge.ask()).containsExactly(RawPeer.RESET);
+
+    assertThat(bridge.ask(frame(RawPeer.REWIND, 1, 0L, 0L))).containsExactly(RawPeer.ABORTING);
+    assertThat(bridge.ask(frame(RawPeer.REWIND, 1, 0L, 0L))).containsExactly(RawPeer.ABORTING);
+    assertThat(bridge.ask(frame(RawPeer.CONFIRM, 1, 0L, 1_000L)))
+        .containsExactly(RawPeer.DATA, RawPeer.RESET);
   }
 
   @Test
@@ -272,7 +315,7 @@ final class FlowControlTest {
                 new Class<?>[] {TunnelOutput.class},
                 (_, _, _) -> marks[0]++);
     PathLimit limit = new PathLimit(output, () -> 0);
-    while (limit.turnBytes(true) > 0) {
+    while (limit.nextTurnBytes(true) > 0) {
       limit.onSent(1, true);
       limit.onPause();
       limit.probe();

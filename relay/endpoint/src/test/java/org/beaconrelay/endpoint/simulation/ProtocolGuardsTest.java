@@ -148,7 +148,8 @@ final class ProtocolGuardsTest {
         forbidden(TunnelVersion.V2, "bytes that are no frame", frame(RawPeer.REWIND, 1, 0L, 0L)),
         forbidden(TunnelVersion.V2, "bytes that are no frame", frame(RawPeer.NOTICE, 77, 5L)),
         forbidden(TunnelVersion.V3, "sent ARRIVED", frame(RawPeer.ARRIVED, 0, 0L)),
-        forbidden(TunnelVersion.V3, "a mark that was not sent", frame(RawPeer.PONG, RawPeer.MARK)));
+        forbidden(
+            TunnelVersion.V3, "a mark that was not sent", frame(RawPeer.PONG, RawPeer.MARK, 5L)));
   }
 
   private static Arguments forbidden(TunnelVersion in, String message, byte[]... frames) {
@@ -325,7 +326,7 @@ final class ProtocolGuardsTest {
     broker.call(Script.sending(500_000), Script.sending(0));
     RawEnd.bridge(world, SimCertificate.lasting("bridge")).welcome(1, false);
     assertThat(broker.memory.heldBytes())
-        .isBetween(firstLimit() - 1_024L, firstLimit() * 3 / 2L + 8_192);
+        .isBetween(firstLimit() - 1_024L, 3L * firstLimit() / 2 + 8_192);
   }
 
   /// Netty can read once more after it was told to stop.

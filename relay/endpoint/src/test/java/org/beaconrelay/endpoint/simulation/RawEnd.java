@@ -163,7 +163,9 @@ final class RawEnd extends SimLink {
         received.add(new RawTunnel.Frame(header >>> 24, number, payload));
       } else if (!from.wasReset()) {
         byte[] pong =
-            RawPeer.frame(RawPeer.PONG, number == RawPeer.MARK && answersMarks ? number : 0);
+            number == RawPeer.MARK && answersMarks
+                ? RawPeer.frame(RawPeer.PONG, number, time.nowMs())
+                : RawPeer.frame(RawPeer.PONG, 0);
         from.send(pong, 0, pong.length);
       }
     }

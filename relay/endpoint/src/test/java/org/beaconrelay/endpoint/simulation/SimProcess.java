@@ -12,7 +12,6 @@ import org.beaconrelay.endpoint.machine.Moves;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.Route;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
-import org.beaconrelay.endpoint.session.CreditWaits;
 import org.beaconrelay.endpoint.session.MemoryBudget;
 
 /// What a simulated bridge and broker have in common: loops, sockets, memory, and what they report.
@@ -159,9 +158,7 @@ abstract class SimProcess implements Events {
         memory.heldBytes(),
         memory.borrowedBytes());
     time.require(memory.connections() == 0, this, "keeps connections");
-    CreditWaits waits = memory.creditWaits();
-    time.require(
-        waits.totalMs(() -> 0) == waits.totalMs(() -> 1), this, "counts a wait for credit");
+    time.require(memory.creditWaits().open() == 0, this, "counts a wait for credit");
     time.require(sockets.size() == tunnels(), this, "keeps the socket of an application");
     time.require(!moves.isWaiting(), this, "counts a connection that waits for a tunnel");
   }

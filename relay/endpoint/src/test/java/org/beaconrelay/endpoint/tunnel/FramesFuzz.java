@@ -196,7 +196,7 @@ public final class FramesFuzz {
             new byte[] {(byte) (End.SHARED_BRIDGE.ordinal() | THIRD_VERSION), -1},
             RawPeer.frame(RawPeer.HELLO, 0),
             RawPeer.open(1, RawPeer.FIRST_LIMIT),
-            RawPeer.frame(RawPeer.PONG, RawPeer.MARK),
+            RawPeer.frame(RawPeer.PONG, RawPeer.MARK, 5L),
             RawPeer.frame(RawPeer.DATA, 1, 0, 0, 7),
             RawPeer.frame(RawPeer.REWIND, 1, 0L, 0L),
             RawPeer.frame(RawPeer.ABORTING, 1, 0)),

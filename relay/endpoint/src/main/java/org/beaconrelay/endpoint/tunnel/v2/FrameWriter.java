@@ -38,6 +38,11 @@ final class FrameWriter implements TunnelOutput {
     socket.write(frame);
   }
 
+  /// @param ageMs of the tunnel, so that the peer learns nothing about this host's clock
+  void answerMark(long ageMs) {
+    write(unread.newFrame(SharedFrame.PONG, Long.BYTES, SharedFrame.MARK).writeLong(ageMs));
+  }
+
   void brokerHello(List<SessionId> wanted) {
     ByteBuf hello = unread.newFrame(SharedFrame.HELLO, wanted.size() * SessionId.LENGTH, 0);
     wanted.forEach(id -> id.write(hello));

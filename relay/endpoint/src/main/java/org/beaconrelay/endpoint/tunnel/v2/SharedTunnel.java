@@ -62,6 +62,7 @@ public abstract class SharedTunnel {
   private final InFlightLimit inFlight;
   private final FrameReader<SharedFrame> reader;
   private final Events events;
+  private final long startMs;
   private final long retireWallMs;
   private long carriedBytesLeft;
 
@@ -85,7 +86,8 @@ public abstract class SharedTunnel {
             ? new FixedLimit(writer)
             : new PathLimit(writer, socket.loop()::nowMs);
     this.inSession = new SessionTunnel(writer, inFlight, link::isCertified, this::close);
-    this.path = new PathProbe(socket.loop().nowMs());
+    this.startMs = socket.loop().nowMs();
+    this.path = new PathProbe(startMs);
     this.reader =
         new FrameReader<>(
             SharedFrame.of(link.version()),
@@ -112,7 +114,7 @@ public abstract class SharedTunnel {
     return inFlight instanceof PathLimit limit ? limit.roundTripMs() : -1;
   }
 
-  /// Sends a mark, if the protocol has them and none is unanswered.
+  /// Sends a mark, if the protocol has them and the path is empty.
   ///
   /// @return whether a mark was sent
   final boolean measureRoundTrip() {
@@ -215,15 +217,19 @@ public abstract class SharedTunnel {
     }
 
     private void onPing(int number) {
-      if (number == SharedFrame.MARK && session != null) {
+      if (number != SharedFrame.MARK || link.version() == TunnelVersion.V2) {
+        writer.send(SharedFrame.PONG, number);
+        return;
+      }
+      if (session != null) {
         session.confirmAll();
       }
-      writer.send(SharedFrame.PONG, number);
+      writer.answerMark(socket.loop().nowMs() - startMs);
     }
 
     private void onPong(int number, ByteBuf in) throws IOException {
       if (number == SharedFrame.MARK && inFlight instanceof PathLimit limit) {
-        limit.onAnswer();
+        limit.onAnswer(in.readLong());
         inSession.pump();
       } else {
         onOther(SharedFrame.PONG, number, in);

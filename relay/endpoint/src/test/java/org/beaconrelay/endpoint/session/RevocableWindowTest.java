@@ -1,0 +1,57 @@
+package org.beaconrelay.endpoint.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.Unpooled;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+final class RevocableWindowTest {
+  private static final int MIB = 1 << 20;
+
+  private final MemoryBudget process = new MemoryBudget(128 * MIB);
+  private final PeerBudget peer = new PeerBudget(process, 10_000);
+  private final ReceiveBuffer buffer = new ReceiveBuffer(peer);
+  private final RevocableWindow window = new RevocableWindow(peer, buffer, 0);
+
+  /// Lets 1,000 readers of a peer stand still.
+  private static void standStill(PeerBudget of, int totalBytes) {
+    IntStream.range(0, 1_000).forEach(_ -> of.holdForReceiving(0, totalBytes / 1_000));
+  }
+
+  @Test
+  void aReaderThatKeepsUpEarnsALargeWindowBesideThoseThatStandStill() {
+    standStill(peer, 40 * MIB);
+    assertThat(window.advertise(0)).isEqualTo(128 << 10);
+    assertThat(window.advertise(200_000) - 200_000).isLessThan(10_000);
+    assertThat(window.advertise(5 * MIB)).isGreaterThan(9 * MIB);
+    assertThat(window.admits(5 * MIB, 9 * MIB)).isTrue();
+  }
+
+  @Test
+  void theReadersOfOnePeerLeaveALargeWindowToAnother() {
+    standStill(new PeerBudget(process, 10_000), 20 * MIB);
+    assertThat(window.advertise(0)).isGreaterThan(2 * MIB);
+  }
+
+  @Test
+  void whenMemoryIsShortAReaderLosesWhatItHasEarned() {
+    standStill(peer, 100 * MIB);
+    assertThat(window.admits(5 * MIB, 6 * MIB)).isFalse();
+    assertThat(window.advertise(5 * MIB)).isEqualTo(5 * MIB + 4_096);
+  }
+
+  @Test
+  void aReaderThatStopsGetsALowerLimitAtOnce() {
+    standStill(peer, 40 * MIB);
+    window.advertise(5 * MIB);
+    buffer.add(Unpooled.wrappedBuffer(new byte[20_000]), false);
+    try {
+      assertThat(window.resize(5 * MIB, false, 0)).isTrue();
+      assertThat(window.advertise(5 * MIB)).isLessThan(5 * MIB + 20_000);
+      assertThat(window.resize(5 * MIB, false, 0)).isFalse();
+    } finally {
+      buffer.clear();
+    }
+  }
+}
