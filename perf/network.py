@@ -23,6 +23,8 @@ FAR = "192.0.2.2"
 MIRROR = "192.0.2.3"
 # Larger than on the internet, because Python carries about 5,000 packets a second.
 MTU = 9000
+# For a slow line, whose queue would hold only a few large packets.
+SMALL_MTU = 1500
 # A router drops packets that would wait longer.
 MAX_QUEUE_S = 0.1
 
@@ -35,13 +37,13 @@ class Conditions(ctypes.Structure):
     _fields_ = [("delay_s", ctypes.c_double), ("bytes_per_s", ctypes.c_double), ("loss", ctypes.c_double)]
 
 
-def enter_new_namespace(address: str, peer: str) -> int:
+def enter_new_namespace(address: str, peer: str, mtu: int) -> int:
     """Moves this thread into a namespace with one address. Returns the descriptor of its tun device."""
     if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNET) != 0:
         raise SystemExit(f"cannot create a network namespace: {os.strerror(ctypes.get_errno())}. Run this as root")
     device = os.open("/dev/net/tun", os.O_RDWR | os.O_NONBLOCK)
     fcntl.ioctl(device, TUNSETIFF, struct.pack("16sH22x", b"path", IFF_TUN_WITHOUT_HEADER))
-    commands = f"link set lo up\naddress add {address} peer {peer} dev path\nlink set path mtu {MTU} up\n"
+    commands = f"link set lo up\naddress add {address} peer {peer} dev path\nlink set path mtu {mtu} up\n"
     commands += f"link set path txqueuelen 10000\nroute add {MIRROR} dev path\n"
     subprocess.run(["ip", "-batch", "-"], input=commands, text=True, check=True)
     return device
@@ -50,10 +52,10 @@ def enter_new_namespace(address: str, peer: str) -> int:
 class Network:
     """Moves this process to the near side, permanently. Create it before any thread. Both sides last until exit."""
 
-    def __init__(self, seed: int) -> None:
-        far = enter_new_namespace(FAR, NEAR)
+    def __init__(self, seed: int, mtu: int = MTU) -> None:
+        far = enter_new_namespace(FAR, NEAR, mtu)
         self.far_namespace = os.open("/proc/self/ns/net", os.O_RDONLY)
-        near = enter_new_namespace(NEAR, FAR)
+        near = enter_new_namespace(NEAR, FAR, mtu)
         self.conditions = multiprocessing.Value(Conditions, 0, 1e9, 0, lock=False)
         multiprocessing.Process(target=carry, args=(near, far, self.conditions, seed), daemon=True).start()
 

@@ -11,8 +11,8 @@ public final class PeerBudget {
   private static final int MAX_BASE_WINDOW_BYTES = 1 << 16;
   private static final int TIGHT_WINDOW_BYTES = 1 << 12;
 
-  /// The n-th connection that holds data may hold the receive pool divided by this and by n. So
-  /// 10,000 readers that stand still do not empty the pool: their shares add up to ln(n) / 10.
+  /// The n-th connection that holds data may hold a pool divided by this and by n. So 10,000
+  /// readers that stand still do not empty the pool: their shares add up to ln(n) / 10.
   private static final int SHARE_DIVISOR = 10;
 
   /// The range of what a connection may keep for sending when the pool is empty.
@@ -138,33 +138,36 @@ public final class PeerBudget {
   }
 
   /// How large the send buffer of a connection may be, whatever the peer allows it to send.
-  long maxSendBytes(int ownBytes) {
+  ///
+  /// @param earnedBytes what it may hold instead of its share, while the pool has room
+  long maxSendBytes(int ownBytes, long earnedBytes) {
     if (isExhausted()) {
       return MIN_SEND_BYTES;
     }
-    // By peers first, so that one which empties the pool does not slow down the others.
-    long part =
-        process.limitBytes
-            / 16
-            / Math.max(1, process.sendingPeers.get())
-            / Math.max(1, senders.get());
+    long sharers = sharers(process.sendingPeers, senders, ownBytes);
     long free = Math.min(process.poolBytes - process.sendBytes.get(), unusedBytes()) + ownBytes;
+    long pooled = Math.max(process.poolBytes / SHARE_DIVISOR / sharers, earnedBytes);
     return Math.max(
-        Math.clamp(part, MIN_SEND_BYTES, MAX_SEND_BYTES),
-        Math.min(free / 4, MAX_POOLED_SEND_BYTES));
+        Math.clamp(process.limitBytes / 16 / sharers, MIN_SEND_BYTES, MAX_SEND_BYTES),
+        Math.min(Math.min(pooled, free / 4), MAX_POOLED_SEND_BYTES));
   }
 
-  /// How much may wait for the socket of a connection, whatever its reader does. The pool is
-  /// divided by peers first, so that the readers of one do not slow down the others.
+  /// What a pool is divided by: first by peers, so that one does not slow down the others, and then
+  /// by this peer's connections. Only those that hold memory count, and the one that asks.
+  private static long sharers(AtomicInteger peers, AtomicInteger connections, long ownBytes) {
+    int ofPeer = connections.get();
+    return (long) Math.max(1, peers.get() + (ofPeer == 0 ? 1 : 0))
+        * Math.max(1, ofPeer + (ownBytes == 0 ? 1 : 0));
+  }
+
+  /// How much may wait for the socket of a connection, whatever its reader does.
   long receiveShareBytes(long ownBytes) {
-    int others = receivers.get();
-    int peers = Math.max(1, process.receivingPeers.get() + (others == 0 ? 1 : 0));
-    int ofPeer = Math.max(1, others + (ownBytes == 0 ? 1 : 0));
+    long sharers = sharers(process.receivingPeers, receivers, ownBytes);
     long free = Math.min(process.poolBytes - process.receiveBytes.get(), unusedBytes()) + ownBytes;
     long least = isTight() ? 0 : process.limitBytes / 16 / (process.receivers.get() + 1);
     return Math.max(
         Math.clamp(least, TIGHT_WINDOW_BYTES, PromisedWindow.FIRST_BYTES),
-        Math.min(process.poolBytes / SHARE_DIVISOR / peers / ofPeer, free / 4));
+        Math.min(process.poolBytes / SHARE_DIVISOR / sharers, free / 4));
   }
 
   /// The [PromisedWindow] that a connection has without borrowing.

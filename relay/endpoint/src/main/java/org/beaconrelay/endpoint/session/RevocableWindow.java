@@ -13,7 +13,7 @@ final class RevocableWindow implements ReceiveWindow {
   static final int FIRST_BYTES = 1 << 18;
 
   /// The kernel takes about this much for a reader that stands still, so it proves nothing.
-  private static final int UNPROVED_BYTES = 1 << 18;
+  static final int UNPROVED_BYTES = 1 << 18;
 
   /// The kernel takes at least this much for a new socket, so it needs no share.
   private static final int KERNEL_BYTES = 1 << 17;

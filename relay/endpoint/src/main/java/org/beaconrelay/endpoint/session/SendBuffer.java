@@ -43,8 +43,8 @@ final class SendBuffer {
   }
 
   /// How much more the budget allows it to hold.
-  long roomBytes() {
-    return budget.maxSendBytes(heldBytes) - heldBytes;
+  long roomBytes(long earnedBytes) {
+    return budget.maxSendBytes(heldBytes, earnedBytes) - heldBytes;
   }
 
   /// Stores all of the data, or nothing if an allocation fails.

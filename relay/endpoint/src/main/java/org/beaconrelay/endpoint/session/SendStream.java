@@ -26,6 +26,7 @@ final class SendStream {
   /// Whether the peer can lower its limit, and drop data.
   private final boolean isRevocable;
 
+  private final long firstOffset;
   private long confirmed;
 
   /// Goes back to `confirmed` when the connection changes its tunnel, or the peer drops data.
@@ -49,6 +50,7 @@ final class SendStream {
   SendStream(TunnelVersion version, PeerBudget budget, long firstOffset) {
     this.isRevocable = version != TunnelVersion.V2;
     this.budget = budget;
+    this.firstOffset = firstOffset;
     this.buffer = new SendBuffer(budget);
     confirmed = firstOffset;
     sent = firstOffset;
@@ -69,7 +71,14 @@ final class SendStream {
   }
 
   private long allowedBytes() {
-    return Math.min(limit - written, buffer.roomBytes());
+    return Math.min(limit - written, roomBytes());
+  }
+
+  /// A revocable limit can be much larger than what the peer would keep now, and data that it drops
+  /// stays here. So the connection has to earn a large buffer, as it does a large window.
+  private long roomBytes() {
+    return buffer.roomBytes(
+        isRevocable ? confirmed - firstOffset - RevocableWindow.UNPROVED_BYTES : Long.MAX_VALUE);
   }
 
   /// Whether the peer's limit or the budget stops it, and not a busy tunnel.
@@ -79,7 +88,7 @@ final class SendStream {
 
   /// Whether the budget will stop it unless the peer confirms data soon.
   boolean needsConfirm() {
-    return end == null && buffer.roomBytes() < Math.max(written - confirmed, MIN_READ_BYTES);
+    return end == null && roomBytes() < Math.max(written - confirmed, MIN_READ_BYTES);
   }
 
   /// @param data released when the peer has confirmed it

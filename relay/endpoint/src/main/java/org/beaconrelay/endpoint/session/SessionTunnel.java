@@ -96,7 +96,7 @@ public final class SessionTunnel {
   public void pump() {
     while (output.canTakeMore() && !(turns.isEmpty() && smallTurns.isEmpty())) {
       int turnBytes = inFlight.nextTurnBytes(hasOneConnection());
-      if (turnBytes == 0) {
+      if (turnBytes == 0 || !output.canTakeMore()) { // the limit can have sent a mark
         break;
       }
       Connection next = next();

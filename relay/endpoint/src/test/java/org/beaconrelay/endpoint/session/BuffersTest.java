@@ -133,7 +133,7 @@ final class BuffersTest {
       }
     }
     assertThat(process.heldBytes.get()).isLessThan(process.limitBytes / 4 * 3);
-    assertThat(new PeerBudget(process, 1).maxSendBytes(0))
+    assertThat(new PeerBudget(process, 1).maxSendBytes(0, 0))
         .as("more than a peer receives between two confirmations")
         .isGreaterThanOrEqualTo(MIB);
   }

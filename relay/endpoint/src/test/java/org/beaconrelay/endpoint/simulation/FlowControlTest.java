@@ -192,6 +192,22 @@ final class FlowControlTest {
     assertThat(world.exchanges).allMatch(Exchange::isWhole);
   }
 
+  /// They were opened while memory was free, so each has a large window when its answer begins.
+  @Test
+  void pooledConnectionsThatStandStillOneAfterAnotherLeaveRoomForOthers() {
+    world.settings.socketBytes = 1 << 17;
+    SimBroker broker = start(40, 400);
+    awaitMs(transfer(broker, false, 20 * MIB));
+    for (int i = 0; i < 100; i++) {
+      Script caller = Script.sending(2).stalledFor(FOREVER_MS);
+      caller.writeBytes = 1;
+      caller.writePauseMs = 100 + 100 * i;
+      broker.call(caller, Script.answering(100 * MIB));
+    }
+    world.time.run(12_000);
+    assertThat(percentOfLine(broker, false, 1_000, 1_000)).isGreaterThan(80);
+  }
+
   /// Otherwise it would wait for a delayed CONFIRM after each buffer.
   @Test
   void aSenderThatIsShortOfMemoryGetsItsConfirmationsAtOnce() {

@@ -17,6 +17,9 @@ final class FrameWriter implements TunnelOutput {
   private final Socket socket;
   private final UnreadFrames unread;
 
+  /// No data follows a mark in its TLS record, because the peer reads only whole records.
+  private boolean isAfterMark;
+
   FrameWriter(SharedTunnel tunnel, Socket socket, UnreadFrames unread) {
     this.tunnel = tunnel;
     this.socket = socket;
@@ -134,7 +137,17 @@ final class FrameWriter implements TunnelOutput {
   @Override
   public void mark() {
     send(SharedFrame.PING, SharedFrame.MARK);
+    isAfterMark = true;
     flush();
+  }
+
+  /// The next flush begins a new TLS record.
+  ///
+  /// @return whether data may have waited for that
+  boolean onFlushed() {
+    boolean wasAfterMark = isAfterMark;
+    isAfterMark = false;
+    return wasAfterMark;
   }
 
   @Override
@@ -144,7 +157,7 @@ final class FrameWriter implements TunnelOutput {
 
   @Override
   public boolean canTakeMore() {
-    return socket.isWritable();
+    return socket.isWritable() && !isAfterMark;
   }
 
   @Override

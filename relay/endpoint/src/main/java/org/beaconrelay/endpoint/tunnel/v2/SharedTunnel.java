@@ -305,6 +305,9 @@ public abstract class SharedTunnel {
     if (carriedBytesLeft <= 0) {
       sendClose(false);
     }
+    if (writer.onFlushed()) {
+      onWritabilityChanged();
+    }
   }
 
   final void countCarried(int bytes) {
