@@ -43,7 +43,7 @@ public final class Timeouts {
   /// A tunnel remembers the highest bandwidth of its path for one to two such intervals.
   public static final long BANDWIDTH_MS = 1_000;
 
-  /// A tunnel measures the delay of its empty path at least this often while it sends.
+  /// A path that has a queue all the time is drained this often, to measure its delay without one.
   public static final long BASE_DELAY_MS = 10_000;
 
   /// A tunnel is replaced this long before a certificate expires. If less than twice this time is

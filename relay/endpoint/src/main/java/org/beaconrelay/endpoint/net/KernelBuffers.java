@@ -23,8 +23,8 @@ public final class KernelBuffers {
   private static final int UNSENT_BYTES = 128 << 10;
   private static final int SMALL_UNSENT_BYTES = 4 << 10;
 
-  /// Linux doubles it for its own overhead: socket(7).
-  private static final int SMALL_BUFFER_BYTES = 20 << 10;
+  /// Linux doubles it (socket(7)), which gives the window that the handshake has offered already.
+  private static final int SMALL_BUFFER_BYTES = 32 << 10;
 
   /// More than the peer and its kernel take for a reader that stands still.
   private static final int MOVING_BYTES = 1 << 20;

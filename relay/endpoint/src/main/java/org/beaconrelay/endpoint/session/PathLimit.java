@@ -155,9 +155,14 @@ public final class PathLimit implements InFlightLimit {
   /// The bytes in front of a mark have taken one round trip. Scales them to a round trip with the
   /// wanted queue, which at most doubles them.
   private void estimate(long inFlightBytes, long queueMs, long nowMs) {
-    // The sum follows a path that gets longer, but drifts with the clocks.
+    // The sum follows a path that gets longer. It is bounded because it drifts with the clocks, and
+    // includes the queues of other tunnels.
     long wantedQueueMs =
-        Math.clamp(baseDelayMs + returnDelayMs, shortestRoundTripMs, roundTripMs) + SLACK_MS;
+        Math.clamp(
+                baseDelayMs + returnDelayMs,
+                shortestRoundTripMs,
+                Math.min(roundTripMs, 4 * shortestRoundTripMs))
+            + SLACK_MS;
     long tripMs = Math.max(roundTripMs, wantedQueueMs);
     long estimateBytes = inFlightBytes * (tripMs - queueMs + wantedQueueMs) / tripMs;
     hasQueue = queueMs > wantedQueueMs / 2;

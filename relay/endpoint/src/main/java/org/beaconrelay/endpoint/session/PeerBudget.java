@@ -128,8 +128,10 @@ public final class PeerBudget {
   }
 
   /// Whether a fast reader may hold more than its share.
-  boolean hasSpareMemory() {
-    return !isTight() && unusedBytes() > 0;
+  ///
+  /// @param isMuch whether it has fallen far behind. Such readers leave a reserve to the others.
+  boolean hasSpareMemory(boolean isMuch) {
+    return !(isMuch ? isAbove(process.limitBytes / 2) : isTight()) && unusedBytes() > 0;
   }
 
   /// What the pools may still take. The last sixth of the budget is left to the minimum windows.

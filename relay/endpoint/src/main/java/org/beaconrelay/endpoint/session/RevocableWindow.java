@@ -1,5 +1,8 @@
 package org.beaconrelay.endpoint.session;
 
+import org.beaconrelay.endpoint.machine.Alarm;
+import org.beaconrelay.endpoint.machine.Timeouts;
+
 /// The window of `beacon-tunnel/3`. It reserves no memory, so an idle connection costs nothing, and
 /// a new one can begin with a large window. That is safe because the limit can fall again, and
 /// because data for which there is no room is dropped: the sender still has it
@@ -15,7 +18,7 @@ final class RevocableWindow implements ReceiveWindow {
   /// The kernel takes about this much for a reader that stands still, so it proves nothing.
   static final int UNPROVED_BYTES = 1 << 18;
 
-  /// The kernel takes at least this much for a new socket, so it needs no share.
+  /// The kernel usually takes this much for a new socket, so it needs no share.
   private static final int KERNEL_BYTES = 1 << 17;
 
   /// More than a sender keeps for one connection.
@@ -26,35 +29,36 @@ final class RevocableWindow implements ReceiveWindow {
   private final long firstOffset;
   private long limit;
 
-  /// What the socket had taken when data was last dropped.
-  private long takenAtDrop;
+  /// What the socket had taken at the last drop, or at the end of the last pause.
+  private long earnsFrom;
 
   private boolean hasDropped;
+  private long lastTaken;
+  private long lastTakenMs = Alarm.LONG_AGO;
 
   RevocableWindow(PeerBudget budget, ReceiveBuffer buffer, long firstOffset) {
     this.budget = budget;
     this.buffer = buffer;
     this.firstOffset = firstOffset;
     this.limit = firstOffset + FIRST_BYTES;
-    this.takenAtDrop = firstOffset;
+    this.earnsFrom = firstOffset;
+    this.lastTaken = firstOffset;
   }
 
   private long shareBytes() {
     return Math.min(budget.receiveShareBytes(buffer.heldBytes()), MAX_BYTES);
   }
 
-  /// Doubles with each round trip, like a window of TCP in slow start.
+  /// What the socket will probably take. After the start, it doubles with each round trip, like a
+  /// window of TCP in slow start.
   private long earnedBytes(long taken) {
-    return Math.min(taken - takenAtDrop - UNPROVED_BYTES, MAX_BYTES);
+    long kernelBytes = hasDropped || !buffer.isEmpty() ? 0 : firstOffset + KERNEL_BYTES - taken;
+    return Math.max(kernelBytes, Math.min(taken - earnsFrom - UNPROVED_BYTES, MAX_BYTES));
   }
 
   private long bytes(long taken) {
     long share = shareBytes();
-    if (buffer.queuedBytes() >= share) {
-      return share;
-    }
-    long kernelBytes = hasDropped ? 0 : firstOffset + KERNEL_BYTES - taken;
-    return Math.max(share, Math.max(kernelBytes, earnedBytes(taken)));
+    return buffer.queuedBytes() >= share ? share : Math.max(share, earnedBytes(taken));
   }
 
   @Override
@@ -62,10 +66,11 @@ final class RevocableWindow implements ReceiveWindow {
     long waitingBytes = end - taken;
     if (budget.process.hasAmpleReceivePool()
         || waitingBytes <= shareBytes()
-        || (waitingBytes <= earnedBytes(taken) && budget.hasSpareMemory())) {
+        || (waitingBytes <= earnedBytes(taken)
+            && budget.hasSpareMemory(waitingBytes > UNPROVED_BYTES))) {
       return true;
     }
-    takenAtDrop = taken;
+    earnsFrom = taken;
     hasDropped = true;
     budget.process.drops.increment();
     return false;
@@ -85,6 +90,11 @@ final class RevocableWindow implements ReceiveWindow {
 
   @Override
   public boolean resize(long taken, boolean keepsUp, long nowMs) {
+    if (taken > lastTaken) {
+      earnsFrom = nowMs - lastTakenMs > Timeouts.ANSWER_PAUSE_MS ? lastTaken : earnsFrom;
+      lastTaken = taken;
+      lastTakenMs = nowMs;
+    }
     long leftBytes = limit - taken;
     long bytes = bytes(taken);
     return leftBytes < bytes / 4 * 3 || (!keepsUp && leftBytes > 2 * bytes);

@@ -3,6 +3,8 @@ package org.beaconrelay.endpoint.session;
 import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
+import org.beaconrelay.endpoint.machine.Alarm;
+import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +28,6 @@ final class SendStream {
   /// Whether the peer can lower its limit, and drop data.
   private final boolean isRevocable;
 
-  private final long firstOffset;
   private long confirmed;
 
   /// Goes back to `confirmed` when the connection changes its tunnel, or the peer drops data.
@@ -44,13 +45,18 @@ final class SendStream {
   private @Nullable EndKind end;
   private int reason;
 
+  /// The offset at which the current transfer has begun, or the peer has last dropped data.
+  private long earnsFrom;
+
+  private long lastReadMs = Alarm.LONG_AGO;
+
   /// Whether ABORTING was sent since the last [#rewind].
   private boolean hasAnnouncedReset;
 
   SendStream(TunnelVersion version, PeerBudget budget, long firstOffset) {
     this.isRevocable = version != TunnelVersion.V2;
     this.budget = budget;
-    this.firstOffset = firstOffset;
+    this.earnsFrom = firstOffset;
     this.buffer = new SendBuffer(budget);
     confirmed = firstOffset;
     sent = firstOffset;
@@ -78,7 +84,7 @@ final class SendStream {
   /// stays here. So the connection has to earn a large buffer, as it does a large window.
   private long roomBytes() {
     return buffer.roomBytes(
-        isRevocable ? confirmed - firstOffset - RevocableWindow.UNPROVED_BYTES : Long.MAX_VALUE);
+        isRevocable ? confirmed - earnsFrom - RevocableWindow.UNPROVED_BYTES : Long.MAX_VALUE);
   }
 
   /// Whether the peer's limit or the budget stops it, and not a busy tunnel.
@@ -89,6 +95,18 @@ final class SendStream {
   /// Whether the budget will stop it unless the peer confirms data soon.
   boolean needsConfirm() {
     return end == null && roomBytes() < Math.max(written - confirmed, MIN_READ_BYTES);
+  }
+
+  /// The socket has given data. After a pause, its reader has to show again that it keeps up.
+  void onRead(long nowMs) {
+    if (written == confirmed && nowMs - lastReadMs > Timeouts.ANSWER_PAUSE_MS) {
+      forgetEarnings();
+    }
+    lastReadMs = nowMs;
+  }
+
+  void forgetEarnings() {
+    earnsFrom = highestSent;
   }
 
   /// @param data released when the peer has confirmed it

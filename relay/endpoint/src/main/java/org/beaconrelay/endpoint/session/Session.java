@@ -90,6 +90,7 @@ public abstract class Session {
 
   /// The socket has sent something.
   void onData(Connection connection, ByteBuf data) {
+    connection.sending.onRead(loop.nowMs());
     connection.sending.write(data);
     resume(connection);
   }
@@ -298,6 +299,7 @@ public abstract class Session {
     Connection connection = find(from, number);
     if (connection != null) {
       connection.sending.rewind();
+      connection.sending.forgetEarnings();
       receiveConfirm(from, number, received, limit);
     }
   }

@@ -24,7 +24,7 @@ final class KernelBuffersTest {
       buffers.onConnected();
       buffers.onRead(500_000);
       assertThat(socket.config().getTcpNotSentLowAt()).isEqualTo(4_096);
-      assertThat(socket.config().getReceiveBufferSize()).isEqualTo(40_960);
+      assertThat(socket.config().getReceiveBufferSize()).isEqualTo(64 << 10);
       assertThat(socket.config().getOption(SO_BUF_LOCK)).isNotZero();
 
       buffers.onRead(600_000);

@@ -23,6 +23,7 @@ final class RevocableWindowTest {
   void aReaderThatKeepsUpEarnsALargeWindowBesideThoseThatStandStill() {
     standStill(peer, 40 * MIB);
     assertThat(window.advertise(0)).isEqualTo(128 << 10);
+    assertThat(window.admits(0, 1 << 16)).isTrue();
     assertThat(window.advertise(200_000) - 200_000).isLessThan(10_000);
     assertThat(window.advertise(5 * MIB)).isGreaterThan(9 * MIB);
     assertThat(window.admits(5 * MIB, 9 * MIB)).isTrue();
@@ -35,9 +36,24 @@ final class RevocableWindowTest {
   }
 
   @Test
+  void readersThatFallFarBehindLeaveAReserve() {
+    standStill(peer, 70 * MIB);
+    assertThat(window.admits(5 * MIB, 5 * MIB + 200_000)).isTrue();
+    assertThat(window.admits(5 * MIB, 6 * MIB)).isFalse();
+  }
+
+  @Test
+  void afterAPauseAReaderStartsOver() {
+    standStill(peer, 40 * MIB);
+    window.resize(5 * MIB, true, 0);
+    window.resize(5 * MIB + 1, true, 2_000);
+    assertThat(window.advertise(5 * MIB + 1)).isLessThan(5 * MIB + 20_000);
+  }
+
+  @Test
   void whenMemoryIsShortAReaderLosesWhatItHasEarned() {
     standStill(peer, 100 * MIB);
-    assertThat(window.admits(5 * MIB, 6 * MIB)).isFalse();
+    assertThat(window.admits(5 * MIB, 5 * MIB + 200_000)).isFalse();
     assertThat(window.advertise(5 * MIB)).isEqualTo(5 * MIB + 4_096);
   }
 

@@ -55,6 +55,9 @@ final class Application {
       time.afterMs(script.stallMs, () -> exchange.onStallEnd(this));
       time.afterMs(script.stallMs, this::wake);
     }
+    if (script.resumeMs > 0) {
+      time.atUs(script.resumeMs * 1_000, this::wake);
+    }
     if (script.abortMs > 0) {
       time.afterMs(script.abortMs, () -> close(true));
     }
@@ -92,7 +95,7 @@ final class Application {
 
   private void read(TcpEnd from) {
     Application writer = exchange.otherThan(this);
-    while (time.nowMs() >= nextReadMs && from.readableBytes() > 0) {
+    while (time.nowMs() >= nextReadMs && read < script.readsUpTo && from.readableBytes() > 0) {
       int at = (int) ((writer.patternStart + (long) read) % PATTERN.length);
       int length = Math.min(Math.min(from.readableBytes(), script.readBytes), chunkAt(at));
       from.read(chunk, 0, length);
@@ -126,11 +129,12 @@ final class Application {
         || (script.answers && read < exchange.otherThan(this).script.bytes && !gotFin)) {
       return;
     }
-    while (written < script.bytes && to.roomBytes() > 0 && time.nowMs() >= nextWriteMs) {
+    int endBytes = time.nowMs() < script.resumeMs ? script.pausesAt : script.bytes;
+    while (written < endBytes && to.roomBytes() > 0 && time.nowMs() >= nextWriteMs) {
       int at = (int) ((patternStart + (long) written) % PATTERN.length);
       int length =
           Math.min(
-              Math.min(script.bytes - written, script.writeBytes),
+              Math.min(endBytes - written, script.writeBytes),
               Math.min(to.roomBytes(), chunkAt(at)));
       written += length;
       to.send(PATTERN, at, length);

@@ -193,18 +193,21 @@ final class FlowControlTest {
   }
 
   /// They were opened while memory was free, so each has a large window when its answer begins.
-  @Test
-  void pooledConnectionsThatStandStillOneAfterAnotherLeaveRoomForOthers() {
+  @ParameterizedTest
+  @ValueSource(ints = {0, 4 * MIB})
+  void pooledConnectionsThatStandStillOneAfterAnotherLeaveRoomForOthers(int earlierBytes) {
     world.settings.socketBytes = 1 << 17;
     SimBroker broker = start(40, 400);
     awaitMs(transfer(broker, false, 20 * MIB));
-    for (int i = 0; i < 100; i++) {
-      Script caller = Script.sending(2).stalledFor(FOREVER_MS);
-      caller.writeBytes = 1;
-      caller.writePauseMs = 100 + 100 * i;
-      broker.call(caller, Script.answering(100 * MIB));
+    for (int i = 0; i < 60; i++) {
+      Script caller = Script.sending(1).idleFor(FOREVER_MS);
+      caller.readsUpTo = earlierBytes;
+      Script service = Script.sending(100 * MIB);
+      service.pausesAt = earlierBytes;
+      service.resumeMs = world.time.nowMs() + 8_000 + 100 * i;
+      broker.call(caller, service);
     }
-    world.time.run(12_000);
+    world.time.run(16_000);
     assertThat(percentOfLine(broker, false, 1_000, 1_000)).isGreaterThan(80);
   }
 

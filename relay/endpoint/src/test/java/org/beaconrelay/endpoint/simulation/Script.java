@@ -32,6 +32,14 @@ final class Script {
   /// It reads nothing for this long after the start.
   long stallMs;
 
+  /// It stops reading for good after so many bytes.
+  int readsUpTo = Integer.MAX_VALUE;
+
+  /// After writing so many bytes, it waits until the time `resumeMs`.
+  int pausesAt;
+
+  long resumeMs;
+
   /// It waits this long before its ending, like an idle connection in a pool.
   long idleMs;
 

@@ -141,10 +141,10 @@ final class FrameWriter implements TunnelOutput {
     flush();
   }
 
-  /// The next flush begins a new TLS record.
+  /// A flush begins, which ends the TLS record.
   ///
   /// @return whether data may have waited for that
-  boolean onFlushed() {
+  boolean onFlush() {
     boolean wasAfterMark = isAfterMark;
     isAfterMark = false;
     return wasAfterMark;

@@ -296,6 +296,7 @@ public abstract class SharedTunnel {
 
   private void flushNow() {
     isFlushDue = false;
+    boolean wasHeldBack = writer.onFlush();
     socket.flush();
     try {
       unread.update(0);
@@ -305,7 +306,7 @@ public abstract class SharedTunnel {
     if (carriedBytesLeft <= 0) {
       sendClose(false);
     }
-    if (writer.onFlushed()) {
+    if (wasHeldBack) {
       onWritabilityChanged();
     }
   }
