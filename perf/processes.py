@@ -43,14 +43,17 @@ class Part:
         self.process.send_signal(how)
         self.process.wait()
 
-    def descriptors(self) -> int:
-        """Counts its sockets and files, except what a JVM opens once: jars, and the descriptors of its pollers."""
-        count = 0
+    def opened(self) -> list[str]:
+        """What its descriptors refer to."""
+        targets = []
         for descriptor in pathlib.Path(f"/proc/{self.process.pid}/fd").iterdir():
             with contextlib.suppress(FileNotFoundError):  # closed meanwhile
-                target = os.readlink(descriptor)
-                count += not target.startswith("anon_inode:") and not target.endswith(".jar")
-        return count
+                targets.append(os.readlink(descriptor))
+        return targets
+
+    def descriptors(self) -> int:
+        """Counts its sockets and files, except what a JVM opens once: jars, and the descriptors of its pollers."""
+        return sum(not target.startswith("anon_inode:") and not target.endswith(".jar") for target in self.opened())
 
     def resident_mib(self) -> int:
         pages = int(pathlib.Path(f"/proc/{self.process.pid}/statm").read_text().split()[1])

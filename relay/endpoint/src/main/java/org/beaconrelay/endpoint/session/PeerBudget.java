@@ -20,6 +20,9 @@ public final class PeerBudget {
 
   private static final int MAX_SEND_BYTES = 1 << 20;
 
+  /// While the pool has room. Smaller reads would cost much processor time.
+  private static final int MIN_SEND_SHARE_BYTES = 1 << 13;
+
   /// Enough for 80 MB/s if the peer is 150 ms away.
   private static final int MAX_POOLED_SEND_BYTES = 12 << 20;
 
@@ -148,7 +151,8 @@ public final class PeerBudget {
     }
     long sharers = sharers(process.sendingPeers, senders, ownBytes);
     long free = Math.min(process.poolBytes - process.sendBytes.get(), unusedBytes()) + ownBytes;
-    long pooled = Math.max(process.poolBytes / SHARE_DIVISOR / sharers, earnedBytes);
+    long share = Math.max(process.poolBytes / SHARE_DIVISOR / sharers, MIN_SEND_SHARE_BYTES);
+    long pooled = Math.max(share, earnedBytes);
     return Math.max(
         Math.clamp(process.limitBytes / 16 / sharers, MIN_SEND_BYTES, MAX_SEND_BYTES),
         Math.min(Math.min(pooled, free / 4), MAX_POOLED_SEND_BYTES));
