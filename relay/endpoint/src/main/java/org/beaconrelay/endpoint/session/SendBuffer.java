@@ -42,6 +42,10 @@ final class SendBuffer {
     this.budget = budget;
   }
 
+  boolean holdsMemory() {
+    return heldBytes > 0;
+  }
+
   /// How much more the budget allows it to hold.
   long roomBytes(long earnedBytes) {
     return budget.maxSendBytes(heldBytes, earnedBytes) - heldBytes;

@@ -215,6 +215,10 @@ final class SendStream {
     return written;
   }
 
+  boolean holdsMemory() {
+    return buffer.holdsMemory();
+  }
+
   boolean isAborted() {
     return end != null && end.aborts();
   }

@@ -271,6 +271,16 @@ public abstract class Session {
     }
   }
 
+  /// A tunnel has to end because the budget is used up. Its connections with unconfirmed data are
+  /// reset until there is memory: they would send the same into the next tunnel, and end that too.
+  public void freeSendBuffers(SessionTunnel of) {
+    for (Connection connection : List.copyOf(of.connections)) {
+      if (budget.isExhausted() && connection.sending.holdsMemory()) {
+        lose(connection, ResetReason.OUT_OF_MEMORY);
+      }
+    }
+  }
+
   /// An END, RESET or REFUSED.
   public void receiveEnd(
       SessionTunnel from, int number, int offset, int received, EndKind kind, int reason)

@@ -72,6 +72,11 @@ final class Application {
     return tcp != null && !tcp.peer().isClosed();
   }
 
+  /// Whether a reset has arrived, also behind data that it has not read.
+  boolean wasReset() {
+    return tcp != null && tcp.wasReset();
+  }
+
   private void wake() {
     if (!isStepDue) {
       isStepDue = true;

@@ -204,7 +204,7 @@ final class FlowControlTest {
       caller.readsUpTo = earlierBytes;
       Script service = Script.sending(100 * MIB);
       service.pausesAt = earlierBytes;
-      service.resumeMs = world.time.nowMs() + 8_000 + 100 * i;
+      service.resumeMs = world.time.nowMs() + 8_000 + 100L * i;
       broker.call(caller, service);
     }
     world.time.run(16_000);

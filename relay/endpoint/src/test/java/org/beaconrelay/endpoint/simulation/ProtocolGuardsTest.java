@@ -403,6 +403,20 @@ final class ProtocolGuardsTest {
     assertThat(upload.caller.written).isBetween(1 << 20, 13 << 20);
   }
 
+  /// Otherwise each further tunnel would end for the same reason.
+  @Test
+  void aTunnelThatEndsForLackOfMemoryFreesSome() {
+    world.settings.memoryBytes = 1 << 17;
+    world.settings.linkBytes = 1 << 14;
+    SimBroker broker = world.addBroker();
+    RawEnd bridge = bridgeWithCaller(broker);
+    bridge.reads = false;
+    IntStream.range(0, 150).forEach(_ -> broker.call(Script.sending(5_000), Script.sending(0)));
+    world.time.run(1_000);
+    assertThat(broker.lostTunnels).singleElement().asString().contains("used up");
+    assertThat(broker.resets).isNotEmpty().containsOnly(ResetReason.OUT_OF_MEMORY);
+  }
+
   @Test
   void aBridgeKeepsFewRefusedConnections() {
     world.settings.maxConnections = 10;

@@ -110,7 +110,9 @@ final class RandomWorld {
     if (time.oneIn(6)) {
       settings.memoryBytes = time.pick(1 << 17, 1 << 20, 1 << 22);
       // A bridge refuses connections then, and a peer that holds too much loses tunnels.
-      excuses.allow(ResetReason.OUT_OF_MEMORY, ResetReason.PEER_ENDED).allowEndOfTunnel("used up");
+      excuses
+          .allow(ResetReason.OUT_OF_MEMORY, ResetReason.PEER_ENDED, ResetReason.NO_TUNNEL)
+          .allowEndOfTunnel("used up");
       tunnelsChange();
     }
     if (time.oneIn(8)) {

@@ -109,7 +109,7 @@ final class World {
                     || !each.service.isHeldByEndpoint()
                     || (isComplete && (each.caller.hasSentFin || each.caller.hasAborted))
                     || each.caller.hasAborted
-                    || each.caller.gotReset,
+                    || each.caller.wasReset(),
                 each,
                 "continues after the revocation");
           }

@@ -301,6 +301,9 @@ public abstract class SharedTunnel {
     try {
       unread.update(0);
     } catch (ProtocolException e) {
+      if (session != null) {
+        session.freeSendBuffers(inSession);
+      }
       fail(e);
     }
     if (carriedBytesLeft <= 0) {
