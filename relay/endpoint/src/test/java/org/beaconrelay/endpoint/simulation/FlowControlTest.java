@@ -119,7 +119,10 @@ final class FlowControlTest {
     world.time.run(1_000);
     broker.down.bytesPerS = 250_000;
     world.time.run(12_000);
-    assertThat(awaitMs(transfer(broker, false, 500))).isLessThan(300);
+    for (int i = 0; i < 20; i++) {
+      assertThat(awaitMs(transfer(broker, false, 500))).isLessThan(300);
+      world.time.run(1_000);
+    }
   }
 
   @ParameterizedTest
