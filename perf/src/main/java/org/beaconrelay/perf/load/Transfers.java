@@ -38,7 +38,7 @@ final class Transfers implements Closeable {
 
   private final PairSource source;
   private final Duration interval;
-  private final List<SocketChannel> others = new ArrayList<>();
+  private final List<SocketChannel> others = Collections.synchronizedList(new ArrayList<>());
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
   private Transfers(PairSource source, Scenario scenario) {
@@ -96,14 +96,14 @@ final class Transfers implements Closeable {
   }
 
   /// Begins transfers whose connections stay open.
-  private List<Future<?>> start(int count, Transfer transfer) throws IOException {
+  private List<Future<?>> start(int count, Transfer transfer) {
     List<Future<?>> running = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      SocketChannel connection = source.call(Transfer::serve);
-      others.add(connection);
       running.add(
           threads.submit(
               () -> {
+                SocketChannel connection = source.call(Transfer::serve); // can take a round trip
+                others.add(connection);
                 transfer.run(connection);
                 return connection;
               }));
@@ -138,7 +138,8 @@ final class Transfers implements Closeable {
 
   @Override
   public void close() throws IOException {
-    IdleLinks.close(others);
+    threads.shutdownNow(); // an interrupt closes the connection that a thread uses
     threads.close();
+    IdleLinks.close(others);
   }
 }
