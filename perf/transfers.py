@@ -120,6 +120,7 @@ class Transfers:
         self.address = "127.0.0.1:%d" % self.listener.getsockname()[1]
         self.all: dict[int, Transfer] = {}
         self.callers: list[threading.Thread] = []
+        self.services: set[threading.Thread] = set()
         self.enough = threading.Event()
         threading.Thread(target=self.accept, daemon=True).start()
 
@@ -132,6 +133,11 @@ class Transfers:
         self.enough.set()
         for caller in self.callers:
             caller.join()
+
+    def await_service(self) -> None:
+        """Returns when the service has finished too. A slow one can still pause when its connection is over."""
+        for service in self.services.copy():
+            service.join()
 
     def call(self, broker: str, address: tuple[str, int], seed: int) -> None:
         chance = random.Random(seed)
@@ -168,5 +174,7 @@ class Transfers:
                 self.all[number] = Transfer("unknown", unknown, unknown)
                 return
             transfer.starts += 1
+            self.services.add(threading.current_thread())
             transfer.service.run(connection, transfer.caller)
             transfer.ended_s = max(transfer.ended_s, time.monotonic())
+            self.services.remove(threading.current_thread())
