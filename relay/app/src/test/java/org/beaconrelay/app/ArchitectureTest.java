@@ -134,7 +134,7 @@ final class ArchitectureTest {
           entry(BROKER_PLAN, List.of(V2, TUNNEL, SESSION, MACHINE, CLIENT, PROTOCOL)),
           entry(NET, List.of(TUNNEL, SESSION, MACHINE, PROTOCOL, NETTY)),
           entry(TLS, List.of(MACHINE, PKI, CLIENT, PROTOCOL, NETTY)),
-          entry(STATUS, List.of(MACHINE, PROTOCOL, NETTY)),
+          entry(STATUS, List.of(SESSION, MACHINE, PROTOCOL, NETTY)),
           entry(V1, List.of(TLS, NET, TUNNEL, SESSION, MACHINE, NETTY)),
           entry(DIAL, List.of(STATUS, TLS, NET, V2, MACHINE, CLIENT, PROTOCOL, NETTY)),
           entry(ENDPOINT, List.of(STATUS, TLS)),

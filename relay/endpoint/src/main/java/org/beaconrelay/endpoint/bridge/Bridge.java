@@ -235,12 +235,7 @@ public final class Bridge implements Endpoint {
         Relays.count(tunnels),
         EndToEndTls.countKeyExchanges(tunnels),
         events.sessions(
-            plan.sessions(),
-            memory.heldBytes(),
-            memory.limitBytes(),
-            memory.drops(),
-            memory.creditWaits().totalMs(planLoop.nowMs()),
-            SharedTunnelHandler.roundTrips(tunnels)),
+            plan.sessions(), memory, planLoop.nowMs(), SharedTunnelHandler.roundTrips(tunnels)),
         events.connections(plan.openConnections(), 0, settings.maxConnections()),
         events.outages(),
         events.problems(),

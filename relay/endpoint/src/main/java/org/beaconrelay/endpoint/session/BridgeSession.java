@@ -65,7 +65,7 @@ public final class BridgeSession extends Session {
     connection.attempt = open.attempt();
     connection.sending.confirm(open.received());
     connection.sending.rewind();
-    connection.sending.setLimit(open.limit());
+    connection.sending.setLimit(open.limit(), loop.nowMs());
     from.output.opened(
         number,
         open.attempt(),

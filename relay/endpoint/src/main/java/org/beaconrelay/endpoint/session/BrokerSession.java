@@ -224,7 +224,7 @@ public final class BrokerSession extends Session {
       connection.sending.rewind();
       completeMove(connection);
     }
-    connection.sending.setLimit(limit);
+    connection.sending.setLimit(limit, loop.nowMs());
     connection.state = Connection.State.ATTACHED;
     SessionTunnel left = connection.completeLeaving();
     afterDelivery(connection); // the caller can have taken what the bridge waits for

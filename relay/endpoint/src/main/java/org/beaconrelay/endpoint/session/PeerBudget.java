@@ -5,6 +5,11 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /// Counts what one peer makes this process keep, in all its sessions and tunnels.
 ///
+/// A connection may always hold its *share* of a pool, which shrinks as more connections hold data.
+/// It may hold its [Earnings] instead while memory is left. From two thirds of the budget on,
+/// memory is *tight* for a peer that holds more than an equal part: its connections get the
+/// minimum. Above the budget it is *exhausted*, and they are reset.
+///
 /// **Thread:** any.
 public final class PeerBudget {
   private static final int COPY_ABOVE_CONNECTIONS = 128;
@@ -142,6 +147,10 @@ public final class PeerBudget {
     return process.limitBytes / 6 * 5 - process.heldBytes.get();
   }
 
+  private long freeBytes(AtomicLong usedOfPool) {
+    return Math.min(process.poolBytes - usedOfPool.get(), unusedBytes());
+  }
+
   /// How large the send buffer of a connection may be, whatever the peer allows it to send.
   ///
   /// @param earnedBytes what it may hold instead of its share, while the pool has room
@@ -150,7 +159,7 @@ public final class PeerBudget {
       return MIN_SEND_BYTES;
     }
     long sharers = sharers(process.sendingPeers, senders, ownBytes);
-    long free = Math.min(process.poolBytes - process.sendBytes.get(), unusedBytes()) + ownBytes;
+    long free = freeBytes(process.sendBytes) + ownBytes;
     long share = Math.max(process.poolBytes / SHARE_DIVISOR / sharers, MIN_SEND_SHARE_BYTES);
     long pooled = Math.max(share, earnedBytes);
     return Math.max(
@@ -169,7 +178,7 @@ public final class PeerBudget {
   /// How much may wait for the socket of a connection, whatever its reader does.
   long receiveShareBytes(long ownBytes) {
     long sharers = sharers(process.receivingPeers, receivers, ownBytes);
-    long free = Math.min(process.poolBytes - process.receiveBytes.get(), unusedBytes()) + ownBytes;
+    long free = freeBytes(process.receiveBytes) + ownBytes;
     long least = isTight() ? 0 : process.limitBytes / 16 / (process.receivers.get() + 1);
     return Math.max(
         Math.clamp(least, TIGHT_WINDOW_BYTES, PromisedWindow.FIRST_BYTES),

@@ -13,6 +13,7 @@ final class ReceiveStream {
   /// CONFIRM is sent after this many bytes at the latest, because the sender has to keep them.
   private static final int CONFIRM_BYTES = 1 << 18;
 
+  private final PeerBudget budget;
   private final ReceiveBuffer buffer;
   private final ReceiveWindow window;
   private long received;
@@ -38,6 +39,7 @@ final class ReceiveStream {
   private boolean expectsReset;
 
   ReceiveStream(TunnelVersion version, PeerBudget budget, long firstOffset, long nowMs) {
+    this.budget = budget;
     this.buffer = new ReceiveBuffer(budget);
     this.window =
         version == TunnelVersion.V2
@@ -87,6 +89,7 @@ final class ReceiveStream {
       throw e;
     }
     if (hasGap) {
+      budget.process.drops.increment();
       data.release();
       return;
     }

@@ -1,22 +1,17 @@
 package org.beaconrelay.endpoint.session;
 
-import org.beaconrelay.endpoint.machine.Alarm;
-import org.beaconrelay.endpoint.machine.Timeouts;
-
 /// The window of `beacon-tunnel/3`. It reserves no memory, so an idle connection costs nothing, and
 /// a new one can begin with a large window. That is safe because the limit can fall again, and
 /// because data for which there is no room is dropped: the sender still has it
 /// (docs/decisions/0035).
 ///
-/// The window is the connection's share of the budget. A reader that keeps up earns more.
+/// The window is the connection's share of the budget. A reader that keeps up gets more: see
+/// [Earnings].
 ///
 /// **Thread:** that of its session.
 final class RevocableWindow implements ReceiveWindow {
   /// How far a new connection may send before the peer has answered.
   static final int FIRST_BYTES = 1 << 18;
-
-  /// The kernel takes about this much for a reader that stands still, so it proves nothing.
-  static final int UNPROVED_BYTES = 1 << 18;
 
   /// The kernel usually takes this much for a new socket, so it needs no share.
   private static final int KERNEL_BYTES = 1 << 17;
@@ -29,19 +24,17 @@ final class RevocableWindow implements ReceiveWindow {
   private final long firstOffset;
   private long limit;
 
-  /// What the socket had taken at the last drop, or at the end of the last pause.
-  private long earnsFrom;
-
+  private final Earnings earnings;
   private boolean hasDropped;
   private long lastTaken;
-  private long lastTakenMs = Alarm.LONG_AGO;
+  private boolean wasBlocked;
 
   RevocableWindow(PeerBudget budget, ReceiveBuffer buffer, long firstOffset) {
     this.budget = budget;
     this.buffer = buffer;
     this.firstOffset = firstOffset;
     this.limit = firstOffset + FIRST_BYTES;
-    this.earnsFrom = firstOffset;
+    this.earnings = new Earnings(firstOffset);
     this.lastTaken = firstOffset;
   }
 
@@ -49,11 +42,10 @@ final class RevocableWindow implements ReceiveWindow {
     return Math.min(budget.receiveShareBytes(buffer.heldBytes()), MAX_BYTES);
   }
 
-  /// What the socket will probably take. After the start, it doubles with each round trip, like a
-  /// window of TCP in slow start.
+  /// What the socket will probably take.
   private long earnedBytes(long taken) {
     long kernelBytes = hasDropped || !buffer.isEmpty() ? 0 : firstOffset + KERNEL_BYTES - taken;
-    return Math.max(kernelBytes, Math.min(taken - earnsFrom - UNPROVED_BYTES, MAX_BYTES));
+    return Math.max(kernelBytes, Math.min(earnings.bytes(taken), MAX_BYTES));
   }
 
   private long bytes(long taken) {
@@ -67,12 +59,11 @@ final class RevocableWindow implements ReceiveWindow {
     if (budget.process.hasAmpleReceivePool()
         || waitingBytes <= shareBytes()
         || (waitingBytes <= earnedBytes(taken)
-            && budget.hasSpareMemory(waitingBytes > UNPROVED_BYTES))) {
+            && budget.hasSpareMemory(waitingBytes > Earnings.UNPROVED_BYTES))) {
       return true;
     }
-    earnsFrom = taken;
+    earnings.startOver(taken);
     hasDropped = true;
-    budget.process.drops.increment();
     return false;
   }
 
@@ -90,11 +81,15 @@ final class RevocableWindow implements ReceiveWindow {
 
   @Override
   public boolean resize(long taken, boolean keepsUp, long nowMs) {
-    if (taken > lastTaken) {
-      earnsFrom = nowMs - lastTakenMs > Timeouts.ANSWER_PAUSE_MS ? lastTaken : earnsFrom;
-      lastTaken = taken;
-      lastTakenMs = nowMs;
+    if (taken > lastTaken && earnings.endsPause(nowMs)) {
+      if (wasBlocked) {
+        earnings.resume(lastTaken);
+      } else {
+        earnings.startOver(lastTaken);
+      }
     }
+    lastTaken = taken;
+    wasBlocked = !keepsUp && taken > firstOffset; // before that, it waits for its socket
     long leftBytes = limit - taken;
     long bytes = bytes(taken);
     return leftBytes < bytes / 4 * 3 || (!keepsUp && leftBytes > 2 * bytes);

@@ -3,8 +3,6 @@ package org.beaconrelay.endpoint.session;
 import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
-import org.beaconrelay.endpoint.machine.Alarm;
-import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.jspecify.annotations.Nullable;
 
@@ -45,10 +43,7 @@ final class SendStream {
   private @Nullable EndKind end;
   private int reason;
 
-  /// The offset at which the current transfer has begun, or the peer has last dropped data.
-  private long earnsFrom;
-
-  private long lastReadMs = Alarm.LONG_AGO;
+  private final Earnings earnings;
 
   /// Whether ABORTING was sent since the last [#rewind].
   private boolean hasAnnouncedReset;
@@ -56,7 +51,7 @@ final class SendStream {
   SendStream(TunnelVersion version, PeerBudget budget, long firstOffset) {
     this.isRevocable = version != TunnelVersion.V2;
     this.budget = budget;
-    this.earnsFrom = firstOffset;
+    this.earnings = new Earnings(firstOffset);
     this.buffer = new SendBuffer(budget);
     confirmed = firstOffset;
     sent = firstOffset;
@@ -83,8 +78,7 @@ final class SendStream {
   /// A revocable limit can be much larger than what the peer would keep now, and data that it drops
   /// stays here. So the connection has to earn a large buffer, as it does a large window.
   private long roomBytes() {
-    return buffer.roomBytes(
-        isRevocable ? confirmed - earnsFrom - RevocableWindow.UNPROVED_BYTES : Long.MAX_VALUE);
+    return buffer.roomBytes(isRevocable ? earnings.bytes(confirmed) : Long.MAX_VALUE);
   }
 
   /// Whether the peer's limit or the budget stops it, and not a busy tunnel.
@@ -99,14 +93,13 @@ final class SendStream {
 
   /// The socket has given data. After a pause, its reader has to show again that it keeps up.
   void onRead(long nowMs) {
-    if (written == confirmed && nowMs - lastReadMs > Timeouts.ANSWER_PAUSE_MS) {
+    if (earnings.endsPause(nowMs) && written == confirmed) {
       forgetEarnings();
     }
-    lastReadMs = nowMs;
   }
 
   void forgetEarnings() {
-    earnsFrom = highestSent;
+    earnings.startOver(highestSent);
   }
 
   /// @param data released when the peer has confirmed it
@@ -200,7 +193,10 @@ final class SendStream {
     confirm(confirmed + (offset - (int) confirmed));
   }
 
-  void setLimit(long offset) {
+  void setLimit(long offset, long nowMs) {
+    if (offset > limit && limit - written < MIN_READ_BYTES && earnings.endsPause(nowMs)) {
+      earnings.resume(confirmed);
+    }
     limit = isRevocable ? offset : Math.max(limit, offset);
   }
 

@@ -297,7 +297,7 @@ public abstract class Session {
     Connection connection = find(from, number);
     if (connection != null) {
       connection.sending.confirm(received);
-      connection.sending.setLimit(limit);
+      connection.sending.setLimit(limit, loop.nowMs());
       resume(connection);
       endIfOver(connection);
     }

@@ -13,6 +13,7 @@ import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.Moves;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.Route;
+import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 
 /// Counts the events of an endpoint, remembers the last problem, and passes everything on.
@@ -111,20 +112,15 @@ public final class EventRecord implements EndpointObserver, Events {
 
   /// @param open number of sessions
   public EndpointStatus.Sessions sessions(
-      int open,
-      long bufferBytes,
-      long bufferLimitBytes,
-      long drops,
-      long creditWaitMs,
-      List<EndpointStatus.RoundTrip> roundTrips) {
+      int open, MemoryBudget memory, long nowMs, List<EndpointStatus.RoundTrip> roundTrips) {
     return new EndpointStatus.Sessions(
         open,
         moves.completed(),
         moves.longestPauseMs(),
-        bufferBytes,
-        bufferLimitBytes,
-        drops,
-        creditWaitMs,
+        memory.heldBytes(),
+        memory.limitBytes(),
+        memory.drops(),
+        memory.creditWaits().totalMs(nowMs),
         roundTrips);
   }
 

@@ -126,7 +126,7 @@ final class BuffersTest {
   void aPeerThatConfirmsNothingLeavesRoomForOthers() {
     for (int i = 0; i < 1_000; i++) {
       Connection connection = newConnection(peer);
-      connection.sending.setLimit(Long.MAX_VALUE);
+      connection.sending.setLimit(Long.MAX_VALUE, 0);
       while (connection.sending.creditBytes() > 0) {
         connection.sending.write(read(connection.sending.creditBytes()));
         connection.send(output, MIB);

@@ -195,6 +195,24 @@ final class FlowControlTest {
     assertThat(world.exchanges).allMatch(Exchange::isWhole);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReaderThatGoesOnBesideThoseThatStandStillIsSoonFastAgain(boolean areUploads) {
+    world.settings.memoryBytes = 16 * MIB;
+    world.settings.socketBytes = 1 << 14;
+    SimBroker broker = start(40, 1_000);
+    for (int i = 0; i < 300; i++) {
+      Script writer = Script.sending(2 * MIB);
+      Script reader = Script.sending(0).stalledFor(i == 200 ? 10_000 : FOREVER_MS);
+      broker.call(areUploads ? writer : reader, areUploads ? reader : writer);
+    }
+    Exchange exchange = world.exchanges.get(200);
+
+    world.time.run(10_000 + 15 * 40);
+
+    assertThat((areUploads ? exchange.service : exchange.caller).read).isGreaterThan(MIB / 2);
+  }
+
   /// They were opened while memory was free, so each has a large window when its answer begins.
   @ParameterizedTest
   @ValueSource(ints = {0, 4 * MIB})
