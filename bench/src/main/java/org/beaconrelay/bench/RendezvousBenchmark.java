@@ -2,6 +2,7 @@ package org.beaconrelay.bench;
 
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.server.rendezvous.KeyedHash;
@@ -68,7 +69,8 @@ public class RendezvousBenchmark {
   }
 
   private WaitingLink link(Role role, InfoHash infoHash) {
-    return new WaitingLink(role, infoHash, keyedHash.of(infoHash), () -> Liveness.ALIVE);
+    return new WaitingLink(
+        role, infoHash, BridgeTag.NONE, keyedHash.of(infoHash), () -> Liveness.ALIVE);
   }
 
   private InfoHash randomHash() {

@@ -16,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -299,7 +298,7 @@ final class AdminIT {
                 link -> {
                   assertThat(link.keySet())
                       .containsExactlyElementsOf(
-                          Arrays.stream(LinkField.values()).map(LinkField::key).toList());
+                          LinkField.ALWAYS.stream().map(LinkField::key).toList());
                   assertThat(link.get("destination"))
                       .isEqualTo("127.0.0.1:" + relay.address().getPort());
                 });

@@ -147,9 +147,7 @@ final class AdminPageIT {
               .satisfiesExactly(
                   first ->
                       assertThat(first)
-                          .isEqualTo(
-                              "1 broker link waits, because no bridge with the same info_hash is"
-                                  + " here."),
+                          .isEqualTo("1 broker link waits, because the wanted bridge is not here."),
                   second ->
                       assertThat(second)
                           .matches(

@@ -22,7 +22,7 @@ final class ConnectionLogDocTest {
   /// The list is repeated here, so that a new field in the enum is noticed.
   @Test
   void fieldsAreThoseOfTheTrustModel() {
-    assertThat(LinkField.values())
+    assertThat(LinkField.ALWAYS)
         .extracting(LinkField::key)
         .containsExactly(
             "pair_id",
@@ -43,7 +43,7 @@ final class ConnectionLogDocTest {
     assertThat(ProjectFiles.table(PAGE, "## What is in a line").stream().skip(2))
         .extracting(row -> row.split("\\|", -1)[1].strip())
         .containsExactlyElementsOf(
-            Arrays.stream(LinkField.values()).map(field -> "`" + field.key() + "`").toList());
+            LinkField.ALWAYS.stream().map(field -> "`" + field.key() + "`").toList());
   }
 
   @Test
@@ -63,7 +63,7 @@ final class ConnectionLogDocTest {
   /// The second example is a summary, which has the number of links too.
   @Test
   void showsLinesWithEveryField() throws IOException {
-    List<String> fields = Arrays.stream(LinkField.values()).map(LinkField::key).toList();
+    List<String> fields = LinkField.ALWAYS.stream().map(LinkField::key).toList();
     List<String> summary = new ArrayList<>(fields);
     summary.add("links");
     assertThat(ProjectFiles.lines(PAGE))

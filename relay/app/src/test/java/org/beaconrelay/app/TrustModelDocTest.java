@@ -60,7 +60,7 @@ final class TrustModelDocTest {
             data.text(),
             data.why(),
             data.isHeld() ? "while a link is open, in memory" : "no",
-            data.isHeld() ? "yes" : "never",
+            data.canBeLogged() ? "yes" : "never",
             fields);
   }
 

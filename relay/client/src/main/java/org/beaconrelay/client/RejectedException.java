@@ -1,6 +1,7 @@
 package org.beaconrelay.client;
 
 import java.io.IOException;
+import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.RejectReason;
 
 /// The relay has rejected an announce.
@@ -21,6 +22,16 @@ public final class RejectedException extends IOException {
       return ". Check the certificate, and the clocks of this host and of the relay";
     }
     return retryAfterS == 0 ? "; a retry needs another configuration" : "";
+  }
+
+  /// Whether a link has failed only because its relay is of an earlier version, which knows no
+  /// tags.
+  ///
+  /// @param tag what the link has announced
+  public static boolean isOfTag(Throwable problem, BridgeTag tag) {
+    return problem instanceof RejectedException rejected
+        && rejected.reason == RejectReason.BAD_FLAGS
+        && !tag.equals(BridgeTag.NONE);
   }
 
   public RejectReason reason() {

@@ -1,9 +1,11 @@
 package org.beaconrelay.client;
 
 import java.io.IOException;
+import org.beaconrelay.protocol.BridgeList;
 import org.beaconrelay.protocol.Frame;
 import org.beaconrelay.protocol.Proof;
 import org.beaconrelay.protocol.RejectReason;
+import org.jspecify.annotations.Nullable;
 
 /// The endpoint's part of the exchange with a relay, from the announce to PAIRED (docs/protocol.md,
 /// sections 2 to 7). It does no I/O.
@@ -31,6 +33,12 @@ public final class RelayExchange {
   private boolean waiting;
   private boolean paired;
   private long pairId;
+  private boolean expectsList;
+
+  /// The number of tags that the next message has; -1 unless that is the rest of a list.
+  private int listCount = -1;
+
+  private @Nullable BridgeList list;
 
   /// Expects the first message after the announce.
   ///
@@ -41,8 +49,16 @@ public final class RelayExchange {
     this.encrypted = binding.length > 0;
   }
 
+  /// The announce has asked for a list, so that [#list] is the result.
+  public void expectList() {
+    expectsList = true;
+  }
+
   /// The length of the next message.
   public int nextLength() {
+    if (listCount >= 0) {
+      return BridgeList.TAGS_LENGTH;
+    }
     return challenged ? Proof.NONCE_LENGTH : Frame.LENGTH;
   }
 
@@ -56,11 +72,20 @@ public final class RelayExchange {
       challenged = false;
       return prover.prove(message, binding).toBytes();
     }
+    if (listCount >= 0) {
+      list = BridgeList.read(listCount, message);
+      listCount = -1;
+      return NOTHING;
+    }
+    listCount = expectsList ? BridgeList.count(message) : -1;
+    if (listCount >= 0) {
+      return NOTHING;
+    }
     Frame frame = parse(message);
     switch (frame) {
       case Frame.Challenge() when !waiting -> challenged = true;
-      case Frame.Waiting() when !waiting && !encrypted -> waiting = true;
-      case Frame.Paired(long id) when !encrypted -> {
+      case Frame.Waiting() when !waiting && !encrypted && !expectsList -> waiting = true;
+      case Frame.Paired(long id) when !encrypted && !expectsList -> {
         paired = true;
         pairId = id;
       }
@@ -93,6 +118,11 @@ public final class RelayExchange {
   /// Whether all further bytes come from the counterpart.
   public boolean isPaired() {
     return paired;
+  }
+
+  /// The bridges that wait; null until the relay has listed them.
+  public @Nullable BridgeList list() {
+    return list;
   }
 
   /// The id that the relay has given to the pair.

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
@@ -28,6 +29,10 @@ import javax.net.ssl.TrustManagerFactory;
 ///
 /// **Thread:** any.
 public final class ClusterTls {
+  /// The name in ALPN by which members find out that both know tags. Earlier versions ignore ALPN,
+  /// but refuse any change of the first message.
+  static final String WITH_TAGS = "beacon-replicas/2";
+
   /// The type of a DNS name in [X509Certificate#getSubjectAlternativeNames].
   private static final int DNS_NAME = 2;
 
@@ -108,6 +113,9 @@ public final class ClusterTls {
     tls.setUseClientMode(isClient);
     tls.setEnabledProtocols(new String[] {"TLSv1.3"});
     tls.setNeedClientAuth(true);
+    SSLParameters parameters = tls.getSSLParameters();
+    parameters.setApplicationProtocols(new String[] {WITH_TAGS});
+    tls.setSSLParameters(parameters);
     tls.startHandshake();
     X509Certificate other = (X509Certificate) tls.getSession().getPeerCertificates()[0];
     try {

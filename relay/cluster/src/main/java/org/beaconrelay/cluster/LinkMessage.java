@@ -4,6 +4,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.server.replicas.Ticket;
 
@@ -14,11 +15,12 @@ import org.beaconrelay.server.replicas.Ticket;
 /// | 1 offered | ticket (24 bytes), info_hash (32 bytes), how long it has waited (ms, 4 bytes) |
 /// | 2 withdrawn | id of the ticket (8 bytes) |
 /// | 3 alive | nothing |
+/// | 4 offered with a tag | as 1, and the tag (4 bytes). Only to a member that [knows tags][MemberConnection] |
 ///
 /// No message contains the address of an endpoint.
 sealed interface LinkMessage {
   /// A bridge link waits. A message can come twice.
-  record Offered(Ticket ticket, InfoHash infoHash, int waitedMs) implements LinkMessage {}
+  record Offered(Ticket ticket, InfoHash infoHash, int waitedMs, int tag) implements LinkMessage {}
 
   /// A bridge link no longer waits. It may be unknown to the receiver.
   record Withdrawn(long id) implements LinkMessage {}
@@ -28,13 +30,16 @@ sealed interface LinkMessage {
 
   default void write(DataOutputStream out) throws IOException {
     switch (this) {
-      case Offered(Ticket ticket, InfoHash infoHash, int waitedMs) -> {
+      case Offered(Ticket ticket, InfoHash infoHash, int waitedMs, int tag) -> {
         byte[] content = new byte[Ticket.LENGTH + InfoHash.LENGTH];
         ticket.write(ByteBuffer.wrap(content));
         infoHash.write(content, Ticket.LENGTH);
-        out.writeByte(1);
+        out.writeByte(tag == BridgeTag.UNTAGGED ? 1 : 4);
         out.write(content);
         out.writeInt(waitedMs);
+        if (tag != BridgeTag.UNTAGGED) {
+          out.writeInt(tag);
+        }
       }
       case Withdrawn(long id) -> {
         out.writeByte(2);
@@ -48,13 +53,14 @@ sealed interface LinkMessage {
   static LinkMessage read(DataInputStream in) throws IOException {
     int type = in.readUnsignedByte();
     return switch (type) {
-      case 1 -> {
+      case 1, 4 -> {
         byte[] content = new byte[Ticket.LENGTH + InfoHash.LENGTH];
         in.readFully(content);
         yield new Offered(
             Ticket.read(ByteBuffer.wrap(content)),
             InfoHash.read(content, Ticket.LENGTH),
-            in.readInt());
+            in.readInt(),
+            type == 1 ? BridgeTag.UNTAGGED : in.readInt());
       }
       case 2 -> new Withdrawn(in.readLong());
       case 3 -> new Alive();

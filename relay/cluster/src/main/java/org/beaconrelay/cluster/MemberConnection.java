@@ -13,8 +13,14 @@ import javax.net.ssl.SSLSocket;
 ///
 /// @param dialled whether this side has opened it
 /// @param hello the first message of the other side
+/// @param knowsTags whether the other side can be sent the tags of bridges
 record MemberConnection(
-    Socket socket, boolean dialled, Hello hello, DataInputStream in, DataOutputStream out) {
+    Socket socket,
+    boolean dialled,
+    Hello hello,
+    boolean knowsTags,
+    DataInputStream in,
+    DataOutputStream out) {
   /// After this time without a message, a member counts as gone.
   static final int SILENCE_MS = 3_000;
 
@@ -40,7 +46,13 @@ record MemberConnection(
           "has --require-proof %s, unlike this relay. Set it to the same on all replicas"
               .formatted(other.requireProof() ? "on" : "off"));
     }
-    return new MemberConnection(socket, dialled, other, in, out);
+    return new MemberConnection(
+        socket,
+        dialled,
+        other,
+        ClusterTls.WITH_TAGS.equals(secured.getApplicationProtocol()),
+        in,
+        out);
   }
 
   private static Hello readHello(DataInputStream in) throws IOException {

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.beaconrelay.cluster.LinkMessage.Alive;
 import org.beaconrelay.cluster.LinkMessage.Offered;
 import org.beaconrelay.cluster.LinkMessage.Withdrawn;
+import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.server.ReplicaLinks;
 import org.beaconrelay.server.rendezvous.Liveness;
 import org.beaconrelay.server.replicas.Offer;
@@ -118,7 +119,7 @@ final class ReplicaSession implements Replica {
   private RemoteBridge bridgeOf(Offered offered) {
     long waitedNs = TimeUnit.MILLISECONDS.toNanos(Integer.toUnsignedLong(offered.waitedMs()));
     return links.newBridge(
-        this, offered.ticket(), offered.infoHash(), System.nanoTime() - waitedNs);
+        this, offered.ticket(), offered.infoHash(), offered.tag(), System.nanoTime() - waitedNs);
   }
 
   // ---- send
@@ -169,7 +170,11 @@ final class ReplicaSession implements Replica {
 
   private void write(Offer offer) throws IOException {
     long waitedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - offer.sinceNs());
-    new Offered(offer.ticket(), offer.place().infoHash(), (int) Math.min(waitedMs, 0xFFFF_FFFFL))
+    new Offered(
+            offer.ticket(),
+            offer.place().infoHash(),
+            (int) Math.min(waitedMs, 0xFFFF_FFFFL),
+            connection.knowsTags() ? offer.place().tag() : BridgeTag.UNTAGGED)
         .write(connection.out());
   }
 

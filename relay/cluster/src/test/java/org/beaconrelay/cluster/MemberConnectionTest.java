@@ -3,6 +3,10 @@ package org.beaconrelay.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -17,7 +21,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLSocket;
+import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.Role;
+import org.beaconrelay.server.replicas.Ticket;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.TestCertificates;
 import org.beaconrelay.testing.TestCertificates.Issued;
@@ -25,6 +31,8 @@ import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Which relays accept each other as members.
 final class MemberConnectionTest {
@@ -86,6 +94,7 @@ final class MemberConnectionTest {
       Thread.ofVirtual().start(other);
       try {
         MemberConnection connection = MemberConnection.open(accepted, false, accepting, HELLO);
+        assertThat(connection.knowsTags()).isTrue();
         assertThat(connection.hello().id()).isEqualTo(diallingHello.id());
         assertThat(other.get().hello().id()).isEqualTo(HELLO.id());
         return null;
@@ -113,6 +122,20 @@ final class MemberConnectionTest {
     assertThat(problem(tls("replicas"), tls("web-server"), other))
         .isEqualTo(
             "has a certificate without the DNS name replicas, which members of this cluster have");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, -1})
+  void anOfferHasATagOnlyIfItsBridgeHasOne(int tag) throws IOException {
+    LinkMessage offered =
+        new LinkMessage.Offered(new Ticket(1, 2, 3), new InfoHash(4, 5, 6, 7), 8, tag);
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+
+    offered.write(new DataOutputStream(bytes));
+
+    assertThat(bytes.toByteArray()).hasSize(tag == 0 ? 61 : 65).startsWith(tag == 0 ? 1 : 4);
+    assertThat(LinkMessage.read(new DataInputStream(new ByteArrayInputStream(bytes.toByteArray()))))
+        .isEqualTo(offered);
   }
 
   @Test

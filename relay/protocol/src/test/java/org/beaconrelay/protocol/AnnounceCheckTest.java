@@ -72,7 +72,7 @@ class AnnounceCheckTest {
 
   @Test
   void refusesUnknownFlagsOfTheLowerByteAsBadFlags() {
-    for (int value : valuesOtherThan(0, 1, 2, 3, 4, 5, 6, 7)) {
+    for (int value = 24; value < 256; value++) {
       assertRefused(7, value, RejectReason.BAD_FLAGS);
     }
   }
@@ -120,6 +120,23 @@ class AnnounceCheckTest {
     for (int value : valuesOtherThan(0)) {
       assertRefused(offset, value, RejectReason.MALFORMED);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, -1, 0x12345678})
+  void acceptsEveryTagWithItsFlag(int value) {
+    byte[] bytes = GOOD.toBytes(BridgeTag.of(value));
+
+    assertThat(AnnounceCheck.of(bytes, 48)).isEqualTo(new Complete(GOOD));
+    assertThat(BridgeTag.read(bytes)).isEqualTo(BridgeTag.of(value));
+  }
+
+  @Test
+  void onlyABrokerAsksForAList() {
+    assertThat(BridgeTag.read(GOOD.toBytes(BridgeTag.LIST))).isEqualTo(BridgeTag.LIST);
+    assertThat(AnnounceCheck.of(GOOD.toBytes(BridgeTag.LIST), 48)).isEqualTo(new Complete(GOOD));
+    assertThat(AnnounceCheck.of(Announce.of(Role.BRIDGE, HASH).toBytes(BridgeTag.LIST), 8))
+        .isEqualTo(new Refused(RejectReason.BAD_FLAGS));
   }
 
   // Incomplete announces.
@@ -248,8 +265,8 @@ class AnnounceCheckTest {
     "3,  4,  0, UNSUPPORTED_VERSION:4 MALFORMED:4",
     "4,  5,  0, MALFORMED:8",
     "5,  6,  0, BAD_ROLE:8",
-    // PROOF, and the ignored bit.
-    "6,  8,  1, BAD_FLAGS:13 TUNNEL_UNSUPPORTED:1",
+    // PROOF. The ignored bit and those of the tag do not change the announce.
+    "6,  8,  1, BAD_FLAGS:11 TUNNEL_UNSUPPORTED:1",
     "8,  40, 256, ''",
     "40, 44, 32, ''",
     "44, 48, 0, MALFORMED:32"
@@ -264,7 +281,7 @@ class AnnounceCheckTest {
       bytes[bit / 8] ^= (byte) (0x80 >> bit % 8);
       switch (AnnounceCheck.of(bytes, 48)) {
         case Complete(Announce announce) -> {
-          if (bit != 8 * 8 - 1) { // bit 0 of the flags has no meaning
+          if (!Set.of(8 * 8 - 1, 8 * 8 - 4, 8 * 8 - 5).contains(bit)) {
             taken++;
             different.add(announce);
           }

@@ -48,7 +48,7 @@ class ProtocolDocTest {
             new Field("flags", Announce.FLAGS_OFFSET, 2),
             new Field("info_hash", Announce.INFO_HASH_OFFSET, InfoHash.LENGTH),
             new Field("wait_ms", Announce.WAIT_MS_OFFSET, 4),
-            new Field("reserved", Announce.RESERVED_OFFSET, 4));
+            new Field("tag", Announce.TAG_OFFSET, 4));
     assertThat(end(fields(announceTable()))).isEqualTo(Announce.LENGTH);
   }
 
@@ -60,7 +60,7 @@ class ProtocolDocTest {
     assertThat(values.get("magic")).isEqualTo("42 43 4E 31 (\"BCN1\")");
     assertThat(FrameLayout.MAGIC).isEqualTo(0x42434E31);
     assertThat(values.get("type")).isEqualTo("" + Announce.TYPE);
-    assertThat(values.get("reserved")).isEqualTo("0");
+
     Map<String, Integer> roles = new HashMap<>();
     Matcher role = Pattern.compile("(\\d+) (\\w+)").matcher(values.get("role"));
     while (role.find()) {
@@ -264,6 +264,25 @@ class ProtocolDocTest {
   }
 
   @Test
+  void tagsAreTheExamplesOfThePage() {
+    Announce broker = Announce.of(Role.BROKER, HASH);
+    assertThat(broker.toBytes(BridgeTag.LIST)).isEqualTo(example("list-announce"));
+    assertThat(broker.toBytes(BridgeTag.of(0x5EED0001))).isEqualTo(example("tag-announce"));
+
+    BridgeList list = new BridgeList(List.of(0x5EED0001, 0xC0FFEE02));
+    byte[] bytes = Arrays.copyOf(example("bridge-list"), Frame.LENGTH + BridgeList.TAGS_LENGTH);
+    assertThat(list.toBytes()).isEqualTo(bytes);
+    assertThat(
+            BridgeList.read(
+                BridgeList.count(bytes), Arrays.copyOfRange(bytes, Frame.LENGTH, bytes.length)))
+        .isEqualTo(list);
+
+    bytes[FrameLayout.CODE_OFFSET] = BridgeList.MAX_TAGS + 1;
+    assertThat(BridgeList.count(bytes)).isNegative();
+    assertThat(BridgeList.count(example("waiting"))).isNegative();
+  }
+
+  @Test
   void noExampleOfThePageGoesUnchecked() {
     List<String> checked = new ArrayList<>();
     checked.addAll(announces().keySet());
@@ -271,6 +290,9 @@ class ProtocolDocTest {
     checked.addAll(refusals().keySet());
     checked.addAll(
         List.of(
+            "list-announce",
+            "bridge-list",
+            "tag-announce",
             "proof-announce",
             "challenge",
             "proof-signed",

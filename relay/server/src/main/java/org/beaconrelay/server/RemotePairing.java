@@ -85,6 +85,11 @@ final class RemotePairing implements RemoteRendezvous.Hops {
     }
   }
 
+  /// See [RemoteRendezvous#collectTags].
+  void collectTags(WaitingLink link, Set<Integer> tags) {
+    remote.collectTags(link, tags);
+  }
+
   /// The number of bridge links known.
   int remoteCount() {
     return remote.count();

@@ -54,8 +54,9 @@ public final class ReplicaLinks {
   /// Makes the entry of a bridge link that waits at another replica.
   ///
   /// @param sinceNs when it began to wait, by [System#nanoTime]
-  public RemoteBridge newBridge(Replica replica, Ticket ticket, InfoHash infoHash, long sinceNs) {
-    return new RemoteBridge(replica, ticket, infoHash, router.hash(infoHash), sinceNs);
+  public RemoteBridge newBridge(
+      Replica replica, Ticket ticket, InfoHash infoHash, int tag, long sinceNs) {
+    return new RemoteBridge(replica, ticket, infoHash, tag, router.hash(infoHash), sinceNs);
   }
 
   /// Adds entries: brokers that wait here are paired with them.

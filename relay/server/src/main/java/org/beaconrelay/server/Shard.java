@@ -4,10 +4,18 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import org.beaconrelay.protocol.Announce;
+import org.beaconrelay.protocol.BridgeList;
+import org.beaconrelay.protocol.BridgeTag;
+import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.RejectReason;
+import org.beaconrelay.protocol.Role;
 import org.beaconrelay.server.admission.Refusal;
 import org.beaconrelay.server.link.CloseReason;
 import org.beaconrelay.server.link.Link;
@@ -25,6 +33,7 @@ import org.beaconrelay.server.linux.TcpInfo;
 import org.beaconrelay.server.metrics.Counter;
 import org.beaconrelay.server.metrics.Counters;
 import org.beaconrelay.server.metrics.Timing;
+import org.beaconrelay.server.rendezvous.Liveness;
 import org.beaconrelay.server.rendezvous.MatchResult;
 import org.beaconrelay.server.rendezvous.WaitingLink;
 import org.beaconrelay.server.time.Deadline;
@@ -105,11 +114,11 @@ final class Shard implements Acceptor.Handler, LinkOwner {
   // ---- 2. it has announced, and moves to the shard that owns its info_hash
 
   @Override
-  public void onAnnounced(Link link, Announce announce) {
+  public void onAnnounced(Link link, Announce announce, BridgeTag tag) {
     assert isOwnThread();
     long hash = router.hash(announce.infoHash());
     long waitNs = tools.relay().settings().timeouts().waitNs(announce.waitMs());
-    Waiting waiting = Waiting.begin(link, announce, hash);
+    Waiting waiting = Waiting.begin(link, announce, tag, hash);
     Shard owner = router.owner(hash);
     if (owner == this) {
       findCounterpart(waiting, waitNs);
@@ -128,6 +137,33 @@ final class Shard implements Acceptor.Handler, LinkOwner {
     } catch (RuntimeException | AssertionError e) {
       waiting.link().onBug(e);
     }
+  }
+
+  @Override
+  public void list(InfoHash infoHash, Consumer<BridgeList> answer) {
+    long hash = router.hash(infoHash);
+    WaitingLink key =
+        new WaitingLink(Role.BROKER, infoHash, BridgeTag.NONE, hash, () -> Liveness.GONE);
+    Shard owner = router.owner(hash);
+    owner.execute(
+        () -> {
+          BridgeList list = owner.bridgesOf(key);
+          try {
+            execute(() -> answer.accept(list));
+          } catch (RejectedExecutionException _) {
+            // The relay has stopped, and has closed the link.
+          }
+        });
+  }
+
+  private BridgeList bridgesOf(WaitingLink key) {
+    assert isOwnThread();
+    Set<Integer> tags = new LinkedHashSet<>();
+    tools.rendezvous().collectTags(key, tags);
+    if (remote != null) {
+      remote.collectTags(key, tags);
+    }
+    return new BridgeList(List.copyOf(tags));
   }
 
   // ---- 3. it is paired, or waits

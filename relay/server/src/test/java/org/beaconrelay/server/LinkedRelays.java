@@ -28,7 +28,8 @@ record LinkedRelays(TestRelay one, TestRelay other) implements AutoCloseable {
     @Override
     public void onOffered(Offer offer) {
       RemoteBridge bridge =
-          target.newBridge(this, offer.ticket(), offer.place().infoHash(), offer.sinceNs());
+          target.newBridge(
+              this, offer.ticket(), offer.place().infoHash(), offer.place().tag(), offer.sinceNs());
       told.put(offer, bridge);
       target.add(List.of(bridge));
     }

@@ -10,6 +10,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.beaconrelay.protocol.Announce;
+import org.beaconrelay.protocol.BridgeList;
+import org.beaconrelay.protocol.BridgeTag;
+import org.beaconrelay.protocol.Frame;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.protocol.Role;
@@ -54,7 +57,9 @@ final class MalformedAnnounceIT {
       try (TestLink link = relay.connect()) {
         link.send(flipped);
         RejectReason expected = reasonFor(offset, flipped[offset]);
-        if (expected == null) {
+        if (BridgeTag.read(flipped).equals(BridgeTag.LIST)) {
+          assertThat(BridgeList.count(link.receive(Frame.LENGTH))).isZero();
+        } else if (expected == null) {
           link.awaitWaiting();
         } else {
           assertThat(link.awaitRejected()).as("bit %d", bit).isEqualTo(expected);
@@ -75,7 +80,7 @@ final class MalformedAnnounceIT {
       case 6 -> RejectReason.BAD_FLAGS;
       case 7 ->
           switch (value) {
-            case 1, 4 -> null; // no meaning, and PROOF
+            case 1, 4, 8, 16 -> null; // no meaning, PROOF, a tag and a list
             case 2 -> RejectReason.TUNNEL_UNSUPPORTED;
             default -> RejectReason.BAD_FLAGS;
           };

@@ -22,7 +22,7 @@ public final class AnnounceModel {
 
   /// Checks the first `length` of `bytes` like [AnnounceCheck#of].
   public static AnnounceCheck judge(byte[] bytes, int length) {
-    for (Rule rule : table()) {
+    for (Rule rule : table(length > 5 && bytes[5] == 2, length > 7 && bytes[7] / 8 == 1)) {
       for (int offset = rule.from(); offset <= rule.to() && offset < length; offset++) {
         if (!rule.right().test(Byte.toUnsignedInt(bytes[offset]))) {
           return new Refused(rule.otherwise());
@@ -32,7 +32,7 @@ public final class AnnounceModel {
     return length < 48 ? new Incomplete() : new Complete(decoded(ByteBuffer.wrap(bytes)));
   }
 
-  private static List<Rule> table() {
+  private static List<Rule> table(boolean isBroker, boolean hasTag) {
     return List.of(
         new Rule(0, 0, value -> value == 'B', RejectReason.MALFORMED),
         new Rule(1, 1, value -> value == 'C', RejectReason.MALFORMED),
@@ -42,9 +42,9 @@ public final class AnnounceModel {
         new Rule(4, 4, value -> value == 1, RejectReason.MALFORMED),
         new Rule(5, 5, value -> value == 1 || value == 2, RejectReason.BAD_ROLE),
         new Rule(6, 6, value -> value == 0, RejectReason.BAD_FLAGS),
-        new Rule(7, 7, value -> value < 8, RejectReason.BAD_FLAGS),
+        new Rule(7, 7, value -> value < (isBroker ? 24 : 16), RejectReason.BAD_FLAGS),
         new Rule(7, 7, value -> value % 4 < 2, RejectReason.TUNNEL_UNSUPPORTED),
-        new Rule(44, 47, value -> value == 0, RejectReason.MALFORMED));
+        new Rule(44, 47, value -> hasTag || value == 0, RejectReason.MALFORMED));
   }
 
   private static Announce decoded(ByteBuffer wire) {

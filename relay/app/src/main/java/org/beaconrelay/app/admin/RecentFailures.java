@@ -79,6 +79,7 @@ final class RecentFailures {
         case COMPLETED,
             UNANNOUNCED,
             WITHDRAWN,
+            LISTED,
             RESET,
             SILENT,
             FAILED,

@@ -56,7 +56,7 @@ public record RelayMetrics(Relay relay, Census census, RelayFacts facts, SelfAud
                       new Sample(now.census.refusedLinks(), "refused"))),
           gauge(
               "beacon_waiting_brokers",
-              "Broker links that wait because no bridge with their info_hash does.",
+              "Broker links that wait because their bridge does not.",
               now -> now.census.waitingBrokers()),
           gauge(
               "beacon_links_limit",

@@ -172,7 +172,7 @@ record RelayReport(Relay relay, RelayFacts facts, Census census, List<String> re
           "brokers",
           alone == 1
               ? "1 link waits, because no bridge with its info_hash is here"
-              : alone + " links wait, because no bridge with their info_hash is here");
+              : alone + " links wait, because their bridge is not here");
     }
     return text.add(
             "listens on",

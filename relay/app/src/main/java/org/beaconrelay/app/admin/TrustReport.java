@@ -69,7 +69,7 @@ record TrustReport(Relay relay, RelayFacts facts) {
     | personal data disclosed to third parties | none |
     | retention | set by you, see above |
     | cross-border transfer | %s |
-    | what it could be compelled to produce | the first four rows of the first table for open \
+    | what it could be compelled to produce | the first five rows of the first table for open \
     links, and the records of the connection log, including those not written yet |
     """
         .formatted(
@@ -94,7 +94,8 @@ record TrustReport(Relay relay, RelayFacts facts) {
             BuildInfo.sha256(),
             facts.settings().hops() == null
                 ? "none by this relay: it opens no connections"
-                : "only to its other replicas: info_hashes of waiting bridges, and ciphertext");
+                : "only to its other replicas: info_hashes and tags of waiting bridges, and"
+                    + " ciphertext");
   }
 
   private static String rows(Stream<String> rows) {
@@ -116,7 +117,7 @@ record TrustReport(Relay relay, RelayFacts facts) {
 
   /// Whether and how the data is logged with the current configuration.
   String logged(VisibleData data) {
-    if (!data.isHeld()) {
+    if (!data.canBeLogged()) {
       return "never";
     }
     if (facts.log().isOff()) {
@@ -126,7 +127,7 @@ record TrustReport(Relay relay, RelayFacts facts) {
     return switch (data) {
       case ADDRESSES -> privacy(settings.address(), "only the network (IPv4 /24, IPv6 /48)");
       case INFO_HASH -> privacy(settings.hash(), "the role and the first 8 hex digits");
-      case TIMES, BYTES, KEEPALIVE, HANDSHAKE -> "yes";
+      case TIMES, BYTES, TAG, KEEPALIVE, HANDSHAKE -> "yes";
     };
   }
 

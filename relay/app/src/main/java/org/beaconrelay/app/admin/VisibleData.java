@@ -27,6 +27,7 @@ public enum VisibleData {
       "info_hash (SHA-256 of the bridge CA certificate)",
       "pairing",
       List.of(LinkField.ROLE, LinkField.INFO_HASH)),
+  TAG("tag: a random number for each bridge process", "pairing", List.of(LinkField.TAG)),
   KEEPALIVE("keepalive cadence", "TCP keepalive", List.of()),
   HANDSHAKE("outer TLS handshake size and timing", "observable in the TCP stream", List.of());
 
@@ -66,8 +67,12 @@ public enum VisibleData {
     return fields;
   }
 
-  /// Whether it is in memory while a link is open, and can be logged.
+  /// Whether it is in memory while a link is open.
   public boolean isHeld() {
     return !fields.isEmpty();
+  }
+
+  public boolean canBeLogged() {
+    return isHeld() && LinkField.ALWAYS.containsAll(fields);
   }
 }

@@ -1,5 +1,6 @@
 package org.beaconrelay.app.log;
 
+import java.util.List;
 import java.util.Locale;
 
 /// The fields of a link, in the order in which they are written. Connection log and disclosure
@@ -16,7 +17,12 @@ public enum LinkField {
   CLOSED,
   BYTES_FROM,
   BYTES_TO,
-  CLOSE_REASON;
+  CLOSE_REASON,
+  /// Only in the disclosure, and only of a link that waits with a tag.
+  TAG;
+
+  /// The fields that every line has.
+  public static final List<LinkField> ALWAYS = List.of(values()).subList(0, TAG.ordinal());
 
   private final String key = name().toLowerCase(Locale.ROOT);
 

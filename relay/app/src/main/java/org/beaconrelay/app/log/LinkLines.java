@@ -13,11 +13,13 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.server.link.LinkRecord;
 import org.jspecify.annotations.Nullable;
 
-/// Formats a link as one line of JSON with every [LinkField]. Fields without a value are `null`.
+/// Formats a link as one line of JSON with the fields of [LinkField#ALWAYS]. Fields without a value
+/// are `null`.
 ///
 /// **Thread:** one at a time.
 public final class LinkLines {
@@ -67,7 +69,7 @@ public final class LinkLines {
   void append(StringBuilder lines, LinkRecord link, long links) {
     int start = lines.length();
     char separator = '{';
-    for (LinkField field : FIELDS) {
+    for (LinkField field : link.tag() == BridgeTag.UNTAGGED ? LinkField.ALWAYS : FIELDS) {
       lines.append(separator).append('"').append(field.key()).append("\":");
       appendValue(lines, field, link);
       separator = ',';
@@ -92,6 +94,7 @@ public final class LinkLines {
       case BYTES_FROM -> lines.append(link.bytesFrom());
       case BYTES_TO -> lines.append(link.bytesTo());
       case CLOSE_REASON -> append(lines, link.reason() == null ? null : word(link.reason()));
+      case TAG -> append(lines, BridgeTag.format(link.tag()));
     }
   }
 

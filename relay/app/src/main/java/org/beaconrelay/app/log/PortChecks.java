@@ -65,7 +65,8 @@ final class PortChecks {
               0,
               0,
               0,
-              last.reason());
+              last.reason(),
+              0);
       return new Summary(both, links + 1);
     }
   }

@@ -15,7 +15,6 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.beaconrelay.app.log.LinkField;
 import org.beaconrelay.app.log.LinkLines;
 import org.beaconrelay.app.terminal.JsonText;
@@ -25,7 +24,7 @@ import org.beaconrelay.server.link.CloseReason;
 /// contains only counts, so it can be published.
 final class TransparencyReport {
   private static final Set<String> KEYS =
-      Stream.of(LinkField.values()).map(LinkField::key).collect(Collectors.toSet());
+      LinkField.ALWAYS.stream().map(LinkField::key).collect(Collectors.toSet());
 
   private final NavigableMap<LocalDate, Day> days = new TreeMap<>();
   private final Map<CloseReason, Long> reasons = new EnumMap<>(CloseReason.class);

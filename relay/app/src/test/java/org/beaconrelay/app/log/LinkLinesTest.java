@@ -3,7 +3,6 @@ package org.beaconrelay.app.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.List;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.server.link.CloseReason;
@@ -51,7 +50,7 @@ final class LinkLinesTest {
 
   @Test
   void hasEveryFieldWithEveryPrivacySetting() {
-    List<String> keys = Arrays.stream(LinkField.values()).map(LinkField::key).toList();
+    List<String> keys = LinkField.ALWAYS.stream().map(LinkField::key).toList();
     for (Privacy privacy : Privacy.values()) {
       for (LinkRecord link : List.of(Links.closed(NOON), Links.silent(NOON))) {
         assertThat(JsonLine.parse(line(privacy, privacy, link)).keySet())
@@ -75,7 +74,8 @@ final class LinkLinesTest {
               -1,
               Long.MAX_VALUE,
               Long.MAX_VALUE,
-              reason);
+              reason,
+              -1);
       assertThat(line(Privacy.FULL, Privacy.FULL, longest).length())
           .isLessThanOrEqualTo(LinkLines.MAX_BYTES);
     }

@@ -36,7 +36,8 @@ final class Links {
         0x00ab_0000_0000_00ffL,
         1_048_576,
         3,
-        CloseReason.COMPLETED);
+        CloseReason.COMPLETED,
+        0);
   }
 
   /// A link that never announced.
@@ -53,7 +54,8 @@ final class Links {
         0,
         0,
         0,
-        CloseReason.HANDSHAKE_TIMEOUT);
+        CloseReason.HANDSHAKE_TIMEOUT,
+        0);
   }
 
   /// A port check.
@@ -70,7 +72,8 @@ final class Links {
         0,
         0,
         0,
-        CloseReason.UNANNOUNCED);
+        CloseReason.UNANNOUNCED,
+        0);
   }
 
   /// Formats links with all values in full.

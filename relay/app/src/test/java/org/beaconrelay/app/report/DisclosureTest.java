@@ -125,6 +125,7 @@ final class DisclosureTest {
           field,
           switch (field) {
             case PAIR_ID -> "f".repeat(16);
+            case TAG -> "f".repeat(8);
             case INFO_HASH -> HASH;
             case SOURCE, DESTINATION -> longest;
             case OPENED, PAIRED, CLOSED -> AT;

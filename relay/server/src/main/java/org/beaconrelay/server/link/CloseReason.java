@@ -13,6 +13,8 @@ public enum CloseReason {
   BAD_PROXY_HEADER,
   /// The endpoint closed or reset the link while it waited, or before its proof was verified.
   WITHDRAWN,
+  /// A broker asked which bridges wait, and was told.
+  LISTED,
   /// The handshake of the outer TLS failed, or a record was bad.
   TLS_FAILED,
   /// The endpoint reset the link while it was paired.

@@ -304,6 +304,7 @@ public final class Link extends LimitedLink implements ReadyListener {
         paired == null ? 0 : paired.pair().id(),
         paired == null ? 0 : paired.bytesFrom(),
         paired == null ? 0 : paired.bytesTo(),
-        reason);
+        reason,
+        reason == null && current instanceof Waiting waiting ? waiting.place().tag() : 0);
   }
 }

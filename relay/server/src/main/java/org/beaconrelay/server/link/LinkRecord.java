@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param bytesFrom bytes from this link delivered to its counterpart
 /// @param bytesTo bytes from the counterpart delivered to this link
 /// @param reason why the link was closed, null while it is open
+/// @param tag of a bridge process, while an open link waits with it or for it; otherwise 0
 public record LinkRecord(
     @Nullable Role role,
     @Nullable InfoHash infoHash,
@@ -32,4 +33,5 @@ public record LinkRecord(
     long pairId,
     long bytesFrom,
     long bytesTo,
-    @Nullable CloseReason reason) {}
+    @Nullable CloseReason reason,
+    int tag) {}

@@ -3,6 +3,8 @@ package org.beaconrelay.server.link;
 import java.util.Objects;
 import org.beaconrelay.protocol.Announce;
 import org.beaconrelay.protocol.AnnounceCheck;
+import org.beaconrelay.protocol.BridgeList;
+import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.Frame;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.Proof;
@@ -28,9 +30,10 @@ import org.jspecify.annotations.Nullable;
 /// | step | waits for | then |
 /// |---|---|---|
 /// | PROXY_HEADER | the header of a trusted proxy | ANNOUNCE |
-/// | ANNOUNCE | the handshake of the outer TLS and the announce | PROOF, VERDICT or TLS_END |
+/// | ANNOUNCE | the handshake of the outer TLS and the announce | PROOF, VERDICT, LIST or TLS_END |
 /// | PROOF | the answer to a challenge | VERDICT |
-/// | VERDICT | another thread, which verifies the proof or the client's certificates | TLS_END |
+/// | VERDICT | another thread, which verifies the proof or the client's certificates | TLS_END or LIST |
+/// | LIST | the shard that knows the bridges, if a broker has asked for them | [Rejection] |
 /// | TLS_END | the endpoint's close_notify; without outer TLS nothing | [Waiting] |
 ///
 /// Every step can end in a [Rejection]. All of them together have the handshake timeout.
@@ -40,6 +43,7 @@ final class Opening implements Phase {
     ANNOUNCE,
     PROOF,
     VERDICT,
+    LIST,
     TLS_END
   }
 
@@ -52,6 +56,7 @@ final class Opening implements Phase {
   private @Nullable AnnounceReader announceReader;
   private @Nullable Challenge challenge;
   private @Nullable Announce announce;
+  private BridgeTag tag = BridgeTag.NONE;
   private Step step = Step.ANNOUNCE;
 
   /// @param withinLimit whether the relay has room for the link
@@ -80,7 +85,7 @@ final class Opening implements Phase {
     // deadline nor a watch.
     if (link.phase() == this) {
       link.schedule(tools.relay().settings().timeouts().handshake().toNanos());
-      if (step != Step.VERDICT) {
+      if (step != Step.VERDICT && step != Step.LIST) {
         link.startWatching();
       }
     }
@@ -92,7 +97,7 @@ final class Opening implements Phase {
       case PROXY_HEADER -> readProxyHeader();
       case ANNOUNCE -> readAnnounce();
       case PROOF -> readProof();
-      case VERDICT -> {} // unread data is handled after the verdict
+      case VERDICT, LIST -> {} // unread data is handled afterwards
       case TLS_END -> readTlsEnd();
     }
   }
@@ -101,7 +106,7 @@ final class Opening implements Phase {
   public void onDeadline() {
     switch (step) {
       case PROXY_HEADER -> shed(RejectReason.HANDSHAKE_TIMEOUT); // the outer TLS has not begun yet
-      case ANNOUNCE, PROOF, VERDICT -> reject(RejectReason.HANDSHAKE_TIMEOUT);
+      case ANNOUNCE, PROOF, VERDICT, LIST -> reject(RejectReason.HANDSHAKE_TIMEOUT);
       case TLS_END -> link.reset(CloseReason.HANDSHAKE_TIMEOUT);
     }
   }
@@ -203,6 +208,7 @@ final class Opening implements Phase {
       reject(refusal);
       return;
     }
+    tag = Objects.requireNonNull(announceReader).tag();
     announceReader = null;
     announce = announced;
     challenge = opening.newChallenge(link, announced);
@@ -265,6 +271,12 @@ final class Opening implements Phase {
 
   /// The announce is accepted, so outer TLS ends (docs/protocol.md, section 6).
   private void accept() {
+    if (tag.equals(BridgeTag.LIST)) {
+      step = Step.LIST;
+      link.stopWatching();
+      tools.owner().list(Objects.requireNonNull(announce).infoHash(), this::onList);
+      return;
+    }
     if (tls == null) {
       admit();
       return;
@@ -307,7 +319,19 @@ final class Opening implements Phase {
   private void admit() {
     tools.relay().admission().endPending(link);
     tools.timings().get(Timing.HANDSHAKE).record(System.nanoTime() - link.phaseStartNs());
-    tools.owner().onAnnounced(link, Objects.requireNonNull(announce));
+    tools.owner().onAnnounced(link, Objects.requireNonNull(announce), tag);
+  }
+
+  /// The list stays inside the outer TLS: tags would tell the network which brokers belong
+  /// together.
+  private void onList(BridgeList list) {
+    try {
+      if (link.phase() == this) {
+        sendLast(list.toBytes(), CloseReason.LISTED);
+      }
+    } catch (RuntimeException | AssertionError e) {
+      link.onBug(e);
+    }
   }
 
   // ---- inside the outer TLS, if there is one
@@ -341,12 +365,15 @@ final class Opening implements Phase {
   }
 
   private void reject(RejectReason reason, CloseReason recorded) {
+    sendLast(new Frame.Rejected(reason).toBytes(), recorded);
+  }
+
+  private void sendLast(byte[] message, CloseReason recorded) {
     if (tls != null && tls.isCloseNotified()) {
       endTls(tls); // BoringSSL has answered the endpoint's close_notify with its own
     }
     boolean sent =
-        send(new Frame.Rejected(reason).toBytes())
-            && (tls == null || tls.sendCloseNotify(opening.tlsBuffers(), link.fd()));
+        send(message) && (tls == null || tls.sendCloseNotify(opening.tlsBuffers(), link.fd()));
     if (sent) {
       link.awaitEnd(recorded);
     } else {

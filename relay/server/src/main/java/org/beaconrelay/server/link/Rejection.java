@@ -5,9 +5,9 @@ import org.beaconrelay.protocol.Role;
 import org.beaconrelay.server.linux.Errno;
 import org.jspecify.annotations.Nullable;
 
-/// The last phase of a rejected link. The relay has sent REJECTED and half-closed the link. It
-/// discards what arrives until the endpoint closes the link too, or a second has passed: a reset
-/// would destroy the frame (docs/protocol.md, section 4).
+/// The last phase of a link that gets no counterpart. The relay has sent REJECTED or a list of
+/// bridges, and half-closed the link. It discards what arrives until the endpoint closes the link
+/// too, or a second has passed: a reset would destroy the frame (docs/protocol.md, section 4).
 final class Rejection implements Phase {
   /// The maximum number of bytes discarded per wake-up.
   static final long DISCARD_BYTES = 1 << 20;

@@ -2,6 +2,7 @@ package org.beaconrelay.server.link;
 
 import java.util.Objects;
 import org.beaconrelay.protocol.Announce;
+import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.Frame;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.RejectReason;
@@ -40,16 +41,16 @@ public final class Waiting implements Phase, Waiter {
   private boolean parked;
   private boolean hasEarlyData;
 
-  private Waiting(Link link, Announce announce, long hash) {
+  private Waiting(Link link, Announce announce, BridgeTag tag, long hash) {
     this.link = link;
-    this.place = new WaitingLink(announce.role(), announce.infoHash(), hash, this);
+    this.place = new WaitingLink(announce.role(), announce.infoHash(), tag, hash, this);
   }
 
   /// Begins the phase after the announce was accepted.
   ///
   /// @param hash the keyed hash of its info_hash
-  public static Waiting begin(Link link, Announce announce, long hash) {
-    Waiting waiting = new Waiting(link, announce, hash);
+  public static Waiting begin(Link link, Announce announce, BridgeTag tag, long hash) {
+    Waiting waiting = new Waiting(link, announce, tag, hash);
     link.enter(waiting);
     return waiting;
   }

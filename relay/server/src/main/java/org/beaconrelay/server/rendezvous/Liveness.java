@@ -1,6 +1,7 @@
 package org.beaconrelay.server.rendezvous;
 
-/// Whether the endpoint of a waiting link is still connected, as far as TCP can tell.
+/// Whether the endpoint of a waiting link is still connected, as far as TCP can tell. The best
+/// comes first.
 public enum Liveness {
   /// The connection has no unanswered probes.
   ALIVE,

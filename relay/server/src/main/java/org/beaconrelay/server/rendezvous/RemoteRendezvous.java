@@ -2,6 +2,7 @@ package org.beaconrelay.server.rendezvous;
 
 import java.util.HashSet;
 import java.util.Set;
+import org.beaconrelay.protocol.Role;
 import org.jspecify.annotations.Nullable;
 
 /// Finds bridge links at other replicas for the broker links that wait here.
@@ -51,34 +52,57 @@ public final class RemoteRendezvous {
   public void putBack(WaitingLink bridge) {
     if (!((RemoteWaiter) bridge.waiter()).isWithdrawn()) {
       bridges.add(bridge);
-      rememberUnmatched(bridge);
+      if (local.hasBroker(bridge)) {
+        matchLater(bridge);
+      }
     }
   }
 
-  /// Opens a hop for every broker link with the info_hash of `link` for which there is a bridge
-  /// link elsewhere. Call it when a broker link begins to wait.
+  /// Opens a hop if a link that waits has a counterpart. Call it when a broker link begins to wait.
+  ///
+  /// @param link a broker link here, or a bridge link elsewhere
   public void match(WaitingLink link) {
-    WaitingLink bridge = newestUsable(bridges.newest(link));
-    while (bridge != null) {
-      WaitingLink broker = local.takeBroker(link);
-      if (broker == null) {
-        break;
-      }
+    if (!link.isWaiting()) {
+      return;
+    }
+    if (link.role() == Role.BROKER) {
+      matchBroker(link);
+    } else {
+      matchBridge(link);
+    }
+  }
+
+  private void matchBroker(WaitingLink broker) {
+    WaitingLink bridge = best(broker);
+    if (bridge == null) {
+      return;
+    }
+    if (bridge.waiter().liveness() == Liveness.GONE) {
+      matchLater(broker);
+    } else if (broker.waiter().liveness() != Liveness.GONE) {
+      local.withdraw(broker);
       bridges.remove(bridge);
       hops.open(broker, bridge);
-      bridge = newestUsable(bridges.newest(link));
     }
-    rememberUnmatched(link);
   }
 
-  /// Links whose counterpart cannot be reached at the moment are matched again later.
-  private void rememberUnmatched(WaitingLink link) {
-    if (bridges.newest(link) != null && local.hasBroker(link)) {
-      if (unmatched.isEmpty()) {
-        hops.retryLater();
-      }
-      unmatched.add(link);
+  private void matchBridge(WaitingLink bridge) {
+    WaitingLink broker =
+        bridge.waiter().liveness() == Liveness.GONE ? null : local.takeBroker(bridge);
+    if (broker != null) {
+      bridges.remove(bridge);
+      hops.open(broker, bridge);
+    } else if (local.hasBroker(bridge)) {
+      matchLater(bridge);
     }
+  }
+
+  /// The replica of the bridge link cannot be reached at the moment.
+  private void matchLater(WaitingLink link) {
+    if (unmatched.isEmpty()) {
+      hops.retryLater();
+    }
+    unmatched.add(link);
   }
 
   /// Retries the links that could not be matched.
@@ -88,30 +112,34 @@ public final class RemoteRendezvous {
     links.forEach(this::match);
   }
 
-  /// Compares times, because the table is in the order of arrival here, and a new replica learns of
-  /// links in any order.
-  private static @Nullable WaitingLink newestUsable(@Nullable WaitingLink first) {
-    WaitingLink alive = null;
-    WaitingLink suspect = null;
-    WaitingLink link = first;
-    while (link != null) {
-      switch (link.waiter().liveness()) {
-        case ALIVE -> alive = newer(link, alive);
-        case SUSPECT -> suspect = newer(link, suspect);
-        case GONE -> {}
+  /// Of the bridge links that suit a broker, the newest of the liveliest. It compares times,
+  /// because the table is in the order of arrival here, and a new replica learns of links in any
+  /// order.
+  private @Nullable WaitingLink best(WaitingLink broker) {
+    WaitingLink first = bridges.newest(broker);
+    WaitingLink best = null;
+    Liveness bestLiveness = Liveness.GONE;
+    for (WaitingLink each = first; each != null; each = WaitingTable.nextOlderBefore(first, each)) {
+      if (each.suits(broker)) {
+        Liveness liveness = each.waiter().liveness();
+        if (best == null
+            || liveness.compareTo(bestLiveness) < 0
+            || (liveness == bestLiveness && sinceNs(each) - sinceNs(best) > 0)) {
+          best = each;
+          bestLiveness = liveness;
+        }
       }
-      WaitingLink next = WaitingTable.nextOlder(link);
-      link = next == first ? null : next;
     }
-    return alive == null ? suspect : alive;
-  }
-
-  private static WaitingLink newer(WaitingLink link, @Nullable WaitingLink other) {
-    return other == null || sinceNs(link) - sinceNs(other) > 0 ? link : other;
+    return best;
   }
 
   private static long sinceNs(WaitingLink link) {
     return ((RemoteWaiter) link.waiter()).sinceNs();
+  }
+
+  /// See [Rendezvous#collectTags].
+  public void collectTags(WaitingLink link, Set<Integer> tags) {
+    bridges.collectTags(link, tags);
   }
 
   /// The number of bridge links known.

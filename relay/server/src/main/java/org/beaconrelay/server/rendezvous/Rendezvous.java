@@ -1,25 +1,28 @@
 package org.beaconrelay.server.rendezvous;
 
 import java.util.List;
+import java.util.Set;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.protocol.Role;
 import org.jspecify.annotations.Nullable;
 
 /// Pairs the links of a shard (docs/protocol.md, section 5).
 ///
-/// - For one info_hash, only links of one role wait at a time.
-/// - A new link is paired with the newest waiting link of the other role that is alive; if there is
-///   none, with the newest suspect one; never with one that is gone.
+/// - A new link is paired with the newest waiting link of the other role whose tag suits it, and
+///   that is alive; if there is none, with the newest suspect one; never with one that is gone.
+/// - A search passes each link of one info_hash and role once. So the limit bounds its time,
+///   whatever the tags are.
 /// - When the limit for one info_hash and role is reached, the oldest link is removed and the new
 ///   one waits. Otherwise the stale links of a restarted endpoint would lock it out.
 ///
 /// **Thread:** shard-confined.
 public final class Rendezvous {
-  private final WaitingTable waiting = new WaitingTable();
+  private final WaitingTable bridges = new WaitingTable();
+  private final WaitingTable brokers = new WaitingTable();
   private final int maxWaitingPerHash;
   private boolean draining;
 
-  /// @param maxWaitingPerHash waiting links per info_hash, at least 1
+  /// @param maxWaitingPerHash waiting links per info_hash and role, at least 1
   public Rendezvous(int maxWaitingPerHash) {
     this.maxWaitingPerHash = maxWaitingPerHash;
   }
@@ -29,18 +32,12 @@ public final class Rendezvous {
     if (draining) {
       return new MatchResult.Rejected(RejectReason.DRAINING);
     }
-    WaitingLink newest = waiting.newest(arriving);
-    if (newest != null && newest.role() != arriving.role()) {
-      WaitingLink counterpart = liveliest(newest);
-      if (counterpart != null) {
-        waiting.remove(counterpart);
-        return new MatchResult.Paired(counterpart);
-      }
-      // All links of the other role are gone, but their ends have not been handled yet. Remove
-      // them, because only one role may wait.
-      waiting.removeRing(newest);
-      newest = null;
+    WaitingLink counterpart = take(arriving.role() == Role.BRIDGE ? brokers : bridges, arriving);
+    if (counterpart != null) {
+      return new MatchResult.Paired(counterpart);
     }
+    WaitingTable waiting = tableOf(arriving);
+    WaitingLink newest = waiting.newest(arriving);
     WaitingLink displaced = null;
     if (newest != null && WaitingTable.count(newest) >= maxWaitingPerHash) {
       displaced = WaitingTable.oldest(newest);
@@ -50,48 +47,56 @@ public final class Rendezvous {
     return new MatchResult.Waiting(displaced);
   }
 
-  private static @Nullable WaitingLink liveliest(WaitingLink newest) {
+  private WaitingTable tableOf(WaitingLink link) {
+    return link.role() == Role.BRIDGE ? bridges : brokers;
+  }
+
+  /// Removes and returns the best counterpart of a link; null if there is none.
+  private static @Nullable WaitingLink take(WaitingTable from, WaitingLink link) {
+    WaitingLink counterpart = liveliest(from.newest(link), link);
+    if (counterpart != null) {
+      from.remove(counterpart);
+    }
+    return counterpart;
+  }
+
+  private static @Nullable WaitingLink liveliest(@Nullable WaitingLink newest, WaitingLink link) {
     WaitingLink suspect = null;
-    WaitingLink candidate = newest;
-    do {
-      switch (candidate.waiter().liveness()) {
+    for (WaitingLink each = newest;
+        each != null;
+        each = WaitingTable.nextOlderBefore(newest, each)) {
+      switch (each.suits(link) ? each.waiter().liveness() : Liveness.GONE) {
         case ALIVE -> {
-          return candidate;
+          return each;
         }
-        case SUSPECT -> suspect = suspect == null ? candidate : suspect;
+        case SUSPECT -> suspect = suspect == null ? each : suspect;
         case GONE -> {}
       }
-      candidate = WaitingTable.nextOlder(candidate);
-    } while (candidate != newest);
+    }
     return suspect;
   }
 
-  /// Removes the broker link with the info_hash of `link` that a new bridge link would be paired
-  /// with.
+  /// Removes the broker link that a bridge link would be paired with.
   ///
   /// @return null if there is none
-  @Nullable WaitingLink takeBroker(WaitingLink link) {
-    WaitingLink newest = waiting.newest(link);
-    if (newest == null || newest.role() != Role.BROKER) {
-      return null;
-    }
-    WaitingLink broker = liveliest(newest);
-    if (broker != null) {
-      waiting.remove(broker);
-    }
-    return broker;
+  @Nullable WaitingLink takeBroker(WaitingLink bridge) {
+    return take(brokers, bridge);
   }
 
-  /// Whether a broker link with the info_hash of `link` waits here.
-  boolean hasBroker(WaitingLink link) {
-    WaitingLink newest = waiting.newest(link);
-    return newest != null && newest.role() == Role.BROKER;
+  /// Whether a broker link waits here that a bridge link could be paired with.
+  boolean hasBroker(WaitingLink bridge) {
+    return liveliest(brokers.newest(bridge), bridge) != null;
+  }
+
+  /// Adds the tags of the bridge links with the info_hash of `link`, up to the size of a list.
+  public void collectTags(WaitingLink link, Set<Integer> tags) {
+    bridges.collectTags(link, tags);
   }
 
   /// Removes a link. Does nothing if it does not wait.
   public void withdraw(WaitingLink link) {
     if (link.isWaiting()) {
-      waiting.remove(link);
+      tableOf(link).remove(link);
     }
   }
 
@@ -100,11 +105,13 @@ public final class Rendezvous {
   /// @return the removed links
   public List<WaitingLink> drain() {
     draining = true;
-    return waiting.removeAll();
+    List<WaitingLink> removed = bridges.removeAll();
+    removed.addAll(brokers.removeAll());
+    return removed;
   }
 
   /// The number of waiting links.
   public int waitingCount() {
-    return waiting.linkCount();
+    return bridges.linkCount() + brokers.linkCount();
   }
 }

@@ -1,5 +1,6 @@
 package org.beaconrelay.server.rendezvous;
 
+import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.Role;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,11 @@ public final class WaitingLink {
   private final long word3;
 
   private final int slotHash;
+  private final int tag;
+
+  /// Whether it is a broker link that takes any bridge.
+  private final boolean takesAny;
+
   private final Waiter waiter;
 
   // The neighbours in the ring while the link waits. WaitingTable and Rendezvous use them.
@@ -29,7 +35,9 @@ public final class WaitingLink {
   int ringSize;
 
   /// @param hash the [KeyedHash] of `infoHash`; only the lower half is stored
-  public WaitingLink(Role role, InfoHash infoHash, long hash, Waiter waiter) {
+  public WaitingLink(Role role, InfoHash infoHash, BridgeTag tag, long hash, Waiter waiter) {
+    this.tag = tag.value();
+    this.takesAny = role == Role.BROKER && tag.kind() == BridgeTag.Kind.NONE;
     this.role = role;
     this.word0 = infoHash.word0();
     this.word1 = infoHash.word1();
@@ -54,6 +62,16 @@ public final class WaitingLink {
         && word1 == other.word1
         && word2 == other.word2
         && word3 == other.word3;
+  }
+
+  /// The tag of a bridge, or the one that a broker asks for; [BridgeTag#UNTAGGED] if there is none.
+  public int tag() {
+    return tag;
+  }
+
+  /// Whether the tags allow it to be paired with a link of the other role.
+  boolean suits(WaitingLink other) {
+    return tag == other.tag || takesAny || other.takesAny;
   }
 
   public Waiter waiter() {

@@ -2,9 +2,11 @@ package org.beaconrelay.server.rendezvous;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import org.beaconrelay.protocol.BridgeList;
 import org.jspecify.annotations.Nullable;
 
-/// A hash table of the waiting links of a shard, by info_hash.
+/// A hash table of the waiting links of one role, by info_hash.
 ///
 /// **Thread:** shard-confined.
 final class WaitingTable {
@@ -12,9 +14,6 @@ final class WaitingTable {
    * Open addressing with linear probing, at most half full, and removal by shifting entries back. A
    * slot is one reference to a link. A HashMap of queues would need more memory for a single
    * waiting link than the link itself.
-   *
-   * All links in a ring have the same role, because two roles would have been paired. So the role
-   * is not part of the key.
    */
 
   private static final int INITIAL_SLOTS = 64;
@@ -39,7 +38,7 @@ final class WaitingTable {
   }
 
   /// The next older link in the ring, or the newest if `link` is the oldest.
-  static WaitingLink nextOlder(WaitingLink link) {
+  private static WaitingLink nextOlder(WaitingLink link) {
     return inRing(link.older);
   }
 
@@ -91,14 +90,23 @@ final class WaitingTable {
     }
   }
 
-  /// Removes all links in the ring of `newest`.
-  void removeRing(WaitingLink newest) {
-    WaitingLink link = newest;
-    while (link.isWaiting()) {
-      WaitingLink older = nextOlder(link);
-      remove(link);
-      link = older;
+  /// Adds the tags of the links with the info_hash of `link`, those of newer links first, until
+  /// there are enough for a [BridgeList].
+  void collectTags(WaitingLink link, Set<Integer> tags) {
+    WaitingLink first = newest(link);
+    for (WaitingLink each = first;
+        each != null && tags.size() < BridgeList.MAX_TAGS;
+        each = nextOlderBefore(first, each)) {
+      // Asking for the liveness can be a system call.
+      if (!tags.contains(each.tag()) && each.waiter().liveness() != Liveness.GONE) {
+        tags.add(each.tag());
+      }
     }
+  }
+
+  /// The next older link in the ring of `newest`, or null if `link` is the oldest.
+  static @Nullable WaitingLink nextOlderBefore(@Nullable WaitingLink newest, WaitingLink link) {
+    return link.older == newest ? null : link.older;
   }
 
   /// Removes all links.

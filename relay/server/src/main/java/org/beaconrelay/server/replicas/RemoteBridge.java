@@ -1,5 +1,6 @@
 package org.beaconrelay.server.replicas;
 
+import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.server.rendezvous.Liveness;
@@ -18,11 +19,12 @@ public final class RemoteBridge implements RemoteWaiter {
 
   /// @param hash the keyed hash of `infoHash`
   /// @param sinceNs when it began to wait, by this process's [System#nanoTime]
-  public RemoteBridge(Replica replica, Ticket ticket, InfoHash infoHash, long hash, long sinceNs) {
+  public RemoteBridge(
+      Replica replica, Ticket ticket, InfoHash infoHash, int tag, long hash, long sinceNs) {
     this.replica = replica;
     this.ticket = ticket;
     this.sinceNs = sinceNs;
-    this.place = new WaitingLink(Role.BRIDGE, infoHash, hash, this);
+    this.place = new WaitingLink(Role.BRIDGE, infoHash, BridgeTag.of(tag), hash, this);
   }
 
   public Replica replica() {

@@ -2,6 +2,7 @@ package org.beaconrelay.server.transport;
 
 import org.beaconrelay.protocol.Announce;
 import org.beaconrelay.protocol.AnnounceCheck;
+import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.server.linux.Errno;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,11 @@ public final class AnnounceReader {
       check = AnnounceCheck.of(bytes, length);
     } while (check instanceof AnnounceCheck.Incomplete);
     return refusal == null ? check : new AnnounceCheck.Refused(refusal);
+  }
+
+  /// The tag of the announce, which must be complete.
+  public BridgeTag tag() {
+    return BridgeTag.read(bytes);
   }
 
   /// Whether the endpoint has not sent anything.

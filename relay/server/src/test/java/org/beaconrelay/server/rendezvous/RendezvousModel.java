@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntUnaryOperator;
+import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.protocol.Role;
@@ -21,12 +22,14 @@ final class RendezvousModel {
   /// A link that has announced.
   private static final class Endpoint implements Waiter {
     private final WaitingLink link;
+    private final BridgeTag tag;
     private Liveness liveness = Liveness.ALIVE;
 
-    Endpoint(Role role, int infoHash) {
+    Endpoint(Role role, int infoHash, BridgeTag tag) {
+      this.tag = tag;
       this.link =
           new WaitingLink(
-              role, new InfoHash(infoHash, 0, 0, 0), HASHES[infoHash % HASHES.length], this);
+              role, new InfoHash(infoHash, 0, 0, 0), tag, HASHES[infoHash % HASHES.length], this);
     }
 
     @Override
@@ -75,25 +78,31 @@ final class RendezvousModel {
   private void announce() {
     int infoHash = below.applyAsInt(INFO_HASHES);
     Endpoint arriving =
-        new Endpoint(below.applyAsInt(2) == 0 ? Role.BRIDGE : Role.BROKER, infoHash);
+        new Endpoint(
+            below.applyAsInt(2) == 0 ? Role.BRIDGE : Role.BROKER,
+            infoHash,
+            below.applyAsInt(2) == 0 ? BridgeTag.NONE : BridgeTag.of(below.applyAsInt(3)));
     List<Endpoint> there = waiting.get(infoHash);
     MatchResult outcome = rendezvous.announce(arriving.link);
     if (draining) {
       require(outcome.equals(new MatchResult.Rejected(RejectReason.DRAINING)), outcome);
       return;
     }
-    if (!there.isEmpty() && there.getFirst().link.role() != arriving.link.role()) {
-      Endpoint counterpart = newestThatMayBePaired(there);
-      if (counterpart != null) {
-        require(outcome.equals(new MatchResult.Paired(counterpart.link)), outcome);
-        there.remove(counterpart);
-        past.add(counterpart);
-        return;
-      }
-      past.addAll(there);
-      there.clear();
+    Endpoint counterpart =
+        newestThatMayBePaired(
+            there.stream()
+                .filter(other -> mayMeet(arriving, other) || mayMeet(other, arriving))
+                .toList());
+    if (counterpart != null) {
+      require(outcome.equals(new MatchResult.Paired(counterpart.link)), outcome);
+      there.remove(counterpart);
+      past.add(counterpart);
+      return;
     }
-    Endpoint displaced = there.size() < maxWaitingPerHash ? null : there.removeFirst();
+    List<Endpoint> ofRole =
+        there.stream().filter(other -> other.link.role() == arriving.link.role()).toList();
+    Endpoint displaced = ofRole.size() < maxWaitingPerHash ? null : ofRole.getFirst();
+    there.remove(displaced);
     require(
         outcome.equals(new MatchResult.Waiting(displaced == null ? null : displaced.link)),
         outcome);
@@ -101,6 +110,23 @@ final class RendezvousModel {
       past.add(displaced);
     }
     there.add(arriving);
+    checkList(arriving.link, there);
+  }
+
+  private static boolean mayMeet(Endpoint broker, Endpoint bridge) {
+    return broker.link.role() == Role.BROKER
+        && bridge.link.role() == Role.BRIDGE
+        && (broker.tag.equals(BridgeTag.NONE) || broker.tag.value() == bridge.tag.value());
+  }
+
+  private void checkList(WaitingLink key, List<Endpoint> there) {
+    Set<Integer> listed = new HashSet<>();
+    rendezvous.collectTags(key, listed);
+    Set<Integer> expected = new HashSet<>();
+    there.stream()
+        .filter(each -> each.link.role() == Role.BRIDGE && each.liveness != Liveness.GONE)
+        .forEach(bridge -> expected.add(bridge.tag.value()));
+    require(listed.equals(expected), listed);
   }
 
   private static @Nullable Endpoint newestThatMayBePaired(List<Endpoint> there) {
@@ -157,7 +183,7 @@ final class RendezvousModel {
     require(rendezvous.waitingCount() == count, rendezvous.waitingCount());
     for (List<Endpoint> there : waiting) {
       require(there.stream().allMatch(endpoint -> endpoint.link.isWaiting()), "left out");
-      require(there.size() <= maxWaitingPerHash, there.size());
+      require(there.size() <= 2 * maxWaitingPerHash, there.size());
     }
     require(past.stream().noneMatch(endpoint -> endpoint.link.isWaiting()), "still waiting");
     while (past.size() > INFO_HASHES) {

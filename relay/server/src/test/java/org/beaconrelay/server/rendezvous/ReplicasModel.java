@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.Set;
+import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.Role;
 import org.jspecify.annotations.Nullable;
@@ -36,13 +37,15 @@ final class ReplicasModel {
   private final class Link implements Waiter {
     private final Node node;
     private final WaitingLink place;
+    private final BridgeTag tag;
     private final long sinceMs = nowMs;
     private boolean open = true;
     private @Nullable Link counterpart;
 
-    Link(Node node, Role role, int infoHash) {
+    Link(Node node, Role role, int infoHash, BridgeTag tag) {
+      this.tag = tag;
       this.node = node;
-      this.place = new WaitingLink(role, new InfoHash(infoHash, 0, 0, 0), infoHash, this);
+      this.place = new WaitingLink(role, new InfoHash(infoHash, 0, 0, 0), tag, infoHash, this);
     }
 
     @Override
@@ -65,7 +68,9 @@ final class ReplicasModel {
     Remote(Link link, Stream stream) {
       this.link = link;
       this.stream = stream;
-      this.place = new WaitingLink(Role.BRIDGE, link.place.infoHash(), link.place.slotHash(), this);
+      this.place =
+          new WaitingLink(
+              Role.BRIDGE, link.place.infoHash(), link.tag, link.place.slotHash(), this);
     }
 
     @Override
@@ -147,7 +152,12 @@ final class ReplicasModel {
     private boolean up = true;
 
     void arrive(Role role, int infoHash) {
-      Link link = new Link(this, role, infoHash);
+      arrive(
+          role, infoHash, random.nextBoolean() ? BridgeTag.NONE : BridgeTag.of(random.nextInt(3)));
+    }
+
+    void arrive(Role role, int infoHash, BridgeTag tag) {
+      Link link = new Link(this, role, infoHash, tag);
       links.add(link);
       announce(link);
     }
@@ -312,7 +322,7 @@ final class ReplicasModel {
 
   private void reconnect(Link link) {
     int infoHash = (int) link.place.infoHash().word0();
-    at(nowMs + delayMs(), () -> anyNode().arrive(link.place.role(), infoHash));
+    at(nowMs + delayMs(), () -> anyNode().arrive(link.place.role(), infoHash, link.tag));
   }
 
   private Node anyNode() {
@@ -405,7 +415,7 @@ final class ReplicasModel {
   int pairAll(int infoHashes) {
     for (Role role : List.of(Role.BRIDGE, Role.BROKER)) {
       for (int infoHash = 0; infoHash < infoHashes; infoHash++) {
-        anyNode().arrive(role, infoHash);
+        anyNode().arrive(role, infoHash, BridgeTag.NONE);
         if (infoHash % 1_000 == 0) {
           runEvents();
         }
@@ -425,17 +435,27 @@ final class ReplicasModel {
 
   private void checkNoCounterpartsBothWait() {
     for (int infoHash = 0; infoHash < INFO_HASHES; infoHash++) {
-      Set<Role> waiting = new HashSet<>();
+      List<Link> waiting = new ArrayList<>();
       for (Node node : nodes) {
         for (Link link : node.links) {
           if (link.waits() && link.place.infoHash().word0() == infoHash) {
             require(link.place.isWaiting(), "a waiting link is in no table");
-            waiting.add(link.place.role());
+            waiting.add(link);
           }
         }
       }
-      require(waiting.size() < 2, "a bridge and a broker wait for each other");
+      for (Link one : waiting) {
+        require(
+            waiting.stream().noneMatch(other -> mayMeet(one, other)),
+            "a bridge and a broker wait for each other");
+      }
     }
+  }
+
+  private static boolean mayMeet(Link broker, Link bridge) {
+    return broker.place.role() == Role.BROKER
+        && bridge.place.role() == Role.BRIDGE
+        && (broker.tag.equals(BridgeTag.NONE) || broker.tag.value() == bridge.tag.value());
   }
 
   private void checkPairs() {
@@ -443,6 +463,9 @@ final class ReplicasModel {
       for (Link link : node.links) {
         Link counterpart = link.counterpart;
         require(counterpart == null || counterpart.counterpart == link, "half a pair is left");
+        require(
+            counterpart == null || mayMeet(link, counterpart) || mayMeet(counterpart, link),
+            "a broker has a bridge that it did not ask for");
       }
     }
   }

@@ -15,7 +15,7 @@ function failed(now, kind, singular, plural) {
 function concerns(now) {
   const list = [];
   const alone = now.links.waiting_brokers;
-  if (alone > 0) list.push(`${number(alone)} broker ${alone === 1 ? "link waits" : "links wait"}, because no bridge with the same info_hash is here.`);
+  if (alone > 0) list.push(`${number(alone)} broker ${alone === 1 ? "link waits" : "links wait"}, because the wanted bridge is not here.`);
   list.push(...failed(now, "handshake", "failed handshake", "failed handshakes"));
   list.push(...failed(now, "limit", "link over a limit", "links over a limit"));
   const silent = now.replicas.filter(replica => !replica.responds);
