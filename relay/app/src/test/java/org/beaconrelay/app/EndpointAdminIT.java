@@ -147,12 +147,23 @@ final class EndpointAdminIT {
               Metrics.parse(get(broker, "/metrics").body())
                   .get("beacon_endpoint_buffer_limit_bytes"))
           .isEqualTo(60 << 20);
+      assertThat(get(broker, "/metrics").body())
+          .contains(
+              "beacon_endpoint_bridge_connections{bridge=\"1\",state=\"ready\"} 0",
+              "beacon_endpoint_bridge_service_reachable{bridge=\"1\",service=\"\"} 1",
+              "beacon_endpoint_service_bridges{service=\"\"} 1");
+      assertThat(status(broker))
+          .containsPattern(
+              "bridge process [0-9a-f]{8}: ready, connections 0, tunnels 1, services ");
       Metrics metrics = Metrics.parse(get(bridge, "/metrics").body());
       assertThat(metrics.types().keySet())
           .containsExactlyInAnyOrderElementsOf(
               Stream.<Metric<?>>concat(ProcessMetrics.ALL.stream(), EndpointMetrics.ALL.stream())
                   .map(Metric::key)
-                  .filter(key -> !key.equals("beacon_endpoint_bridge_reachable")) // of a broker
+                  .filter(
+                      key ->
+                          !key.matches(
+                              "beacon_endpoint_(bridge_.*|service_bridges)")) // of a broker
                   .toList());
       assertThat(metrics.get("beacon_ready")).isEqualTo(1);
       assertThat(metrics.get("beacon_endpoint_waiting_links")).isEqualTo(4);

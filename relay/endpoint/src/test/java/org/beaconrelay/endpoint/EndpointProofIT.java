@@ -14,6 +14,7 @@ import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.endpoint.tls.CachedKeys;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tls.RelayTrust;
+import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.server.Relay;
@@ -70,12 +71,12 @@ final class EndpointProofIT {
       FutureTask<Boolean> bridgePaired =
           new FutureTask<>(
               () -> {
-                bridge.awaitPaired(0, waiting::countDown);
+                bridge.awaitPaired(BridgeTag.NONE, 0, waiting::countDown);
                 return true;
               });
       Thread.ofVirtual().start(bridgePaired);
       waiting.await();
-      broker.awaitPaired(0, () -> {});
+      broker.awaitPaired(BridgeTag.NONE, 0, () -> {});
       assertThat(bridgePaired.get()).isTrue();
     }
   }
@@ -85,7 +86,7 @@ final class EndpointProofIT {
     Issued ca = TestCertificates.ca(_ -> {});
     try (Relay relay = start(null);
         DialledLink link = dial(relay, new RelayTrust.Plain(), Role.BRIDGE, ca, KeyType.P521)) {
-      assertThatThrownBy(() -> link.awaitPaired(0, () -> {}))
+      assertThatThrownBy(() -> link.awaitPaired(BridgeTag.NONE, 0, () -> {}))
           .hasMessageContaining("P-256, P-384, Ed25519, or RSA of 2048 to 8192 bits");
     }
   }
@@ -107,7 +108,7 @@ final class EndpointProofIT {
                 tls ? RelayFixture.pinned() : new RelayTrust.Plain(),
                 Role.BRIDGE,
                 mixed)) {
-      assertThatThrownBy(() -> link.awaitPaired(0, () -> {}))
+      assertThatThrownBy(() -> link.awaitPaired(BridgeTag.NONE, 0, () -> {}))
           .isInstanceOfSatisfying(
               RejectedException.class,
               e -> {

@@ -28,6 +28,7 @@ import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel;
 import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
 import org.beaconrelay.endpoint.tunnel.v1.Tunnel;
+import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.Nested;
@@ -183,7 +184,7 @@ final class HostileTunnelIT {
             relay.trust(),
             role,
             identity(role));
-    link.awaitPaired(0, () -> {});
+    link.awaitPaired(BridgeTag.NONE, 0, () -> {});
     return link;
   }
 

@@ -18,6 +18,7 @@ import org.beaconrelay.endpoint.dial.DialledLink;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.endpoint.pki.SelfSigned;
 import org.beaconrelay.endpoint.tls.RelayTrust;
+import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.TestLink;
@@ -36,7 +37,7 @@ final class PassedOnChallengeIT {
     try (RelayFixture relay = RelayFixture.start(true);
         TestServer middle = inFrontOf(relay, another);
         DialledLink bridge = dial(middle, another)) {
-      assertThatThrownBy(() -> bridge.awaitPaired(0, () -> {}))
+      assertThatThrownBy(() -> bridge.awaitPaired(BridgeTag.NONE, 0, () -> {}))
           .isInstanceOfSatisfying(
               RejectedException.class,
               e -> assertThat(e.reason()).isEqualTo(RejectReason.PROOF_INVALID));
@@ -62,7 +63,7 @@ final class PassedOnChallengeIT {
 
   private static void awaitPaired(DialledLink bridge, CountDownLatch waiting) {
     try {
-      bridge.awaitPaired(0, waiting::countDown);
+      bridge.awaitPaired(BridgeTag.NONE, 0, waiting::countDown);
     } catch (IOException e) {
       // The test closes it.
     }

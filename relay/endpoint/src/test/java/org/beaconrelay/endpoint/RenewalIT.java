@@ -18,6 +18,7 @@ import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
+import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.Role;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,7 +38,7 @@ final class RenewalIT {
                 Role.BROKER,
                 IDENTITIES.brokerIdentity());
         TunnelRig owner = TunnelRig.start(service, 1)) {
-      link.awaitPaired(0, () -> {});
+      link.awaitPaired(BridgeTag.NONE, 0, () -> {});
       link.secure(
           new EndToEndTls(
               Role.BROKER,

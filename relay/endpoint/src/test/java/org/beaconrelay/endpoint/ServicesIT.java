@@ -17,7 +17,6 @@ import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.bridge.CallerProxyHeader;
@@ -131,25 +130,6 @@ final class ServicesIT {
       rig.bridgeSaid.awaitProblem(
           "a broker asked for the service \"valut\", but this bridge offers vault");
       assertThat(vault.accepted()).isZero();
-    }
-  }
-
-  @Test
-  void aBrokerReportsThatBridgesOfferDifferentServices() throws Exception {
-    RecordingObserver said = new RecordingObserver();
-    try (RelayFixture relay = RelayFixture.start(true);
-        TestServer vault = saying("vault");
-        Broker broker = Broker.start(broker(relay, new Listener(ANY_PORT, "vault")), said)) {
-      for (NamedService[] services :
-          Arrays.asList(
-              new NamedService[] {tcp("vault", vault)},
-              new NamedService[] {tcp("vault", vault), tcp("db", vault)})) {
-        try (Bridge _ = Bridge.start(bridge(relay, null, services), new RecordingObserver())) {
-          assertThat(hear(broker.address())).isEqualTo("vault");
-        }
-      }
-      said.awaitProblem(
-          "another bridge of this CA offers other services: db, vault instead of vault");
     }
   }
 

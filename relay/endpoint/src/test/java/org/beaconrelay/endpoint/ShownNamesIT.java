@@ -12,6 +12,7 @@ import org.beaconrelay.endpoint.dial.DialledLink;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.beaconrelay.protocol.Announce;
+import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.Frame;
 import org.beaconrelay.protocol.Proof;
 import org.beaconrelay.protocol.Role;
@@ -57,7 +58,7 @@ final class ShownNamesIT {
   void sendsNoCertificateWithNames() throws Exception {
     try (TestServer relay = challengingRelay()) {
       try (DialledLink link = dial(relay, named(false))) {
-        assertThatThrownBy(() -> link.awaitPaired(0, () -> {}))
+        assertThatThrownBy(() -> link.awaitPaired(BridgeTag.NONE, 0, () -> {}))
             .hasMessageStartingWith(
                 "the relay demands a proof, but this end's certificate contains names")
             .hasMessageContaining("--show-names on")
@@ -71,7 +72,7 @@ final class ShownNamesIT {
   void sendsACertificateWithNamesIfTheOperatorAllowsIt() throws Exception {
     try (TestServer relay = challengingRelay()) {
       try (DialledLink link = dial(relay, named(true))) {
-        assertThatThrownBy(() -> link.awaitPaired(0, () -> {}))
+        assertThatThrownBy(() -> link.awaitPaired(BridgeTag.NONE, 0, () -> {}))
             .hasMessageStartingWith("the relay closed the link");
       }
       assertThat(afterChallenge.get(20, TimeUnit.SECONDS)).contains(NAME);

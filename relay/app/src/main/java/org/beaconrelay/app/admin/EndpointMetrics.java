@@ -7,9 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.beaconrelay.app.admin.Metric.Sample;
+import org.beaconrelay.endpoint.status.BridgeStatus;
 import org.beaconrelay.endpoint.status.EndpointStatus;
 import org.beaconrelay.endpoint.status.PeerStatus;
 import org.beaconrelay.protocol.Role;
@@ -36,6 +39,21 @@ public final class EndpointMetrics {
               "",
               "Broker: 1 if the latest attempt to reach a bridge has succeeded, else 0.",
               status -> targets(status, Role.BROKER).map(bridge -> new Sample(reachable(bridge)))),
+          gauge(
+              "beacon_endpoint_bridge_connections",
+              "bridge, state",
+              "Broker: open connections through each bridge process.",
+              EndpointMetrics::bridgeConnections),
+          gauge(
+              "beacon_endpoint_bridge_service_reachable",
+              "bridge, service",
+              "Broker: 1 if new callers can reach a service of --listen through a bridge, else 0.",
+              EndpointMetrics::bridgeServices),
+          gauge(
+              "beacon_endpoint_service_bridges",
+              "service",
+              "Broker: bridges through which new callers can reach a service of --listen.",
+              EndpointMetrics::serviceBridges),
           counter(
               "beacon_endpoint_outages_total",
               "How often a relay, the bridge or a service was lost, as in the log.",
@@ -149,6 +167,40 @@ public final class EndpointMetrics {
 
   private static int reachable(PeerStatus peer) {
     return peer.isConnected() ? 1 : 0;
+  }
+
+  /// Bridges are numbered from 1, because a restarted one has another tag.
+  private static Stream<Sample> ofBridges(
+      EndpointStatus status, BiFunction<String, BridgeStatus, Stream<Sample>> samples) {
+    return IntStream.range(0, status.bridges().size())
+        .boxed()
+        .flatMap(i -> samples.apply(String.valueOf(i + 1), status.bridges().get(i)));
+  }
+
+  private static Stream<Sample> bridgeConnections(EndpointStatus status) {
+    return ofBridges(
+        status,
+        (number, bridge) ->
+            Stream.of(new Sample(bridge.connections(), number, Metric.word(bridge.state()))));
+  }
+
+  private static Stream<Sample> bridgeServices(EndpointStatus status) {
+    return ofBridges(
+        status,
+        (number, bridge) ->
+            status.wantedServices().stream()
+                .map(service -> new Sample(bridge.reaches(service) ? 1 : 0, number, service)));
+  }
+
+  /// Absent while all tunnels lead to bridges that cannot share them, and so tell nothing.
+  private static Stream<Sample> serviceBridges(EndpointStatus status) {
+    return status.wantedServices().stream()
+        .filter(_ -> !status.bridges().isEmpty() || status.tunnels() == 0)
+        .map(
+            service ->
+                new Sample(
+                    status.bridges().stream().filter(bridge -> bridge.reaches(service)).count(),
+                    service));
   }
 
   /// Tunnels are numbered from 1 for each relay, so that a new tunnel needs no new series.

@@ -9,8 +9,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.beaconrelay.app.terminal.JsonText;
+import org.beaconrelay.endpoint.status.BridgeStatus;
 import org.beaconrelay.endpoint.status.EndpointStatus;
 import org.beaconrelay.endpoint.status.EndpointStatus.Problem;
 import org.beaconrelay.endpoint.status.PeerStatus;
@@ -44,6 +46,12 @@ record EndpointReport(EndpointStatus status, String version, List<String> reason
             status.relays().stream().map(EndpointReport::json).toList(),
             status.role() == Role.BRIDGE ? "services" : "bridges",
             status.targets().stream().map(EndpointReport::json).toList(),
+            "bridge_processes",
+            status.bridges().stream().map(EndpointReport::json).toList(),
+            "service_problems",
+            status.serviceFaults(),
+            "tag",
+            status.tag(),
             "brokers",
             status.brokers(),
             "waiting_links",
@@ -83,19 +91,38 @@ record EndpointReport(EndpointStatus status, String version, List<String> reason
         "problem", peer.problem());
   }
 
+  private static Map<String, Object> json(BridgeStatus bridge) {
+    return object(
+        "tag",
+        bridge.tag(),
+        "state",
+        word(bridge.state()),
+        "services",
+        bridge.services(),
+        "unreachable_services",
+        bridge.unreachable(),
+        "tunnels",
+        bridge.tunnels(),
+        "connections",
+        bridge.connections());
+  }
+
   // ---- for people
 
   Response text() {
     StatusText text = new StatusText(word(status.role()), version, reasons);
+    status.serviceFaults().forEach(fault -> text.add("problem", fault));
     Problem problem = status.lastProblem();
     text.add("last problem", problem == null ? "none" : time(problem.at()) + " " + problem.text());
     Stream.concat(status.relays().stream(), status.targets().stream())
         .sorted(Comparator.comparing(PeerStatus::isConnected)) // what is lost comes first
         .forEach(peer -> add(text, peer));
+    status.bridges().forEach(bridge -> text.add("bridge process", describe(bridge)));
     status.brokers().forEach((name, tunnels) -> text.add("broker", name + ": tunnels " + tunnels));
     EndpointStatus.Connections connections = status.connections();
     long refused = connections.refused().values().stream().mapToLong(Long::longValue).sum();
     if (status.role() == Role.BRIDGE) {
+      text.add("tag", status.tag());
       text.add("waiting links", String.valueOf(status.waitingLinks()));
     }
     text.add("tunnels", String.valueOf(status.tunnels()));
@@ -120,6 +147,18 @@ record EndpointReport(EndpointStatus status, String version, List<String> reason
                 connections.opened(),
                 refused));
     return text.add("certificate", "valid until " + time(status.certificateExpires())).answer();
+  }
+
+  private static String describe(BridgeStatus bridge) {
+    return "%s: %s, connections %d, tunnels %d, services %s"
+        .formatted(
+            bridge.tag().isEmpty() ? "earlier version" : bridge.tag(),
+            word(bridge.state()),
+            bridge.connections(),
+            bridge.tunnels(),
+            bridge.services().stream()
+                .map(name -> bridge.unreachable().contains(name) ? name + " (unreachable)" : name)
+                .collect(Collectors.joining(", ")));
   }
 
   private static void add(StatusText text, PeerStatus peer) {

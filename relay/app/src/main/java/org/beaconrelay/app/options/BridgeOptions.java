@@ -22,8 +22,7 @@ public final class BridgeOptions {
       ALL.addRequired(CONNECTIONS, "service", ServiceAddresses.SERVICE.list())
           .help(
               "Service that brokers can reach: `HOST:PORT` or `unix:PATH`. Several services need"
-                  + " names, as in `vault=127.0.0.1:8200`. All bridges of one CA must offer the"
-                  + " same ones.");
+                  + " names, as in `vault=127.0.0.1:8200`.");
 
   public static final Option<Integer> POOL =
       ALL.add(CONNECTIONS, "pool", ValueType.count(1, 1_000), 4)

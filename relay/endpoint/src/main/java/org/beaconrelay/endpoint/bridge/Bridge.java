@@ -44,6 +44,7 @@ import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
+import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.Role;
 import org.jspecify.annotations.Nullable;
 
@@ -116,6 +117,7 @@ public final class Bridge implements Endpoint {
   private final List<BridgeCa> authorities = new ArrayList<>();
   private final MemoryBudget memory = Buffers.newBudget();
   private final BridgePlan plan;
+  private final int tag;
   private final ChannelLoop planLoop;
   private final List<Thread> tasks = new CopyOnWriteArrayList<>();
 
@@ -132,10 +134,16 @@ public final class Bridge implements Endpoint {
     }
     List<ChannelLoop> all = ChannelLoop.of(loops);
     this.planLoop = all.getFirst();
+    SecureRandom random = new SecureRandom();
+    this.tag =
+        newest == TunnelVersion.NEWEST
+            ? (int) random.nextLong(1, 1L << Integer.SIZE)
+            : BridgeTag.UNTAGGED;
     this.plan =
         new BridgePlan(
             all,
             new BridgeLimits(
+                tag,
                 authorities.size(),
                 settings.pool(),
                 settings.maxConnections(),
@@ -146,7 +154,8 @@ public final class Bridge implements Endpoint {
             new Commands(),
             events,
             memory,
-            new SecureRandom());
+            random);
+    services.reportTo(plan::onService);
   }
 
   private final class Commands implements BridgeCommands {
@@ -228,8 +237,11 @@ public final class Bridge implements Endpoint {
     List<Channel> tunnels = rules.tunnels();
     return new EndpointStatus(
         Role.BRIDGE,
+        BridgeTag.format(tag),
         relays.status(),
         services.status(),
+        List.of(),
+        List.of(),
         rules.countByName(),
         tunnels.size(),
         Relays.count(tunnels),

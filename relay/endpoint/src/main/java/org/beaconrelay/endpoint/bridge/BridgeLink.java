@@ -81,6 +81,7 @@ final class BridgeLink implements BridgeCommands.Dialling {
         link.probeOften();
       }
       link.awaitPaired(
+          plan.tag(),
           0,
           () -> {
             relay.onLinkOpened(link.channel());
@@ -102,7 +103,9 @@ final class BridgeLink implements BridgeCommands.Dialling {
     boolean hasWaitedLongEnough =
         problem instanceof RejectedException rejected
             && rejected.reason() == RejectReason.WAIT_TIMEOUT;
-    if (!thread.isInterrupted() && !hasWaitedLongEnough) {
+    if (!thread.isInterrupted()
+        && !hasWaitedLongEnough
+        && !RejectedException.isOfTag(problem, plan.tag())) {
       relay.onFailure(ErrorText.of(problem));
     }
     plan.onFailure(problem instanceof IOException known ? known : new IOException(problem));

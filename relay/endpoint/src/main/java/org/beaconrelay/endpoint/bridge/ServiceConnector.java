@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.net.ChannelLoop;
@@ -37,6 +38,12 @@ final class ServiceConnector {
       List<NamedService> named, @Nullable CallerProxyHeader proxyHeader, EventRecord events) {
     named.forEach(each -> services.put(each.offeredName(), new ServiceDialler(each, events)));
     this.proxyHeader = proxyHeader;
+  }
+
+  /// @param listener is told when a service can no longer be reached, or again
+  void reportTo(BiConsumer<String, Boolean> listener) {
+    services.forEach(
+        (name, service) -> service.reportTo(isReachable -> listener.accept(name, isReachable)));
   }
 
   /// What brokers can ask for.

@@ -60,6 +60,8 @@ final class ServiceDialler {
   private volatile long connectedNs;
   private volatile boolean isHere;
   private volatile @Nullable SocketAddress lastGood;
+  private Consumer<Boolean> listener = _ -> {};
+  private boolean wasReachable = true;
 
   ServiceDialler(NamedService service, EventRecord events) {
     this(service, events, System::nanoTime);
@@ -71,6 +73,19 @@ final class ServiceDialler {
     this.clockNs = clockNs;
     this.connectedNs = clockNs.getAsLong();
     this.reachability = new Reachability(new Peer("service", service.toString(), ""), events);
+  }
+
+  /// @param next is told when the service can no longer be reached, or again
+  synchronized void reportTo(Consumer<Boolean> next) {
+    listener = next;
+  }
+
+  /// Under the lock, so that the changes arrive in their order.
+  private synchronized void report(boolean isReachable) {
+    if (isReachable != wasReachable) {
+      wasReachable = isReachable;
+      listener.accept(isReachable);
+    }
   }
 
   /// Whether [#connect] can block.
@@ -126,7 +141,7 @@ final class ServiceDialler {
                   @Override
                   protected void initChannel(Channel channel) {
                     TcpOptions.apply(channel);
-                    KernelBuffers.limitSegments(channel);
+                    KernelBuffers.prepare(channel);
                     LocalSocketHandler.addTo(channel, loop, events);
                   }
                 })
@@ -139,6 +154,7 @@ final class ServiceDialler {
         connectedNs = clockNs.getAsLong();
         open.add(connection);
         reachability.onConnected();
+        report(true);
         result.accept(connection);
       }
 
@@ -160,6 +176,7 @@ final class ServiceDialler {
 
   private void fail(Throwable problem, Consumer<@Nullable Channel> result) {
     reachability.onFailure(ErrorText.of(problem));
+    report(false);
     result.accept(null);
   }
 

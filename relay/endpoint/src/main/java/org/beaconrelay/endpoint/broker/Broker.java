@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.beaconrelay.endpoint.Endpoint;
+import org.beaconrelay.endpoint.broker.plan.BridgeReport;
 import org.beaconrelay.endpoint.broker.plan.BrokerLimits;
 import org.beaconrelay.endpoint.broker.plan.BrokerPlan;
 import org.beaconrelay.endpoint.dial.HttpProxy;
@@ -37,6 +38,7 @@ import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.endpoint.session.Counters;
 import org.beaconrelay.endpoint.session.LocalSocket;
 import org.beaconrelay.endpoint.session.MemoryBudget;
+import org.beaconrelay.endpoint.status.BridgeStatus;
 import org.beaconrelay.endpoint.status.EndpointObserver;
 import org.beaconrelay.endpoint.status.EndpointStatus;
 import org.beaconrelay.endpoint.status.EventRecord;
@@ -49,6 +51,7 @@ import org.beaconrelay.endpoint.tunnel.Call;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
 import org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel;
 import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
+import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.Role;
 import org.jspecify.annotations.Nullable;
 
@@ -141,6 +144,7 @@ public final class Broker implements Endpoint {
             settings.ready(),
             settings.maxConnections(),
             HANDSHAKES_PER_PROCESSOR * all.size(),
+            newest == TunnelVersion.NEWEST,
             Counters.PROTOCOL);
     this.plan = new BrokerPlan(all, limits, dialler, events, memory, new SplittableRandom());
   }
@@ -318,8 +322,11 @@ public final class Broker implements Endpoint {
     List<Channel> tunnels = bridge.links();
     return new EndpointStatus(
         Role.BROKER,
+        "",
         relays.status(),
         List.of(bridge.status()),
+        plan.bridges().stream().map(Broker::statusOf).toList(),
+        settings.listen().stream().map(Listener::service).distinct().toList(),
         Collections.emptySortedMap(),
         tunnels.size(),
         Relays.count(tunnels),
@@ -331,6 +338,26 @@ public final class Broker implements Endpoint {
         events.problems(),
         events.last(),
         dialler.access().endToEnd().expiring());
+  }
+
+  private static BridgeStatus statusOf(BridgeReport bridge) {
+    return new BridgeStatus(
+        bridge.tag() == BridgeTag.UNTAGGED ? "" : BridgeTag.format(bridge.tag()),
+        stateOf(bridge),
+        List.copyOf(bridge.offer().names()),
+        List.copyOf(bridge.notice().unreachable().names()),
+        bridge.tunnels(),
+        bridge.connections());
+  }
+
+  private static BridgeStatus.State stateOf(BridgeReport bridge) {
+    if (bridge.tunnels() == 0) {
+      return BridgeStatus.State.LOST;
+    }
+    if (bridge.stops()) {
+      return BridgeStatus.State.STOPPING;
+    }
+    return bridge.notice().isFull() ? BridgeStatus.State.FULL : BridgeStatus.State.READY;
   }
 
   @Override

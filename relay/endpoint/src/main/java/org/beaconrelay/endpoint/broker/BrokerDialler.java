@@ -1,18 +1,22 @@
 package org.beaconrelay.endpoint.broker;
 
 import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.beaconrelay.endpoint.broker.plan.BridgeReport;
 import org.beaconrelay.endpoint.broker.plan.BrokerCommands;
 import org.beaconrelay.endpoint.broker.plan.BrokerPlan;
 import org.beaconrelay.endpoint.broker.plan.Dial;
 import org.beaconrelay.endpoint.dial.Relays;
 import org.beaconrelay.endpoint.dial.Replica;
+import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.net.ChannelLoop;
 import org.beaconrelay.endpoint.net.ErrorText;
 import org.beaconrelay.endpoint.net.Waits;
@@ -23,6 +27,7 @@ import org.beaconrelay.endpoint.tunnel.Call;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.endpoint.tunnel.TunnelFailures;
 import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
+import org.beaconrelay.protocol.BridgeTag;
 import org.jspecify.annotations.Nullable;
 
 /// Executes the commands of a [BrokerPlan] on virtual threads, and keeps the tunnels for the
@@ -121,14 +126,12 @@ final class BrokerDialler implements BrokerCommands, BrokerTunnel.Owner {
     }
 
     private void run() {
-      try (BrokerLink link =
-          BrokerLink.connect(
-              access, relays, ChannelLoop.unwrap(dial.loop()), List.of((Replica) dial.route()))) {
-        dial.onConnected();
-        link.pair(dial.waitMs(), dial::onWaiting);
-        if (isPairedOrCancelled.compareAndSet(false, true)) {
-          dial.onPaired();
-          secure(link);
+      try {
+        EventLoop loop = ChannelLoop.unwrap(dial.loop());
+        if (dial.tag().equals(BridgeTag.LIST)) {
+          dial.onListed(BrokerLink.list(access, loop, (Replica) dial.route()));
+        } else {
+          openTunnel(loop);
         }
       } catch (IOException e) {
         dial.onFailure(e);
@@ -136,6 +139,18 @@ final class BrokerDialler implements BrokerCommands, BrokerTunnel.Owner {
         dial.onFailure(new IOException(ErrorText.of(e), e));
       } finally {
         threads.remove(thread);
+      }
+    }
+
+    private void openTunnel(EventLoop loop) throws IOException {
+      try (BrokerLink link =
+          BrokerLink.connect(access, relays, loop, List.of((Replica) dial.route()))) {
+        dial.onConnected();
+        link.pair(dial.tag(), dial.waitMs(), dial::onWaiting);
+        if (isPairedOrCancelled.compareAndSet(false, true)) {
+          dial.onPaired();
+          secure(link);
+        }
       }
     }
 
@@ -159,21 +174,32 @@ final class BrokerDialler implements BrokerCommands, BrokerTunnel.Owner {
     }
   }
 
-  /// All bridges of one CA must offer the same services, because a caller can get any of them.
   private void onAccepted(Channel tunnel, ServiceOffer offer) {
     bridge.onLinkOpened(tunnel);
     ServiceOffer earlier = lastOffer.getAndSet(offer);
-    if (earlier != null && !earlier.equals(offer)) {
+    boolean takesOnlyService =
+        listeners.stream().anyMatch(listener -> listener.service().isEmpty());
+    if (takesOnlyService && earlier != null && !earlier.equals(offer)) {
       events.onProblem(
           "another bridge of this CA offers other services: %s instead of %s, and callers get either"
                   .formatted(offer, earlier)
-              + " bridge. Start all of them with the same --service names");
+              + " bridge. Name the service in --service and --listen");
     }
+    if (listeners.stream().anyMatch(listener -> !offer.has(listener.service()))) {
+      new ChannelLoop(tunnel.eventLoop())
+          .schedule(Duration.ofMillis(Timeouts.QUICK_LIST_MS), () -> reportMissing(offer));
+    }
+  }
+
+  /// Runs when the broker has had time to find the other bridges.
+  private void reportMissing(ServiceOffer offer) {
+    List<BridgeReport> all = plan.get().bridges();
     for (Listener listener : listeners) {
-      if (!offer.has(listener.service())) {
+      String service = listener.service();
+      if (!offer.has(service) && all.stream().noneMatch(other -> other.offer().has(service))) {
         events.onProblem(
             "--listen wants the service \"%s\", but the bridge offers %s"
-                .formatted(listener.service(), offer));
+                .formatted(service, offer));
       }
     }
   }

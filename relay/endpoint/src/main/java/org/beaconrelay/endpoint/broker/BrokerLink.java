@@ -21,6 +21,8 @@ import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
 import org.beaconrelay.endpoint.tunnel.v2.SecuredLink;
 import org.beaconrelay.endpoint.tunnel.v2.SharedTunnel;
+import org.beaconrelay.protocol.BridgeList;
+import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.RejectReason;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +62,16 @@ final class BrokerLink implements AutoCloseable {
     }
   }
 
+  /// Asks a replica which bridges wait. A failure is not recorded: nothing waits for the answer,
+  /// and a broker without callers would not ask again to see that it is over.
+  static BridgeList list(Access access, EventLoop loop, Replica replica) throws IOException {
+    try (DialledLink link =
+        DialledLink.connect(access.dialler(), loop, List.of(replica), (_, _) -> {})) {
+      link.awaitReady();
+      return link.list();
+    }
+  }
+
   /// @param thread is interrupted if the broker itself has ended the link
   private static IOException record(
       Relays relays, Replica replica, Throwable problem, Thread thread) {
@@ -81,11 +93,12 @@ final class BrokerLink implements AutoCloseable {
   ///
   /// @param onWaiting runs on an event loop when the relay reports that there is no bridge yet
   /// @throws RejectedException if the relay rejects the announce
-  void pair(long waitMs, Runnable onWaiting) throws IOException {
+  void pair(BridgeTag tag, long waitMs, Runnable onWaiting) throws IOException {
     Reachability relay = relays.at(link.replica());
     try {
       link.awaitReady();
       link.awaitPaired(
+          tag,
           waitMs,
           () -> {
             relay.onConnected();
@@ -93,7 +106,7 @@ final class BrokerLink implements AutoCloseable {
           });
       relay.onConnected();
     } catch (RejectedException e) {
-      if (e.reason() != RejectReason.WAIT_TIMEOUT) {
+      if (e.reason() != RejectReason.WAIT_TIMEOUT && !RejectedException.isOfTag(e, tag)) {
         relay.onFailure(String.valueOf(e.getMessage()));
       }
       throw e;

@@ -22,6 +22,7 @@ import org.beaconrelay.endpoint.status.Reachability;
 import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
 import org.beaconrelay.endpoint.tunnel.v2.SecuredLink;
 import org.beaconrelay.endpoint.tunnel.v2.SharedTunnel;
+import org.beaconrelay.protocol.BridgeTag;
 import org.jspecify.annotations.Nullable;
 
 /// Opens one tunnel with an enrolment certificate. It tries the relays in turn until a bridge has
@@ -118,7 +119,10 @@ final class EnrolmentSearch {
           }
         };
     try {
-      link.pair(waitMs, () -> loop.schedule(Duration.ofMillis(Timeouts.NO_BRIDGE_MS), report));
+      link.pair(
+          BridgeTag.NONE,
+          waitMs,
+          () -> loop.schedule(Duration.ofMillis(Timeouts.NO_BRIDGE_MS), report));
     } finally {
       waits.set(false);
     }

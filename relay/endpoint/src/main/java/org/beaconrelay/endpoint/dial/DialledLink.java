@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -33,6 +34,8 @@ import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tunnel.v2.SecuredLink;
 import org.beaconrelay.protocol.Announce;
+import org.beaconrelay.protocol.BridgeList;
+import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.Proof;
 import org.beaconrelay.protocol.Role;
 
@@ -155,7 +158,7 @@ public final class DialledLink implements AutoCloseable {
   /// @param waitMs maximum wait, 0 = as long as the relay allows
   /// @param onWaiting runs on an event loop when the relay reports that there is no counterpart yet
   /// @throws RejectedException if the relay rejects the announce
-  public void awaitPaired(long waitMs, Runnable onWaiting) throws IOException {
+  public void awaitPaired(BridgeTag tag, long waitMs, Runnable onWaiting) throws IOException {
     Role role = dialler.role();
     EndpointIdentity identity = dialler.identity();
     boolean hasOuterTls = channel().pipeline().get(SslHandler.class) != null;
@@ -165,6 +168,7 @@ public final class DialledLink implements AutoCloseable {
         handshake.announce(
             channel(),
             new Announce(role, true, identity.infoHash(), waitMs),
+            tag,
             (nonce, bound) -> identity.proofSigner().prove(role, nonce, bound),
             binding,
             () -> {
@@ -180,6 +184,14 @@ public final class DialledLink implements AutoCloseable {
     }
     // TCP keepalive detects a dead relay.
     Waits.await(paired, waitMs == 0 ? Waits.FOREVER : ANSWER_TIMEOUT.plusMillis(waitMs));
+  }
+
+  /// Asks the relay which bridges wait. The link is of no further use.
+  ///
+  /// @throws RejectedException if the relay rejects the announce
+  public BridgeList list() throws IOException {
+    awaitPaired(BridgeTag.LIST, 0, () -> {});
+    return Objects.requireNonNull(handshake.list());
   }
 
   private byte[] binding() throws IOException {

@@ -18,6 +18,8 @@ import org.beaconrelay.client.RelayExchange;
 import org.beaconrelay.client.RelayLink;
 import org.beaconrelay.endpoint.tls.RelayKeyManager;
 import org.beaconrelay.protocol.Announce;
+import org.beaconrelay.protocol.BridgeList;
+import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.Frame;
 import org.beaconrelay.protocol.Proof;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,7 @@ final class RelayHandshake extends ByteToMessageDecoder {
   private final CompletableFuture<Void> paired = new CompletableFuture<>();
   private @Nullable RelayExchange exchange;
   private Runnable onWaiting = () -> {};
+  private volatile @Nullable BridgeList list;
 
   /// Completes when the link can announce. Fails if the relay is not trusted.
   CompletableFuture<Void> ready() {
@@ -55,10 +58,12 @@ final class RelayHandshake extends ByteToMessageDecoder {
   ///
   /// @param binding see [org.beaconrelay.protocol.Proof#binding]; empty without outer TLS
   /// @param onWaitingFrame runs when the relay reports that there is no counterpart yet
-  /// @return completes when the link is paired, and fails if the relay rejects it
+  /// @return completes when the link is paired or has its [#list], and fails if the relay rejects
+  ///   it
   CompletableFuture<Void> announce(
       Channel channel,
       Announce announce,
+      BridgeTag tag,
       RelayExchange.Prover prover,
       byte[] binding,
       Runnable onWaitingFrame) {
@@ -68,13 +73,19 @@ final class RelayHandshake extends ByteToMessageDecoder {
             () -> {
               exchange = new RelayExchange(prover, binding);
               onWaiting = onWaitingFrame;
-              channel.writeAndFlush(Unpooled.wrappedBuffer(announce.toBytes()));
+              channel.writeAndFlush(Unpooled.wrappedBuffer(announce.toBytes(tag)));
               SslHandler tls = channel.pipeline().get(SslHandler.class);
-              if (tls != null && RelayKeyManager.hasShown(tls.engine())) {
+              if (tag.equals(BridgeTag.LIST)) {
+                exchange.expectList(); // it comes inside the outer TLS
+              } else if (tls != null && RelayKeyManager.hasShown(tls.engine())) {
                 tls.closeOutbound(); // no challenge will come
               }
             });
     return paired;
+  }
+
+  @Nullable BridgeList list() {
+    return list;
   }
 
   @Override
@@ -95,6 +106,9 @@ final class RelayHandshake extends ByteToMessageDecoder {
       onWaiting.run();
     } else if (exchange.isPaired()) {
       context.channel().config().setAutoRead(false);
+      paired.complete(null);
+    } else if (exchange.list() != null) {
+      list = exchange.list();
       paired.complete(null);
     }
   }

@@ -53,6 +53,10 @@ public final class Timeouts {
   /// How long a denied broker may take to read the reason, before the bridge resets the tunnel.
   public static final long DENIED_MS = 1_000;
 
+  /// How long an endpoint sends no tag to a relay that has rejected one. It tries again sooner if
+  /// the relay restarts.
+  public static final long UNTAGGED_MS = 600_000;
+
   // ---- the broker
 
   /// If a relay has not accepted the TCP connection after this time, the next relay is dialled in
@@ -86,8 +90,24 @@ public final class Timeouts {
   /// connections, but does not answer.
   public static final long SUSPICION_MS = 10_000;
 
-  /// A session's bridge counts as gone if the broker has reached only other bridges for this long.
-  public static final long BRIDGE_GONE_MS = 5_000;
+  /// A bridge counts as gone if only other bridges have answered for this long. That is more than a
+  /// bridge needs to notice a dead path, and to wait at a relay again.
+  public static final long BRIDGE_GONE_MS = 15_000;
+
+  /// How often a broker with new callers asks the relays which bridges wait.
+  public static final long LIST_MS = 20_000;
+
+  /// The same while callers are refused, and how long an answer is waited for.
+  public static final long QUICK_LIST_MS = 2_000;
+
+  /// How long a refused caller waits at most while the broker looks for another bridge.
+  public static final long SEARCH_MS = 3_000;
+
+  /// How often a broker takes waiting connections back from a full bridge while another has room.
+  public static final long WITHDRAW_MS = 500;
+
+  /// How long a broker does not ask for a bridge that has denied it, or that was another one.
+  public static final long SHUN_MS = 60_000;
 
   /// How long a broker keeps a tunnel through a draining relay, while it looks for another relay.
   public static final long OTHER_RELAY_MS = 800;
@@ -129,6 +149,9 @@ public final class Timeouts {
   /// How long a bridge that stops keeps no waiting links after it has met a broker that did not
   /// need it. That is enough for the broker's next dial, which then meets another bridge.
   public static final long STEP_ASIDE_MS = 1_200;
+
+  /// The minimum time between two notices of a bridge.
+  public static final long NOTICE_MS = 100;
 
   /// How often the access of each broker is checked.
   public static final long ACCESS_CHECK_MS = 1_000;

@@ -1,5 +1,7 @@
 package org.beaconrelay.endpoint.session;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Loop;
@@ -18,6 +20,9 @@ public final class BridgeSession extends Session {
 
   /// Numbers are skipped only while OPENs overtake each other in several tunnels.
   private static final int MAX_GAPS = 10_000;
+
+  /// With more unconfirmed data than a request has, the broker can be waiting for a confirmation.
+  private static final int UPLOAD_BYTES = 1 << 12;
 
   private static final byte[] NO_REQUEST = {};
 
@@ -50,7 +55,7 @@ public final class BridgeSession extends Session {
         from.output.gone(number, open.attempt());
         return;
       }
-      connection = newConnection(number, NO_REQUEST);
+      connection = begin(open);
     } else if (open.attempt() <= connection.attempt) {
       return; // an older tunnel was slower
     } else if (connection.state == Connection.State.SETTLED) {
@@ -65,6 +70,7 @@ public final class BridgeSession extends Session {
     connection.attempt = open.attempt();
     connection.sending.confirm(open.received());
     connection.sending.rewind();
+    connection.receiving.forgetWithheld();
     connection.sending.setLimit(open.limit(), loop.nowMs());
     from.output.opened(
         number,
@@ -76,6 +82,16 @@ public final class BridgeSession extends Session {
       services.connect(connection, open.request());
     }
     endIfOver(connection);
+  }
+
+  private Connection begin(Open open) {
+    Connection connection = newConnection(open.number(), NO_REQUEST);
+    connection.mayWait = open.mayWait();
+    if (version != TunnelVersion.V2) {
+      connection.receiving.withholdWhile(
+          () -> connection.socket == null && !connection.sending.isEndConfirmed());
+    }
+    return connection;
   }
 
   /// Records a number, and returns whether it is new.
@@ -106,6 +122,9 @@ public final class BridgeSession extends Session {
   @Override
   public void connect(Connection connection, LocalSocket local) {
     super.connect(connection, local);
+    if (connection.isAttached() && connection.receiving.unconfirmedBytes() >= UPLOAD_BYTES) {
+      connection.sendConfirm(requireNonNull(connection.tunnel));
+    }
     connection.flushTunnel();
   }
 

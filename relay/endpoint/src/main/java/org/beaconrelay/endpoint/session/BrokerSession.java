@@ -2,10 +2,12 @@ package org.beaconrelay.endpoint.session;
 
 import static java.util.Comparator.comparing;
 import static java.util.Comparator.comparingInt;
+import static java.util.Objects.requireNonNull;
 
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
+import java.util.function.Consumer;
 import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.ResetReason;
@@ -38,8 +40,14 @@ public final class BrokerSession extends Session {
   /// Begins the connection of a caller. It starts when there is a tunnel.
   ///
   /// @param request what the bridge needs to know
-  public void begin(LocalSocket caller, byte[] request) {
+  /// @param mayWait see [Open#mayWait]
+  /// @param onHandedBack is told of a refusal after which the caller can begin in another session.
+  ///   It has to do that, or abort the caller.
+  public void begin(
+      LocalSocket caller, byte[] request, boolean mayWait, Consumer<RefuseReason> onHandedBack) {
     Connection connection = newConnection(++lastNumber, request);
+    connection.mayWait = mayWait || version == TunnelVersion.V2;
+    connection.onHandedBack = onHandedBack;
     onDetached(connection);
     connect(connection, caller);
     loop.schedule(Timeouts.FIRST_BYTES, connection::flushTunnel);
@@ -200,6 +208,7 @@ public final class BrokerSession extends Session {
             connection.receiving.advertiseLimit(),
             connections.sequencedKeySet().getFirst(),
             connection.sending.isAborted(),
+            connection.mayWait,
             connection.request));
     offer(connection);
   }
@@ -243,6 +252,38 @@ public final class BrokerSession extends Session {
       }
       lose(connection, ResetReason.PEER_ENDED);
     }
+  }
+
+  @Override
+  public void receiveEnd(
+      SessionTunnel from, int number, int offset, int received, EndKind kind, int reason)
+      throws ProtocolException {
+    Connection connection = kind == EndKind.REFUSED ? find(from, number) : null;
+    if (connection != null && offset == (int) firstOffset && canBeginAgain(connection)) {
+      handBack(connection, RefuseReason.orUnknown(reason));
+    }
+    super.receiveEnd(from, number, offset, received, kind, reason);
+  }
+
+  /// Whether the caller has got nothing, and all that it has sent is still here and can be copied.
+  private boolean canBeginAgain(Connection connection) {
+    return connection.isAlive()
+        && connection.socket != null
+        && !connection.socket.local.isBroken()
+        && connection.receiving.received() == firstOffset
+        && connection.sending.confirmed() == firstOffset
+        && !budget.isTight();
+  }
+
+  /// Takes the caller and a copy of its data out of a connection, which ends as if it was reset.
+  private void handBack(Connection connection, RefuseReason reason) {
+    LocalSocket caller = requireNonNull(connection.socket).local;
+    caller.takeBack(connection.sending.copyUnconfirmed());
+    caller.detach();
+    connection.abort(EndKind.RESET, 0);
+    connection.socket = null;
+    caller.setCredit(0);
+    requireNonNull(connection.onHandedBack).accept(reason);
   }
 
   @Override

@@ -3,6 +3,7 @@ package org.beaconrelay.endpoint.session;
 import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
+import java.util.function.Consumer;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +45,13 @@ public final class Connection {
 
   int attempt;
 
-  /// Null until the service is connected.
+  /// See [Open#mayWait].
+  boolean mayWait = true;
+
+  /// At a broker: gets the caller back if the bridge refuses the connection.
+  @Nullable Consumer<RefuseReason> onHandedBack;
+
+  /// Null until the service is connected, and after the caller was handed back.
   @Nullable SessionSocket socket;
 
   /// Null unless it is RESUMING or ATTACHED.
@@ -76,6 +83,11 @@ public final class Connection {
   /// How many tunnels it has had. Frames of an earlier attempt do not count.
   public int attempt() {
     return attempt;
+  }
+
+  /// See [Open#mayWait].
+  public boolean mayWait() {
+    return mayWait;
   }
 
   boolean isAttached() {

@@ -89,8 +89,13 @@ public final class LocalSocket {
   /// Connects it to a connection, and starts reading.
   public void attach(Peer to) {
     peer = to;
-    for (ByteBuf data = early.poll(); data != null; data = early.poll()) {
-      to.sendData(data);
+    try {
+      for (ByteBuf data = early.poll(); data != null; data = early.poll()) {
+        to.sendData(data);
+      }
+    } catch (OutOfMemoryError _) {
+      reset(ResetReason.OUT_OF_MEMORY); // data is lost
+      return;
     }
     if (wasReset) {
       to.sendReset();
@@ -113,6 +118,16 @@ public final class LocalSocket {
     if (!socket.isOpen()) {
       releaseEarly();
     }
+  }
+
+  /// Whether the socket takes nothing any more.
+  boolean isBroken() {
+    return outputBroken;
+  }
+
+  /// The memory of the data that waits for [#attach].
+  public int earlyBytes() {
+    return early.stream().mapToInt(ByteBuf::capacity).sum();
   }
 
   private void releaseEarly() {
@@ -195,6 +210,9 @@ public final class LocalSocket {
     outputBroken = true;
     wasReset |= isReset;
     if (peer == null) {
+      if (inputEnded && output == Output.OPEN) {
+        resetBoth(); // it was handed back after its FIN, and no event would report this again
+      }
       endInput(false);
     } else if (inputEnded) {
       closeBroken(peer);

@@ -7,6 +7,7 @@ package org.beaconrelay.endpoint.session;
 /// @param limit how far the bridge may send
 /// @param oldest the smallest number of a connection that is open
 /// @param aborted whether the caller has gone, so that nothing must be started
+/// @param mayWait whether a full bridge lets it wait. If not, the broker has another bridge.
 /// @param request what the bridge needs to start it
 @SuppressWarnings("ArrayRecordComponent") // nobody compares them
 public record Open(
@@ -16,4 +17,5 @@ public record Open(
     long limit,
     int oldest,
     boolean aborted,
+    boolean mayWait,
     byte[] request) {}

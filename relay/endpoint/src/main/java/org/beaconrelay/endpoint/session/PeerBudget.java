@@ -131,14 +131,14 @@ public final class PeerBudget {
   }
 
   /// Whether connections have to slow down, so that the budget is not exhausted.
-  boolean isTight() {
+  public boolean isTight() {
     return isAbove(process.limitBytes / 3 * 2);
   }
 
   /// Whether a fast reader may hold more than its share.
   ///
   /// @param isMuch whether it has fallen far behind. Such readers leave a reserve to the others.
-  boolean hasSpareMemory(boolean isMuch) {
+  public boolean hasSpareMemory(boolean isMuch) {
     return !(isMuch ? isAbove(process.limitBytes / 2) : isTight()) && unusedBytes() > 0;
   }
 

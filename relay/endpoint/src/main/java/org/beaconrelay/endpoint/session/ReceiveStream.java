@@ -3,6 +3,7 @@ package org.beaconrelay.endpoint.session;
 import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
+import java.util.function.BooleanSupplier;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,11 @@ final class ReceiveStream {
   private final PeerBudget budget;
   private final ReceiveBuffer buffer;
   private final ReceiveWindow window;
+  private final long firstOffset;
+
+  /// See [#withholdWhile].
+  private BooleanSupplier canBeRefused = () -> false;
+
   private long received;
 
   /// How far the socket has got the data.
@@ -40,6 +46,7 @@ final class ReceiveStream {
 
   ReceiveStream(TunnelVersion version, PeerBudget budget, long firstOffset, long nowMs) {
     this.budget = budget;
+    this.firstOffset = firstOffset;
     this.buffer = new ReceiveBuffer(budget);
     this.window =
         version == TunnelVersion.V2
@@ -52,6 +59,26 @@ final class ReceiveStream {
 
   long received() {
     return received;
+  }
+
+  /// Confirms nothing while the connection can still be refused. So the broker keeps all data, and
+  /// can send it to another bridge.
+  void withholdWhile(BooleanSupplier condition) {
+    canBeRefused = condition;
+  }
+
+  private long confirmable() {
+    return canBeRefused.getAsBoolean() && !isAborted() ? firstOffset : received;
+  }
+
+  /// The peer is about to send again all that is not confirmed.
+  void forgetWithheld() {
+    if (confirmable() < received) {
+      buffer.clear();
+      received = firstOffset;
+      taken = firstOffset;
+      end = null;
+    }
   }
 
   /// Checks where a frame begins.
@@ -91,6 +118,7 @@ final class ReceiveStream {
     if (hasGap) {
       budget.process.drops.increment();
       data.release();
+      forgetWithheld();
       return;
     }
     if (discardsInput) {
@@ -182,8 +210,8 @@ final class ReceiveStream {
 
   /// Returns how much was received, and records it as sent.
   long confirm() {
-    confirmed = received;
-    return received;
+    confirmed = confirmable();
+    return confirmed;
   }
 
   /// Returns how far the peer may send, and records it as sent.
@@ -193,7 +221,7 @@ final class ReceiveStream {
 
   /// Whether the peer should know soon how much was received, or how far it may send.
   boolean isConfirmPending() {
-    return confirmed != received || window.canAdvance(taken);
+    return confirmed != confirmable() || window.canAdvance(taken);
   }
 
   /// Adapts the window to what the socket has taken.
@@ -201,7 +229,11 @@ final class ReceiveStream {
   /// @return whether the peer needs a CONFIRM now
   boolean updateWindow(long nowMs) {
     return window.resize(taken, !discardsInput && buffer.isEmpty(), nowMs)
-        || received - confirmed >= CONFIRM_BYTES;
+        || unconfirmedBytes() >= CONFIRM_BYTES;
+  }
+
+  long unconfirmedBytes() {
+    return confirmable() - confirmed;
   }
 
   void close() {

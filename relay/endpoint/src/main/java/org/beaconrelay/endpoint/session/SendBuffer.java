@@ -2,6 +2,8 @@ package org.beaconrelay.endpoint.session;
 
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.stream.Stream;
 
 /// The bytes of a connection that the peer has not confirmed yet.
 ///
@@ -108,6 +110,18 @@ final class SendBuffer {
         count(-chunk.data.capacity());
         oldest.removeFirst().data.release();
       }
+    }
+  }
+
+  /// Copies all bytes, or nothing if an allocation fails. The copies have no headroom.
+  Queue<ByteBuf> copy() {
+    Queue<ByteBuf> copies = new ArrayDeque<>();
+    try {
+      Stream.concat(sent.stream(), unsent.stream()).forEach(chunk -> copies.add(chunk.data.copy()));
+      return copies;
+    } catch (OutOfMemoryError e) {
+      copies.forEach(ByteBuf::release);
+      throw e;
     }
   }
 

@@ -3,6 +3,7 @@ package org.beaconrelay.endpoint.session;
 import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
+import java.util.Queue;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.jspecify.annotations.Nullable;
 
@@ -205,6 +206,15 @@ final class SendStream {
     hasAnnouncedReset = false;
     buffer.rewind();
     sent = confirmed;
+  }
+
+  long confirmed() {
+    return confirmed;
+  }
+
+  /// Copies the bytes that the peer has not confirmed.
+  Queue<ByteBuf> copyUnconfirmed() {
+    return buffer.copy();
   }
 
   long written() {

@@ -42,7 +42,7 @@ public abstract class Session {
   final PeerBudget budget;
   final Events events;
   final Alarm alarm;
-  private final long firstOffset;
+  final long firstOffset;
 
   Session(TunnelVersion version, Loop loop, PeerBudget budget, Events events, Counters counters) {
     this.version = version;
@@ -216,7 +216,7 @@ public abstract class Session {
   // ---- frames
 
   /// The connection that a frame from a tunnel belongs to, or null if the frame does not count.
-  private @Nullable Connection find(SessionTunnel from, int number) {
+  @Nullable Connection find(SessionTunnel from, int number) {
     Connection connection = connections.get(number);
     return connection != null && connection.tunnel == from && connection.isAttached()
         ? connection

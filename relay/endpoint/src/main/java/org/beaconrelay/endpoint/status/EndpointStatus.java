@@ -13,8 +13,11 @@ import org.jspecify.annotations.Nullable;
 
 /// What an endpoint is doing, for its operator. It names no caller and no info_hash.
 ///
+/// @param tag of a bridge process; empty at a broker
 /// @param relays the relays: one for each address of their names
 /// @param targets what is behind the relays: the services of a bridge, or the bridge of a broker
+/// @param bridges at a broker: the bridge processes with which it shares tunnels
+/// @param wantedServices at a broker: the services of its listeners
 /// @param brokers at a bridge that issues certificates: the names of the connected brokers, with
 ///   the number of their tunnels
 /// @param tunnels authenticated tunnels, in use or not
@@ -27,8 +30,11 @@ import org.jspecify.annotations.Nullable;
 /// @param expiring the endpoint's certificate or its CA, whichever expires first
 public record EndpointStatus(
     Role role,
+    String tag,
     List<PeerStatus> relays,
     List<PeerStatus> targets,
+    List<BridgeStatus> bridges,
+    List<String> wantedServices,
     SortedMap<String, Integer> brokers,
     int tunnels,
     SortedMap<Peer, Integer> relayTunnels,
@@ -89,6 +95,27 @@ public record EndpointStatus(
   /// The links of a bridge that wait for a broker.
   public int waitingLinks() {
     return relays.stream().mapToInt(PeerStatus::links).sum();
+  }
+
+  /// Why listeners of a broker lead nowhere although it has bridges: one sentence for each service.
+  public List<String> serviceFaults() {
+    return wantedServices.stream()
+        .filter(
+            service ->
+                !bridges.isEmpty() && bridges.stream().noneMatch(bridge -> bridge.reaches(service)))
+        .map(this::serviceFault)
+        .toList();
+  }
+
+  private String serviceFault(String service) {
+    boolean isOffered = bridges.stream().anyMatch(bridge -> bridge.offers(service));
+    if (service.isEmpty()) {
+      return isOffered
+          ? "no bridge reaches its service"
+          : "--listen names no service, and no bridge has exactly one";
+    }
+    return "no bridge %s the service \"%s\" of --listen"
+        .formatted(isOffered ? "reaches" : "offers", service);
   }
 
   /// Why callers cannot reach a service now, in one sentence; empty if they can.

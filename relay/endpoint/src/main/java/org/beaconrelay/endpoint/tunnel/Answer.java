@@ -10,6 +10,11 @@ public interface Answer {
   /// False if the caller has gone meanwhile. Then no other method needs to be called.
   boolean isAwaited();
 
+  /// Whether the connection waits if the bridge is full. Any thread.
+  default boolean mayWait() {
+    return true;
+  }
+
   /// @param service connected, and not reading yet
   void onConnected(LocalSocket service);
 

@@ -18,6 +18,8 @@ public record ServiceOffer(SortedSet<String> names) {
   /// The number of names that always fit into the frame.
   public static final int MAX_SERVICES = 60;
 
+  public static final ServiceOffer NONE = new ServiceOffer(List.of());
+
   private static final String NEW_KEY = "new-key";
 
   /// For a tunnel that can only enrol. It has no service, but says that this bridge accepts a new
@@ -31,6 +33,11 @@ public record ServiceOffer(SortedSet<String> names) {
   /// Whether a broker that asks for `name` gets a service. An empty name means the only service.
   public boolean has(String name) {
     return names.contains(name) || (name.isEmpty() && names.size() == 1);
+  }
+
+  /// The service that a broker gets if it asks for `name`, which this offer must have.
+  public String resolve(String name) {
+    return name.isEmpty() ? names.first() : name;
   }
 
   /// See [#ENROLMENT].

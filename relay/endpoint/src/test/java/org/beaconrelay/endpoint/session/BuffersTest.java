@@ -163,7 +163,9 @@ final class BuffersTest {
     List<Connection> all = new ArrayList<>();
     for (int number = 1; number <= count; number++) {
       session.receiveOpen(
-          tunnel, new Open(number, 1, 0, 0, 1, false, new byte[0]), (opened, _) -> all.add(opened));
+          tunnel,
+          new Open(number, 1, 0, 0, 1, false, true, new byte[0]),
+          (opened, _) -> all.add(opened));
     }
     for (Connection connection : all) {
       session.receiveData(connection, 1, read(PromisedWindow.FIRST_BYTES));

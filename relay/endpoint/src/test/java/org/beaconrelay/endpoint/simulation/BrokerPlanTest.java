@@ -299,7 +299,7 @@ final class BrokerPlanTest {
     world.time.run(1_000);
     bridge.kill();
     world.addBridge();
-    assertThat(awaitReset(exchange)).isBetween(5_000L, 6_500L);
+    assertThat(awaitReset(exchange)).isBetween(15_000L, 16_500L);
     world.finish();
     world.checkQuiet();
   }
@@ -313,7 +313,7 @@ final class BrokerPlanTest {
     world.time.run(1_000);
     bridge.kill();
     world.addBridge();
-    assertThat(awaitReset(exchange)).isBetween(5_000L, 6_500L);
+    assertThat(awaitReset(exchange)).isBetween(15_000L, 16_500L);
   }
 
   @Test

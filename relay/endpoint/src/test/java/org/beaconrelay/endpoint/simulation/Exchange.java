@@ -36,7 +36,9 @@ final class Exchange {
 
   /// The port of the caller is the number of the exchange.
   OpenRequest request() {
-    return new OpenRequest("", new InetSocketAddress(InetAddress.getLoopbackAddress(), number));
+    return new OpenRequest(
+        world.settings.wantedService,
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), number));
   }
 
   Application otherThan(Application one) {

@@ -55,9 +55,9 @@ final class RandomWorld {
     int brokers = time.oneIn(200) ? 20 + random.nextInt(181) : time.pick(1, 1, 1, 2, 3);
     settings.pool += brokers / 10; // as the manual advises
     for (int i = time.pick(1, 1, 2, 3); i > 0; i--) {
-      world.addRelay();
+      world.addRelay().knowsTags = !time.oneIn(10);
     }
-    for (int i = time.pick(1, 1, 1, 1, 2, 3); i > 0; i--) {
+    for (int i = time.pick(1, 1, 1, 2, 3, 3); i > 0; i--) {
       addBridge();
     }
     for (int i = 0; i < brokers; i++) {
@@ -69,7 +69,7 @@ final class RandomWorld {
       excuses.allow(CallerRefusal.NO_BRIDGE); // they queue for the links of the bridge
     }
     int callers = time.oneIn(20) ? 30 + random.nextInt(120) : 1 + random.nextInt(8);
-    addCallers(callers + brokers / 2);
+    addCallers(callers + brokers / 2, BUSY_MS);
     for (int i = time.pick(0, 1, 1, 2, 3, 6); i > 0; i--) {
       time.afterMs(random.nextInt(BUSY_MS), this::fault);
     }
@@ -77,7 +77,7 @@ final class RandomWorld {
       tunnelsChange();
       world.onHello = this::cutDuringHello;
     }
-    time.run(BUSY_MS + 1_000);
+    time.run(BUSY_MS + 3_000);
     world.finish();
     if (!staysRestless) {
       world.checkQuiet();
@@ -136,13 +136,17 @@ final class RandomWorld {
     world.addBridge().connectUs = time.pick(50, 50, 3_000, 400_000);
   }
 
-  /// A broker cannot ask a relay for a specific bridge. So with several, a connection that needs
-  /// another tunnel can be lost.
+  /// With an earlier version, a broker cannot ask for a certain bridge. So with several, a
+  /// connection that needs another tunnel can be lost.
   private void tunnelsChange() {
     time.afterMs(
         0,
         () -> {
-          if (world.bridges.size() > 1) {
+          boolean hasEarlier =
+              world.relays.stream().anyMatch(relay -> !relay.knowsTags)
+                  || world.living().stream()
+                      .anyMatch(process -> process.newest != TunnelVersion.NEWEST);
+          if (world.bridges.size() > 1 && hasEarlier) {
             excuses.allow(ResetReason.PEER_ENDED, ResetReason.NO_TUNNEL);
           }
         });
@@ -150,10 +154,10 @@ final class RandomWorld {
 
   // ---- applications
 
-  private void addCallers(int count) {
+  private void addCallers(int count, int withinMs) {
     int atMs = 0;
     for (int i = 0; i < count; i++) {
-      atMs = i == 0 || time.oneIn(3) ? random.nextInt(BUSY_MS) : atMs; // else a burst
+      atMs = i == 0 || time.oneIn(3) ? random.nextInt(withinMs) : atMs; // else a burst
       time.afterMs(atMs, () -> call(count > 30));
     }
   }
@@ -208,7 +212,7 @@ final class RandomWorld {
 
   private void fault() {
     tunnelsChange();
-    switch (random.nextInt(16)) {
+    switch (random.nextInt(18)) {
       case 0, 1, 2, 3 -> cutTunnel();
       case 4, 5, 6, 7 -> failRelay();
       case 8 -> stallPath();
@@ -217,8 +221,18 @@ final class RandomWorld {
       case 11, 12 -> expire();
       case 13 -> revoke();
       case 14 -> failAllocations();
+      case 15, 16 -> loseService();
       default -> saturate();
     }
+  }
+
+  /// Whether callers fail then depends on too much: [SeveralBridgesTest] checks that.
+  private void loseService() {
+    SimBridge bridge = time.pick(world.bridges);
+    bridge.setService(false);
+    time.afterMs(random.nextInt(MAX_OUTAGE_MS), () -> bridge.setService(true));
+    excuses.allow(CallerRefusal.SERVICE_UNREACHABLE);
+    addCallers(5, 2_000);
   }
 
   private void cutTunnel() {

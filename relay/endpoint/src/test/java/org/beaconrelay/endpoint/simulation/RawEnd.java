@@ -92,10 +92,14 @@ final class RawEnd extends SimLink {
 
   /// As a bridge: offers one service, and names a session.
   List<Integer> welcome(int id, boolean continues) {
+    return welcome(0, id, continues);
+  }
+
+  List<Integer> welcome(int tag, int id, boolean continues) {
     byte[] bytes = ByteBuffer.allocate(RawPeer.ID_LENGTH).putInt(id).array();
     return ask(
         RawPeer.frame(RawPeer.SERVICES, 0, (byte) 0),
-        RawPeer.frame(RawPeer.HELLO, 0, bytes, (byte) (continues ? 1 : 0)));
+        RawPeer.frame(RawPeer.HELLO, tag, bytes, (byte) (continues ? 1 : 0)));
   }
 
   /// Whether the endpoint has closed the tunnel.

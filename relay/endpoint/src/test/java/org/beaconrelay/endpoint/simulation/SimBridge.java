@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
@@ -16,12 +17,14 @@ import org.beaconrelay.endpoint.bridge.plan.BridgePlan;
 import org.beaconrelay.endpoint.bridge.plan.Guest;
 import org.beaconrelay.endpoint.bridge.plan.WaitingLink;
 import org.beaconrelay.endpoint.machine.Loop;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.session.LocalSocket;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.endpoint.tunnel.v2.SecuredLink;
+import org.beaconrelay.protocol.BridgeTag;
 import org.jspecify.annotations.Nullable;
 
 /// A bridge process: the product's [BridgePlan], and what executes its commands.
@@ -29,6 +32,7 @@ final class SimBridge extends SimProcess implements BridgeCommands {
   static final String SERVICE = "store";
 
   final BridgePlan plan;
+  private final String service;
   final SequencedSet<Guest> checked = new LinkedHashSet<>();
   final List<TcpEnd> silentServices = new ArrayList<>();
 
@@ -38,6 +42,12 @@ final class SimBridge extends SimProcess implements BridgeCommands {
   /// What the rules allow each broker; empty for all.
   Set<String> allowedServices = Set.of();
 
+  /// Whether its service accepts connections.
+  private boolean reachesService = true;
+
+  /// The subjects of the brokers that this bridge does not know, unlike the others.
+  final Set<String> strangers = new HashSet<>();
+
   /// The number of connections to services that this bridge has begun.
   int connects;
 
@@ -46,17 +56,28 @@ final class SimBridge extends SimProcess implements BridgeCommands {
 
   SimBridge(World world, String name, SimCertificate certificate) {
     super(world, name, certificate);
+    this.service = settings.service;
     BridgeLimits limits =
         new BridgeLimits(
+            newest == TunnelVersion.NEWEST ? world.bridges.size() + 1 : BridgeTag.UNTAGGED,
             settings.authorities,
             settings.pool,
             settings.maxConnections,
             settings.maxTunnelsPerBroker,
             settings.revokes,
             settings.counters);
-    ServiceOffer offer = new ServiceOffer(List.of(SERVICE));
+    ServiceOffer offer = new ServiceOffer(List.of(service));
     this.plan = new BridgePlan(loops, limits, offer, this, this, memory, time.random.split());
     plan.onRoutes(List.copyOf(world.relays));
+  }
+
+  /// The bridge notices a loss with its next connection, and the return with its next check.
+  void setService(boolean isUp) {
+    world.log(this, isUp ? "has its service again" : "loses its service");
+    reachesService = isUp;
+    if (isUp) {
+      time.afterMs(10_000, () -> plan.onService(this.service, reachesService));
+    }
   }
 
   void stop(long timeoutMs) {
@@ -83,6 +104,8 @@ final class SimBridge extends SimProcess implements BridgeCommands {
     SimCertificate shown = (SimCertificate) guest.credentials();
     if (!canCheck) {
       guest.onCheckFailed("too many open files");
+    } else if (strangers.contains(shown.subject())) {
+      guest.onDenied(new DeniedException(shown.subject(), DenyReason.UNKNOWN));
     } else if (settings.revokes && world.revokedMs.containsKey(shown.subject())) {
       guest.onDenied(new DeniedException(shown.subject(), DenyReason.REVOKED));
     } else if (settings.revokes && !accepts(shown)) {
@@ -103,11 +126,15 @@ final class SimBridge extends SimProcess implements BridgeCommands {
       return;
     }
     Exchange exchange = world.exchangeOf(request);
-    exchange.onStart(this);
+    boolean succeeds = reachesService && !exchange.service.script.isUnreachable;
+    if (succeeds) {
+      exchange.onStart(this);
+    }
     loop.schedule(
         Duration.ofNanos(connectUs * 1_000),
         () -> {
-          if (exchange.service.script.isUnreachable) {
+          plan.onService(this.service, succeeds);
+          if (!succeeds) {
             result.accept(null);
             return;
           }
@@ -155,6 +182,11 @@ final class SimBridge extends SimProcess implements BridgeCommands {
     @Override
     SimCertificate certificate() {
       return shown == null ? process.certificate : shown;
+    }
+
+    @Override
+    BridgeTag tag() {
+      return waiting.tag();
     }
 
     @Override

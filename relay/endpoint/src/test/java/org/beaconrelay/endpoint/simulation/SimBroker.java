@@ -10,9 +10,12 @@ import org.beaconrelay.endpoint.broker.plan.BrokerLimits;
 import org.beaconrelay.endpoint.broker.plan.BrokerPlan;
 import org.beaconrelay.endpoint.broker.plan.Dial;
 import org.beaconrelay.endpoint.broker.plan.FalseBridgeException;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.tunnel.Call;
 import org.beaconrelay.endpoint.tunnel.SingleTunnel;
 import org.beaconrelay.endpoint.tunnel.v2.SecuredLink;
+import org.beaconrelay.protocol.BridgeList;
+import org.beaconrelay.protocol.BridgeTag;
 
 /// A broker process: the product's [BrokerPlan], and what executes its commands.
 final class SimBroker extends SimProcess implements BrokerCommands {
@@ -42,6 +45,7 @@ final class SimBroker extends SimProcess implements BrokerCommands {
             settings.ready,
             settings.maxCallers,
             MAX_HANDSHAKES,
+            newest == TunnelVersion.NEWEST,
             settings.counters);
     this.plan = new BrokerPlan(loops, limits, this, this, memory, time.random.split());
     plan.onAccess();
@@ -105,7 +109,7 @@ final class SimBroker extends SimProcess implements BrokerCommands {
 
   @Override
   public Dialling dial(Dial dial) {
-    world.log(this, "dials " + dial.route());
+    world.log(this, "dials %s for %s".formatted(dial.route(), dial.tag()));
     Link link = new Link(dial);
     link.dial();
     return link;
@@ -148,6 +152,17 @@ final class SimBroker extends SimProcess implements BrokerCommands {
     @Override
     long waitMs() {
       return dial.waitMs();
+    }
+
+    @Override
+    BridgeTag tag() {
+      return dial.tag();
+    }
+
+    @Override
+    void onListed(BridgeList list) {
+      close();
+      dial.onListed(list);
     }
 
     @Override

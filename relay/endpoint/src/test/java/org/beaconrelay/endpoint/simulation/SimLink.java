@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
+import org.beaconrelay.protocol.BridgeList;
+import org.beaconrelay.protocol.BridgeTag;
 import org.jspecify.annotations.Nullable;
 
 /// A link of an endpoint from its dial to the end of its end-to-end handshake.
@@ -44,6 +46,19 @@ abstract class SimLink {
 
   /// How long the link waits for a counterpart; 0 for no limit.
   abstract long waitMs();
+
+  /// What the link announces.
+  BridgeTag tag() {
+    return BridgeTag.NONE;
+  }
+
+  /// Whether a relay may pair it with a link of the other role.
+  final boolean suits(SimLink other) {
+    return (isBridge() ? other : this).tag().equals(BridgeTag.NONE)
+        || tag().value() == other.tag().value();
+  }
+
+  void onListed(BridgeList list) {}
 
   void onConnected() {}
 

@@ -178,7 +178,9 @@ abstract class SimProcess implements Events {
   @Override
   public void onRefused(CallerRefusal reason) {
     refusals.add(reason);
-    world.excuses.checkRefusal(this, reason);
+    if (this instanceof SimBroker) { // after the refusal of a bridge, another one can serve
+      world.excuses.checkRefusal(this, reason);
+    }
   }
 
   @Override

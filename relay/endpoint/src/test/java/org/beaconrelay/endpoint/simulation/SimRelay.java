@@ -8,10 +8,13 @@ import java.util.SequencedSet;
 import java.util.Set;
 import org.beaconrelay.client.RejectedException;
 import org.beaconrelay.endpoint.machine.Route;
+import org.beaconrelay.protocol.BridgeList;
+import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.RejectReason;
 import org.jspecify.annotations.Nullable;
 
-/// A relay: it pairs a link with the newest one of the other role, and can fail in several ways.
+/// A relay: it pairs a link with the newest one of the other role whose tag suits it, and can fail
+/// in several ways.
 final class SimRelay implements Route {
 
   enum State {
@@ -36,6 +39,12 @@ final class SimRelay implements Route {
 
   /// If not null, the relay rejects each broker with this.
   @Nullable RejectedException rejection;
+
+  /// False for a relay of an earlier version.
+  boolean knowsTags = true;
+
+  /// As if bridges met a replica of an earlier version, and brokers one of this version.
+  boolean rejectsTagsOfBridges;
 
   /// Whether nothing passes through new pairs.
   boolean losesHandshakes;
@@ -82,20 +91,30 @@ final class SimRelay implements Route {
 
   private void admit(SimLink link) {
     SequencedSet<SimLink> others = link.isBridge() ? brokers : bridges;
-    if (!link.isBridge() && rejection != null) {
+    SimLink other = others.reversed().stream().filter(link::suits).findFirst().orElse(null);
+    if ((!knowsTags || (rejectsTagsOfBridges && link.isBridge()))
+        && !link.tag().equals(BridgeTag.NONE)) {
+      end(link, new RejectedException(RejectReason.BAD_FLAGS, 0));
+    } else if (!link.isBridge() && rejection != null) {
       end(link, rejection);
+    } else if (link.tag().equals(BridgeTag.LIST)) {
+      world.lists++;
+      BridgeList list =
+          new BridgeList(
+              bridges.reversed().stream().map(bridge -> bridge.tag().value()).distinct().toList());
+      link.receive(() -> link.onListed(list));
     } else if (link.isBridge()
         && maxBridgeLinks < Integer.MAX_VALUE
         && bridges.size() + pairs().size() >= maxBridgeLinks) {
       end(link, new RejectedException(RejectReason.ADDRESS_LIMIT, 5));
-    } else if (others.isEmpty()) {
+    } else if (other == null) {
       (link.isBridge() ? bridges : brokers).add(link);
       link.receive(link::onWaiting);
       if (link.waitMs() > 0) {
         time.afterMs(link.waitMs(), () -> onWaitTimeout(link));
       }
     } else {
-      SimLink other = others.removeLast();
+      others.remove(other);
       pair(link.isBridge() ? other : link, link.isBridge() ? link : other);
     }
   }

@@ -52,6 +52,7 @@ final class World {
 
   long lookupUs = 100;
   int dials;
+  int lists;
   int handshakes;
 
   World(long seed) {
@@ -149,19 +150,21 @@ final class World {
 
   /// Invariant 6. All relays must be up, and all certificates valid.
   void checkQuiet() {
-    int before = handshakes;
+    int before = handshakes + lists;
     List<List<TcpEnd>> pairs = relays.stream().map(SimRelay::pairs).toList();
     time.run(QUIET_MS);
-    time.require(handshakes == before, "a quiet world has", handshakes - before, "handshakes");
+    time.require(handshakes + lists == before, "a quiet world has handshakes or lists");
     time.require(
         pairs.equals(relays.stream().map(SimRelay::pairs).toList()),
         "a quiet world loses a tunnel");
-    boolean hasBridge = bridges.stream().anyMatch(SimProcess::isAlive);
-    int most = Math.min(2, relays.size());
+    long alive = bridges.stream().filter(SimProcess::isAlive).count();
+    boolean hasBridge = alive > 0;
+    int each = Math.min(2, relays.size());
+    long most = each * Math.max(1, alive);
     for (SimBroker broker : brokers) {
       boolean isServed =
           hasBridge && broker.isAlive() && !revokedMs.containsKey(broker.certificate.subject());
-      long least = isServed && settings.ready > 0 ? most : 0;
+      long least = isServed && settings.ready > 0 ? each : 0;
       long tunnels = broker.tunnels();
       time.require(least <= tunnels && tunnels <= most, broker, "has", tunnels, "tunnels");
     }

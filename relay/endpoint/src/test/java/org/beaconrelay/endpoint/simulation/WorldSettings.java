@@ -13,6 +13,12 @@ final class WorldSettings {
   /// The newest protocol of the next process that starts.
   TunnelVersion version = TunnelVersion.NEWEST;
 
+  /// What the next bridge that starts offers.
+  String service = SimBridge.SERVICE;
+
+  /// What callers ask for.
+  String wantedService = "";
+
   /// How late a message between two threads can be.
   int lateUs;
 

@@ -78,6 +78,9 @@ final class EmbeddedEnds {
     SharedBridgeTunnel.Member member =
         new SharedBridgeTunnel.Member() {
           @Override
+          public void onRoomElsewhere(ServiceOffer services) {}
+
+          @Override
           public void connect(Connection connection, OpenRequest request) {
             connect.accept(served, connection);
           }
@@ -96,6 +99,7 @@ final class EmbeddedEnds {
             link,
             events,
             Counters.PROTOCOL,
+            0,
             _ -> requireNonNull(bridge).join(served, new TunnelGroup<>(loop), member, id, false));
     channel.pipeline().addLast(new SharedTunnelHandler(bridge));
     return bridge;
@@ -108,9 +112,12 @@ final class EmbeddedEnds {
     SharedBrokerTunnel.Owner owner =
         new SharedBrokerTunnel.Owner() {
           @Override
+          public void onNotice() {}
+
+          @Override
           public void onHello(SessionId id, boolean continues, ServiceOffer offer) {
             requireNonNull(broker).join(own, new TunnelGroup<>(loop));
-            callers.forEach(caller -> own.begin(caller, new byte[2]));
+            callers.forEach(caller -> own.begin(caller, new byte[2], true, _ -> caller.abort()));
           }
 
           @Override

@@ -206,6 +206,8 @@ public final class FramesFuzz {
             RawPeer.frame(RawPeer.OPENED, 1, 1, 0L, 1L << 16),
             RawPeer.frame(RawPeer.PING, RawPeer.MARK),
             RawPeer.frame(RawPeer.REWIND, 1, 0L, 0L),
+            RawPeer.frame(RawPeer.NOTICE, 1, (byte) 1, (byte) 1, (byte) 'a'),
+            RawPeer.frame(RawPeer.NOTICE, 2, (byte) 1, (byte) 'a'),
             RawPeer.frame(RawPeer.NOTICE, 9)));
   }
 

@@ -1,15 +1,19 @@
 package org.beaconrelay.endpoint.bridge.plan;
 
 import org.beaconrelay.endpoint.session.Counters;
+import org.beaconrelay.protocol.BridgeTag;
 
 /// The limits and settings of a [BridgePlan].
 ///
+/// @param tag of this process: see [BridgeTag]. With [BridgeTag#UNTAGGED], it acts as an earlier
+///   version.
 /// @param authorities the number of bridge CAs
 /// @param pool waiting links for each relay and bridge CA
 /// @param maxConnections concurrent connections to services
 /// @param revokes whether the access rules can revoke a broker. If so, the subject of a certificate
 ///   is the broker's id. With certificate files, the subject can change at a renewal.
 public record BridgeLimits(
+    int tag,
     int authorities,
     int pool,
     int maxConnections,

@@ -41,6 +41,7 @@ public final class BridgePlan {
   final Guests guests;
   final Sessions sessions;
   final Rooms rooms;
+  final Notices notices;
   private final MemoryBudget memory;
   private final RandomGenerator random;
   private final Alarm alarm;
@@ -77,6 +78,7 @@ public final class BridgePlan {
     this.guests = new Guests(this, offer, memory);
     this.sessions = new Sessions(this, loops, random);
     this.rooms = new Rooms(this);
+    this.notices = new Notices(this);
   }
 
   // ---- figures
@@ -102,6 +104,11 @@ public final class BridgePlan {
   /// Keeps waiting links at these relays, and at no others. Any thread.
   public void onRoutes(List<? extends Route> next) {
     post(() -> routes = next);
+  }
+
+  /// A service can be reached again, or no longer. Any thread.
+  public void onService(String name, boolean isReachable) {
+    loop.execute(() -> notices.onService(name, isReachable));
   }
 
   /// Takes no more callers. Open connections continue. Idempotent.
@@ -152,9 +159,9 @@ public final class BridgePlan {
     return stopDueMs;
   }
 
-  /// A broker that looks for another bridge has met this one. While it stops, that would happen
-  /// again and again, because a relay pairs the newest link. So it withdraws its links, for at most
-  /// half of the time.
+  /// A broker that cannot ask for a tag has met this bridge, and looks for another. While it stops,
+  /// that would happen again and again, because a relay pairs the newest link. So it withdraws its
+  /// links, for at most half of the time.
   void stepAside() {
     long nowMs = loop.nowMs();
     if (phase == Phase.STOPPING && nowMs >= asideUntilMs + Timeouts.STEP_ASIDE_MS) {
@@ -178,12 +185,11 @@ public final class BridgePlan {
       refuseAccess(guest, fault, on, answer);
     } else if (!guest.services.has(open.service())) {
       events.onProblem(
-          "a broker asked for the service \"%s\", but this bridge offers %s. All bridges of one CA"
-                  .formatted(open.service(), guest.services)
-              + " must offer the same services");
+          "a broker asked for the service \"%s\", but this bridge offers %s"
+              .formatted(open.service(), guest.services));
       refuse(on, answer, RefuseReason.UNKNOWN_SERVICE);
     } else if (phase != Phase.CLOSED) { // after close, the tunnel ends without an answer
-      String service = open.service().isEmpty() ? guest.services.names().first() : open.service();
+      String service = guest.services.resolve(open.service());
       rooms.add(new Rooms.Request(guest, service, open, on, answer), loop.nowMs());
     }
   }

@@ -2,13 +2,14 @@ package org.beaconrelay.endpoint.bridge.plan;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.session.RefuseReason;
 import org.beaconrelay.endpoint.tunnel.AcceptedTunnel;
 import org.beaconrelay.endpoint.tunnel.Answer;
+import org.beaconrelay.endpoint.tunnel.BridgeNotice;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
@@ -43,7 +44,10 @@ public final class Guest {
   String name = "";
 
   /// The services that the broker may use.
-  ServiceOffer services = new ServiceOffer(List.of());
+  ServiceOffer services = ServiceOffer.NONE;
+
+  /// What the broker was told last.
+  BridgeNotice notice = BridgeNotice.NONE;
 
   @Nullable AcceptedTunnel tunnel;
   @Nullable BrokerQuota quota;
@@ -61,6 +65,9 @@ public final class Guest {
   /// The requests that are queued for the plan's loop. Nothing else limits a broker that resets
   /// each connection at once.
   private final AtomicInteger undecided = new AtomicInteger();
+
+  /// Whether [#onRoomElsewhere] is queued for the plan's loop, so that a broker cannot fill that.
+  private final AtomicBoolean isWithdrawing = new AtomicBoolean();
 
   Guest(BridgePlan plan, SecuredLink link, int authority, Credentials credentials) {
     this.plan = plan;
@@ -94,6 +101,7 @@ public final class Guest {
         link,
         plan.events,
         plan.limits.counters(),
+        plan.limits.tag(),
         wanted -> plan.post(() -> plan.sessions.onHello(this, wanted)));
   }
 
@@ -113,6 +121,17 @@ public final class Guest {
           undecided.decrementAndGet();
           plan.onOpen(this, request, isAfterStop, loop, answer);
         });
+  }
+
+  /// See [Rooms#withdraw].
+  void onRoomElsewhere(ServiceOffer of) {
+    if (isWithdrawing.compareAndSet(false, true)) {
+      plan.loop.execute(
+          () -> {
+            isWithdrawing.set(false);
+            plan.rooms.withdraw(this, of);
+          });
+    }
   }
 
   /// The access rules allow the broker.

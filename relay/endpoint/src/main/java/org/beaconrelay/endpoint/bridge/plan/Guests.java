@@ -187,6 +187,7 @@ final class Guests {
     guest.name = name;
     guest.services = enrols ? guest.services : offer.limitedTo(allowed);
     guest.tunnel().offer(enrols ? ServiceOffer.ENROLMENT : guest.services);
+    plan.notices.tell(guest);
     if (plan.isStopping()) {
       guest.tunnel().stop(); // after SERVICES, which must be the first frame, and before HELLO
     }
@@ -237,6 +238,7 @@ final class Guests {
       }
     }
     plan.rooms.reconcile(nowMs); // the last broker can use all connections
+    plan.notices.onChange();
     if (!quotas.isEmpty()) {
       sweepAlarm.ringBy(nowMs + Timeouts.SWEEP_MS);
     }

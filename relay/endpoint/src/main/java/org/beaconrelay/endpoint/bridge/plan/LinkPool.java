@@ -20,6 +20,7 @@ import org.beaconrelay.endpoint.machine.Backoff;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.Route;
 import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.RejectReason;
 
 /// The waiting links of a bridge CA at one relay. Each link is replaced as soon as it is paired or
@@ -69,6 +70,12 @@ public final class LinkPool {
   private int failedHandshakesInARow;
   private boolean isStopped;
 
+  /// Until this time, the relay counts as one of an earlier version, which rejects tags.
+  private long untaggedUntilMs = Alarm.LONG_AGO;
+
+  /// Whether links may wait without the tag. They are replaced when the relay has accepted it.
+  private boolean hasUntagged;
+
   LinkPool(BridgePlan plan, Route route, int authority, RandomGenerator random) {
     this.plan = plan;
     this.loop = plan.loop;
@@ -86,12 +93,25 @@ public final class LinkPool {
     while (!paired.isEmpty() && makeRoomForHandshake(nowMs)) {
       secure(paired.remove(), nowMs);
     }
+    if (nowMs < untaggedUntilMs) {
+      alarm.ringBy(untaggedUntilMs);
+    } else if (untaggedUntilMs != Alarm.LONG_AGO) {
+      untaggedUntilMs = Alarm.LONG_AGO;
+      waiting.stream().findFirst().ifPresent(this::renew); // to try the tag again
+    }
     while (!isStopped && permits > 0 && !due.isEmpty()) {
       permits--;
-      WaitingLink link = new WaitingLink(plan, this, due.remove(), nowMs);
+      WaitingLink link = new WaitingLink(plan, this, due.remove(), tag(nowMs), nowMs);
       dialling.add(link);
       link.dialling = plan.commands.dial(link);
     }
+  }
+
+  private BridgeTag tag(long nowMs) {
+    int own = plan.limits.tag();
+    return own == BridgeTag.UNTAGGED || nowMs < untaggedUntilMs
+        ? BridgeTag.NONE
+        : BridgeTag.of(own);
   }
 
   /// The oldest link is the least likely to be a broker, which needs only two round trips.
@@ -150,6 +170,14 @@ public final class LinkPool {
   void onWaiting(WaitingLink link) {
     if (link.state == WaitingLink.State.DIALLING && advance(link, WaitingLink.State.WAITING)) {
       waiting.add(link);
+      if (hasUntagged && !link.tag().equals(BridgeTag.NONE)) {
+        hasUntagged = false;
+        waiting.stream()
+            .filter(each -> each.tag().equals(BridgeTag.NONE))
+            .toList()
+            .forEach(this::renew);
+      }
+      hasUntagged |= link.tag().equals(BridgeTag.NONE);
       reconcile(loop.nowMs());
     }
   }
@@ -167,9 +195,13 @@ public final class LinkPool {
       return;
     }
     Backoff backoff = link.slot.backoff;
-    if (problem instanceof RejectedException rejected) {
+    if (RejectedException.isOfTag(problem, link.tag())) {
+      untaggedUntilMs = loop.nowMs() + Timeouts.UNTAGGED_MS;
+      due.add(link.slot);
+    } else if (problem instanceof RejectedException rejected) {
       refillAfter(backoff.afterRejection(rejected), link.slot, 0);
       if (rejected.reason() == RejectReason.DRAINING) {
+        untaggedUntilMs = Alarm.LONG_AGO; // its successor can be of another version
         plan.guests.onDraining(route);
       } else if (rejected.reason() == RejectReason.ADDRESS_LIMIT && waiting.isEmpty()) {
         plan.guests.onAddressLimit(route);
@@ -178,6 +210,7 @@ public final class LinkPool {
       // A failed dial keeps its permit. So a few links try a relay that is down, not the whole
       // pool.
       int keptPermits = wasWaiting ? 0 : 1;
+      untaggedUntilMs = Alarm.LONG_AGO; // the relay can come back as another version
       permits -= keptPermits;
       Duration lasted = Duration.ofMillis(loop.nowMs() - link.startMs);
       refillAfter(backoff.afterFailure(lasted), link.slot, keptPermits);
@@ -212,7 +245,8 @@ public final class LinkPool {
   // ---- calls from the plan
 
   /// Replaces the link that has waited longest. The relay pairs the newest link first, so a broker
-  /// meets this bridge soon, even if other bridges wait at the same relay.
+  /// that cannot ask for a tag meets this bridge soon, even if other bridges wait at the same
+  /// relay.
   void renewOldest() {
     if (!waiting.isEmpty()) {
       renew(waiting.getFirst());

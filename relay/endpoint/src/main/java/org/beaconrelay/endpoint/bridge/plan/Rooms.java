@@ -3,6 +3,7 @@ package org.beaconrelay.endpoint.bridge.plan;
 import static java.util.Comparator.comparingLong;
 import static java.util.Objects.requireNonNull;
 
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -19,6 +20,7 @@ import org.beaconrelay.endpoint.session.LocalSocket;
 import org.beaconrelay.endpoint.session.RefuseReason;
 import org.beaconrelay.endpoint.tunnel.Answer;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
+import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.jspecify.annotations.Nullable;
 
 /// Limits the connections to services to `--max-connections`. A connection within the limit *has
@@ -93,9 +95,14 @@ final class Rooms {
 
   void add(Request request, long nowMs) {
     BrokerQuota quota = request.guest.quota();
-    if (quota.waiting.isEmpty() && open.get() < limit && isBelowShare(quota)) {
+    if (hasRoomFor(quota)) {
       enter(request);
       dial(request);
+    } else if (!request.answer.mayWait()) {
+      events.onProblem(
+          "%d connections are open, so brokers use other bridges. %s"
+              .formatted(open.get() < limit ? share : limit, ADVICE));
+      plan.refuse(request.loop, request.answer, RefuseReason.TOO_MANY_CONNECTIONS);
     } else if (quota.waiting.size() >= MAX_WAITING) {
       refuse(request);
     } else {
@@ -109,6 +116,10 @@ final class Rooms {
       queued.add(quota);
       alarm.ringBy(request.displacesMs);
     }
+  }
+
+  boolean hasRoomFor(BrokerQuota quota) {
+    return quota.waiting.isEmpty() && open.get() < limit && isBelowShare(quota);
   }
 
   private boolean isBelowShare(BrokerQuota quota) {
@@ -195,6 +206,22 @@ final class Rooms {
     plan.refuse(request.loop, request.answer, RefuseReason.TOO_MANY_CONNECTIONS);
   }
 
+  /// Refuses the connections of a guest's session that wait for one of these services, because its
+  /// broker has another bridge with room.
+  void withdraw(Guest guest, ServiceOffer services) {
+    BrokerQuota quota = guest.quota();
+    for (Iterator<Request> all = quota.waiting.iterator(); all.hasNext(); ) {
+      Request request = all.next();
+      if (request.guest.session == guest.session && services.has(request.service)) {
+        all.remove();
+        plan.refuse(request.loop, request.answer, RefuseReason.TOO_MANY_CONNECTIONS);
+      }
+    }
+    if (quota.waiting.isEmpty()) {
+      queued.remove(quota);
+    }
+  }
+
   /// Drops the queued connections, so that none of them starts when the open ones are closed.
   void close() {
     queued.forEach(quota -> quota.waiting.clear());
@@ -204,7 +231,9 @@ final class Rooms {
   // ---- a connection that has room
 
   private void enter(Request request) {
-    open.incrementAndGet();
+    if (open.incrementAndGet() >= share) {
+      plan.notices.onChange();
+    }
     request.guest.quota().open.add(request);
   }
 
@@ -249,7 +278,9 @@ final class Rooms {
   }
 
   private void leave(Request request) {
-    open.decrementAndGet();
+    if (open.getAndDecrement() >= share) {
+      plan.notices.onChange();
+    }
     request.guest.quota().open.remove(request);
     reconcile(plan.loop.nowMs());
   }

@@ -11,6 +11,7 @@ import org.beaconrelay.endpoint.session.LocalSocket;
 import org.beaconrelay.endpoint.session.RefuseReason;
 import org.beaconrelay.endpoint.tunnel.Answer;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
+import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.endpoint.tunnel.v2.SessionId;
 import org.beaconrelay.endpoint.tunnel.v2.SharedBridgeTunnel;
 import org.beaconrelay.endpoint.tunnel.v2.SharedTunnel;
@@ -105,6 +106,13 @@ final class ServedSession {
           tunnel.isStopConfirmed() || loop.nowMs() >= stopDueMs,
           loop,
           new Answer() {
+            private final boolean mayWait = connection.mayWait();
+
+            @Override
+            public boolean mayWait() {
+              return mayWait;
+            }
+
             @Override
             public boolean isAwaited() {
               return connection.isAlive();
@@ -120,6 +128,11 @@ final class ServedSession {
               session.refuse(connection, reason);
             }
           });
+    }
+
+    @Override
+    public void onRoomElsewhere(ServiceOffer services) {
+      guest.onRoomElsewhere(services);
     }
 
     @Override

@@ -9,6 +9,7 @@ import org.beaconrelay.endpoint.tunnel.AcceptedTunnel;
 import org.beaconrelay.endpoint.tunnel.v2.SecuredLink;
 import org.beaconrelay.endpoint.tunnel.v2.SharedBridgeTunnel;
 import org.beaconrelay.endpoint.tunnel.v2.SharedTunnel;
+import org.beaconrelay.protocol.BridgeTag;
 import org.jspecify.annotations.Nullable;
 
 /// One link of a [LinkPool], until it carries a tunnel. The code that dials the link reports each
@@ -32,10 +33,12 @@ public final class WaitingLink {
   private final LinkPool pool;
   final LinkPool.Slot slot;
   final long startMs;
+  private final BridgeTag tag;
   State state = State.DIALLING;
   BridgeCommands.@Nullable Dialling dialling;
 
-  WaitingLink(BridgePlan plan, LinkPool pool, LinkPool.Slot slot, long startMs) {
+  WaitingLink(BridgePlan plan, LinkPool pool, LinkPool.Slot slot, BridgeTag tag, long startMs) {
+    this.tag = tag;
     this.plan = plan;
     this.pool = pool;
     this.slot = slot;
@@ -44,6 +47,11 @@ public final class WaitingLink {
 
   public Route route() {
     return pool.route;
+  }
+
+  /// What the link announces.
+  public BridgeTag tag() {
+    return tag;
   }
 
   /// The index of its bridge CA.

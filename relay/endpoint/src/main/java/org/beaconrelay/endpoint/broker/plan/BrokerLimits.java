@@ -9,5 +9,11 @@ import org.beaconrelay.endpoint.session.Counters;
 ///   no tunnel is opened before the first caller.
 /// @param maxConnections concurrent callers
 /// @param maxHandshakes concurrent dials of one route, not counting those that wait for a bridge
+/// @param usesTags false to act as an earlier version
 public record BrokerLimits(
-    long waitTimeoutMs, int ready, int maxConnections, int maxHandshakes, Counters counters) {}
+    long waitTimeoutMs,
+    int ready,
+    int maxConnections,
+    int maxHandshakes,
+    boolean usesTags,
+    Counters counters) {}

@@ -3,6 +3,7 @@ package org.beaconrelay.endpoint.broker.plan;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -18,12 +19,14 @@ import org.beaconrelay.endpoint.session.PeerBudget;
 import org.beaconrelay.endpoint.tunnel.Call;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.SingleTunnel;
+import org.beaconrelay.protocol.BridgeList;
+import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.RejectReason;
 import org.jspecify.annotations.Nullable;
 
 /// Decides what a broker does. Each event changes a table: the [Callers], the [Dials], the
-/// [SingleTunnels], or the reports of the [LoopSessions]. Then `reconcile` compares the desired
-/// state with the actual one.
+/// [KnownBridges], the [SingleTunnels], or the reports of the [LoopSessions]. Then `reconcile`
+/// compares the desired state with the actual one.
 ///
 /// **Thread:** the first loop, except where a method says otherwise.
 public final class BrokerPlan {
@@ -43,6 +46,8 @@ public final class BrokerPlan {
   private final Callers callers;
   private final Dials dials;
   private final SingleTunnels singles;
+  private final KnownBridges known;
+  private final BridgeSearch search;
   private final List<LoopRow> rows = new ArrayList<>();
   private final ActiveLoops activeLoops;
 
@@ -60,6 +65,7 @@ public final class BrokerPlan {
   private long unreachableSinceMs = Alarm.NEVER;
 
   private final AtomicInteger sessions = new AtomicInteger();
+  private volatile List<BridgeReport> bridges = List.of();
 
   /// @param loops all event loops of the broker
   /// @param memory for the buffers of all connections
@@ -79,10 +85,13 @@ public final class BrokerPlan {
     this.callers = new Callers(limits, events);
     this.dials = new Dials(loop, commands, limits, events, random, new DialResults(), alarm);
     this.singles = new SingleTunnels(limits);
+    this.known = new KnownBridges(random);
+    this.search = new BridgeSearch(dials, alarm);
     PeerBudget budget = new PeerBudget(memory, Integer.MAX_VALUE);
     for (Loop each : loops) {
       LoopSessions.Plan plan = new LoopMessages(rows.size());
-      rows.add(new LoopRow(new LoopSessions(each, plan, budget, events, limits.counters())));
+      LoopSessions ofLoop = new LoopSessions(each, plan, budget, events, limits);
+      rows.add(new LoopRow(ofLoop, new SharedTunnels(ofLoop, dials, known, alarm)));
     }
     this.activeLoops = new ActiveLoops(rows);
   }
@@ -103,6 +112,11 @@ public final class BrokerPlan {
     return sessions.get();
   }
 
+  /// The bridges with which there is a session. Their connections are counted every second.
+  public List<BridgeReport> bridges() {
+    return bridges;
+  }
+
   // ---- events
 
   /// The broker has got its first certificate, a new certificate, or other relays. Any thread.
@@ -112,6 +126,8 @@ public final class BrokerPlan {
           phase = phase == Phase.CLOSED ? phase : Phase.SERVING;
           deniedUntilMs = Long.MIN_VALUE;
           dials.forgetAnswers();
+          known.forgiveAll();
+          rows.forEach(row -> row.tunnels.forgetAnswers());
         });
   }
 
@@ -131,7 +147,9 @@ public final class BrokerPlan {
 
   /// @param call its socket must be on the loop of the plan
   public void onCaller(Call call) {
-    callers.add(call, loop.nowMs());
+    long nowMs = loop.nowMs();
+    callers.add(call, nowMs);
+    search.askIfOlderThan(Timeouts.LIST_MS, nowMs);
     call.socket().socket().whenClosed(() -> loop.execute(() -> onCallerClosed(call)));
     afterCallersChanged();
   }
@@ -193,12 +211,21 @@ public final class BrokerPlan {
   private final class DialResults implements Dials.Owner {
     @Override
     public void onSuccess(Dial dial, @Nullable SingleTunnel single) {
-      bridgeSpeaksV1 = single != null;
+      long nowMs = loop.nowMs();
+      bridgeSpeaksV1 = single != null && activeLoops.select() == null;
       if (dial.purpose != Dial.Purpose.SINGLE) {
-        rowOf(dial.sessions()).nextDialMs = loop.nowMs() + Timeouts.TUNNEL_INTERVAL_MS;
+        rowOf(dial.sessions()).tunnels.onSuccess(dial, nowMs);
+      }
+      if (single == null) {
+        known.forgive(dial.metTag);
+      }
+      if (dial.tag().kind() == BridgeTag.Kind.VALUE && (single != null || dial.hasMissed())) {
+        known.shun(dial.tag().value(), nowMs + Timeouts.SHUN_MS);
+      }
+      if (dial.target.equals(BridgeTag.NONE)) {
+        search.askSoon();
       }
       if (single != null) {
-        dial.sessions().onBridgeWithoutSessions();
         singles.add(single);
         singlesAlarm.ringBy(loop.nowMs() + Timeouts.SINGLE_TUNNEL_CHECK_MS);
       }
@@ -207,14 +234,22 @@ public final class BrokerPlan {
     @Override
     public void onFailure(Dial dial, IOException problem) {
       long nowMs = loop.nowMs();
-      if (dial.purpose == Dial.Purpose.SPARE) {
-        rowOf(dial.sessions()).nextSpareDialMs = nowMs + Timeouts.SLOW_RETRY_MS;
-      } else if (dial.hasOutlastedCaller) {
+      boolean isFinal = problem instanceof DeniedException denied && denied.reason().isFinal();
+      if (dial.purpose != Dial.Purpose.SINGLE) {
+        rowOf(dial.sessions()).tunnels.onFailure(dial, isFinal, nowMs);
+      }
+      if (dial.purpose == Dial.Purpose.FURTHER
+          && dial.state == Dial.State.GREETING
+          && !(problem instanceof DeniedException)) {
+        events.onProblem("could not open a tunnel to a further bridge: " + problem.getMessage());
+      } else if (!dial.purpose.isOptional() && dial.hasOutlastedCaller) {
         events.onProblem("could not open a tunnel: " + dials.problem(nowMs));
       }
-      if (problem instanceof DeniedException denied && denied.reason().isFinal()) {
-        deniedUntilMs = nowMs + Timeouts.SLOW_RETRY_MS;
-        dials.routes().pauseAll(deniedUntilMs);
+      if (dial.target.equals(BridgeTag.NONE) && dial.state == Dial.State.GREETING) {
+        search.askSoon(); // the relay would give the same bridge again
+      }
+      if (problem instanceof DeniedException) {
+        onDenied(dial, isFinal, nowMs);
       } else if (problem instanceof RejectedException rejected
           && rejected.reason() == RejectReason.DRAINING
           && dials.routes().size() == 1) {
@@ -223,6 +258,19 @@ public final class BrokerPlan {
             .filter(row -> row.report.tunnels() > 0)
             .forEach(row -> row.sessions.leaveStoppingRelays());
       }
+    }
+
+    /// Unless the denial is final, other bridges may serve this broker.
+    private void onDenied(Dial dial, boolean isFinal, long nowMs) {
+      known.shun(dial.metTag, nowMs + Timeouts.SHUN_MS);
+      if (isFinal) {
+        deniedUntilMs = nowMs + Timeouts.SLOW_RETRY_MS;
+      }
+    }
+
+    @Override
+    public void onListed(BridgeList list) {
+      known.onListed(list.tags(), loop.nowMs());
     }
 
     @Override
@@ -248,6 +296,30 @@ public final class BrokerPlan {
           () -> {
             sessions.addAndGet(report.sessions() - rows.get(index).report.sessions());
             rows.get(index).report = report;
+            bridges = BridgeReport.sum(rows.stream().flatMap(row -> row.report.bridges().stream()));
+          });
+    }
+
+    @Override
+    public void onStop(int tag) {
+      post(
+          () -> {
+            known.onStop(tag);
+            search.askSoon(); // at a restart, its successor waits already
+          });
+    }
+
+    @Override
+    public void onServiceMissing() {
+      post(search::askSoon);
+    }
+
+    @Override
+    public void onRefusedByAll() {
+      post(
+          () -> {
+            rows.get(index).awaitsSearch = true;
+            search.askIfOlderThan(Timeouts.QUICK_LIST_MS, loop.nowMs());
           });
     }
 
@@ -275,6 +347,7 @@ public final class BrokerPlan {
     if (!dispatch() && rows.stream().anyMatch(row -> row.report.bridgeStops())) {
       callers.awaitSuccessor(nowMs);
     }
+    reconcileBridges(nowMs);
     boolean wantsTunnel = phase == Phase.SERVING && dial(nowMs);
     boolean hasRefused =
         callers.refuseLate(
@@ -287,6 +360,29 @@ public final class BrokerPlan {
     }
     alarm.ringBy(callers.deadlineMs());
     reportUnreachable(wantsTunnel, hasRefused, nowMs);
+  }
+
+  private void reconcileBridges(long nowMs) {
+    Set<Integer> connected =
+        new HashSet<>(singles.isEmpty() ? Set.of() : Set.of(BridgeTag.UNTAGGED));
+    bridges.stream()
+        .filter(bridge -> bridge.tunnels() > 0)
+        .forEach(bridge -> connected.add(bridge.tag()));
+    alarm.ringBy(known.reconcile(connected, nowMs));
+    boolean awaitsList =
+        phase == Phase.SERVING
+            && !bridgeSpeaksV1
+            && search.reconcile(rows.getFirst().sessions, nowMs);
+    for (LoopRow row : rows) {
+      if (row.report.sessions() > 0 && !row.connected.equals(connected)) {
+        row.connected = connected;
+        row.sessions.setConnected(connected);
+      }
+      if (row.awaitsSearch && !awaitsList && !row.tunnels.lacksBridge(row.report, nowMs)) {
+        row.awaitsSearch = false;
+        row.sessions.onSearchEnd();
+      }
+    }
   }
 
   private String whyNoTunnel(long nowMs) {
@@ -309,7 +405,7 @@ public final class BrokerPlan {
         Callers.Caller caller = callers.next();
         caller.loop = row;
         row.callers++;
-        row.sessions.begin(caller.call);
+        row.sessions.begin(caller.call, caller.deadlineMs);
       } else if (singles.hasIdle()) {
         singles.begin(callers.next().call);
       } else {
@@ -322,18 +418,26 @@ public final class BrokerPlan {
   /// @return whether a tunnel is missing
   private boolean dial(long nowMs) {
     int missing = bridgeSpeaksV1 ? singles.missing(callers.withoutTunnel()) : 0;
+    boolean isDenied = nowMs < deniedUntilMs;
+    alarm.ringBy(isDenied ? deniedUntilMs : Alarm.NEVER);
     dials.reconcile(
         new Dials.Demand(
-            missing,
+            isDenied ? 0 : missing,
             dial -> dial.purpose == Dial.Purpose.SINGLE,
             Set.of(),
             Dial.Purpose.SINGLE,
+            BridgeTag.NONE,
+            false,
             this::nextLoop),
         nowMs);
     int active = bridgeSpeaksV1 ? 0 : activeLoops.active().size();
     boolean isMissing = missing > 0;
     for (int i = 0; i < rows.size(); i++) {
-      isMissing |= dialFor(rows.get(i), i < active, nowMs);
+      LoopReport report = rows.get(i).report;
+      boolean servesCallers =
+          i < active
+              && (limits.ready() > 0 || callers.withoutTunnel() > 0 || report.hasConnections());
+      isMissing |= rows.get(i).tunnels.reconcile(report, servesCallers, nowMs);
     }
     return isMissing;
   }
@@ -341,35 +445,6 @@ public final class BrokerPlan {
   private LoopSessions nextLoop() {
     nextSingleLoop = (nextSingleLoop + 1) % rows.size();
     return rows.get(nextSingleLoop).sessions;
-  }
-
-  /// An active loop has one tunnel, and a second one if that can lead through another relay.
-  ///
-  /// @return whether the loop needs a tunnel, not counting the second one
-  private boolean dialFor(LoopRow row, boolean isActive, long nowMs) {
-    LoopReport report = row.report;
-    boolean servesCallers =
-        isActive && (limits.ready() > 0 || callers.withoutTunnel() > 0 || report.hasConnections());
-    boolean isUrgent = report.needsTunnel() || (servesCallers && report.sharedRoutes().isEmpty());
-    boolean isSpare =
-        !isUrgent
-            && servesCallers
-            && report.sharedRoutes().size() == 1
-            && dials.routes().size() > 1;
-    long notBeforeMs = isSpare ? Math.max(row.nextDialMs, row.nextSpareDialMs) : row.nextDialMs;
-    if ((isUrgent || isSpare) && nowMs < notBeforeMs) {
-      alarm.ringBy(notBeforeMs);
-    } else {
-      dials.reconcile(
-          new Dials.Demand(
-              isUrgent || isSpare ? 1 : 0,
-              dial -> dial.sessions() == row.sessions && dial.purpose != Dial.Purpose.SINGLE,
-              report.sharedRoutes(),
-              isSpare ? Dial.Purpose.SPARE : Dial.Purpose.URGENT,
-              () -> row.sessions),
-          nowMs);
-    }
-    return isUrgent;
   }
 
   private void checkSingles(long nowMs) {

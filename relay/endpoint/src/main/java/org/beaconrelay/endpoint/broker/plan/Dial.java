@@ -4,10 +4,13 @@ import java.io.IOException;
 import java.util.function.Consumer;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.Route;
+import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.endpoint.tunnel.SingleTunnel;
 import org.beaconrelay.endpoint.tunnel.v2.SecuredLink;
 import org.beaconrelay.endpoint.tunnel.v2.SharedTunnel;
+import org.beaconrelay.protocol.BridgeList;
+import org.beaconrelay.protocol.BridgeTag;
 import org.jspecify.annotations.Nullable;
 
 /// One attempt to open a tunnel through one route. The code that dials reports each step here.
@@ -18,10 +21,19 @@ public final class Dial {
   enum Purpose {
     /// Callers or connections of an event loop need a shared tunnel.
     URGENT,
-    /// An event loop has a shared tunnel, and wants one through another relay.
+    /// An event loop wants a tunnel to a further bridge.
+    FURTHER,
+    /// An event loop has a tunnel to a bridge, and wants one through another relay.
     SPARE,
     /// The bridge needs a tunnel for each connection.
-    SINGLE
+    SINGLE,
+    /// The broker asks which bridges wait, and wants no tunnel.
+    LIST;
+
+    /// Whether no caller or connection waits for the dial.
+    boolean isOptional() {
+      return this != URGENT && this != SINGLE;
+    }
   }
 
   enum State {
@@ -41,6 +53,14 @@ public final class Dial {
 
   final Purpose purpose;
 
+  /// The bridge that the broker wants.
+  final BridgeTag target;
+
+  private final BridgeTag announced;
+
+  /// The tag of the bridge that has answered.
+  int metTag = BridgeTag.UNTAGGED;
+
   State state = State.CONNECTING;
 
   /// After this time, another route is dialled in parallel.
@@ -55,7 +75,16 @@ public final class Dial {
 
   BrokerCommands.@Nullable Dialling dialling;
 
-  Dial(Dials dials, Route route, LoopSessions sessions, long waitMs, Purpose purpose) {
+  Dial(
+      Dials dials,
+      Route route,
+      LoopSessions sessions,
+      long waitMs,
+      Purpose purpose,
+      BridgeTag target,
+      BridgeTag announced) {
+    this.target = target;
+    this.announced = announced;
     this.dials = dials;
     this.route = route;
     this.sessions = sessions;
@@ -65,6 +94,17 @@ public final class Dial {
 
   public Route route() {
     return route;
+  }
+
+  /// What the link announces: no tag if the relay knows none. With [BridgeTag#LIST], the result
+  /// must go to [#onListed] or [#onFailure].
+  public BridgeTag tag() {
+    return announced;
+  }
+
+  /// Whether another bridge has answered than the one that the broker wants.
+  boolean hasMissed() {
+    return target.kind() == BridgeTag.Kind.VALUE && target.value() != metTag;
   }
 
   /// The loop for the link.
@@ -93,6 +133,10 @@ public final class Dial {
     dials.post(() -> dials.onStep(this, State.GREETING));
   }
 
+  public void onListed(BridgeList list) {
+    dials.post(() -> dials.onListed(this, list));
+  }
+
   /// @param problem its message is for the operator
   public void onFailure(IOException problem) {
     dials.post(() -> dials.onFailure(this, problem));
@@ -111,7 +155,19 @@ public final class Dial {
     return sessions.greet(this, link, onAccepted);
   }
 
-  void onGreeted() {
-    dials.post(() -> dials.onSuccess(this, null));
+  void onGreeted(int tag) {
+    dials.post(
+        () -> {
+          metTag = tag;
+          dials.onSuccess(this, null);
+        });
+  }
+
+  void onDenied(int tag, DeniedException denial) {
+    dials.post(
+        () -> {
+          metTag = tag;
+          dials.onFailure(this, denial);
+        });
   }
 }

@@ -50,10 +50,12 @@ public final class DialProblems {
   ///
   /// @param isWaiting whether a link waits at a relay at the moment
   boolean isNoBridge(boolean isWaiting, long nowMs) {
-    return recentFalseBridge(nowMs) == null
-        && (isWaiting
-            || (last instanceof RejectedException rejected
-                && rejected.reason() == RejectReason.WAIT_TIMEOUT));
+    return recentFalseBridge(nowMs) == null && (isWaiting || isWaitTimeout(last));
+  }
+
+  static boolean isWaitTimeout(@Nullable IOException problem) {
+    return problem instanceof RejectedException rejected
+        && rejected.reason() == RejectReason.WAIT_TIMEOUT;
   }
 
   /// Why there is no tunnel.

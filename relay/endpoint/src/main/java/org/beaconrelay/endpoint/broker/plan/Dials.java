@@ -3,6 +3,7 @@ package org.beaconrelay.endpoint.broker.plan;
 import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -12,6 +13,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.beaconrelay.client.RejectedException;
 import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Loop;
@@ -19,6 +21,8 @@ import org.beaconrelay.endpoint.machine.Route;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.SingleTunnel;
+import org.beaconrelay.protocol.BridgeList;
+import org.beaconrelay.protocol.BridgeTag;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks the dials in progress, and decides when to begin another one. A slow dial does not hold
@@ -33,6 +37,8 @@ final class Dials {
 
     void onFailure(Dial dial, IOException problem);
 
+    void onListed(BridgeList list);
+
     void reconcile();
   }
 
@@ -40,12 +46,16 @@ final class Dials {
   ///
   /// @param isFor selects the dials that serve this purpose
   /// @param used the routes that already have a tunnel
+  /// @param target the bridge that is wanted
+  /// @param needsTags whether relays that know no tags are of no use
   /// @param loop selects the loop of a new dial
   record Demand(
       int tunnels,
       Predicate<Dial> isFor,
       Set<Route> used,
       Dial.Purpose purpose,
+      BridgeTag target,
+      boolean needsTags,
       Supplier<LoopSessions> loop) {}
 
   private final Loop loop;
@@ -90,11 +100,11 @@ final class Dials {
 
   /// Begins the dials that are missing, and ends overdue ones that are no longer needed.
   void reconcile(Demand demand, long nowMs) {
-    List<Dial> own = running.stream().filter(demand.isFor()).toList();
     if (demand.tunnels() <= 0) {
-      own.forEach(dial -> cancelIfOverdue(dial, nowMs));
+      cancelOverdue(demand.isFor(), nowMs);
       return;
     }
+    List<Dial> own = running.stream().filter(demand.isFor()).toList();
     int missing = demand.tunnels();
     Map<Route, Integer> counts = new HashMap<>();
     for (Dial dial : own) {
@@ -107,20 +117,63 @@ final class Dials {
     if (missing <= 0 || !hasFreshRoutes(nowMs)) {
       return;
     }
-    for (Route route : routes.ready(demand.used(), nowMs)) {
+    for (Route route : routesFor(demand, nowMs)) {
       if (demand.purpose() != Dial.Purpose.SPARE || !demand.used().contains(route)) {
         int room =
             Math.min(
                 demand.tunnels() - counts.getOrDefault(route, 0),
                 limits.maxHandshakes() - handshakesAt(route));
         for (; room > 0 && missing > 0; room--, missing--) {
-          begin(route, demand, nowMs);
+          begin(route, demand.loop().get(), demand.purpose(), demand.target(), nowMs);
         }
       }
     }
     if (missing > 0) {
       alarm.ringBy(routes.nextReadyMs(nowMs));
     }
+  }
+
+  /// For a certain bridge, relays that know tags come first.
+  private List<Route> routesFor(Demand demand, long nowMs) {
+    Predicate<Route> isBlind =
+        route -> !demand.target().equals(BridgeTag.NONE) && !knowsTags(route, nowMs);
+    return routes.ready(demand.used(), nowMs).stream()
+        .filter(route -> !(demand.needsTags() && isBlind.test(route)))
+        .sorted(Comparator.comparing(isBlind::test))
+        .toList();
+  }
+
+  private boolean knowsTags(Route route, long nowMs) {
+    return limits.usesTags() && routes.knowsTags(route, nowMs);
+  }
+
+  /// Whether a relay that knows tags can be dialled now.
+  boolean canAskForTags(long nowMs) {
+    return routes.ready(Set.of(), nowMs).stream().anyMatch(route -> knowsTags(route, nowMs));
+  }
+
+  /// Asks each relay which bridges wait.
+  ///
+  /// @return false if it has to be called again, because the relays are being looked up
+  boolean askForLists(LoopSessions on, long nowMs) {
+    if (!hasFreshRoutes(nowMs)) {
+      return false;
+    }
+    for (Route route : routes.ready(Set.of(), nowMs)) {
+      if (knowsTags(route, nowMs)
+          && !runs(dial -> dial.purpose == Dial.Purpose.LIST && dial.route().equals(route))) {
+        begin(route, on, Dial.Purpose.LIST, BridgeTag.LIST, nowMs);
+      }
+    }
+    return true;
+  }
+
+  boolean awaitsList() {
+    return runs(dial -> dial.purpose == Dial.Purpose.LIST);
+  }
+
+  boolean runs(Predicate<Dial> which) {
+    return running.stream().anyMatch(which);
   }
 
   /// Each route has its own limit, so that a silent relay cannot block dials to the others.
@@ -131,13 +184,27 @@ final class Dials {
             .count();
   }
 
-  private void begin(Route route, Demand demand, long nowMs) {
+  private void begin(
+      Route route, LoopSessions on, Dial.Purpose purpose, BridgeTag target, long nowMs) {
     long waitMs = Math.max(limits.waitTimeoutMs(), Timeouts.PAIRING_HEAD_START_MS);
-    Dial dial = new Dial(this, route, demand.loop().get(), waitMs, demand.purpose());
+    Dial dial =
+        new Dial(
+            this,
+            route,
+            on,
+            waitMs,
+            purpose,
+            target,
+            knowsTags(route, nowMs) ? target : BridgeTag.NONE);
     dial.overdueMs = nowMs + Timeouts.CONNECT_HEAD_START_MS;
     alarm.ringBy(dial.overdueMs);
     running.add(dial);
     dial.dialling = commands.dial(dial);
+  }
+
+  /// Ends dials that are no longer needed, when their head start is over.
+  void cancelOverdue(Predicate<Dial> which, long nowMs) {
+    running.stream().filter(which).toList().forEach(dial -> cancelIfOverdue(dial, nowMs));
   }
 
   private void cancelIfOverdue(Dial dial, long nowMs) {
@@ -217,12 +284,32 @@ final class Dials {
   }
 
   void onFailure(Dial dial, IOException problem) {
-    if (running.remove(dial)) {
-      routes.onFailure(dial.route(), problem, loop.nowMs());
-      if (dial.purpose != Dial.Purpose.SPARE || problem instanceof DeniedException) {
-        problems.onFailure(problem, loop.nowMs());
+    if (!running.remove(dial)) {
+      return;
+    }
+    long nowMs = loop.nowMs();
+    if (RejectedException.isOfTag(problem, dial.tag())) {
+      routes.onTagRejected(dial.route(), nowMs);
+    } else if (dial.purpose != Dial.Purpose.LIST) { // the next list comes soon enough
+      // That one bridge is missing or denies the broker says nothing about the relay.
+      boolean isOfBridge =
+          dial.tag().kind() == BridgeTag.Kind.VALUE
+              && (problem instanceof DeniedException denied
+                  ? denied.reason().isFinal()
+                  : DialProblems.isWaitTimeout(problem));
+      if (!isOfBridge) {
+        routes.onFailure(dial.route(), problem, nowMs);
+      }
+      if ((!dial.purpose.isOptional() && !isOfBridge) || problem instanceof DeniedException) {
+        problems.onFailure(problem, nowMs);
       }
       owner.onFailure(dial, problem);
+    }
+  }
+
+  void onListed(Dial dial, BridgeList list) {
+    if (running.remove(dial)) {
+      owner.onListed(list);
     }
   }
 
@@ -251,7 +338,11 @@ final class Dials {
   }
 
   private boolean isWaiting() {
-    return running.stream().anyMatch(dial -> dial.state == Dial.State.WAITING);
+    return runs(Dials::waitsForAnyBridge);
+  }
+
+  private static boolean waitsForAnyBridge(Dial dial) {
+    return dial.state == Dial.State.WAITING && dial.target.equals(BridgeTag.NONE);
   }
 
   /// The reason to report when a caller is refused.
@@ -270,7 +361,7 @@ final class Dials {
     Set<Route> untried = new HashSet<>(routes.ready(Set.of(), nowMs));
     long latestMs = Long.MIN_VALUE;
     for (Dial dial : running) {
-      if (dial.state == Dial.State.WAITING && untried.remove(dial.route())) {
+      if (waitsForAnyBridge(dial) && untried.remove(dial.route())) {
         latestMs = Math.max(latestMs, dial.waitingMs);
       }
     }

@@ -1,22 +1,26 @@
 package org.beaconrelay.endpoint.broker.plan;
 
+import java.util.Set;
+
 /// What the plan knows of one event loop.
 ///
 /// **Thread:** the loop of the plan.
 final class LoopRow {
   final LoopSessions sessions;
+  final SharedTunnels tunnels;
   LoopReport report = LoopReport.UNUSED;
 
   /// The number of open callers on this loop.
   int callers;
 
-  /// No dial begins for this loop before this time.
-  long nextDialMs = Long.MIN_VALUE;
+  /// Whether refused callers of this loop wait while the plan looks for other bridges.
+  boolean awaitsSearch;
 
-  /// The same for a tunnel through a second relay.
-  long nextSpareDialMs = Long.MIN_VALUE;
+  /// The connected bridges of the broker, as this loop was told.
+  Set<Integer> connected = Set.of();
 
-  LoopRow(LoopSessions sessions) {
+  LoopRow(LoopSessions sessions, SharedTunnels tunnels) {
+    this.tunnels = tunnels;
     this.sessions = sessions;
   }
 }

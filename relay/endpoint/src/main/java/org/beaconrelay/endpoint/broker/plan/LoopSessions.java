@@ -5,14 +5,15 @@ import static java.util.Comparator.comparing;
 import java.io.EOFException;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Loop;
@@ -32,6 +33,7 @@ import org.beaconrelay.endpoint.tunnel.v2.SecuredLink;
 import org.beaconrelay.endpoint.tunnel.v2.SessionId;
 import org.beaconrelay.endpoint.tunnel.v2.SharedBrokerTunnel;
 import org.beaconrelay.endpoint.tunnel.v2.SharedTunnel;
+import org.beaconrelay.protocol.BridgeTag;
 import org.jspecify.annotations.Nullable;
 
 /// The sessions of a broker on one event loop: one for each bridge process. A caller moves to this
@@ -50,6 +52,15 @@ final class LoopSessions {
     void onLost(Route route);
 
     void onNotStarted(Call call);
+
+    /// The bridge with this tag stops.
+    void onStop(int tag);
+
+    /// A caller was refused by each bridge that this loop has. [#onSearchEnd] has to follow.
+    void onRefusedByAll();
+
+    /// Callers wait for a bridge with their service.
+    void onServiceMissing();
   }
 
   private final Loop loop;
@@ -63,6 +74,11 @@ final class LoopSessions {
   private final SequencedMap<SessionId, SessionRow> sessions = new LinkedHashMap<>();
 
   private final Set<TunnelRow> tunnels = new LinkedHashSet<>();
+  private final Dispatcher dispatcher;
+
+  /// The tags of the bridges to which any loop has a tunnel.
+  private Set<Integer> connected = Set.of();
+
   private LoopReport reported = LoopReport.UNUSED;
 
   /// Whether the plan gives callers to this loop.
@@ -77,13 +93,16 @@ final class LoopSessions {
   private int busyPercent;
   private boolean hasNewCallers;
 
-  LoopSessions(Loop loop, Plan plan, PeerBudget budget, Events events, Counters counters) {
+  LoopSessions(Loop loop, Plan plan, PeerBudget budget, Events events, BrokerLimits limits) {
     this.loop = loop;
     this.plan = plan;
     this.budget = budget;
     this.events = events;
-    this.counters = counters;
+    this.counters = limits.counters();
     this.alarm = new Alarm(loop, this::reconcile);
+    this.dispatcher =
+        new Dispatcher(
+            loop, plan, sessions.sequencedValues().reversed(), budget, events, limits, alarm);
   }
 
   /// Any thread.
@@ -111,6 +130,7 @@ final class LoopSessions {
     post(
         () -> {
           isClosed = true;
+          dispatcher.close();
           for (SessionRow row : List.copyOf(sessions.values())) {
             row.session.close(ResetReason.STOPPED);
             row.tunnels.all().forEach(SharedTunnel::quit);
@@ -119,9 +139,13 @@ final class LoopSessions {
         });
   }
 
-  /// A dial has met a bridge that knows only `beacon-tunnel/1`, and so none of these sessions.
-  void onBridgeWithoutSessions() {
-    post(() -> wanted().forEach(row -> row.onStranger(loop.nowMs())));
+  void setConnected(Set<Integer> tags) {
+    post(() -> connected = tags);
+  }
+
+  /// Answers [Plan#onRefusedByAll].
+  void onSearchEnd() {
+    post(dispatcher::onSearchEnd);
   }
 
   private void post(Runnable message) {
@@ -132,35 +156,25 @@ final class LoopSessions {
         });
   }
 
-  void begin(Call call) {
-    call.socket().socket().moveTo(loop, () -> beginHere(call));
+  /// @param deadlineMs how long the caller may wait for a bridge
+  void begin(Call call, long deadlineMs) {
+    call.socket().socket().moveTo(loop, () -> beginHere(call, deadlineMs));
   }
 
-  private void beginHere(Call call) {
+  private void beginHere(Call call, long deadlineMs) {
     if (!call.socket().socket().isOpen()) {
       return; // the caller has gone
     }
-    SessionRow row = forNewCallers();
-    if (row == null) {
+    if (!dispatcher.begin(call, deadlineMs)) {
       reconcile(loop.nowMs()); // first, so that the plan does not send the call here again
       plan.onNotStarted(call);
       return;
     }
-    row.session.begin(call.socket(), call.request().toBytes());
+
     hasNewCallers = true;
-    if (measuringSinceMs == Alarm.NEVER || !row.session.hasNumbers()) {
+    if (measuringSinceMs == Alarm.NEVER) {
       reconcile(loop.nowMs());
     }
-  }
-
-  /// The newest session that takes callers and has a tunnel, even one through a draining relay.
-  private @Nullable SessionRow forNewCallers() {
-    for (SessionRow row : sessions.sequencedValues().reversed()) {
-      if (row.takesCallers() && row.session.canBegin()) {
-        return row;
-      }
-    }
-    return null;
   }
 
   // ---- tunnels
@@ -220,30 +234,48 @@ final class LoopSessions {
       SessionRow row = sessions.get(id);
       if (row == null
           ? continues
-          : !continues || !wanted.contains(row) || row.session.version() != version) {
+          : !continues
+              || !wanted.contains(row)
+              || row.session.version() != version
+              || row.tag != tunnel.tag()) {
         throw new ProtocolException("the bridge named a wrong session in its HELLO");
       }
       if (row == null) {
-        row = new SessionRow(id, new BrokerSession(version, loop, budget, events, counters), loop);
+        row =
+            new SessionRow(
+                id, tunnel.tag(), new BrokerSession(version, loop, budget, events, counters), loop);
         sessions.put(id, row);
       } else if (row.state == SessionRow.State.ENDED) {
         tunnel.close();
         return;
       }
-      // The bridge names the first session that it knows, so it knows none of the earlier ones.
-      wanted
-          .subList(0, continues ? wanted.indexOf(row) : wanted.size())
-          .forEach(unknown -> unknown.onStranger(loop.nowMs()));
+      noteAnswer(wanted.subList(0, continues ? wanted.indexOf(row) : wanted.size()), row);
       endGreeting();
       session = row;
-      row.strangersSinceMs = Alarm.NEVER;
+      row.offer = offer;
       onAccepted.accept(offer);
       tunnel.join(row.session, row.tunnels);
       if (row.surplus(new HashSet<>(), MAX_SHARED_TUNNELS).contains(tunnel)) {
         tunnel.sendClose(false); // the tunnel was dialled for another session
       }
       reconcile(loop.nowMs());
-      dial.onGreeted();
+      dial.onGreeted(tunnel.tag());
+    }
+
+    /// The bridge names the first session that it knows.
+    ///
+    /// @param unknown the sessions in front of that one in the HELLO
+    private void noteAnswer(List<SessionRow> unknown, SessionRow named) {
+      for (SessionRow other : sessions.values()) {
+        if (other.tag != named.tag || !other.tunnels.isEmpty()) {
+          continue;
+        }
+        if (!unknown.contains(other)) {
+          other.keepWaiting(); // its turn can still come
+        } else if (other.tag != BridgeTag.UNTAGGED) {
+          other.session.close(ResetReason.PEER_ENDED);
+        }
+      }
     }
 
     private void endGreeting() {
@@ -265,9 +297,15 @@ final class LoopSessions {
     }
 
     @Override
+    public void onNotice() {
+      reconcileSoon();
+    }
+
+    @Override
     public void onStop() {
       if (session != null && session.state == SessionRow.State.OPEN) {
         session.state = SessionRow.State.STOPPING;
+        plan.onStop(session.tag);
       }
       reconcileSoon();
     }
@@ -298,7 +336,7 @@ final class LoopSessions {
         if (denied.reason().isFinal()) {
           wanted.forEach(row -> row.end(ResetReason.DENIED));
         }
-        dial.onFailure(denied);
+        dial.onDenied(tunnel.tag(), denied);
       } else {
         // In TLS 1.3, the bridge checks the broker's certificate after the broker's handshake is
         // done.
@@ -331,17 +369,17 @@ final class LoopSessions {
         alarm.ringBy(Math.min(row.helloDueMs, row.leaveMs));
       }
     }
-    if (forNewCallers() != null) { // otherwise the network may be down, not the bridge
-      sessions.values().forEach(row -> alarm.ringBy(row.giveUpIfDue(nowMs)));
-    }
+    sessions.values().forEach(row -> alarm.ringBy(row.giveUpIfDue(connected, nowMs)));
     measure(nowMs);
     retireSurplus(nowMs);
+    dispatcher.noteLostServices(nowMs);
     sessions.values().removeIf(SessionRow::isUnused);
     LoopReport report = report();
     if (!report.equals(reported)) {
       reported = report;
       plan.onReport(report);
     }
+    dispatcher.reconcile(nowMs);
   }
 
   /// Measures the load every second while there are connections. That also lets `reconcile` see
@@ -368,11 +406,12 @@ final class LoopSessions {
     return sessions.values().stream().anyMatch(row -> row.session.size() > 0);
   }
 
-  /// An active loop keeps one shared tunnel for each of two routes, those of newer sessions first.
-  /// Any other session keeps a tunnel only while it has connections.
+  /// For each bridge, an active loop keeps shared tunnels on two routes, those of newer sessions
+  /// first. Any other session keeps a tunnel only while it has connections.
   private void retireSurplus(long nowMs) {
-    Set<Route> kept = new HashSet<>();
+    Map<Integer, Set<Route>> keptByTag = new HashMap<>();
     for (SessionRow row : List.copyOf(sessions.sequencedValues().reversed())) {
+      Set<Route> kept = keptByTag.computeIfAbsent(row.tag, _ -> new HashSet<>());
       List<SharedBrokerTunnel> surplus =
           row.surplus(kept, isActive && row.takesCallers() ? MAX_SHARED_TUNNELS : 0);
       row.surplusSinceMs = surplus.isEmpty() ? Alarm.NEVER : Math.min(row.surplusSinceMs, nowMs);
@@ -389,21 +428,10 @@ final class LoopSessions {
   private LoopReport report() {
     Collection<SessionRow> all = sessions.values();
     return new LoopReport(
-        forNewCallers() != null,
+        all.stream().anyMatch(SessionRow::canBegin),
         all.stream()
             .anyMatch(row -> row.state == SessionRow.State.STOPPING && !row.tunnels.isEmpty()),
-        hasConnections(),
-        all.stream()
-            .anyMatch(
-                row ->
-                    row.needsTunnel()
-                        || (row.takesCallers() && row.session.wantsDedicatedTunnel())),
-        all.stream()
-            .filter(SessionRow::takesCallers)
-            .flatMap(row -> row.sharedTunnels().stream())
-            .map(SharedTunnel::route)
-            .collect(Collectors.toUnmodifiableSet()),
-        all.stream().mapToInt(row -> row.tunnels.all().size()).sum(),
+        BridgeReport.sum(all.stream().map(SessionRow::report)),
         all.size(),
         busyPercent);
   }

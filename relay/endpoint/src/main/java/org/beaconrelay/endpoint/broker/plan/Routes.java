@@ -26,6 +26,7 @@ public final class Routes {
     final Backoff backoff = new Backoff(random);
     long pausedUntilMs = Alarm.LONG_AGO;
     long lostMs = Alarm.LONG_AGO;
+    long untaggedUntilMs = Alarm.LONG_AGO;
   }
 
   private final RandomGenerator random;
@@ -96,7 +97,23 @@ public final class Routes {
 
   /// A tunnel through this route was lost, or its relay stops.
   void onLost(Route route, long nowMs) {
-    update(route, row -> row.lostMs = nowMs);
+    update(
+        route,
+        row -> {
+          row.lostMs = nowMs;
+          row.untaggedUntilMs = Alarm.LONG_AGO; // it can come back as another version
+        });
+  }
+
+  /// The relay has rejected a tag, because it is of an earlier version.
+  void onTagRejected(Route route, long nowMs) {
+    update(route, row -> row.untaggedUntilMs = nowMs + Timeouts.UNTAGGED_MS);
+  }
+
+  /// False if the relay has rejected a tag lately.
+  boolean knowsTags(Route route, long nowMs) {
+    Row row = rows.get(route);
+    return row != null && nowMs >= row.untaggedUntilMs;
   }
 
   private void update(Route route, Consumer<Row> change) {
@@ -104,10 +121,6 @@ public final class Routes {
     if (row != null) { // otherwise a later lookup has removed the route
       change.accept(row);
     }
-  }
-
-  void pauseAll(long untilMs) {
-    rows.values().forEach(row -> row.pausedUntilMs = Math.max(row.pausedUntilMs, untilMs));
   }
 
   void resumeAll() {

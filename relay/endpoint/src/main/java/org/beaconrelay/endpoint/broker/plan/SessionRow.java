@@ -2,16 +2,20 @@ package org.beaconrelay.endpoint.broker.plan;
 
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.Route;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.session.BrokerSession;
+import org.beaconrelay.endpoint.tunnel.BridgeNotice;
+import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.endpoint.tunnel.v2.SessionId;
 import org.beaconrelay.endpoint.tunnel.v2.SharedBrokerTunnel;
 import org.beaconrelay.endpoint.tunnel.v2.SharedTunnel;
 import org.beaconrelay.endpoint.tunnel.v2.TunnelGroup;
+import org.beaconrelay.protocol.BridgeTag;
 
 /// A session of a broker with one bridge process, and its tunnels.
 ///
@@ -26,21 +30,38 @@ final class SessionRow {
   }
 
   final SessionId id;
+
+  /// The tag of the bridge; 0 if it has none.
+  final int tag;
+
   final BrokerSession session;
   final TunnelGroup<SharedBrokerTunnel> tunnels;
   State state = State.OPEN;
+
+  /// The services that the bridge has offered last.
+  ServiceOffer offer = ServiceOffer.NONE;
+
+  /// The number of the last caller of the loop that this session has got.
+  long lastCaller;
+
+  /// Until when connections may be waiting for room at the bridge.
+  long mayWaitUntilMs = Alarm.LONG_AGO;
+
+  /// When the bridge was last asked to refuse those.
+  long withdrawnMs = Alarm.LONG_AGO;
 
   /// The number of tunnels whose unanswered HELLO asks for this session. The session must be kept
   /// meanwhile: the bridge may continue it, and never starts a connection number twice.
   int greetings;
 
   /// Since when the session has had no tunnel, while other bridges answer.
-  long strangersSinceMs = Alarm.NEVER;
+  private long lostSinceMs = Alarm.NEVER;
 
   /// Since when the session has had more tunnels than it needs.
   long surplusSinceMs = Alarm.NEVER;
 
-  SessionRow(SessionId id, BrokerSession session, Loop loop) {
+  SessionRow(SessionId id, int tag, BrokerSession session, Loop loop) {
+    this.tag = tag;
     this.id = id;
     this.session = session;
     this.tunnels = new TunnelGroup<>(loop);
@@ -48,6 +69,32 @@ final class SessionRow {
 
   boolean takesCallers() {
     return state == State.OPEN && session.hasNumbers();
+  }
+
+  /// Whether a caller can begin at once, even if only through a draining relay.
+  boolean canBegin() {
+    return takesCallers() && session.canBegin();
+  }
+
+  /// Every tunnel gets all notices. The oldest one is asked, so that two cannot overtake each
+  /// other.
+  BridgeNotice notice() {
+    return tunnels.isEmpty() ? BridgeNotice.NONE : tunnels.all().getFirst().notice();
+  }
+
+  BridgeReport report() {
+    return new BridgeReport(
+        tag,
+        state != State.OPEN,
+        needsTunnel() || (takesCallers() && session.wantsDedicatedTunnel()),
+        sharedTunnels().stream()
+            .filter(_ -> takesCallers())
+            .map(SharedTunnel::route)
+            .collect(Collectors.toUnmodifiableSet()),
+        tunnels.all().size(),
+        session.size(),
+        offer,
+        notice());
   }
 
   /// Whether the session has connections, but no active tunnel.
@@ -76,22 +123,25 @@ final class SessionRow {
     return surplus.stream().skip(needsOne ? 1 : 0).toList();
   }
 
-  /// Another bridge has answered a HELLO that asked for this session.
-  void onStranger(long nowMs) {
-    if (tunnels.isEmpty()) {
-      strangersSinceMs = Math.min(strangersSinceMs, nowMs);
-      giveUpIfDue(nowMs);
-    }
+  /// What may be its own bridge has answered.
+  void keepWaiting() {
+    lostSinceMs = Alarm.NEVER;
   }
 
   /// Resets the session's connections if only other bridges have answered for too long.
   ///
+  /// @param connected the bridges to which the broker has tunnels. With none, the network may be
+  ///   down, and not the bridge.
   /// @return when to check again; [Alarm#NEVER] if there is no need
-  long giveUpIfDue(long nowMs) {
-    if (strangersSinceMs == Alarm.NEVER) {
+  long giveUpIfDue(Set<Integer> connected, long nowMs) {
+    boolean isLost =
+        tunnels.isEmpty()
+            && connected.stream().anyMatch(other -> other != tag || tag == BridgeTag.UNTAGGED);
+    lostSinceMs = isLost ? Math.min(lostSinceMs, nowMs) : Alarm.NEVER;
+    if (!isLost) {
       return Alarm.NEVER;
     }
-    long dueMs = strangersSinceMs + Timeouts.BRIDGE_GONE_MS;
+    long dueMs = lostSinceMs + Timeouts.BRIDGE_GONE_MS;
     if (nowMs < dueMs) {
       return dueMs;
     }

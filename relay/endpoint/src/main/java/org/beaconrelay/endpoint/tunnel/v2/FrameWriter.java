@@ -32,8 +32,8 @@ final class FrameWriter implements TunnelOutput {
   }
 
   /// Sends a frame that belongs to no connection with the next flush.
-  void send(SharedFrame type, byte[] payload) {
-    write(unread.newFrame(type, payload.length, 0).writeBytes(payload));
+  void send(SharedFrame type, int number, byte[] payload) {
+    write(unread.newFrame(type, payload.length, number).writeBytes(payload));
   }
 
   private void write(ByteBuf frame) {
@@ -52,8 +52,8 @@ final class FrameWriter implements TunnelOutput {
     write(hello);
   }
 
-  void bridgeHello(SessionId id, boolean continues) {
-    ByteBuf hello = unread.newFrame(SharedFrame.HELLO, SessionId.LENGTH + 1, 0);
+  void bridgeHello(SessionId id, boolean continues, int tag) {
+    ByteBuf hello = unread.newFrame(SharedFrame.HELLO, SessionId.LENGTH + 1, tag);
     id.write(hello);
     write(hello.writeBoolean(continues));
   }
@@ -68,7 +68,9 @@ final class FrameWriter implements TunnelOutput {
             .writeLong(open.received())
             .writeLong(open.limit())
             .writeInt(open.oldest())
-            .writeBoolean(open.aborted())
+            .writeByte(
+                (open.aborted() ? SharedFrame.ABORTED : 0)
+                    | (open.mayWait() ? 0 : SharedFrame.NO_WAITING))
             .writeBytes(open.request()));
   }
 

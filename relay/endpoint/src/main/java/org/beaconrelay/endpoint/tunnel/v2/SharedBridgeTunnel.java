@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.session.BridgeSession;
 import org.beaconrelay.endpoint.session.Connection;
 import org.beaconrelay.endpoint.session.Counters;
@@ -19,6 +20,7 @@ import org.beaconrelay.endpoint.session.PeerBudget;
 import org.beaconrelay.endpoint.session.ProtocolException;
 import org.beaconrelay.endpoint.session.RefuseReason;
 import org.beaconrelay.endpoint.tunnel.AcceptedTunnel;
+import org.beaconrelay.endpoint.tunnel.BridgeNotice;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
@@ -43,6 +45,9 @@ public final class SharedBridgeTunnel extends SharedTunnel implements AcceptedTu
     /// See [BridgeSession.Services#connect].
     void connect(Connection connection, OpenRequest request);
 
+    /// The broker has another bridge for its connections to these services that wait for room.
+    void onRoomElsewhere(ServiceOffer services);
+
     /// The broker has ended the session.
     void onQuit();
 
@@ -60,6 +65,7 @@ public final class SharedBridgeTunnel extends SharedTunnel implements AcceptedTu
   }
 
   private final Owner owner;
+  private final int tag;
   private @Nullable BridgeSession session;
   private @Nullable Member member;
   private boolean isAdmitted;
@@ -69,8 +75,10 @@ public final class SharedBridgeTunnel extends SharedTunnel implements AcceptedTu
   /// broker.
   private @Nullable List<SessionId> wanted;
 
-  public SharedBridgeTunnel(SecuredLink link, Events events, Counters counters, Owner owner) {
+  public SharedBridgeTunnel(
+      SecuredLink link, Events events, Counters counters, int tag, Owner owner) {
     super(link, events, counters);
+    this.tag = link.version() == TunnelVersion.V2 ? 0 : tag;
     this.owner = owner;
   }
 
@@ -85,18 +93,31 @@ public final class SharedBridgeTunnel extends SharedTunnel implements AcceptedTu
   public void offer(ServiceOffer offer) {
     socket.execute(
         () -> {
-          writer.send(SharedFrame.SERVICES, offer.toBytes());
+          writer.send(SharedFrame.SERVICES, 0, offer.toBytes());
           socket.flush();
           isAdmitted = true;
           askForSession();
         });
   }
 
+  /// Sends a notice, if the protocol has them. Call it after [#offer].
+  public void tell(BridgeNotice notice) {
+    if (link.version() != TunnelVersion.V2) {
+      socket.execute(
+          () -> {
+            if (!hasEnded()) {
+              writer.send(SharedFrame.NOTICE, SharedFrame.OF_BRIDGE, notice.toBytes());
+              flush();
+            }
+          });
+    }
+  }
+
   @Override
   public void deny(DenyReason reason) {
     socket.execute(
         () -> {
-          writer.send(SharedFrame.DENIED, new byte[] {(byte) reason.code()});
+          writer.send(SharedFrame.DENIED, tag, new byte[] {(byte) reason.code()});
           socket.whenWritten(socket::close);
           socket
               .loop()
@@ -146,7 +167,7 @@ public final class SharedBridgeTunnel extends SharedTunnel implements AcceptedTu
     activate(to, among);
     among.add(this);
     to.add(inSession);
-    writer.bridgeHello(id, continues);
+    writer.bridgeHello(id, continues, tag);
     measureRoundTrip();
     sendStopIfDue(); // in the same TLS record, so that the broker begins nothing in between
   }
@@ -164,6 +185,13 @@ public final class SharedBridgeTunnel extends SharedTunnel implements AcceptedTu
   /// in flight.
   public boolean isStopConfirmed() {
     return stop == Stop.CONFIRMED;
+  }
+
+  @Override
+  void onNotice(int kind, ByteBuf payload) throws ProtocolException {
+    if (kind == SharedFrame.ROOM_ELSEWHERE && member != null) {
+      member.onRoomElsewhere(ServiceOffer.read(payload));
+    }
   }
 
   @Override
@@ -192,13 +220,19 @@ public final class SharedBridgeTunnel extends SharedTunnel implements AcceptedTu
   }
 
   private static Open readOpen(int number, ByteBuf in) {
+    int attempt = in.readInt();
+    long received = in.readLong();
+    long limit = in.readLong();
+    int oldest = in.readInt();
+    int flags = in.readByte();
     return new Open(
         number,
-        in.readInt(),
-        in.readLong(),
-        in.readLong(),
-        in.readInt(),
-        in.readBoolean(),
+        attempt,
+        received,
+        limit,
+        oldest,
+        (flags & SharedFrame.ABORTED) != 0,
+        (flags & SharedFrame.NO_WAITING) == 0,
         ByteBufUtil.getBytes(in));
   }
 

@@ -12,6 +12,7 @@ import org.beaconrelay.endpoint.session.Counters;
 import org.beaconrelay.endpoint.session.EndKind;
 import org.beaconrelay.endpoint.session.PeerBudget;
 import org.beaconrelay.endpoint.session.ProtocolException;
+import org.beaconrelay.endpoint.tunnel.BridgeNotice;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// The broker's end of a shared tunnel.
 public final class SharedBrokerTunnel extends SharedTunnel {
   /// The maximum number of sessions that a HELLO can name.
-  public static final int MAX_WANTED = 8;
+  public static final int MAX_WANTED = 16;
 
   /// Gets the events of one tunnel.
   public interface Owner {
@@ -35,6 +36,9 @@ public final class SharedBrokerTunnel extends SharedTunnel {
     /// @param relayStops whether this is because the relay stops
     void onRetiring(boolean relayStops);
 
+    /// The bridge has sent another [#notice].
+    void onNotice();
+
     /// The bridge stops. The session gets no further connections.
     void onStop();
 
@@ -45,7 +49,9 @@ public final class SharedBrokerTunnel extends SharedTunnel {
   }
 
   private final Owner owner;
-  private ServiceOffer offer = new ServiceOffer(List.of());
+  private ServiceOffer offer = ServiceOffer.NONE;
+  private BridgeNotice notice = BridgeNotice.NONE;
+  private int tag;
   private @Nullable BrokerSession session;
 
   public SharedBrokerTunnel(SecuredLink link, Events events, Counters counters, Owner owner) {
@@ -77,6 +83,30 @@ public final class SharedBrokerTunnel extends SharedTunnel {
     return isActive() && requireNonNull(session).isShared(inSession);
   }
 
+  /// Asks the bridge to refuse the connections to these services that wait for room. Call it only
+  /// if its notice says that it is full, which earlier versions never do.
+  public void withdrawWaiting(ServiceOffer services) {
+    writer.send(SharedFrame.NOTICE, SharedFrame.ROOM_ELSEWHERE, services.toBytes());
+    flush();
+  }
+
+  /// The tag of the bridge, from its HELLO or DENIED; 0 if it has none.
+  public int tag() {
+    return tag;
+  }
+
+  public BridgeNotice notice() {
+    return notice;
+  }
+
+  @Override
+  void onNotice(int kind, ByteBuf payload) throws ProtocolException {
+    if (kind == SharedFrame.OF_BRIDGE) {
+      notice = BridgeNotice.read(payload);
+      owner.onNotice();
+    }
+  }
+
   @Override
   void onOther(SharedFrame type, int number, ByteBuf in) throws IOException {
     switch (type) {
@@ -85,6 +115,7 @@ public final class SharedBrokerTunnel extends SharedTunnel {
         if (hasJoined()) {
           throw new ProtocolException("the bridge sent a second HELLO");
         }
+        tag = number;
         owner.onHello(SessionId.read(in), in.readBoolean(), offer);
       }
       case OPENED ->
@@ -99,6 +130,7 @@ public final class SharedBrokerTunnel extends SharedTunnel {
         close();
       }
       case DENIED -> {
+        tag = hasJoined() ? tag : number;
         DeniedException denial = new DeniedException("this broker", DenyReason.of(in.readByte()));
         recordFailure(denial); // first, because the end of the session closes this tunnel
         owner.onQuit(ResetReason.DENIED);

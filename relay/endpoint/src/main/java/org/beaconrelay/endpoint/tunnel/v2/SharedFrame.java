@@ -6,7 +6,7 @@ import org.beaconrelay.endpoint.machine.TunnelVersion;
 /// The messages of a shared tunnel. Each has a [FrameHeader].
 enum SharedFrame {
   /// The first frame of each end. The broker names the sessions that it wants to continue, the
-  /// bridge the one that the tunnel belongs to.
+  /// bridge the one that the tunnel belongs to. The number is the tag of the bridge, or 0.
   HELLO,
   /// Bridge to broker, before its HELLO: a [ServiceOffer].
   SERVICES,
@@ -39,17 +39,28 @@ enum SharedFrame {
   STOP,
   /// The sender ends the session with all its connections.
   QUIT,
-  /// Bridge to broker: the bridge does not serve this broker.
+  /// Bridge to broker: the bridge does not serve this broker. The number is as in HELLO.
   DENIED,
   /// The sender has dropped data of a connection, and needs it again.
   REWIND,
   /// A RESET or REFUSED waits behind data that the limit holds back.
   ABORTING,
-  /// For later additions. The number is its kind, and kinds that are not known are ignored.
+  /// The number is its kind, and kinds that are not known are ignored.
   NOTICE;
 
   /// The number of a PING that is a mark: see [PathLimit].
   static final int MARK = 2;
+
+  /// The number of a NOTICE that has a [BridgeNotice].
+  static final int OF_BRIDGE = 1;
+
+  /// The number of a NOTICE with the services for which the broker has another bridge with room.
+  static final int ROOM_ELSEWHERE = 2;
+
+  /// The flags of OPEN.
+  static final int ABORTED = 1;
+
+  static final int NO_WAITING = 2;
 
   /// Offset and confirmed offset, each 32 bits, in front of the bytes of DATA, and in END, RESET
   /// and REFUSED.

@@ -131,6 +131,11 @@ public abstract class SharedTunnel {
     return inSession.size() == 0;
   }
 
+  /// Whether the peer has owed an answer for a while, so that the path can be dead.
+  public final boolean isSilent() {
+    return path.askedMs() <= socket.loop().nowMs() - Timeouts.PROBE_MS;
+  }
+
   final boolean isActive() {
     return state == State.ACTIVE;
   }
@@ -205,7 +210,7 @@ public abstract class SharedTunnel {
       switch (type) {
         case PING -> onPing(number);
         case PONG -> onPong(number, in);
-        case NOTICE -> {}
+        case NOTICE -> onNotice(number, in);
         case HELLO, SERVICES, DENIED -> onOther(type, number, in);
         default -> {
           if (session == null) {
@@ -281,6 +286,9 @@ public abstract class SharedTunnel {
     int reason = kind == EndKind.REFUSED ? in.readUnsignedByte() : 0;
     requireNonNull(session).receiveEnd(inSession, number, offset, received, kind, reason);
   }
+
+  /// Ignores the notice, unless this end knows its kind.
+  void onNotice(int kind, ByteBuf payload) throws IOException {}
 
   /// Handles a frame that bridge and broker process differently.
   abstract void onOther(SharedFrame type, int number, ByteBuf payload) throws IOException;

@@ -1,0 +1,56 @@
+package org.beaconrelay.endpoint.broker.plan;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.beaconrelay.endpoint.machine.Route;
+import org.beaconrelay.endpoint.tunnel.BridgeNotice;
+import org.beaconrelay.endpoint.tunnel.ServiceOffer;
+
+/// What a broker has with one bridge process. All bridges without a tag count as one.
+///
+/// @param stops whether the bridge takes no more callers
+/// @param needsTunnel whether open connections need a new tunnel: they have no active one, or a
+///   large transfer wants its own
+/// @param sharedRoutes the routes of the tunnels for new callers
+/// @param tunnels the number of open tunnels
+public record BridgeReport(
+    int tag,
+    boolean stops,
+    boolean needsTunnel,
+    Set<Route> sharedRoutes,
+    int tunnels,
+    int connections,
+    ServiceOffer offer,
+    BridgeNotice notice) {
+
+  /// A bridge with which there is no session.
+  static BridgeReport unmet(int tag) {
+    return new BridgeReport(
+        tag, false, false, Set.of(), 0, 0, ServiceOffer.NONE, BridgeNotice.NONE);
+  }
+
+  /// Adds up the reports of each bridge, in the order of their tags.
+  static List<BridgeReport> sum(Stream<BridgeReport> reports) {
+    Map<Integer, BridgeReport> byTag = new TreeMap<>(Integer::compareUnsigned);
+    reports.forEach(report -> byTag.merge(report.tag, report, BridgeReport::plus));
+    return List.copyOf(byTag.values());
+  }
+
+  private BridgeReport plus(BridgeReport other) {
+    BridgeReport current = other.sharedRoutes.isEmpty() ? this : other;
+    return new BridgeReport(
+        tag,
+        current.stops,
+        needsTunnel || other.needsTunnel,
+        Stream.concat(sharedRoutes.stream(), other.sharedRoutes.stream())
+            .collect(Collectors.toUnmodifiableSet()),
+        tunnels + other.tunnels,
+        connections + other.connections,
+        current.offer,
+        current.notice);
+  }
+}

@@ -1,0 +1,355 @@
+package org.beaconrelay.endpoint.broker.plan;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedCollection;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.beaconrelay.endpoint.machine.Alarm;
+import org.beaconrelay.endpoint.machine.CallerRefusal;
+import org.beaconrelay.endpoint.machine.Events;
+import org.beaconrelay.endpoint.machine.Loop;
+import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.PeerBudget;
+import org.beaconrelay.endpoint.session.RefuseReason;
+import org.beaconrelay.endpoint.tunnel.BridgeNotice;
+import org.beaconrelay.endpoint.tunnel.Call;
+import org.beaconrelay.endpoint.tunnel.ServiceOffer;
+import org.beaconrelay.endpoint.tunnel.v2.SharedTunnel;
+import org.jspecify.annotations.Nullable;
+
+/// Chooses the bridge for each caller of an event loop, and another one after a refusal. Nothing of
+/// a refused connection has reached a service.
+///
+/// **Thread:** its loop.
+final class Dispatcher {
+  /// What speaks against a bridge, the least serious first.
+  private enum Drawback {
+    NONE,
+    FULL,
+    SILENT,
+    SERVICE_UNREACHABLE,
+    SERVICE_UNKNOWN
+  }
+
+  /// A caller, and what bridges have answered to it.
+  private static final class Caller {
+    final Call call;
+
+    /// The tags of the bridges that are not asked again.
+    final Set<Integer> refusedBy = new HashSet<>(0);
+
+    /// The tags of the bridges at which it would have had to wait.
+    final Set<Integer> fullAt = new HashSet<>(0);
+
+    /// The latest one; null before the first.
+    @Nullable RefuseReason refusal;
+
+    /// The end of its `--wait-timeout`.
+    final long deadlineMs;
+
+    /// When it was first given to a bridge.
+    long begunMs = Alarm.NEVER;
+
+    /// When it stops waiting for another bridge.
+    long dueMs = Alarm.LONG_AGO;
+
+    int heldBytes;
+    boolean hasWaited;
+
+    Caller(Call call, long deadlineMs) {
+      this.call = call;
+      this.deadlineMs = deadlineMs;
+    }
+
+    /// Whether it has waited for room long enough. It still tries the bridges that have some.
+    boolean isLate(long nowMs) {
+      return begunMs <= nowMs - Timeouts.ROOM_MS;
+    }
+
+    String service() {
+      return call.request().service();
+    }
+  }
+
+  private record Choice(SessionRow row, Drawback drawback) {}
+
+  private static final Comparator<Choice> BEST_FIRST =
+      Comparator.comparing(Choice::drawback)
+          .thenComparingInt(choice -> choice.row.session.size())
+          .thenComparingLong(choice -> choice.row.lastCaller);
+
+  private final Loop loop;
+  private final LoopSessions.Plan plan;
+  private final SequencedCollection<SessionRow> sessions;
+  private final PeerBudget budget;
+  private final Events events;
+  private final long searchMs;
+  private final Alarm alarm;
+
+  /// The callers that are in no session: after a refusal, or because their service has gone.
+  private final List<Caller> refused = new ArrayList<>();
+
+  /// The services of bridges that have stopped or were lost, and when that was last seen.
+  private final Map<String, Long> lostMs = new HashMap<>();
+
+  /// The services that callers have asked for.
+  private final Set<String> wanted = new HashSet<>();
+
+  private long count;
+  private long nextAskMs = Alarm.LONG_AGO;
+  private boolean isSearching;
+  private boolean isClosed;
+
+  /// @param sessions a view of the loop's sessions, the newest first
+  /// @param alarm makes the loop call [#reconcile]
+  Dispatcher(
+      Loop loop,
+      LoopSessions.Plan plan,
+      SequencedCollection<SessionRow> sessions,
+      PeerBudget budget,
+      Events events,
+      BrokerLimits limits,
+      Alarm alarm) {
+    this.loop = loop;
+    this.plan = plan;
+    this.sessions = sessions;
+    this.budget = budget;
+    this.events = events;
+    this.searchMs = Math.min(Timeouts.SEARCH_MS, limits.waitTimeoutMs());
+    this.alarm = alarm;
+  }
+
+  /// @param deadlineMs how long the caller may wait for a bridge
+  /// @return false if no session can begin a connection
+  boolean begin(Call call, long deadlineMs) {
+    Caller caller = new Caller(call, deadlineMs);
+    wanted.add(caller.service());
+    if (begin(caller)) {
+      return true;
+    }
+    boolean waitsHere = sessions.stream().anyMatch(SessionRow::canBegin);
+    if (waitsHere) {
+      queue(caller);
+    } // for the bridge that has its service
+    return waitsHere;
+  }
+
+  private boolean begin(Caller caller) {
+    List<Choice> choices = choicesOf(caller);
+    if (choices.isEmpty()) {
+      return false;
+    }
+    SessionRow row = choices.getFirst().row;
+    long nowMs = loop.nowMs();
+    boolean hasAlternative =
+        choices.size() > 1
+            && choices.getFirst().drawback == Drawback.NONE
+            && choices.get(1).drawback.compareTo(Drawback.FULL) <= 0
+            && !budget.isTight();
+    boolean mayWait = !hasAlternative && !caller.isLate(nowMs);
+    caller.begunMs = Math.min(caller.begunMs, nowMs);
+    row.lastCaller = ++count;
+    if (mayWait) {
+      row.mayWaitUntilMs = nowMs + Timeouts.ROOM_MS;
+    }
+    row.session.begin(
+        caller.call.socket(),
+        caller.call.request().toBytes(),
+        mayWait,
+        reason -> onRefused(caller, row, mayWait ? nowMs : Alarm.NEVER, reason));
+    if (!row.session.hasNumbers() || (mayWait && row.notice().isFull())) {
+      alarm.ringBy(nowMs);
+    }
+    return true;
+  }
+
+  /// The newest session of each bridge that can get the caller, the best first. Even a bridge that
+  /// is expected to refuse is asked, because its notice can be out of date.
+  private List<Choice> choicesOf(Caller caller) {
+    List<Choice> choices = new ArrayList<>(sessions.size());
+    for (SessionRow row : sessions) {
+      if (row.canBegin()
+          && !caller.refusedBy.contains(row.tag)
+          && choices.stream().noneMatch(newer -> newer.row.tag == row.tag)) {
+        Drawback drawback = drawbackOf(row, caller.service());
+        if (drawback == Drawback.NONE && caller.fullAt.contains(row.tag)) {
+          drawback = Drawback.FULL;
+        }
+        if (drawback != Drawback.SERVICE_UNKNOWN || (!caller.hasWaited && !awaitsService(caller))) {
+          choices.add(new Choice(row, drawback));
+        }
+      }
+    }
+    choices.removeIf(choice -> choice.drawback != Drawback.NONE && caller.isLate(loop.nowMs()));
+    choices.sort(BEST_FIRST);
+    return choices;
+  }
+
+  private static Drawback drawbackOf(SessionRow row, String service) {
+    if (!row.offer.has(service)) {
+      return Drawback.SERVICE_UNKNOWN;
+    }
+    BridgeNotice notice = row.notice();
+    if (notice.unreachable().names().contains(row.offer.resolve(service))) {
+      return Drawback.SERVICE_UNREACHABLE;
+    }
+    if (row.tunnels.all().stream().allMatch(SharedTunnel::isSilent)) {
+      return Drawback.SILENT;
+    }
+    return notice.isFull() ? Drawback.FULL : Drawback.NONE;
+  }
+
+  // ---- after a refusal
+
+  /// @param waitingSinceMs [Alarm#NEVER] if the connection was not allowed to wait for room
+  private void onRefused(Caller caller, SessionRow by, long waitingSinceMs, RefuseReason reason) {
+    boolean isFull = reason == RefuseReason.TOO_MANY_CONNECTIONS;
+    if (isFull && waitingSinceMs == Alarm.NEVER) {
+      caller.fullAt.add(by.tag);
+    } else if (isFull && by.withdrawnMs >= waitingSinceMs) {
+      // It was withdrawn, because another bridge can serve it now, whatever that has said before.
+      caller.refusedBy.clear();
+      caller.fullAt.clear();
+      caller.fullAt.add(by.tag);
+    } else {
+      caller.refusedBy.add(by.tag);
+    }
+    caller.refusal = reason;
+    caller.dueMs = loop.nowMs() + searchMs;
+    queue(caller);
+  }
+
+  private void queue(Caller caller) {
+    caller.heldBytes = caller.call.socket().earlyBytes();
+    budget.hold(caller.heldBytes);
+    caller.hasWaited = true;
+    refused.add(caller);
+    alarm.ringBy(loop.nowMs());
+  }
+
+  /// Call it before sessions are removed.
+  void noteLostServices(long nowMs) {
+    lostMs.values().removeIf(ms -> nowMs - ms >= Timeouts.RESUME_MS);
+    for (SessionRow row : sessions) {
+      if (!row.canBegin()) {
+        row.offer.names().forEach(name -> lostMs.put(name, nowMs));
+        if (row.offer.has("")) {
+          lostMs.put("", nowMs);
+        }
+      }
+    }
+  }
+
+  /// Whether the only bridges with the caller's service have gone lately, so that one can return.
+  private boolean awaitsService(Caller caller) {
+    long nowMs = loop.nowMs();
+    return nowMs < caller.deadlineMs
+        && nowMs - lostMs.getOrDefault(caller.service(), Alarm.LONG_AGO) < Timeouts.RESUME_MS
+        && sessions.stream().noneMatch(row -> row.canBegin() && row.offer.has(caller.service()));
+  }
+
+  /// Gives refused callers to other bridges. For those that have tried all, the plan looks for
+  /// more.
+  void reconcile(long nowMs) {
+    settle(caller -> nowMs >= caller.dueMs && !awaitsService(caller));
+    for (Caller caller : refused) {
+      boolean awaitsService = awaitsService(caller);
+      alarm.ringBy(
+          awaitsService
+              ? Math.min(caller.deadlineMs, nowMs + Timeouts.QUICK_LIST_MS)
+              : caller.dueMs);
+      if (awaitsService && nowMs >= nextAskMs) {
+        nextAskMs = nowMs + Timeouts.QUICK_LIST_MS;
+        plan.onServiceMissing();
+      } else if (!awaitsService && !isSearching) {
+        isSearching = true;
+        plan.onRefusedByAll();
+      }
+    }
+    sessions.forEach(row -> withdrawWaiting(row, nowMs));
+  }
+
+  /// Takes back the connections that wait at a full bridge while another one has room.
+  private void withdrawWaiting(SessionRow full, long nowMs) {
+    // With a margin, because a refused caller is reset if there is no memory for a copy of its
+    // data.
+    if (!full.notice().isFull() || nowMs >= full.mayWaitUntilMs || !budget.hasSpareMemory(true)) {
+      return;
+    }
+    List<String> services =
+        full.offer.names().stream()
+            .filter(
+                name ->
+                    sessions.stream()
+                        .anyMatch(other -> other.tag != full.tag && hasRoomFor(name, other, full)))
+            .toList();
+    if (services.isEmpty()) {
+      return;
+    }
+    if (nowMs >= full.withdrawnMs + Timeouts.WITHDRAW_MS) {
+      full.withdrawnMs = nowMs;
+      full.tunnels.all().forEach(tunnel -> tunnel.withdrawWaiting(new ServiceOffer(services)));
+    }
+    alarm.ringBy(full.withdrawnMs + Timeouts.WITHDRAW_MS);
+  }
+
+  /// Whether callers that wait for a service of a full bridge could use another bridge. Those of a
+  /// listener without a name take the only service, whatever a bridge calls it.
+  private boolean hasRoomFor(String name, SessionRow other, SessionRow full) {
+    return other.canBegin()
+        && wanted.stream()
+            .anyMatch(
+                service ->
+                    full.offer.has(service)
+                        && full.offer.resolve(service).equals(name)
+                        && drawbackOf(other, service) == Drawback.NONE);
+  }
+
+  /// The broker has a tunnel to every bridge that it can find.
+  void onSearchEnd() {
+    isSearching = false;
+    settle(caller -> !awaitsService(caller));
+  }
+
+  /// Resets the refused callers, because the broker stops.
+  void close() {
+    isClosed = true;
+    settle(_ -> true);
+  }
+
+  /// @param givesUp whether a caller without another bridge waits no longer
+  private void settle(Predicate<Caller> givesUp) {
+    refused.removeIf(
+        caller -> {
+          boolean isLast = choicesOf(caller).isEmpty();
+          if (isLast && !givesUp.test(caller)) {
+            return false;
+          }
+          budget.hold(-caller.heldBytes);
+          loop.execute(() -> beginAgain(caller, isLast));
+          return true;
+        });
+  }
+
+  private void beginAgain(Caller caller, boolean isLast) {
+    LocalSocket socket = caller.call.socket();
+    if (!socket.socket().isOpen()) {
+      return; // the caller has gone
+    }
+    if (isLast || isClosed) {
+      RefuseReason reason = caller.refusal;
+      events.onClosed(
+          reason == null ? CallerRefusal.NO_BRIDGE : reason.countedAs(),
+          reason == null ? "the bridge that offers its service has gone" : reason.text());
+      socket.abort();
+    } else if (!begin(caller)) {
+      queue(caller);
+    }
+  }
+}

@@ -1,0 +1,114 @@
+package org.beaconrelay.endpoint.broker.plan;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+import org.beaconrelay.endpoint.machine.Alarm;
+import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.protocol.BridgeTag;
+
+/// The bridge processes that a broker knows, by their tags: those to which it has a tunnel, has
+/// lately had one, or that a relay has listed.
+///
+/// **Thread:** the loop of the plan.
+final class KnownBridges {
+  /// A broker uses at most this many bridges.
+  static final int MAX_USED = 8;
+
+  private static final int MAX_KNOWN = 64;
+
+  private static final class Row {
+    boolean isConnected;
+    boolean stops;
+    long forgetMs = Alarm.NEVER;
+    long shunnedUntilMs = Alarm.LONG_AGO;
+  }
+
+  private final RandomGenerator random;
+  private final Map<Integer, Row> rows = new LinkedHashMap<>();
+
+  KnownBridges(RandomGenerator random) {
+    this.random = random;
+  }
+
+  Set<Integer> all() {
+    return rows.keySet();
+  }
+
+  /// The bridges to which a broker with callers keeps tunnels.
+  List<Integer> wanted(long nowMs) {
+    return rows.entrySet().stream()
+        .filter(row -> !row.getValue().stops && nowMs >= row.getValue().shunnedUntilMs)
+        .sorted(Comparator.comparing(row -> !row.getValue().isConnected))
+        .limit(MAX_USED)
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  void onListed(List<Integer> tags, long nowMs) {
+    List<Integer> shuffled = new ArrayList<>(tags);
+    Collections.shuffle(shuffled, random); // so that brokers choose different ones of too many
+    for (int tag : shuffled) {
+      if (rows.size() < MAX_KNOWN || rows.containsKey(tag)) {
+        row(tag).forgetMs = nowMs + Timeouts.BRIDGE_GONE_MS;
+      }
+    }
+  }
+
+  void onStop(int tag) {
+    // Other bridges can have no tag, too.
+    row(tag).stops = tag != BridgeTag.UNTAGGED;
+  }
+
+  /// Does not ask for a bridge before this time.
+  void shun(int tag, long untilMs) {
+    Row row = row(tag);
+    row.shunnedUntilMs = untilMs;
+    row.forgetMs = untilMs;
+  }
+
+  /// The broker has another certificate, which no bridge has denied yet.
+  void forgiveAll() {
+    rows.values().forEach(row -> row.shunnedUntilMs = Alarm.LONG_AGO);
+  }
+
+  /// A bridge has accepted the broker.
+  void forgive(int tag) {
+    row(tag).shunnedUntilMs = Alarm.LONG_AGO;
+  }
+
+  private Row row(int tag) {
+    return rows.computeIfAbsent(tag, _ -> new Row());
+  }
+
+  /// Forgets the bridges that are gone. While none is connected, the network is more likely to be
+  /// gone.
+  ///
+  /// @param connected the bridges to which there is a tunnel
+  /// @return when to call this method again
+  long reconcile(Set<Integer> connected, long nowMs) {
+    connected.stream().sorted().forEach(this::row);
+    long nextMs = Alarm.NEVER;
+    for (Map.Entry<Integer, Row> entry : List.copyOf(rows.entrySet())) {
+      Row row = entry.getValue();
+      row.isConnected = connected.contains(entry.getKey());
+      if (row.isConnected) {
+        row.forgetMs = Alarm.NEVER;
+      } else if (row.forgetMs == Alarm.NEVER
+          && (!connected.isEmpty() || row.stops || rows.size() > MAX_USED)) {
+        row.forgetMs = nowMs + Timeouts.BRIDGE_GONE_MS;
+      }
+      if (nowMs >= Math.max(row.forgetMs, row.shunnedUntilMs)) {
+        rows.remove(entry.getKey());
+      } else {
+        nextMs = Math.min(nextMs, nowMs < row.shunnedUntilMs ? row.shunnedUntilMs : row.forgetMs);
+      }
+    }
+    return nextMs;
+  }
+}

@@ -1,0 +1,185 @@
+package org.beaconrelay.endpoint.broker.plan;
+
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.beaconrelay.endpoint.machine.Alarm;
+import org.beaconrelay.endpoint.machine.Route;
+import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.protocol.BridgeTag;
+import org.jspecify.annotations.Nullable;
+
+/// Decides which shared tunnels an event loop dials. While it serves callers, it has a tunnel to
+/// each wanted bridge, and a second one if that can lead through another relay.
+///
+/// A dial has a *target*: a bridge with a certain tag, or any bridge.
+///
+/// **Thread:** the loop of the plan.
+final class SharedTunnels {
+  private static final class Target {
+    /// No dial begins before this time.
+    long nextDialMs = Alarm.LONG_AGO;
+
+    /// The same for a dial that no connection or caller waits for.
+    long nextOptionalDialMs = Alarm.LONG_AGO;
+
+    /// Since when connections have needed a tunnel.
+    long neededSinceMs = Alarm.NEVER;
+  }
+
+  private final LoopSessions sessions;
+  private final Dials dials;
+  private final KnownBridges known;
+  private final Alarm alarm;
+  private final Target any = new Target();
+  private final Map<Integer, Target> bridges = new LinkedHashMap<>();
+
+  /// @param alarm makes the plan reconcile
+  SharedTunnels(LoopSessions sessions, Dials dials, KnownBridges known, Alarm alarm) {
+    this.sessions = sessions;
+    this.dials = dials;
+    this.known = known;
+    this.alarm = alarm;
+  }
+
+  // ---- the results of dials
+
+  void onSuccess(Dial dial, long nowMs) {
+    Target target = targetOf(dial.target);
+    target.nextDialMs = nowMs + Timeouts.TUNNEL_INTERVAL_MS;
+    if (dial.hasMissed()) {
+      target.nextOptionalDialMs = nowMs + Timeouts.SLOW_RETRY_MS;
+    }
+  }
+
+  void onFailure(Dial dial, boolean isDenied, long nowMs) {
+    Target target = targetOf(dial.target);
+    if (isDenied) {
+      target.nextDialMs = nowMs + Timeouts.SLOW_RETRY_MS;
+    } else if (dial.state == Dial.State.WAITING) {
+      target.nextDialMs = dial.waitingMs + Timeouts.TUNNEL_INTERVAL_MS;
+    }
+    if (dial.purpose == Dial.Purpose.SPARE || dial.state == Dial.State.GREETING) {
+      target.nextOptionalDialMs = nowMs + Timeouts.SLOW_RETRY_MS;
+    }
+  }
+
+  /// The broker has another certificate, or other relays.
+  void forgetAnswers() {
+    any.nextDialMs = Alarm.LONG_AGO;
+  }
+
+  private Target targetOf(BridgeTag tag) {
+    return tag.equals(BridgeTag.NONE) ? any : bridge(tag.value());
+  }
+
+  private Target bridge(int tag) {
+    return bridges.computeIfAbsent(tag, _ -> new Target());
+  }
+
+  // ---- new dials
+
+  /// Whether a wanted bridge has no tunnel for new callers.
+  boolean lacksBridge(LoopReport report, long nowMs) {
+    return known.wanted(nowMs).stream()
+        .anyMatch(tag -> report.of(tag).sharedRoutes().isEmpty() && dials.canAskForTags(nowMs));
+  }
+
+  /// @return whether callers or connections need a tunnel
+  boolean reconcile(LoopReport report, boolean servesCallers, long nowMs) {
+    boolean needsAny = servesCallers && report.ways() == 0;
+    dial(BridgeTag.NONE, needsAny ? Dial.Purpose.URGENT : null, Set.of(), false, nowMs);
+
+    List<Integer> wanted = servesCallers ? known.wanted(nowMs) : List.of();
+    Set<Integer> tags = new LinkedHashSet<>(servesCallers ? known.all() : Set.of());
+    report.bridges().forEach(bridge -> tags.add(bridge.tag()));
+    // The only bridge is found without its tag, and so is its successor.
+    boolean isAnyEnough = needsAny && tags.size() <= 1;
+    boolean seeksUntagged = isOverdue(report, nowMs);
+    if (seeksUntagged) {
+      tags.add(BridgeTag.UNTAGGED);
+    }
+    Set<Integer> earlier = new LinkedHashSet<>(bridges.keySet());
+    earlier.removeAll(tags);
+
+    for (int tag : tags) {
+      BridgeReport bridge = report.of(tag);
+      Dial.Purpose purpose = purposeOf(bridge, wanted.contains(tag));
+      // A relay that knows no tags gives any bridge. That helps only if nothing else does.
+      boolean needsTags =
+          !bridge.needsTunnel() && !(purpose == Dial.Purpose.SPARE && report.ways() == 1);
+      if (tag == BridgeTag.UNTAGGED && seeksUntagged) {
+        purpose = Dial.Purpose.URGENT;
+      }
+      dial(
+          BridgeTag.of(tag), isAnyEnough ? null : purpose, bridge.sharedRoutes(), needsTags, nowMs);
+    }
+    for (int tag : earlier) {
+      if (!dial(BridgeTag.of(tag), null, Set.of(), false, nowMs)
+          && nowMs >= bridge(tag).nextDialMs) {
+        bridges.remove(tag);
+      }
+    }
+    return needsAny || report.bridges().stream().anyMatch(BridgeReport::needsTunnel);
+  }
+
+  private Dial.@Nullable Purpose purposeOf(BridgeReport bridge, boolean isWanted) {
+    if (bridge.needsTunnel()) {
+      return Dial.Purpose.URGENT;
+    }
+    if (isWanted && bridge.sharedRoutes().isEmpty()) {
+      return Dial.Purpose.FURTHER;
+    }
+    boolean wantsSpare = isWanted && bridge.sharedRoutes().size() == 1 && dials.routes().size() > 1;
+    return wantsSpare ? Dial.Purpose.SPARE : null;
+  }
+
+  /// Whether connections have waited long for a bridge with a tag. It may wait without its tag,
+  /// because it has met a replica of an earlier version.
+  private boolean isOverdue(LoopReport report, long nowMs) {
+    boolean isOverdue = false;
+    for (BridgeReport bridge : report.bridges()) {
+      Target target = bridge(bridge.tag());
+      boolean isNeeded = bridge.needsTunnel() && bridge.tag() != BridgeTag.UNTAGGED;
+      target.neededSinceMs = isNeeded ? Math.min(target.neededSinceMs, nowMs) : Alarm.NEVER;
+      if (isNeeded) {
+        long dueMs = target.neededSinceMs + Timeouts.PAIRING_HEAD_START_MS;
+        isOverdue |= nowMs >= dueMs;
+        alarm.ringBy(nowMs < dueMs ? dueMs : Alarm.NEVER);
+      }
+    }
+    return isOverdue;
+  }
+
+  /// @param purpose null if no tunnel is wanted
+  /// @return whether a dial runs
+  private boolean dial(
+      BridgeTag tag,
+      Dial.@Nullable Purpose purpose,
+      Set<Route> used,
+      boolean needsTags,
+      long nowMs) {
+    Target target = targetOf(tag);
+    long notBeforeMs =
+        purpose == Dial.Purpose.URGENT
+            ? target.nextDialMs
+            : Math.max(target.nextDialMs, target.nextOptionalDialMs);
+    Predicate<Dial> isFor =
+        dial ->
+            dial.sessions() == sessions
+                && dial.target.equals(tag)
+                && dial.purpose != Dial.Purpose.SINGLE;
+    if (purpose == null) {
+      dials.cancelOverdue(isFor, nowMs);
+    } else if (nowMs < notBeforeMs) {
+      alarm.ringBy(notBeforeMs);
+    } else {
+      dials.reconcile(
+          new Dials.Demand(1, isFor, used, purpose, tag, needsTags, () -> sessions), nowMs);
+    }
+    return dials.runs(isFor);
+  }
+}
