@@ -263,8 +263,15 @@ public final class BridgeTunnel extends Tunnel implements AcceptedTunnel {
   /// Netty does not report a reset that follows a FIN. But then the next frame cannot be sent.
   private void checkBroker() {
     if (channel().isOpen()) {
-      send(FrameType.PING, state.number());
-      flushTunnel();
+      // With a promise, because TLS does not report the failure of a write that has none.
+      channel()
+          .writeAndFlush(header(FrameType.PING, 0, state.number()))
+          .addListener(
+              sent -> {
+                if (!sent.isSuccess()) {
+                  fail(sent.cause());
+                }
+              });
       schedule(this::checkBroker, CHECK_INTERVAL_S);
     }
   }
