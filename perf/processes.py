@@ -75,6 +75,20 @@ def start_relay(folder: str, address: str, *options: str, launcher: Sequence[str
                 "--tls-cert", "relay.pem", "--tls-key", "relay.key", *limits, *options, launcher=launcher)  # fmt: skip
 
 
+def make_replica_certificate(folder: str) -> None:
+    """Creates replica.pem and replica.key."""
+    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-noenc",
+                    "-keyout", "replica.key", "-out", "replica.pem", "-subj", "/CN=replicas",
+                    "-addext", "subjectAltName=DNS:replicas"], cwd=folder, check=True, capture_output=True)  # fmt: skip
+
+
+def replica_options(number: int, count: int) -> list[str]:
+    """Makes relay `number` one of `count` replicas. Needs the files of make_replica_certificate."""
+    hosts = [f"127.0.79.{each + 1}" for each in range(count)]
+    return [f"--cluster-listen={hosts[number]}:7800", "--cluster-peers=" + ",".join(hosts),
+            "--cluster-cert=replica.pem", "--cluster-key=replica.key", "--cluster-ca=replica.pem"]  # fmt: skip
+
+
 def kill_and_start(part: Part) -> None:
     part.end(signal.SIGKILL)
     time.sleep(1)

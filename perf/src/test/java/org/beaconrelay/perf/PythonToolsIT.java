@@ -42,7 +42,7 @@ final class PythonToolsIT {
       root = true)
   @Timeout(value = 8, unit = TimeUnit.MINUTES)
   void aMinuteOfFaultsDamagesNothing() throws Exception {
-    assertThat(rows("./soak", "--minutes=1", "--lifetime=80s"))
+    assertThat(rows("./soak", "--minutes=1", "--lifetime=80s", "--bridges=2", "--replicas"))
         .anyMatch(row -> row.matches("\\| transfers whole +\\| [1-9].*"));
   }
 
