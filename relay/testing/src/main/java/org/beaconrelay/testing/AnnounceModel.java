@@ -50,7 +50,7 @@ public final class AnnounceModel {
   private static Announce decoded(ByteBuffer wire) {
     return new Announce(
         wire.get(5) == 1 ? Role.BRIDGE : Role.BROKER,
-        wire.get(7) / 4 == 1,
+        wire.get(7) / 4 % 2 == 1,
         new InfoHash(wire.getLong(8), wire.getLong(16), wire.getLong(24), wire.getLong(32)),
         wire.getLong(40) >>> 32);
   }
