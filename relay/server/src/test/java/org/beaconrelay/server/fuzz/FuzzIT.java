@@ -43,6 +43,9 @@ final class FuzzIT {
 
   private static void assertFindsNothing(FuzzTarget target) throws Exception {
     FuzzRun run = target.run(SECONDS_EACH);
+    if (!run.found() && run.executions() <= LEAST_EXECUTIONS) {
+      run = target.run(6 * SECONDS_EACH); // on a busy host, the seeds alone use up the time
+    }
     assertThat(run.found()).as("a finding: %s", run).isFalse();
     assertThat(run.executions()).as("executions: %s", run).isGreaterThan(LEAST_EXECUTIONS);
     assertThat(run.coverage()).as("coverage: %s", run).isGreaterThan(LEAST_COVERAGE);

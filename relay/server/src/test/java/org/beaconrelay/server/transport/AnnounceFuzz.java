@@ -40,7 +40,9 @@ public final class AnnounceFuzz {
     require(reader.isEmpty() == (stream.taken() == 0), "empty");
     if (model instanceof AnnounceCheck.Complete(Announce announce)
         && (stream.bytes()[7] & 1) == 0) { // bit 0 has no meaning and is not kept
-      require(Arrays.equals(announce.toBytes(), Arrays.copyOf(stream.bytes(), length)), announce);
+      require(
+          Arrays.equals(announce.toBytes(reader.tag()), Arrays.copyOf(stream.bytes(), length)),
+          announce);
     }
   }
 
