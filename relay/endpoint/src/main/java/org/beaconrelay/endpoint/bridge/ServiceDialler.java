@@ -141,7 +141,7 @@ final class ServiceDialler {
                   @Override
                   protected void initChannel(Channel channel) {
                     TcpOptions.apply(channel);
-                    KernelBuffers.prepare(channel);
+                    KernelBuffers.limitSegments(channel);
                     LocalSocketHandler.addTo(channel, loop, events);
                   }
                 })

@@ -12,18 +12,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// Keeps the kernel from holding much data for callers and services that stand still. A container
 /// is charged for that memory, and no budget of the process sees it.
 ///
-/// Each socket queues little that it cannot send yet. While many are open, a new one also keeps a
+/// Each socket queues little that it cannot send yet. While many are open, a new one also gets a
 /// small receive buffer, until it has shown that its data moves.
 ///
 /// **Thread:** the event loop of its channel.
 public final class KernelBuffers {
-  /// So many sockets have a receive buffer that the kernel lets grow.
+  /// So many sockets keep the kernel's own receive buffer, which begins at 128 KiB and grows.
   private static final int UNRESTRICTED_SOCKETS = 128;
 
   private static final int UNSENT_BYTES = 128 << 10;
   private static final int SMALL_UNSENT_BYTES = 4 << 10;
 
-  /// Linux doubles it (socket(7)).
+  /// Linux doubles it (socket(7)), which gives the window that the handshake has offered already.
   private static final int SMALL_BUFFER_BYTES = 32 << 10;
 
   /// More than the peer and its kernel take for a reader that stands still.
@@ -54,30 +54,15 @@ public final class KernelBuffers {
     this.channel = channel;
   }
 
-  /// Call it before a TCP socket connects or listens.
-  ///
-  /// A segment on loopback can be larger than a small window, and the sender would then wait 200 ms
-  /// for each. And a buffer must not shrink below the window that it has offered: the kernel would
-  /// drop data, and the sender would wait for seconds. So each begins small, and is free to grow.
-  public static void prepare(Channel channel) {
+  /// Call it before a TCP socket connects or accepts. A segment on loopback can be larger than a
+  /// small window, and the sender would then wait 200 ms for each.
+  public static void limitSegments(Channel channel) {
     if (channel instanceof EpollSocketChannel || channel instanceof EpollServerSocketChannel) {
       channel.config().setOption(TCP_MAXSEG, MAX_SEGMENT_BYTES);
-      if (unlock(channel)) { // a buffer that is fixed in the handshake limits the window for good
-        channel.config().setOption(ChannelOption.SO_RCVBUF, SMALL_BUFFER_BYTES);
-        unlock(channel);
-      }
     }
   }
 
-  /// Lets the kernel tune the buffers again; false if it is too old for that.
-  private static boolean unlock(Channel channel) {
-    try {
-      return channel.config().setOption(SO_BUF_LOCK, 0);
-    } catch (ChannelException _) {
-      return false;
-    }
-  }
-
+  /// Not earlier, because a small buffer in the handshake would limit the window for good.
   void onConnected() {
     channel.closeFuture().addListener(_ -> OPEN.decrementAndGet());
     boolean isRestricted = OPEN.incrementAndGet() > UNRESTRICTED_SOCKETS;
@@ -103,8 +88,10 @@ public final class KernelBuffers {
 
   private void grow() {
     channel.config().setOption(ChannelOption.SO_RCVBUF, USUAL_BUFFER_BYTES);
-    if (!unlock(channel)) {
-      channel.config().setOption(ChannelOption.SO_RCVBUF, MOVING_BYTES);
+    try {
+      channel.config().setOption(SO_BUF_LOCK, 0);
+    } catch (ChannelException _) {
+      channel.config().setOption(ChannelOption.SO_RCVBUF, MOVING_BYTES); // an older kernel
     }
   }
 }

@@ -35,21 +35,6 @@ final class KernelBuffersTest {
     }
   }
 
-  @Test
-  void aBufferNeverHasToShrink() {
-    EventLoopGroup loops = EndpointLoops.start("test");
-    try {
-      EpollSocketChannel socket = newSocket(loops);
-
-      KernelBuffers.prepare(socket);
-
-      assertThat(socket.config().getReceiveBufferSize()).isEqualTo(64 << 10);
-      assertThat(socket.config().getOption(SO_BUF_LOCK)).isZero();
-    } finally {
-      EndpointLoops.stop(loops);
-    }
-  }
-
   private static EpollSocketChannel newSocket(EventLoopGroup loops) {
     EpollSocketChannel socket = new EpollSocketChannel();
     loops.register(socket).syncUninterruptibly();
