@@ -141,7 +141,7 @@ final class ServiceDialler {
                   @Override
                   protected void initChannel(Channel channel) {
                     TcpOptions.apply(channel);
-                    KernelBuffers.limitSegments(channel);
+                    KernelBuffers.prepare(channel);
                     LocalSocketHandler.addTo(channel, loop, events);
                   }
                 })

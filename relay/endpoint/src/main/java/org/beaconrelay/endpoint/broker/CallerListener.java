@@ -116,7 +116,7 @@ final class CallerListener extends ChannelInboundHandlerAdapter {
   /// By default Netty accepts one caller in each loop iteration. On a busy loop, the others would
   /// stay in the kernel's queue, where they have no deadline.
   private void addTo(Channel listener) {
-    KernelBuffers.limitSegments(listener);
+    KernelBuffers.prepare(listener);
     listener
         .config()
         .setRecvByteBufAllocator(

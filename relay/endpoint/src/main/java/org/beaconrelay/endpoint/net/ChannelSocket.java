@@ -30,6 +30,7 @@ public final class ChannelSocket implements Socket {
   private static final int WMEM_QUEUED = 5;
 
   private final Channel channel;
+  private final @Nullable KernelBuffers buffers;
   private volatile ChannelLoop loop;
 
   /// The tasks that wait for the end of a move; null if there is no move.
@@ -38,7 +39,13 @@ public final class ChannelSocket implements Socket {
   /// @param loop the channel must be registered with this loop before any method other than a
   ///   setter is called
   public ChannelSocket(Channel channel, EventLoop loop) {
+    this(channel, loop, null);
+  }
+
+  /// @param buffers is told when reading begins or pauses
+  ChannelSocket(Channel channel, EventLoop loop, @Nullable KernelBuffers buffers) {
     this.channel = channel;
+    this.buffers = buffers;
     this.loop = new ChannelLoop(loop);
   }
 
@@ -110,6 +117,9 @@ public final class ChannelSocket implements Socket {
 
   @Override
   public void setReading(boolean reads) {
+    if (buffers != null && reads != isReading()) {
+      buffers.onReading(reads);
+    }
     channel.config().setAutoRead(reads);
   }
 

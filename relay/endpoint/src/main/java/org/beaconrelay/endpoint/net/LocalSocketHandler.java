@@ -38,9 +38,10 @@ public final class LocalSocketHandler extends ChannelInboundHandlerAdapter {
   ///
   /// @param loop the loop with which the channel is registered, or is about to be
   public static LocalSocket addTo(Channel channel, EventLoop loop, Events events) {
-    LocalSocket local = new LocalSocket(new ChannelSocket(channel, loop), events);
+    KernelBuffers buffers = new KernelBuffers(channel);
+    LocalSocket local = new LocalSocket(new ChannelSocket(channel, loop, buffers), events);
     channel.config().setRecvByteBufAllocator(new Headroom(local::creditBytes));
-    channel.pipeline().addLast(new LocalSocketHandler(local, new KernelBuffers(channel)));
+    channel.pipeline().addLast(new LocalSocketHandler(local, buffers));
     return local;
   }
 

@@ -20,15 +20,38 @@ final class KernelBuffersTest {
         new KernelBuffers(newSocket(loops)).onConnected();
       }
       EpollSocketChannel socket = newSocket(loops);
+      KernelBuffers.prepare(socket);
       KernelBuffers buffers = new KernelBuffers(socket);
+      ChannelSocket reader = new ChannelSocket(socket, socket.eventLoop(), buffers);
       buffers.onConnected();
       buffers.onRead(500_000);
       assertThat(socket.config().getTcpNotSentLowAt()).isEqualTo(4_096);
       assertThat(socket.config().getReceiveBufferSize()).isEqualTo(64 << 10);
       assertThat(socket.config().getOption(SO_BUF_LOCK)).isNotZero();
 
+      reader.setReading(false);
+      assertThat(socket.config().getOption(SO_BUF_LOCK)).as("a lock would drop data").isZero();
+      reader.setReading(true);
+      assertThat(socket.config().getOption(SO_BUF_LOCK)).isNotZero();
+
       buffers.onRead(600_000);
-      assertThat(socket.config().getReceiveBufferSize()).isEqualTo(128 << 10);
+      reader.setReading(false);
+      reader.setReading(true);
+      assertThat(socket.config().getOption(SO_BUF_LOCK)).isZero();
+    } finally {
+      EndpointLoops.stop(loops);
+    }
+  }
+
+  @Test
+  void aBufferNeverHasToShrink() {
+    EventLoopGroup loops = EndpointLoops.start("test");
+    try {
+      EpollSocketChannel socket = newSocket(loops);
+
+      KernelBuffers.prepare(socket);
+
+      assertThat(socket.config().getReceiveBufferSize()).isEqualTo(64 << 10);
       assertThat(socket.config().getOption(SO_BUF_LOCK)).isZero();
     } finally {
       EndpointLoops.stop(loops);
