@@ -99,16 +99,12 @@ final class Rooms {
       enter(request);
       dial(request);
     } else if (!request.answer.mayWait()) {
-      events.onProblem(
-          "%d connections are open, so brokers use other bridges. %s"
-              .formatted(open.get() < limit ? share : limit, ADVICE));
+      reportFull("brokers use other bridges");
       plan.refuse(request.loop, request.answer, RefuseReason.TOO_MANY_CONNECTIONS);
     } else if (quota.waiting.size() >= MAX_WAITING) {
       refuse(request);
     } else {
-      events.onProblem(
-          "%d connections are open, so others wait. %s"
-              .formatted(open.get() < limit ? share : limit, ADVICE));
+      reportFull("others wait");
       request.number = count++;
       request.deadlineMs = nowMs + Timeouts.ROOM_MS;
       request.displacesMs = nowMs + Timeouts.DISPLACE_MS;
@@ -197,6 +193,12 @@ final class Rooms {
     request.socket = null;
     events.onProblem("closed a connection: its broker has left no room for others. " + ADVICE);
     socket.socket().execute(() -> socket.reset(ResetReason.DISPLACED));
+  }
+
+  private void reportFull(String consequence) {
+    events.onProblem(
+        "%d connections are open, so %s. %s"
+            .formatted(open.get() < limit ? share : limit, consequence, ADVICE));
   }
 
   private void refuse(Request request) {

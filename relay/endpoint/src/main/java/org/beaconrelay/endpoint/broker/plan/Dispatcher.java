@@ -17,10 +17,7 @@ import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.session.LocalSocket;
 import org.beaconrelay.endpoint.session.PeerBudget;
 import org.beaconrelay.endpoint.session.RefuseReason;
-import org.beaconrelay.endpoint.tunnel.BridgeNotice;
 import org.beaconrelay.endpoint.tunnel.Call;
-import org.beaconrelay.endpoint.tunnel.ServiceOffer;
-import org.beaconrelay.endpoint.tunnel.v2.SharedTunnel;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses the bridge for each caller of an event loop, and another one after a refusal. Nothing of
@@ -28,15 +25,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** its loop.
 final class Dispatcher {
-  /// What speaks against a bridge, the least serious first.
-  private enum Drawback {
-    NONE,
-    FULL,
-    SILENT,
-    SERVICE_UNREACHABLE,
-    SERVICE_UNKNOWN
-  }
-
   /// A caller, and what bridges have answered to it.
   private static final class Caller {
     final Call call;
@@ -91,15 +79,13 @@ final class Dispatcher {
   private final Events events;
   private final long searchMs;
   private final Alarm alarm;
+  private final Withdrawals withdrawals;
 
   /// The callers that are in no session: after a refusal, or because their service has gone.
   private final List<Caller> refused = new ArrayList<>();
 
   /// The services of bridges that have stopped or were lost, and when that was last seen.
   private final Map<String, Long> lostMs = new HashMap<>();
-
-  /// The services that callers have asked for.
-  private final Set<String> wanted = new HashSet<>();
 
   private long count;
   private long nextAskMs = Alarm.LONG_AGO;
@@ -123,20 +109,21 @@ final class Dispatcher {
     this.events = events;
     this.searchMs = Math.min(Timeouts.SEARCH_MS, limits.waitTimeoutMs());
     this.alarm = alarm;
+    this.withdrawals = new Withdrawals(sessions, budget, alarm);
   }
 
   /// @param deadlineMs how long the caller may wait for a bridge
   /// @return false if no session can begin a connection
   boolean begin(Call call, long deadlineMs) {
     Caller caller = new Caller(call, deadlineMs);
-    wanted.add(caller.service());
+    withdrawals.onCaller(caller.service());
     if (begin(caller)) {
       return true;
     }
     boolean waitsHere = sessions.stream().anyMatch(SessionRow::canBegin);
     if (waitsHere) {
-      queue(caller);
-    } // for the bridge that has its service
+      queue(caller); // for the bridge that has its service
+    }
     return waitsHere;
   }
 
@@ -177,7 +164,7 @@ final class Dispatcher {
       if (row.canBegin()
           && !caller.refusedBy.contains(row.tag)
           && choices.stream().noneMatch(newer -> newer.row.tag == row.tag)) {
-        Drawback drawback = drawbackOf(row, caller.service());
+        Drawback drawback = Drawback.of(row, caller.service());
         if (drawback == Drawback.NONE && caller.fullAt.contains(row.tag)) {
           drawback = Drawback.FULL;
         }
@@ -189,20 +176,6 @@ final class Dispatcher {
     choices.removeIf(choice -> choice.drawback != Drawback.NONE && caller.isLate(loop.nowMs()));
     choices.sort(BEST_FIRST);
     return choices;
-  }
-
-  private static Drawback drawbackOf(SessionRow row, String service) {
-    if (!row.offer.has(service)) {
-      return Drawback.SERVICE_UNKNOWN;
-    }
-    BridgeNotice notice = row.notice();
-    if (notice.unreachable().names().contains(row.offer.resolve(service))) {
-      return Drawback.SERVICE_UNREACHABLE;
-    }
-    if (row.tunnels.all().stream().allMatch(SharedTunnel::isSilent)) {
-      return Drawback.SILENT;
-    }
-    return notice.isFull() ? Drawback.FULL : Drawback.NONE;
   }
 
   // ---- after a refusal
@@ -272,43 +245,7 @@ final class Dispatcher {
         plan.onRefusedByAll();
       }
     }
-    sessions.forEach(row -> withdrawWaiting(row, nowMs));
-  }
-
-  /// Takes back the connections that wait at a full bridge while another one has room.
-  private void withdrawWaiting(SessionRow full, long nowMs) {
-    // With a margin, because a refused caller is reset if there is no memory for a copy of its
-    // data.
-    if (!full.notice().isFull() || nowMs >= full.mayWaitUntilMs || !budget.hasSpareMemory(true)) {
-      return;
-    }
-    List<String> services =
-        full.offer.names().stream()
-            .filter(
-                name ->
-                    sessions.stream()
-                        .anyMatch(other -> other.tag != full.tag && hasRoomFor(name, other, full)))
-            .toList();
-    if (services.isEmpty()) {
-      return;
-    }
-    if (nowMs >= full.withdrawnMs + Timeouts.WITHDRAW_MS) {
-      full.withdrawnMs = nowMs;
-      full.tunnels.all().forEach(tunnel -> tunnel.withdrawWaiting(new ServiceOffer(services)));
-    }
-    alarm.ringBy(full.withdrawnMs + Timeouts.WITHDRAW_MS);
-  }
-
-  /// Whether callers that wait for a service of a full bridge could use another bridge. Those of a
-  /// listener without a name take the only service, whatever a bridge calls it.
-  private boolean hasRoomFor(String name, SessionRow other, SessionRow full) {
-    return other.canBegin()
-        && wanted.stream()
-            .anyMatch(
-                service ->
-                    full.offer.has(service)
-                        && full.offer.resolve(service).equals(name)
-                        && drawbackOf(other, service) == Drawback.NONE);
+    withdrawals.reconcile(nowMs);
   }
 
   /// The broker has a tunnel to every bridge that it can find.

@@ -1,0 +1,27 @@
+package org.beaconrelay.endpoint.broker.plan;
+
+import org.beaconrelay.endpoint.tunnel.BridgeNotice;
+import org.beaconrelay.endpoint.tunnel.v2.SharedTunnel;
+
+/// What speaks against giving a caller to a bridge, the least serious first.
+enum Drawback {
+  NONE,
+  FULL,
+  SILENT,
+  SERVICE_UNREACHABLE,
+  SERVICE_UNKNOWN;
+
+  static Drawback of(SessionRow row, String service) {
+    if (!row.offer.has(service)) {
+      return SERVICE_UNKNOWN;
+    }
+    BridgeNotice notice = row.notice();
+    if (notice.unreachable().names().contains(row.offer.resolve(service))) {
+      return SERVICE_UNREACHABLE;
+    }
+    if (row.tunnels.all().stream().allMatch(SharedTunnel::isSilent)) {
+      return SILENT;
+    }
+    return notice.isFull() ? FULL : NONE;
+  }
+}
