@@ -42,7 +42,7 @@ public final class ChannelSocket implements Socket {
     this(channel, loop, null);
   }
 
-  /// @param buffers is told when reading begins or pauses
+  /// @param buffers is told of writes, and when reading begins or pauses
   ChannelSocket(Channel channel, EventLoop loop, @Nullable KernelBuffers buffers) {
     this.channel = channel;
     this.buffers = buffers;
@@ -130,6 +130,9 @@ public final class ChannelSocket implements Socket {
 
   @Override
   public void write(ByteBuf data) {
+    if (buffers != null) {
+      buffers.onWrite();
+    }
     channel.write(data, channel.voidPromise());
   }
 

@@ -7,13 +7,16 @@ import io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.unix.IntegerUnixChannelOption;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Keeps the kernel from holding much data for callers and services that stand still. A container
 /// is charged for that memory, and no budget of the process sees it.
 ///
 /// Each socket queues little that it cannot send yet. While many are open, a new one also keeps a
-/// small receive buffer, until it has shown that its data moves.
+/// small receive buffer, until it has shown that its data moves. A limited number need not show
+/// that: they get the usual one as soon as a transfer begins, because a small one is slow at a
+/// distance.
 ///
 /// The kernel enlarges a buffer for two reasons: because it is read fast, and because data that the
 /// window has allowed does not fit. A lock prevents both, and in the second case the kernel drops
@@ -22,7 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 ///
 /// **Thread:** the event loop of its channel.
 public final class KernelBuffers {
-  /// So many sockets have a receive buffer that the kernel lets grow.
+  /// So many sockets get the usual buffers at once, and so many more when a transfer begins.
   private static final int UNRESTRICTED_SOCKETS = 128;
 
   private static final int UNSENT_BYTES = 128 << 10;
@@ -33,6 +36,9 @@ public final class KernelBuffers {
 
   /// More than the peer and its kernel take for a reader that stands still.
   private static final int MOVING_BYTES = 1 << 20;
+
+  /// So much in a row, without an answer, is a transfer. It fits into TCP's first ten segments.
+  private static final int TRANSFER_BYTES = 12 << 10;
 
   /// SOL_SOCKET and SO_BUF_LOCK, since Linux 5.14. With 0, the kernel tunes both buffers again.
   private static final ChannelOption<Integer> SO_BUF_LOCK =
@@ -47,15 +53,25 @@ public final class KernelBuffers {
   private static final ChannelOption<Integer> TCP_MAXSEG =
       new IntegerUnixChannelOption("TCP_MAXSEG", 6, 2);
 
+  /// IPPROTO_TCP and TCP_WINDOW_CLAMP of tcp(7).
+  private static final ChannelOption<Integer> TCP_WINDOW_CLAMP =
+      new IntegerUnixChannelOption("TCP_WINDOW_CLAMP", 6, 10);
+
   /// That of jumbo frames, so that only loopback is affected.
   private static final int MAX_SEGMENT_BYTES = 9_000;
 
   private static final AtomicInteger OPEN = new AtomicInteger();
+  private static final Semaphore EARLY = new Semaphore(UNRESTRICTED_SOCKETS);
 
   private final Channel channel;
 
-  /// What has to be read until the receive buffer may grow; 0 if it already may.
-  private long bytesToGrow;
+  /// What has to be read until its data counts as moving; 0 if that does not matter any more.
+  private long bytesToMove;
+
+  private int bytesInARow;
+
+  /// Whether it has a permit of [#EARLY], and so the usual receive buffer.
+  private boolean isEarly;
 
   /// False on a kernel that cannot unlock a buffer.
   private boolean canUnlock;
@@ -88,16 +104,16 @@ public final class KernelBuffers {
   }
 
   void onConnected() {
-    channel.closeFuture().addListener(_ -> OPEN.decrementAndGet());
+    channel.closeFuture().addListener(_ -> onClosed());
     boolean isRestricted = OPEN.incrementAndGet() > UNRESTRICTED_SOCKETS;
     if (channel instanceof EpollSocketChannel tcp) {
       tcp.config().setTcpNotSentLowAt(isRestricted ? SMALL_UNSENT_BYTES : UNSENT_BYTES);
-      if (isRestricted) {
-        bytesToGrow = MOVING_BYTES;
-        canUnlock = setLocked(channel, tcp.config().isAutoRead());
-        if (!canUnlock) {
-          tcp.config().setReceiveBufferSize(USUAL_BUFFER_BYTES); // locks it at the size it has
-        }
+      canUnlock = setLocked(channel, isRestricted && tcp.config().isAutoRead());
+      bytesToMove = isRestricted ? MOVING_BYTES : 0;
+      if (isRestricted && !canUnlock) {
+        tcp.config().setReceiveBufferSize(USUAL_BUFFER_BYTES); // locks it at the size it has
+      } else if (!isRestricted && canUnlock) {
+        enlarge();
       }
     } else if (isRestricted && channel instanceof EpollDomainSocketChannel unix) {
       unix.config().setSendBufferSize(SMALL_BUFFER_BYTES); // the sender is charged for the queue
@@ -106,17 +122,54 @@ public final class KernelBuffers {
 
   /// Reading begins or pauses.
   void onReading(boolean reads) {
-    if (bytesToGrow > 0 && canUnlock && channel.isOpen()) {
+    if (bytesToMove > 0 && !isEarly && canUnlock) {
       setLocked(channel, reads);
     }
   }
 
+  void onWrite() {
+    bytesInARow = 0;
+  }
+
   void onRead(int bytes) {
-    if (bytesToGrow > 0) {
-      bytesToGrow = Math.max(0, bytesToGrow - bytes);
-      if (bytesToGrow == 0 && !setLocked(channel, false)) {
-        channel.config().setOption(ChannelOption.SO_RCVBUF, MOVING_BYTES);
+    if (bytesToMove == 0) {
+      return;
+    }
+    bytesToMove = Math.max(0, bytesToMove - bytes);
+    bytesInARow += bytes;
+    if (isEarly) {
+      if (bytesToMove == 0) {
+        endEarly();
       }
+    } else if (bytesToMove == 0) {
+      enlarge();
+    } else if (bytesInARow >= TRANSFER_BYTES && EARLY.tryAcquire()) {
+      isEarly = true;
+      enlarge();
+    }
+  }
+
+  private void enlarge() {
+    if (canUnlock) {
+      channel.config().setOption(ChannelOption.SO_RCVBUF, USUAL_BUFFER_BYTES);
+      // The kernel has derived this limit from the small buffer, and would keep it.
+      channel.config().setOption(TCP_WINDOW_CLAMP, 2 * USUAL_BUFFER_BYTES);
+      setLocked(channel, false);
+    } else {
+      channel.config().setOption(ChannelOption.SO_RCVBUF, MOVING_BYTES);
+    }
+  }
+
+  private void onClosed() {
+    OPEN.decrementAndGet();
+    bytesToMove = 0;
+    endEarly();
+  }
+
+  private void endEarly() {
+    if (isEarly) {
+      isEarly = false;
+      EARLY.release();
     }
   }
 }
