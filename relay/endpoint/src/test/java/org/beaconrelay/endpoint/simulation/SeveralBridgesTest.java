@@ -310,6 +310,20 @@ final class SeveralBridgesTest {
   }
 
   @Test
+  void aCallerThatWaitsFindsANewBridgeThoughNoFurtherOneComes() {
+    world.settings.maxConnections = 1;
+    SimBroker broker = start(2);
+    pool(broker, 2, 100_000);
+    Exchange caller = request(broker);
+    world.time.run(1_000);
+
+    world.addBridge();
+    world.time.run(Timeouts.LIST_MS);
+
+    assertThat(caller.isWhole()).isTrue();
+  }
+
+  @Test
   void aCallerDoesNotWaitAtEachFullBridgeInTurn() {
     world.excuses.allow(CallerRefusal.TOO_MANY_CONNECTIONS);
     world.settings.maxConnections = 1;

@@ -4,7 +4,7 @@ import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.Timeouts;
 
 /// Decides when a broker asks the relays which bridges wait: after a relay has chosen a bridge for
-/// it, and from then on while callers come.
+/// it, and from then on while callers come or a bridge is full.
 ///
 /// **Thread:** the loop of the plan.
 final class BridgeSearch {
@@ -30,6 +30,13 @@ final class BridgeSearch {
       dueMs = nowMs;
       alarm.ringBy(nowMs);
     }
+  }
+
+  /// Call it at each reconcile for as long as it should go on asking.
+  void askRegularly(long nowMs) {
+    askIfOlderThan(Timeouts.LIST_MS, nowMs);
+    long nextMs = askedMs + Timeouts.LIST_MS;
+    alarm.ringBy(nextMs > nowMs ? nextMs : nowMs + Timeouts.LIST_MS);
   }
 
   /// @param loop for the links

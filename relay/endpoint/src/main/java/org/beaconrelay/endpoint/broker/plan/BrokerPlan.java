@@ -369,6 +369,9 @@ public final class BrokerPlan {
         .filter(bridge -> bridge.tunnels() > 0)
         .forEach(bridge -> connected.add(bridge.tag()));
     alarm.ringBy(known.reconcile(connected, nowMs));
+    if (bridges.stream().anyMatch(bridge -> bridge.notice().isFull() && bridge.connections() > 0)) {
+      search.askRegularly(nowMs); // callers may wait there, and further ones need not come
+    }
     boolean awaitsList =
         phase == Phase.SERVING
             && !bridgeSpeaksV1
