@@ -6,12 +6,11 @@ import java.nio.ByteOrder;
 /// Tells a dead TCP peer from a slow one while data waits for it.
 ///
 /// The kernel has no option for this (tcp(7)). Keepalive sends no probe while data waits, and
-/// TCP_USER_TIMEOUT also ends the connection of a peer that answers every probe but does not read.
+/// TCP_USER_TIMEOUT also ends the connection of a peer that answers every probe but reads slowly.
 ///
-/// So the owner of a socket calls [#check] every [#intervalMs] while data waits, and sets
-/// TCP_USER_TIMEOUT to the result, which is always a little longer than the data has waited. The
-/// kernel sends its next probe before that time has passed. Without it, the pauses between the
-/// probes of a closed window grow to two minutes.
+/// So the owner of a socket calls [#update] every [#intervalMs] while data waits. Silence alone
+/// proves nothing, because the pauses between the probes of a closed window grow to two minutes. A
+/// peer is dead if it has also left two attempts of the kernel unanswered.
 ///
 /// **Thread:** confined to one at a time.
 public final class SilentPeer {
@@ -22,18 +21,27 @@ public final class SilentPeer {
   private static final long SHORTEST_MS = 3_000;
 
   private static final int CHECKS_PER_LIMIT = 12;
-  private static final int PROBES_PER_LIMIT = 3;
+
+  /// One can get lost on the way.
+  private static final int UNANSWERED_ATTEMPTS = 2;
 
   // Offsets in struct tcp_info of linux/tcp.h.
+  private static final int RETRANSMITS = 2;
+  private static final int PROBES = 3;
   private static final int UNACKED = 24;
   private static final int LAST_DATA_RECEIVED = 52;
   private static final int LAST_ACK_RECEIVED = 56;
-  private static final int BYTES_ACKED = 120;
+  private static final int SEGMENTS_OUT = 136;
+  private static final int SEGMENTS_IN = 140;
   private static final int UNSENT_BYTES = 144;
 
   private final long limitMs;
-  private long ackedBytes = -1;
-  private long waitingSinceMs;
+  private long segmentsIn = -1;
+  private long attempts;
+
+  /// In how many intervals the kernel has sent something since the peer was last heard.
+  private int unanswered;
+
   private boolean dead;
 
   /// @param limitMs how long a peer may be silent while data waits for it, at least 3 s
@@ -60,17 +68,29 @@ public final class SilentPeer {
   /// Checks a connection on which data waits.
   ///
   /// @param info what TCP_INFO returns
-  /// @param nowMs by any clock that never goes back
-  /// @return the TCP_USER_TIMEOUT to set, in ms
-  public int check(ByteBuffer info, long nowMs) {
-    dead = Math.min(number(info, LAST_DATA_RECEIVED), number(info, LAST_ACK_RECEIVED)) >= limitMs;
-    long acked = info.duplicate().order(ByteOrder.nativeOrder()).getLong(BYTES_ACKED);
-    if (acked != ackedBytes) {
-      ackedBytes = acked;
-      waitingSinceMs = nowMs;
+  public void update(ByteBuffer info) {
+    // Without a route, an attempt sends no segment.
+    long attemptsNow = number(info, SEGMENTS_OUT) + info.get(RETRANSMITS) + info.get(PROBES);
+    long segmentsInNow = number(info, SEGMENTS_IN);
+    long silentMs = Math.min(number(info, LAST_DATA_RECEIVED), number(info, LAST_ACK_RECEIVED));
+    // An attempt counts from the next check on, so that the peer has time to answer it.
+    dead = silentMs >= limitMs && unanswered >= UNANSWERED_ATTEMPTS;
+    if (segmentsInNow != segmentsIn) {
+      unanswered = 0;
+    } else if (attemptsNow != attempts) {
+      unanswered++;
     }
-    long timeoutMs = nowMs - waitingSinceMs + limitMs / PROBES_PER_LIMIT;
-    return (int) Math.min(timeoutMs, Integer.MAX_VALUE);
+    segmentsIn = segmentsInNow;
+    attempts = attemptsNow;
+  }
+
+  /// The same as [#update], for programs that were written for an earlier version.
+  ///
+  /// @param nowMs is not used
+  /// @return the TCP_USER_TIMEOUT to set: always 0, which is none
+  public int check(ByteBuffer info, long nowMs) {
+    update(info);
+    return 0;
   }
 
   /// Whether the peer had been silent for too long at the last check.

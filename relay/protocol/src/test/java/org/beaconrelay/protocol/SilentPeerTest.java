@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class SilentPeerTest {
   private static final long LIMIT_MS = 60_000;
@@ -12,12 +14,12 @@ final class SilentPeerTest {
   private final SilentPeer peer = new SilentPeer(LIMIT_MS);
 
   /// What the kernel tells: `struct tcp_info` of linux/tcp.h.
-  private static ByteBuffer info(int unsentBytes, int silentMs, long ackedBytes) {
+  private static ByteBuffer info(int unsentBytes, int silentMs, int segmentsOut) {
     return ByteBuffer.allocate(SilentPeer.INFO_BYTES)
         .order(ByteOrder.nativeOrder())
         .putInt(52, Integer.MAX_VALUE)
         .putInt(56, silentMs)
-        .putLong(120, ackedBytes)
+        .putInt(136, segmentsOut)
         .putInt(144, unsentBytes);
   }
 
@@ -28,33 +30,43 @@ final class SilentPeerTest {
     assertThat(SilentPeer.hasUnanswered(info(0, 0, 0).putInt(24, 1))).isTrue();
   }
 
-  /// The kernel ends the connection when the timeout has passed, so it always has to be longer than
-  /// the time until the next check.
   @Test
-  void prolongsTheTimeoutOfAPeerThatAnswers() {
-    long intervalMs = SilentPeer.intervalMs(LIMIT_MS);
-    for (long nowMs = 0; nowMs < 3_600_000; nowMs += intervalMs) {
-      int timeoutMs = peer.check(info(1, 15_000, 1_000), nowMs);
-      assertThat(timeoutMs - nowMs).isBetween(3 * intervalMs, LIMIT_MS / 3);
+  void leavesAPeerAloneThatAnswersRareProbes() {
+    for (int nowMs = 0; nowMs < 3_600_000; nowMs += 5_000) {
+      int probes = nowMs / 120_000;
+      peer.update(info(1, nowMs % 120_000, probes).putInt(140, probes));
       assertThat(peer.isDead()).isFalse();
     }
   }
 
-  /// For the kernel, the time begins anew with each byte that the peer takes.
   @Test
-  void beginsAnewWhenThePeerHasReadSomething() {
-    peer.check(info(1, 0, 1_000), 0);
-    int late = peer.check(info(1, 0, 1_000), 3_600_000);
-    int again = peer.check(info(1, 0, 1_001), 3_605_000);
-    assertThat(late).isGreaterThan(3_600_000);
-    assertThat(again).isEqualTo(LIMIT_MS / 3);
+  void forgivesOneLostProbeAndWaitsForTheAnswerToTheNext() {
+    for (int round = 0; round < 3; round++) {
+      for (int silentMs = 0; silentMs <= 240_000; silentMs += 5_000) {
+        peer.update(info(1, silentMs, 3 * round + silentMs / 120_000).putInt(140, round));
+        assertThat(peer.isDead()).isFalse();
+      }
+    }
+    peer.update(info(1, 245_000, 8).putInt(140, 2));
+    assertThat(peer.isDead()).isTrue();
   }
 
   @Test
-  void findsADeadPeer() {
-    peer.check(info(1, 59_999, 0), 0);
-    assertThat(peer.isDead()).isFalse();
-    peer.check(info(1, 60_000, 0), 5_000);
+  void findsADeadPeerAtTheLimit() {
+    for (int sent = 0; sent < 5; sent++) {
+      peer.update(info(1, 59_999, sent));
+      assertThat(peer.isDead()).isFalse();
+    }
+    assertThat(peer.check(info(1, 60_000, 4), 0)).isZero();
+    assertThat(peer.isDead()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3}) // tcpi_retransmits and tcpi_probes
+  void countsAttemptsThatFoundNoRoute(int offset) {
+    for (byte attempts = 0; attempts < 4; attempts++) {
+      peer.update(info(1, 60_000, 0).put(offset, attempts));
+    }
     assertThat(peer.isDead()).isTrue();
   }
 }

@@ -2,8 +2,6 @@ package org.beaconrelay.endpoint.net;
 
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
-import io.netty.channel.ChannelPromise;
-import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.unix.RawUnixChannelOption;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
@@ -52,13 +50,13 @@ final class SilenceHandler extends ChannelOutboundHandlerAdapter {
     ByteBuffer info = context.channel().config().getOption(TCP_INFO);
     if (!SilentPeer.hasUnanswered(info)) {
       checking = false;
-      removeTimeout(context);
+      peer = null;
       return;
     }
     if (peer == null) {
       peer = new SilentPeer(LIMIT_MS);
     }
-    setTimeout(context, peer.check(info, TimeUnit.NANOSECONDS.toMillis(System.nanoTime())));
+    peer.update(info);
     if (peer.isDead()) {
       context.fireExceptionCaught(
           new SocketTimeoutException("no answer for %d s".formatted(LIMIT_MS / 1_000)));
@@ -66,23 +64,5 @@ final class SilenceHandler extends ChannelOutboundHandlerAdapter {
     } else {
       schedule(context);
     }
-  }
-
-  /// The kernel still delivers what waits for a slow peer.
-  @Override
-  public void close(ChannelHandlerContext context, ChannelPromise promise) {
-    removeTimeout(context);
-    context.close(promise);
-  }
-
-  private void removeTimeout(ChannelHandlerContext context) {
-    if (peer != null) {
-      peer = null;
-      setTimeout(context, 0);
-    }
-  }
-
-  private static void setTimeout(ChannelHandlerContext context, int timeoutMs) {
-    context.channel().config().setOption(EpollChannelOption.TCP_USER_TIMEOUT, timeoutMs);
   }
 }

@@ -142,7 +142,6 @@ public final class Pair implements Splice.Listener {
 
   private void finish() {
     deadlines.cancel(deadline);
-    silence.end();
     splices.onPairEnded(splice.toBroker().deliveredBytes() + splice.toBridge().deliveredBytes());
   }
 

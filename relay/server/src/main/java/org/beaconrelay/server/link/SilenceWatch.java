@@ -32,7 +32,8 @@ final class SilenceWatch {
     this.broker = broker;
     if (!limit.isZero()) {
       // Until now, the sockets had the timeout of links that only wait.
-      setTimeouts(0);
+      syscalls.setUserTimeout(bridge.fd(), 0);
+      syscalls.setUserTimeout(broker.fd(), 0);
     }
   }
 
@@ -62,8 +63,8 @@ final class SilenceWatch {
   /// @param lastMovedNs when the pair last moved a byte
   /// @return the dead end, or null
   @Nullable Role check(long nowNs, long lastMovedNs) {
-    bridgePeer = check(bridge, bridgePeer, nowNs);
-    brokerPeer = check(broker, brokerPeer, nowNs);
+    bridgePeer = check(bridge, bridgePeer);
+    brokerPeer = check(broker, brokerPeer);
     if (bridgePeer != null || brokerPeer != null || lastMovedNs > lastCheckNs) {
       schedule(nowNs);
     } else {
@@ -77,28 +78,13 @@ final class SilenceWatch {
   }
 
   /// @return what to keep of the end, or null if no bytes wait for it
-  private @Nullable SilentPeer check(PairEnd end, @Nullable SilentPeer known, long nowNs) {
+  private @Nullable SilentPeer check(PairEnd end, @Nullable SilentPeer known) {
     ByteBuffer info = syscalls.rawTcpInfo(end.fd(), SilentPeer.INFO_BYTES);
     if (info == null || !SilentPeer.hasUnanswered(info)) {
-      if (known != null) {
-        syscalls.setUserTimeout(end.fd(), 0);
-      }
       return null;
     }
     SilentPeer peer = known == null ? new SilentPeer(limit.toMillis()) : known;
-    syscalls.setUserTimeout(end.fd(), peer.check(info, nowNs / NS_PER_MS));
+    peer.update(info);
     return peer;
-  }
-
-  /// The pair ends. The kernel still delivers what waits for a slow end.
-  void end() {
-    if (bridgePeer != null || brokerPeer != null) {
-      setTimeouts(0);
-    }
-  }
-
-  private void setTimeouts(int timeoutMs) {
-    syscalls.setUserTimeout(bridge.fd(), timeoutMs);
-    syscalls.setUserTimeout(broker.fd(), timeoutMs);
   }
 }
