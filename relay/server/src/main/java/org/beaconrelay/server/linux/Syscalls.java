@@ -39,6 +39,10 @@ public final class Syscalls {
   private static final int IPPROTO_TCP = 6;
   private static final int TCP_INFO = 11;
   private static final int TCP_USER_TIMEOUT = 18;
+
+  /// The default of `net.ipv4.tcp_rmem`.
+  private static final int USUAL_RECEIVE_BYTES = 128 << 10;
+
   private static final int TCP_NOTSENT_LOWAT = 25;
 
   /// SO_MEMINFO returns an array of 32-bit numbers. These are its length and the index of the send
@@ -172,13 +176,19 @@ public final class Syscalls {
   /// @return 0, or `-errno`: ENOPROTOOPT before Linux 5.14, where the limit could not be lifted
   ///   again; then nothing has changed
   public int fixReceiveBuffer(int socketFd, int memoryBytes) {
-    int result = freeReceiveBuffer(socketFd);
+    int result = unlockBuffers(socketFd);
     // The kernel doubles the option's value, to leave room for its overhead.
     return result < 0 ? result : setOption(socketFd, SOL_SOCKET, SO_RCVBUF, memoryBytes / 2);
   }
 
-  /// Lets the kernel size the receive buffer of a socket again: SO_BUF_LOCK.
+  /// Gives a socket the usual receive buffer, and lets the kernel size it again. Linux 6.1 never
+  /// enlarges a buffer that is smaller than one segment, as those of loopback are.
   public int freeReceiveBuffer(int socketFd) {
+    int result = fixReceiveBuffer(socketFd, USUAL_RECEIVE_BYTES);
+    return result < 0 ? result : unlockBuffers(socketFd);
+  }
+
+  private int unlockBuffers(int socketFd) {
     return setOption(socketFd, SOL_SOCKET, SO_BUF_LOCK, 0);
   }
 
