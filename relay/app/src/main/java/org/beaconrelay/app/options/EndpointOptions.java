@@ -37,7 +37,7 @@ public final class EndpointOptions {
                   + " it.");
 
   public static final Option<Path> RELAY_CA =
-      ALL.addDerived(RELAY, "relay-ca", ValueType.FILE, "CA certificates of the JDK")
+      ALL.addDerived(RELAY, "relay-ca", ValueType.FILE, "CA certificates of the host")
           .help(
               "CA certificates (PEM) for the relay's certificate, which must be valid for the host"
                   + " in `--relay`. Reloaded when the file changes.");

@@ -1,15 +1,16 @@
 package org.beaconrelay.endpoint.tls;
 
+import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
-import org.jspecify.annotations.Nullable;
 
 /// Trusts relays whose certificate comes from known authorities. For other relays, the error
 /// message says what to do.
@@ -18,10 +19,14 @@ import org.jspecify.annotations.Nullable;
 final class RelayAuthorities extends X509ExtendedTrustManager {
   private final X509ExtendedTrustManager java;
 
-  /// @param authorities null for those that this Java trusts
-  RelayAuthorities(@Nullable KeyStore authorities) throws GeneralSecurityException {
+  RelayAuthorities(List<X509Certificate> authorities) throws GeneralSecurityException, IOException {
+    KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+    store.load(null, null);
+    for (int i = 0; i < authorities.size(); i++) {
+      store.setCertificateEntry("authority " + i, authorities.get(i));
+    }
     TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-    factory.init(authorities);
+    factory.init(store);
     this.java = (X509ExtendedTrustManager) factory.getTrustManagers()[0];
   }
 

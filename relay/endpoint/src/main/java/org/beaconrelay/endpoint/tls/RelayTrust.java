@@ -2,7 +2,6 @@ package org.beaconrelay.endpoint.tls;
 
 import java.io.IOException;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -25,7 +24,7 @@ public sealed interface RelayTrust {
   /// The relay's certificate must be for the dialled host and issued by one of these authorities.
   record Authorities(List<X509Certificate> certificates) implements RelayTrust {}
 
-  /// The relay's certificate must be for the dialled host and issued by an authority that this Java
+  /// The relay's certificate must be for the dialled host and issued by an authority that this host
   /// trusts.
   record SystemAuthorities() implements RelayTrust {}
 
@@ -37,15 +36,8 @@ public sealed interface RelayTrust {
       return switch (this) {
         case Plain() -> throw new IllegalStateException("a plain link has no TLS");
         case Pins(Set<String> sha256) -> new RelayPins(sha256);
-        case SystemAuthorities() -> new RelayAuthorities(null);
-        case Authorities(List<X509Certificate> certificates) -> {
-          KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-          store.load(null, null);
-          for (int i = 0; i < certificates.size(); i++) {
-            store.setCertificateEntry("authority " + i, certificates.get(i));
-          }
-          yield new RelayAuthorities(store);
-        }
+        case SystemAuthorities() -> new RelayAuthorities(HostAuthorities.load());
+        case Authorities(List<X509Certificate> certificates) -> new RelayAuthorities(certificates);
       };
     } catch (GeneralSecurityException e) {
       throw new IOException(
