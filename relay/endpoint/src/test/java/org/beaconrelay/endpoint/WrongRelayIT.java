@@ -208,6 +208,7 @@ final class WrongRelayIT {
         rig.bridgeSaid.awaitProblem("no answer in time");
         rig.brokerSaid.awaitProblem("no answer in time");
       }
+      tls.bridgeSaid.awaitProblem("check its MTU");
       assertIsReset(plainCaller);
       assertIsReset(tlsCaller);
       assertIsReset(drippedCaller);

@@ -13,6 +13,7 @@ import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -141,6 +142,11 @@ public final class DialledLink implements AutoCloseable {
   public void awaitReady() throws IOException {
     try {
       Waits.await(handshake.ready(), ANSWER_TIMEOUT);
+    } catch (SocketTimeoutException e) {
+      throw new IOException(
+          "TCP has connected, but the handshake got no answer in time. If the relay runs, the path"
+              + " may drop large packets: check its MTU",
+          e);
     } catch (NotSslRecordException e) {
       throw new IOException(
           "the relay does not speak TLS. Check its port, or use --relay-tls off if it runs with"
