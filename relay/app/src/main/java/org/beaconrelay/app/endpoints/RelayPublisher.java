@@ -1,6 +1,7 @@
 package org.beaconrelay.app.endpoints;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,7 @@ import java.util.stream.Collectors;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.enrol.BridgeFolder;
+import org.beaconrelay.endpoint.enrol.InvitedBroker;
 import org.beaconrelay.endpoint.net.HostPort;
 import org.beaconrelay.endpoint.status.EndpointObserver;
 import org.beaconrelay.endpoint.status.PeerStatus;
@@ -107,7 +109,11 @@ final class RelayPublisher {
       boolean isComplete = working.equals(config.relays());
       Map<String, String> saved =
           isComplete ? options : RelayDefaults.merge(options, folder.relay());
+      Map<String, String> before = folder.relay();
       folder.setRelay(saved);
+      if (!before.isEmpty() && !before.equals(saved)) {
+        warnOfInvitations();
+      }
       if (!pins(options).containsAll(pins(saved))) {
         onWarning.accept(
             "brokers keep trusting an earlier --relay-pin until this bridge has connected to "
@@ -118,6 +124,16 @@ final class RelayPublisher {
       }
     } catch (IOException e) {
       onFailure.accept(e);
+    }
+  }
+
+  private void warnOfInvitations() throws IOException {
+    for (InvitedBroker broker : folder.all()) {
+      if (broker.reusable() && broker.isActive(Instant.now())) {
+        onWarning.accept(
+            "the relay options have changed, but the invitation %s has the earlier ones, and its brokers start with those. Replace it: beacon invite %1$s --again"
+                .formatted(broker.name()));
+      }
     }
   }
 

@@ -15,7 +15,9 @@ import org.beaconrelay.endpoint.pki.PkiException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
 
 /// `beacon invite NAME`: prints an invitation for a broker.
 @Command(
@@ -59,11 +61,30 @@ public final class InviteCommand extends IdentityCommand {
       description = "Names of the services that the broker may use. Without it: all.")
   private List<String> services = List.of();
 
+  @Option(
+      names = "--again",
+      description =
+          "Print a reusable invitation again, with the present address and pin of the relay. The"
+              + " earlier one stays valid.")
+  private boolean again;
+
   static final class Lifetime implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) throws BadValueException {
       return Durations.parse(text, Duration.ofSeconds(1), Duration.ofDays(3650));
     }
+  }
+
+  @Override
+  public int run(ParseResult arguments, Terminal terminal) {
+    if (again
+        && (arguments.hasMatchedOption("--services") || arguments.hasMatchedOption("--valid"))) {
+      throw new ParameterException(
+          arguments.commandSpec().commandLine(),
+          "--again keeps the services and the end of the invitation: leave out --services and"
+              + " --valid");
+    }
+    return super.run(arguments, terminal);
   }
 
   @Override
@@ -74,7 +95,10 @@ public final class InviteCommand extends IdentityCommand {
             "--services takes names of services of the bridge, such as --services vault,db");
       }
     }
-    Invitation invitation = folder.invite(name, new TreeSet<>(services), reusable, valid);
+    Invitation invitation =
+        again
+            ? folder.inviteAgain(name)
+            : folder.invite(name, new TreeSet<>(services), reusable, valid);
     terminal.out().println(invitation.toText());
     terminal.inform(
         "broker %s can enrol until %s"

@@ -1,16 +1,20 @@
 package org.beaconrelay.app.endpoints;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeSet;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.Flags;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.endpoint.enrol.BridgeFolder;
+import org.beaconrelay.endpoint.enrol.Invitation;
 import org.beaconrelay.protocol.Role;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
@@ -51,6 +55,27 @@ final class RelayPublisherTest {
     corrected.publish(List.of("a:1"));
     start("wrong:1").publish(List.of());
     assertPublished("a:1");
+  }
+
+  @Test
+  void anInvitationIsIssuedAgainWithTheNewPin() throws Exception {
+    start("a:1", "a".repeat(64)).publish(List.of("a:1"));
+    Invitation first = folder().invite("pods", new TreeSet<>(), true, Duration.ofDays(1));
+    folder().invite("host", new TreeSet<>(), false, Duration.ofDays(1));
+    start("a:1", "a".repeat(64)).publish(List.of("a:1"));
+    assertThat(warnings).isEmpty();
+
+    start("a:1", "b".repeat(64)).publish(List.of("a:1"));
+    Invitation again = folder().inviteAgain("pods");
+
+    assertThat(warnings).singleElement().asString().endsWith("beacon invite pods --again");
+    assertThat(again.relay()).containsEntry("relay-pin", "b".repeat(64));
+    assertThat(again.certificate().getSubjectX500Principal())
+        .isEqualTo(first.certificate().getSubjectX500Principal());
+    assertThat(again.certificate().getNotAfter())
+        .isCloseTo(first.certificate().getNotAfter(), 2_000);
+    assertThatThrownBy(() -> folder().inviteAgain("host"))
+        .hasMessageContaining("no valid reusable");
   }
 
   @Test

@@ -237,6 +237,24 @@ public final class BridgeFolder {
         relay, authority.own().certificate(), certificate, keys.getPrivate(), reusable);
   }
 
+  /// Issues a reusable invitation again, with the present relay options. The earlier one stays
+  /// valid, and both end together.
+  public Invitation inviteAgain(String name) throws IOException, PkiException {
+    Instant now = clock.instant();
+    for (InvitedBroker broker : all()) {
+      if (broker.name().equals(name) && broker.reusable() && broker.isActive(now)) {
+        KeyPair keys = CertificateAuthority.newKeys();
+        X509Certificate certificate =
+            authority.issueEnrolment(
+                broker.id(), keys.getPublic(), Duration.between(now, broker.invitedUntil()));
+        return new Invitation(
+            relay(), authority.own().certificate(), certificate, keys.getPrivate(), true);
+      }
+    }
+    throw new PkiException(
+        "there is no valid reusable invitation of this name: see beacon brokers");
+  }
+
   private static String newId() {
     return UUID.randomUUID().toString().replace("-", "");
   }
