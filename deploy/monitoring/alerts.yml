@@ -5,7 +5,8 @@ groups:
   - name: beacon-relay
     rules:
       - alert: BeaconRelayDown
-        expr: absent(beacon_build_info) or up{job="beacon-relay"} == 0
+        # Bridges and brokers do not have this metric.
+        expr: absent(beacon_links_limit) or up{job="beacon-relay"} == 0
         for: 1m
         labels:
           severity: critical
@@ -14,7 +15,7 @@ groups:
           description: It pairs no links. Check its standard error, and whether Prometheus can reach the admin port.
 
       - alert: BeaconRelayNotReady
-        expr: beacon_ready == 0
+        expr: beacon_ready == 0 and on (job, instance) beacon_links_limit
         for: 5m
         labels:
           severity: critical
@@ -40,7 +41,7 @@ groups:
           description: Standard error has a stack trace. Report it.
 
       - alert: BeaconRelayReplicasApart
-        expr: min by (job) (beacon_replicas) < max by (job) (beacon_replicas)
+        expr: min by (job) (beacon_replicas) < max by (job) (beacon_replicas) or min by (job) (beacon_replicas and beacon_replicas_enabled == 1) < sum by (job) (beacon_replicas_enabled)
         for: 5m
         labels:
           severity: critical
@@ -121,7 +122,7 @@ groups:
           description: The relay has too little CPU, or is flooded with links.
 
       - alert: BeaconRelayNobodyWaits
-        expr: sum by (job) (beacon_links{state="waiting"}) == 0 and sum by (job) (increase(beacon_refusals_total{reason="wait_timeout"}[10m])) > 0
+        expr: sum by (job) (beacon_links{state="waiting"}) <= sum by (job) (beacon_waiting_brokers) and sum by (job) (increase(beacon_refusals_total{reason="wait_timeout"}[10m])) > 0
         for: 10m
         labels:
           severity: warning

@@ -13,4 +13,13 @@ spec:
   podMetricsEndpoints:
     - port: admin
       path: /metrics
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: {{ include "endpoint.name" . }}
+  labels:
+    {{- merge (dict) .Values.monitoring.labels (include "endpoint.labels" . | fromYaml) | toYaml | nindent 4 }}
+spec:
+  {{- .Files.Get "files/alerts.yml" | nindent 2 }}
 {{- end }}

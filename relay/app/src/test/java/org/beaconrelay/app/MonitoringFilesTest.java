@@ -15,6 +15,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.beaconrelay.app.admin.EndpointMetrics;
 import org.beaconrelay.app.admin.Metric;
 import org.beaconrelay.app.admin.ProcessMetrics;
 import org.beaconrelay.app.admin.RelayMetrics;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 /// Dashboard and alert rules use only existing metrics.
 final class MonitoringFilesTest {
   private static final String ALERTS = "deploy/monitoring/alerts.yml";
+  private static final String ENDPOINT_ALERTS = "deploy/monitoring/endpoint-alerts.yml";
   private static final String DASHBOARD = "deploy/monitoring/dashboard.json";
   private static final Pattern METRIC = Pattern.compile("\\b(?:beacon|process)_[a-z_]+");
   private static final Pattern REASON = Pattern.compile("reason=\"([a-z_]+)\"");
@@ -31,7 +33,8 @@ final class MonitoringFilesTest {
 
   /// The names that queries can use.
   private static Set<String> names() {
-    return Stream.<Metric<?>>concat(ProcessMetrics.ALL.stream(), RelayMetrics.ALL.stream())
+    return Stream.of(ProcessMetrics.ALL, RelayMetrics.ALL, EndpointMetrics.ALL)
+        .<Metric<?>>flatMap(List::stream)
         .flatMap(
             metric ->
                 metric.type() == Metric.Type.HISTOGRAM
@@ -48,7 +51,8 @@ final class MonitoringFilesTest {
   }
 
   private static List<String> rules() throws IOException {
-    return ProjectFiles.lines(ALERTS).stream()
+    return Stream.concat(
+            ProjectFiles.lines(ALERTS).stream(), ProjectFiles.lines(ENDPOINT_ALERTS).stream())
         .map(EXPRESSION::matcher)
         .filter(matcher -> matcher.matches())
         .map(matcher -> matcher.group(1))
@@ -75,7 +79,8 @@ final class MonitoringFilesTest {
   void rulesUseExistingMetrics() throws IOException {
     assertThat(rules()).hasSizeGreaterThan(10).allSatisfy(rule -> assertThat(rule).isNotBlank());
     assertThat(names()).containsAll(metrics(rules()));
-    assertThat(rules()).allSatisfy(rule -> assertThat(metrics(List.of(rule))).isNotEmpty());
+    assertThat(rules())
+        .allMatch(rule -> rule.startsWith("up{") || !metrics(List.of(rule)).isEmpty());
   }
 
   @Test
@@ -99,12 +104,13 @@ final class MonitoringFilesTest {
     assertThat(names()).containsAll(metrics(panels()));
   }
 
-  /// Add a new metric to the dashboard, or to this list.
+  /// Add a new metric of the relay to the dashboard, or to this list.
   @Test
   void dashboardShowsMostMetrics() throws IOException {
     Set<String> missing = names();
     missing.removeAll(metrics(panels()));
     missing.removeIf(name -> name.endsWith("_sum") || name.endsWith("_count"));
+    missing.removeIf(name -> name.startsWith("beacon_endpoint_"));
     assertThat(missing)
         .containsExactlyInAnyOrder(
             "beacon_accept_pauses_total",
@@ -113,6 +119,7 @@ final class MonitoringFilesTest {
             "beacon_event_loops",
             "beacon_heap_limit_bytes",
             "beacon_pipes_limit",
+            "beacon_replicas_enabled",
             "beacon_self_audit_failures_total",
             "beacon_self_audits_total",
             "beacon_spliced_bytes_total",

@@ -138,6 +138,10 @@ public record RelayMetrics(Relay relay, Census census, RelayFacts facts, SelfAud
               "Replicas that act as one relay and are connected, this one included. 1 without"
                   + " --cluster-listen.",
               now -> 1 + now.facts.members().size()),
+          gauge(
+              "beacon_replicas_enabled",
+              "1 with --cluster-listen, else 0.",
+              now -> now.facts.cluster() == null ? 0 : 1),
           counter(
               "beacon_replica_changes_total",
               "How often another replica has joined or left.",

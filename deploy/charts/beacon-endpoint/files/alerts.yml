@@ -1,0 +1,1 @@
+../../../monitoring/endpoint-alerts.yml

@@ -1,0 +1,57 @@
+# Alert rules for bridges and brokers: add this file to rule_files in prometheus.yml. See docs/metrics.md for the metrics.
+groups:
+  - name: beacon-endpoint
+    rules:
+      - alert: BeaconEndpointDown
+        expr: up{job="beacon-endpoint"} == 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: The bridge or broker {{ $labels.instance }} does not answer
+          description: Check its standard error, and whether Prometheus can reach the admin port.
+
+      - alert: BeaconEndpointNotReady
+        expr: beacon_ready == 0 and on (job, instance) beacon_endpoint_connections_limit
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: Callers cannot reach a service through {{ $labels.instance }}
+          description: It has lost its relays, its bridges or a service. beacon status shows the reason.
+
+      - alert: BeaconEndpointRefusesCallers
+        expr: rate(beacon_endpoint_connections_refused_total[5m]) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} refuses callers: {{ $labels.reason }}"
+          description: beacon status shows the last problem.
+
+      - alert: BeaconEndpointResetsConnections
+        expr: rate(beacon_endpoint_connections_reset_total[5m]) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} keeps resetting open connections: {{ $labels.reason }}"
+          description: beacon status shows the last problem.
+
+      - alert: BeaconEndpointNearlyFull
+        expr: beacon_endpoint_connections / beacon_endpoint_connections_limit > 0.9
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has 90 % of its maximum number of connections"
+          description: Further callers have to wait. Raise --max-connections, or add a bridge or broker.
+
+      - alert: BeaconEndpointCertificateExpires
+        # Less than 7 days are left, and less than a fifth of its life, which is the most that was left lately.
+        expr: beacon_endpoint_certificate_expiry_timestamp_seconds - time() < clamp_max(0.2 * max_over_time((beacon_endpoint_certificate_expiry_timestamp_seconds - time())[30d:1h]), 7 * 86400)
+        labels:
+          severity: warning
+        annotations:
+          summary: The certificate of {{ $labels.instance }} expires soon, and was not renewed in time
+          description: It cannot open connections then. Its log says what to do.

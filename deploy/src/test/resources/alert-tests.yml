@@ -1,0 +1,107 @@
+# For `promtool test rules`. Each case lists all alerts that fire, so that it also shows which ones stay silent.
+rule_files:
+  - ../../../monitoring/alerts.yml
+  - ../../../monitoring/endpoint-alerts.yml
+tests:
+  - name: all relays have vanished, and a broker is still scraped
+    interval: 1m
+    input_series:
+      - { series: 'beacon_build_info{job="beacon-endpoint",instance="broker"}', values: 1x30 }
+    promql_expr_test:
+      - &firing
+        expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples: [{ labels: '{alertname="BeaconRelayDown"}', value: 1 }]
+
+  - name: a bridge is not ready
+    interval: 1m
+    input_series:
+      - &relay { series: 'beacon_links_limit{job="beacon-relay",instance="a"}', values: 100x30 }
+      - { series: 'beacon_ready{job="beacon-endpoint",instance="bridge"}', values: 0x30 }
+      - &limit { series: 'beacon_endpoint_connections_limit{job="beacon-endpoint",instance="bridge"}', values: 100x30 }
+    promql_expr_test:
+      - <<: *firing
+        exp_samples: [{ labels: '{alertname="BeaconEndpointNotReady"}', value: 1 }]
+
+  - name: a relay is not ready
+    interval: 1m
+    input_series:
+      - *relay
+      - { series: 'beacon_ready{job="beacon-relay",instance="a"}', values: 0x30 }
+    promql_expr_test:
+      - <<: *firing
+        exp_samples: [{ labels: '{alertname="BeaconRelayNotReady"}', value: 1 }]
+
+  - name: every replica is alone
+    interval: 1m
+    input_series:
+      - *relay
+      - &a-alone { series: 'beacon_replicas{job="beacon-relay",instance="a"}', values: 1x30 }
+      - &b-alone { series: 'beacon_replicas{job="beacon-relay",instance="b"}', values: 1x30 }
+      - &a-replica { series: 'beacon_replicas_enabled{job="beacon-relay",instance="a"}', values: 1x30 }
+      - &b-replica { series: 'beacon_replicas_enabled{job="beacon-relay",instance="b"}', values: 1x30 }
+    promql_expr_test:
+      - <<: *firing
+        exp_samples: [{ labels: '{alertname="BeaconRelayReplicasApart"}', value: 1 }]
+
+  - name: the replicas are connected
+    interval: 1m
+    input_series:
+      - *relay
+      - *a-replica
+      - *b-replica
+      - { series: 'beacon_replicas{job="beacon-relay",instance="a"}', values: 2x30 }
+      - { series: 'beacon_replicas{job="beacon-relay",instance="b"}', values: 2x30 }
+    promql_expr_test:
+      - &silent
+        <<: *firing
+        exp_samples: []
+
+  - name: two relays are no replicas
+    interval: 1m
+    input_series:
+      - *relay
+      - *a-alone
+      - *b-alone
+      - { series: 'beacon_replicas_enabled{job="beacon-relay",instance="a"}', values: 0x30 }
+      - { series: 'beacon_replicas_enabled{job="beacon-relay",instance="b"}', values: 0x30 }
+    promql_expr_test: [*silent]
+
+  - name: only brokers wait
+    interval: 1m
+    input_series:
+      - *relay
+      - &three-wait { series: 'beacon_links{job="beacon-relay",instance="a",state="waiting"}', values: 3x30 }
+      - &time-out { series: 'beacon_refusals_total{job="beacon-relay",instance="a",reason="wait_timeout"}', values: 0+2x30 }
+      - { series: 'beacon_waiting_brokers{job="beacon-relay",instance="a"}', values: 3x30 }
+    promql_expr_test:
+      - <<: *firing
+        exp_samples: [{ labels: '{alertname="BeaconRelayNobodyWaits"}', value: 1 }]
+
+  - name: a bridge waits too
+    interval: 1m
+    input_series:
+      - *relay
+      - *three-wait
+      - *time-out
+      - { series: 'beacon_waiting_brokers{job="beacon-relay",instance="a"}', values: 2x30 }
+    promql_expr_test: [*silent]
+
+  - name: a broker is gone, and a bridge has every other problem
+    interval: 1m
+    input_series:
+      - *relay
+      - *limit
+      - { series: 'up{job="beacon-endpoint",instance="broker"}', values: 0x30 }
+      - { series: 'beacon_endpoint_connections{job="beacon-endpoint",instance="bridge"}', values: 95x30 }
+      - { series: 'beacon_endpoint_connections_refused_total{instance="bridge",reason="no_bridge"}', values: 0+1x30 }
+      - { series: 'beacon_endpoint_connections_reset_total{instance="bridge",reason="no_tunnel"}', values: 0+1x30 }
+      - { series: 'beacon_endpoint_certificate_expiry_timestamp_seconds{instance="bridge"}', values: 1600x30 }
+    promql_expr_test:
+      - <<: *firing
+        exp_samples:
+          - { labels: '{alertname="BeaconEndpointDown"}', value: 1 }
+          - { labels: '{alertname="BeaconEndpointNearlyFull"}', value: 1 }
+          - { labels: '{alertname="BeaconEndpointRefusesCallers"}', value: 1 }
+          - { labels: '{alertname="BeaconEndpointResetsConnections"}', value: 1 }
+          - { labels: '{alertname="BeaconEndpointCertificateExpires"}', value: 1 }
