@@ -17,6 +17,8 @@ bridge:
   identity:
     # With ReadWriteMany, several replicas can use it.
     accessMode: ReadWriteOnce
+    # Some providers have a minimum, such as 1Gi.
+    size: 10Mi
     # Default: that of the cluster.
     storageClass: ""
     # Name of an existing PersistentVolumeClaim to use instead of a new one.
@@ -76,9 +78,9 @@ options: {}
 monitoring:
   # Only pods of this namespace can reach the admin port.
   namespace: monitoring
-  # Create a PodMonitor. Needs the Prometheus operator.
+  # Create a PodMonitor and alert rules. Needs the Prometheus operator.
   enabled: false
-  # Labels for it, if your Prometheus selects by label, such as `release: prometheus`.
+  # Labels for these, if your Prometheus selects by label, such as `release: prometheus`.
   labels: {}
 
 image:

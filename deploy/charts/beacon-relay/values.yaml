@@ -19,7 +19,8 @@ beacon:
     # and keeps it during upgrades. Endpoints pin its SHA-256. Tools that render charts without a
     # cluster, such as Argo CD, would replace it each time: set issuer or secret there.
     tls:
-      # Name of a cert-manager issuer. Needs ingress.host.
+      # Name of a cert-manager issuer. Needs ingress.host. With Let's Encrypt, it must use DNS-01: the
+      # relay answers no HTTP.
       issuer: ""
       # ClusterIssuer or Issuer.
       issuerKind: ClusterIssuer
@@ -45,6 +46,10 @@ service:
   port: 443
   # Port of the nodes if the type is NodePort. 0 lets Kubernetes choose.
   nodePort: 0
+  # Only for the type LoadBalancer: which implementation provides it, and the networks that it admits,
+  # such as 192.0.2.0/24. Default: that of the cluster, and all.
+  loadBalancerClass: ""
+  loadBalancerSourceRanges: []
   # SingleStack, PreferDualStack or RequireDualStack. Default: that of the cluster.
   ipFamilyPolicy: ""
   # For the load balancer of your cloud: type, idle timeout (more than 30 s), PROXY protocol.

@@ -41,15 +41,21 @@ true
 {{- end -}}
 {{- end }}
 
-{{- /* That of the values, and for a volume that only one pod can use: near the old pod during an upgrade, so that the new one gets the volume at once. */ -}}
+{{- /* That of the values, and for a volume that only one node can use: on the node of the old pod during an upgrade, where both can have the volume. */ -}}
 {{- define "endpoint.affinity" -}}
 {{- $affinity := deepCopy (.Values.affinity | default dict) -}}
-{{- if include "endpoint.isSingle" . -}}
+{{- if and (include "endpoint.isSingle" .) (eq .Values.bridge.identity.accessMode "ReadWriteOnce") -}}
 {{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" (include "endpoint.selector" . | fromYaml)) -}}
-{{- $near := dict "preferredDuringSchedulingIgnoredDuringExecution" (list (dict "weight" 100 "podAffinityTerm" $term)) -}}
-{{- $affinity = merge $affinity (dict "podAffinity" $near) -}}
+{{- $pods := $affinity.podAffinity | default dict -}}
+{{- $_ := set $pods "requiredDuringSchedulingIgnoredDuringExecution" (append ($pods.requiredDuringSchedulingIgnoredDuringExecution | default list) $term) -}}
+{{- $_ := set $affinity "podAffinity" $pods -}}
 {{- end -}}
 {{- toYaml $affinity -}}
+{{- end }}
+
+{{- /* Where a pod listens for a port of the Service: it has no privileges, and 9443 is its admin port. */ -}}
+{{- define "endpoint.podPort" -}}
+{{ add .port (ternary 20000 0 (or (lt (int .port) 1024) (eq (int .port) 9443))) }}
 {{- end }}
 
 {{- define "endpoint.secret" -}}
@@ -85,7 +91,7 @@ true
 {{- $listeners := list -}}
 {{- range $listener := .Values.operator.broker.listeners -}}
 {{- range list "0.0.0.0" "[::]" -}}
-{{- $listeners = append $listeners (printf "%s:%d%s" . (int $listener.port) (ternary (printf "=%s" $listener.service) "" (not (empty $listener.service)))) -}}
+{{- $listeners = append $listeners (printf "%s:%d%s" . (int (include "endpoint.podPort" $listener)) (ternary (printf "=%s" $listener.service) "" (not (empty $listener.service)))) -}}
 {{- end -}}
 {{- end -}}
 {{- $_ := set $options "listen" $listeners -}}

@@ -29,6 +29,14 @@
 {{- fail (printf "bridge.services has %s: add the port, as in openbao.openbao:8200" .) }}
 {{- end }}
 {{- end }}
+{{- $podPorts := dict }}
+{{- range $broker.listeners }}
+{{- $podPort := include "endpoint.podPort" . }}
+{{- if hasKey $podPorts $podPort }}
+{{- fail (printf "two of operator.broker.listeners need the port %s in the pod: choose another one" $podPort) }}
+{{- end }}
+{{- $_ := set $podPorts $podPort true }}
+{{- end }}
 {{- with .Values.certificate }}
 {{- if and .secret .issuer }}
 {{- fail "certificate has a secret and an issuer: remove one of them" }}

@@ -8,15 +8,15 @@ metadata:
   labels:
     {{- include "endpoint.labels" . | nindent 4 }}
 spec:
-  replicas: {{ if $single }}1{{ else }}{{ .Values.replicas }}{{ end }}
+  replicas: {{ if $single }}{{ min 1 .Values.replicas }}{{ else }}{{ .Values.replicas }}{{ end }}
   selector:
     matchLabels:
       {{- include "endpoint.selector" . | nindent 6 }}
   strategy:
     rollingUpdate:
       maxSurge: 1
-      # On another node, a new pod gets the volume only when the old pod has stopped.
-      maxUnavailable: {{ ternary 1 0 (not (empty $single)) }}
+      # With ReadWriteOncePod, a new pod gets the volume only when the old pod has stopped.
+      maxUnavailable: {{ ternary 1 0 (and (not (empty $single)) (eq .Values.bridge.identity.accessMode "ReadWriteOncePod")) }}
   template:
     metadata:
       labels:
@@ -89,7 +89,7 @@ spec:
             {{- if eq (include "endpoint.role" .) "broker" }}
             {{- range .Values.operator.broker.listeners }}
             - name: port-{{ .port }}
-              containerPort: {{ .port }}
+              containerPort: {{ include "endpoint.podPort" . }}
             {{- end }}
             {{- end }}
           lifecycle:

@@ -15,5 +15,5 @@ spec:
   {{- end }}
   resources:
     requests:
-      storage: 10Mi
+      storage: {{ .Values.bridge.identity.size | default "10Mi" }}
 {{- end }}

@@ -21,3 +21,6 @@
 {{- end }}
 {{- end }}
 {{- end }}
+{{- if and .Values.beacon.enabled .Values.service.loadBalancerSourceRanges (ne .Values.service.type "LoadBalancer") }}
+{{- fail "service.loadBalancerSourceRanges needs the type LoadBalancer: set beacon.options.allow-from instead" }}
+{{- end }}

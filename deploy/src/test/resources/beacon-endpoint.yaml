@@ -5,7 +5,7 @@ bridge-with-shared-identity:
   bridge:
     beacon: { address: "relay.example.com:443" }
     services: ["openbao.openbao:8200"]
-    identity: { accessMode: ReadWriteMany, storageClass: nfs }
+    identity: { accessMode: ReadWriteMany, storageClass: nfs, size: 1Gi }
 bridge-with-secret:
   bridge: { beacon: { address: "relay.example.com:443" }, services: ["openbao.openbao:8200"] }
   certificate: { secret: bridge }
@@ -88,3 +88,5 @@ bridge-with-existing-claim:
     services: ["openbao.openbao:8200"]
     identity: { existingClaim: kept }
   affinity: { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [] } }
+broker-at-https:
+  operator: { broker: { invitation: beacon-invitation, listeners: [{ port: 443 }, { port: 9443 }] } }

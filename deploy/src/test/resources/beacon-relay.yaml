@@ -63,3 +63,5 @@ like-other-charts:
   serviceAccount: { create: true, annotations: { example.com/role: beacon } }
   extraEnv: [{ name: TZ, value: Europe/Berlin }]
   service: { ipFamilyPolicy: PreferDualStack }
+restricted-load-balancer:
+  service: { loadBalancerClass: example.com/internal, loadBalancerSourceRanges: [192.0.2.0/24] }

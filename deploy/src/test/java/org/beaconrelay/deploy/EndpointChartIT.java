@@ -101,8 +101,39 @@ final class EndpointChartIT {
     JsonObject spec = Manifests.at(manifests.pod(), "spec");
     assertThat(spec.get("volumes").toString()).contains("{\"claimName\":\"kept\"}");
     // Without it, an upgrade would wait for the volume.
-    assertThat(Manifests.at(spec, "affinity", "podAffinity").keySet())
-        .contains("preferredDuringSchedulingIgnoredDuringExecution");
+    assertThat(
+            Manifests.at(spec, "affinity", "podAffinity")
+                .getAsJsonArray("requiredDuringSchedulingIgnoredDuringExecution"))
+        .hasSize(1);
+    assertThat(
+            Manifests.at(manifests.the("Deployment"), "spec", "strategy", "rollingUpdate")
+                .get("maxUnavailable"))
+        .hasToString("0");
+  }
+
+  @Test
+  void aServiceCanHavePortsThatAPodCannot() throws IOException {
+    Manifests manifests = Chart.ENDPOINT.render(Chart.ENDPOINT.example("broker-at-https"));
+    assertThat(manifests.ports())
+        .containsEntry("port-443", 20_443)
+        .containsEntry("port-9443", 29_443);
+    assertThat(manifests.environment().get("BEACON_LISTEN")).startsWith("0.0.0.0:20443,");
+    assertThat(manifests.the("Service").toString()).contains("\"port\":443,");
+  }
+
+  @Test
+  void theClaimHasTheChosenSize() throws IOException {
+    Manifests manifests =
+        Chart.ENDPOINT.render(Chart.ENDPOINT.example("bridge-with-shared-identity"));
+    assertThat(manifests.the("PersistentVolumeClaim").toString()).contains("\"storage\":\"1Gi\"");
+    assertThat(manifests.the("PodDisruptionBudget").toString()).contains("AlwaysAllow");
+  }
+
+  @Test
+  void monitoringHasTheRulesOfThisProject() throws IOException {
+    Manifests manifests = Chart.ENDPOINT.render(Chart.ENDPOINT.example("monitored"));
+    assertThat(Manifests.at(manifests.the("PrometheusRule"), "spec"))
+        .isEqualTo(Yaml.read(Files.readString(Path.of("monitoring/endpoint-alerts.yml"))));
   }
 
   /// So that its password is in no manifest and in no value.

@@ -175,6 +175,14 @@ final class RelayChartIT {
 
   /// The alert rules of this project expect the job name beacon-relay.
   @Test
+  void theLoadBalancerCanBeRestricted() throws IOException {
+    assertThat(render("restricted-load-balancer").of("Service").toString())
+        .contains(
+            "\"loadBalancerClass\":\"example.com/internal\"",
+            "\"loadBalancerSourceRanges\":[\"192.0.2.0/24\"]");
+  }
+
+  @Test
   void monitoringUsesTheFilesOfThisProject() throws IOException {
     Manifests manifests = render("monitored");
     assertThat(Manifests.at(manifests.the("PrometheusRule"), "spec"))
