@@ -118,14 +118,21 @@ public final class ConnectionLog implements LinkObserver {
   /// Writes the queued records and stops. Records that cannot be written in time are dropped.
   public void stop(Duration atMost) throws InterruptedException {
     stopping = true;
-    LockSupport.unpark(writing);
-    writing.join(atMost);
+    boolean hasStarted = reporting.isAlive(); // not while the earlier process still writes
+    if (hasStarted) {
+      LockSupport.unpark(writing);
+      writing.join(atMost);
+    }
     int left = unwritten();
     if (left > 0) {
       problems.addDropped(left, new IOException("the relay stopped before they were written"));
     }
-    reporting.interrupt();
-    reporting.join(atMost);
+    if (hasStarted) {
+      reporting.interrupt();
+      reporting.join(atMost);
+    } else {
+      problems.reportNow();
+    }
   }
 
   private void reportRegularly() {
