@@ -216,6 +216,27 @@ final class InvitationIT {
   }
 
   @Test
+  void anInvitationThatIsIssuedAgainRevokesNothing() throws Exception {
+    startBridge();
+    BeaconProcess first = startBroker(invite("pods", "--reusable"));
+    BeaconProcess second = startBroker(invite("pods", "--again"));
+    assertThat(ask(second.awaitReady().address())).isEqualTo("done");
+    assertThat(ask(first.awaitReady().address())).isEqualTo("done");
+  }
+
+  @Test
+  void aBrokerCanGoBackToItsEarlierInvitation() throws Exception {
+    startBridge();
+    String first = invite("first");
+    for (String invitation : List.of(first, invite("second"), first)) {
+      BeaconProcess broker = startBroker(invitation, identity("broker"));
+      assertThat(ask(broker.awaitReady().address())).isEqualTo("done");
+      broker.terminate();
+      broker.awaitEnd();
+    }
+  }
+
+  @Test
   void renewsCertificatesWithoutAFailedRequest() throws Exception {
     startBridge("--certificate-lifetime=20s");
     BeaconProcess broker = startBroker(invite("cluster"), identity("broker"));

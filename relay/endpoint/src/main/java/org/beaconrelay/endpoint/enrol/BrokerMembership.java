@@ -16,8 +16,10 @@ import java.time.InstantSource;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.SequencedMap;
+import java.util.stream.Stream;
 import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.pki.CertificateAuthority;
 import org.beaconrelay.endpoint.pki.GitIgnore;
@@ -43,6 +45,11 @@ import org.jspecify.annotations.Nullable;
 /// **Thread:** confined to one at a time.
 public final class BrokerMembership {
   private static final String FILE = "broker";
+
+  /// The identity that a new invitation has replaced. That invitation can be a mistake, and the
+  /// earlier one would not work again with a new key.
+  private static final String REPLACED = "broker.replaced";
+
   private static final String LOCK = "broker.lock";
 
   /// The properties of the next key. Earlier versions ignore them.
@@ -99,8 +106,11 @@ public final class BrokerMembership {
   /// @throws PkiException if there is neither, the invitation has expired, or the file is damaged
   public static BrokerMembership open(
       @Nullable Path directory, @Nullable Invitation invitation, Instant now) throws PkiException {
-    State kept = directory == null ? null : read(directory);
-    if (kept != null && (invitation == null || kept.origin().equals(originOf(invitation)))) {
+    State kept = directory == null ? null : read(directory, FILE);
+    if (directory != null && invitation != null) {
+      kept = find(directory, originOf(invitation));
+    }
+    if (kept != null) {
       return new BrokerMembership(directory, kept);
     }
     if (invitation == null) {
@@ -128,10 +138,10 @@ public final class BrokerMembership {
 
   // ---- the file
 
-  private static @Nullable State read(Path directory) throws PkiException {
+  private static @Nullable State read(Path directory, String file) throws PkiException {
     try {
       Properties values = new Properties();
-      values.load(new StringReader(SecretFile.read(directory.resolve(FILE))));
+      values.load(new StringReader(SecretFile.read(directory.resolve(file))));
       byte[] answer = bytes(values, "certificate");
       IssuedCertificates issued = answer.length == 0 ? null : IssuedCertificates.parse(answer);
       Invitation enrolment =
@@ -148,7 +158,7 @@ public final class BrokerMembership {
     } catch (IOException | GeneralSecurityException | RuntimeException e) {
       // Omits the cause, because parsers quote their input.
       throw new PkiException(
-          "has a damaged file `%s`. Delete it, and start with a new invitation".formatted(FILE));
+          "has a damaged file `%s`. Delete it, and start with a new invitation".formatted(file));
     }
   }
 
@@ -172,7 +182,10 @@ public final class BrokerMembership {
       return;
     }
     try (FileChannel _ = openLock(directory)) { // fails now, and not only at the next renewal
-      if (!reload(directory)) {
+      reload(directory);
+      if (readIfWhole(directory, FILE)
+          .filter(saved -> saved.origin().equals(state.origin()))
+          .isEmpty()) {
         save(state);
       }
     }
@@ -194,23 +207,45 @@ public final class BrokerMembership {
     return saved != null;
   }
 
-  /// @return null if the file does not have this identity
+  /// @return null if no file has this identity
   private @Nullable State readOwn(Path from) {
+    return find(from, state.origin());
+  }
+
+  private static @Nullable State find(Path directory, String origin) {
+    return Stream.of(FILE, REPLACED)
+        .flatMap(file -> readIfWhole(directory, file).stream())
+        .filter(saved -> saved.origin().equals(origin))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private static Optional<State> readIfWhole(Path directory, String file) {
     try {
-      State saved = read(from);
-      return saved != null && saved.origin().equals(state.origin()) ? saved : null;
-    } catch (PkiException e) {
-      return null; // the next write replaces the damaged file
+      return Optional.ofNullable(read(directory, file));
+    } catch (PkiException _) {
+      return Optional.empty(); // the next write replaces the damaged file
     }
   }
 
   /// Nothing changes if this fails.
   private void save(State next) throws IOException {
     if (directory != null) {
-      GitIgnore.add(directory, FILE);
-      SecretFile.write(directory.resolve(FILE), textOf(next));
+      write(directory, next);
     }
     state = next;
+  }
+
+  private static void write(Path directory, State next) throws IOException {
+    State present = readIfWhole(directory, FILE).orElse(null);
+    if (present != null
+        && present.certificate() != null
+        && !present.origin().equals(next.origin())) {
+      GitIgnore.add(directory, REPLACED);
+      SecretFile.write(directory.resolve(REPLACED), textOf(present));
+    }
+    GitIgnore.add(directory, FILE);
+    SecretFile.write(directory.resolve(FILE), textOf(next));
   }
 
   private static String textOf(State state) {
@@ -268,7 +303,7 @@ public final class BrokerMembership {
       lock(channel);
       State saved = readOwn(directory); // another broker can have saved a newer key
       if (saved != null && saved.issuedRelay().equals(relay())) {
-        SecretFile.write(directory.resolve(FILE), textOf(saved.withIssuedRelayInUse()));
+        write(directory, saved.withIssuedRelayInUse());
       }
     }
   }
