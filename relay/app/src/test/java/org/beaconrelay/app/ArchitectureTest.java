@@ -147,6 +147,7 @@ final class ArchitectureTest {
               List.of(
                   LOG,
                   VERSION,
+                  SUPERVISOR,
                   TERMINAL,
                   ENDPOINT,
                   CLUSTER,
@@ -163,7 +164,7 @@ final class ArchitectureTest {
           entry(VERSION, List.of(TERMINAL, TRANSPORT, NETTY, PICOCLI)),
           entry(VALUES, List.of(TERMINAL, CLUSTER, SERVER, SETTINGS, ENDPOINT)),
           entry(OPTIONS, List.of(VALUES, TERMINAL, LOG, CLUSTER, SETTINGS, ENDPOINT, PKI, PICOCLI)),
-          entry(SUPERVISOR, List.of(VALUES, TERMINAL, LINUX)),
+          entry(SUPERVISOR, List.of(VALUES, TERMINAL, SERVER, LINUX)),
           entry(DOCTOR, List.of(VALUES, TERMINAL, CLUSTER, SERVER, SETTINGS, TRANSPORT, PICOCLI)),
           entry(
               RELAY,

@@ -5,15 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.StandardSocketOptions;
+import java.net.URI;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +67,11 @@ final class SuccessionIT {
           arguments.addAll(
               List.of(
                   "--tls", "off", "--listen", relay, "--drain-timeout", "7s", "--admin", "off"));
-      case "bridge" -> arguments.addAll(List.of("--service", requests.service()));
+      case "bridge" -> {
+        if (!List.of(more).contains("--service")) {
+          arguments.addAll(List.of("--service", requests.service()));
+        }
+      }
       default -> {
         if (!List.of(more).contains("--listen")) {
           arguments.addAll(List.of("--listen", "127.0.0.1:" + brokerPort));
@@ -138,6 +148,103 @@ final class SuccessionIT {
     assertThat(first.awaitExitCode()).isNotEqualTo(ExitCode.OK);
   }
 
+  @Test
+  void aServiceThatIsDownAnywayPreventsNoTakeOver() throws Exception {
+    startReady("relay");
+    String[] down = {"--service", "down=127.0.0.1:" + StablePorts.next()};
+    BeaconProcess first = startReady("bridge", down);
+    startReady("bridge", down);
+    assertEnds(first);
+  }
+
+  @Test
+  void aTakeOverThatFailsChangesNothing() throws Exception {
+    startReady("relay");
+    startReady("bridge", "--service", "vault=" + requests.service());
+    Path socket = folder.resolve("callers");
+    String tcp = "127.0.0.1:" + brokerPort;
+    startReady(
+        "broker",
+        "--listen",
+        "unix:%s=vault,%s=vault".formatted(socket, tcp),
+        "--socket-mode",
+        "600");
+    requests.startThrough(new InetSocketAddress(InetAddress.getLoopbackAddress(), brokerPort));
+    Patience.until(
+        PATIENCE, "a bridge", () -> started.getLast().err().contains("connected to bridge"));
+
+    String busy = "127.0.0.1:" + relayPort;
+    BeaconProcess inUse =
+        start("broker", "--listen", "unix:%s=vault,%s=vault".formatted(socket, busy));
+    assertThat(inUse.awaitEnd().exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
+    BeaconProcess typo =
+        start(
+            "broker",
+            "--listen",
+            "unix:%s=valut,%s=valut".formatted(socket, tcp),
+            "--socket-mode",
+            "666");
+    Patience.until(
+        Duration.ofSeconds(60),
+        "the reason",
+        () -> typo.err().contains("goes on: no bridge offers the service"));
+    assertThat(typo.awaitEnd().exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
+
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(socket)))
+        .isEqualTo("rw-------");
+    requests.assertNoneFailed();
+    try (ServerSocket other = new ServerSocket()) {
+      other.setOption(StandardSocketOptions.SO_REUSEPORT, true);
+      assertThatThrownBy(
+              () -> other.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), brokerPort)))
+          .isInstanceOf(BindException.class);
+    }
+  }
+
+  @Test
+  void theAddressOfAPortCanChange() throws Exception {
+    BeaconProcess firstRelay = startReady("relay");
+    BeaconProcess first = startReady("broker", "--listen", "127.0.0.1:" + brokerPort);
+    startReady("broker", "--listen", "0.0.0.0:" + brokerPort);
+    relay = "0.0.0.0:" + relayPort;
+    startReady("relay");
+    assertEnds(first);
+    assertEnds(firstRelay);
+    new Socket(InetAddress.ofLiteral("127.0.0.2"), brokerPort).close();
+    new Socket(InetAddress.ofLiteral("127.0.0.2"), relayPort).close();
+  }
+
+  @Test
+  void earlierProcessesAreShownAndLimited() throws Exception {
+    startReady("relay");
+    startReady("bridge");
+    String admin = "127.0.0.1:" + StablePorts.next();
+    List<BeaconProcess> brokers = new ArrayList<>();
+    List<Socket> open = new ArrayList<>();
+    for (int i = 0; i < 5; i++) {
+      brokers.add(startReady("broker", "--admin", admin, "--drain-timeout", "1s"));
+      open.add(new Socket(InetAddress.getLoopbackAddress(), brokerPort));
+    }
+    assertEnds(brokers.getFirst());
+    Patience.until(
+        PATIENCE,
+        "three in the status",
+        () ->
+            status(admin).lines().filter(line -> line.endsWith("finishes 1 connections")).count()
+                == 3);
+    for (Socket socket : open) {
+      socket.close();
+    }
+  }
+
+  private static String status(String admin) {
+    try (InputStream in = URI.create("http://" + admin + "/status.txt").toURL().openStream()) {
+      return new String(in.readAllBytes(), US_ASCII);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /// Only one process at a time may write to the connection log.
   @Test
   void bothRelaysLogTheirLinks() throws Exception {
@@ -151,6 +258,29 @@ final class SuccessionIT {
     assertEnds(first);
     Patience.until(PATIENCE, "both records", () -> linesOf(log) == 2);
     assertThat(next.err()).isEmpty();
+  }
+
+  @Test
+  void aRelayCanStopWhileTheEarlierOneHasTheLog() throws Exception {
+    String[] options = {"--connection-log", folder.resolve("log").toString()};
+    startReady("relay", options);
+    BeaconProcess next = startReady("relay", options);
+    // The first one checks only once a second whether it can end.
+    next.terminate();
+    assertEnds(next);
+  }
+
+  @Test
+  void anEarlierProcessThatHangsIsKilled() throws Exception {
+    startReady("relay");
+    startReady("bridge");
+    BeaconProcess first = startReady("broker");
+    try (Socket _ = new Socket(InetAddress.getLoopbackAddress(), brokerPort)) {
+      BeaconProcess next = startReady("broker");
+      first.signal("STOP");
+      Patience.until(Duration.ofSeconds(60), "its end", () -> next.err().contains("which hangs"));
+      assertThat(first.awaitExitCode()).isNotEqualTo(ExitCode.OK);
+    }
   }
 
   private static long linesOf(Path file) {

@@ -32,8 +32,10 @@ public interface Endpoint extends AutoCloseable {
   /// The descriptors of the sockets that it listens on.
   Map<SocketAddress, Integer> sockets();
 
-  /// Begins to accept callers, if it was started with the sockets of another process.
-  void startListening();
+  /// Begins to take callers, if it was started to take over from another process. Idempotent.
+  ///
+  /// @throws IOException if it cannot listen at an address
+  void startListening() throws IOException;
 
   /// Takes no more callers, because another process does. Open connections continue.
   void stopListening();

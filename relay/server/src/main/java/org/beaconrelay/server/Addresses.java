@@ -13,4 +13,12 @@ public final class Addresses {
         ? "[" + host + "]:" + address.getPort()
         : host + ":" + address.getPort();
   }
+
+  /// Whether the kernel may let only one socket listen at these two addresses.
+  public static boolean overlap(InetSocketAddress one, InetSocketAddress other) {
+    return one.getPort() == other.getPort()
+        && (one.equals(other)
+            || one.getAddress().isAnyLocalAddress()
+            || other.getAddress().isAnyLocalAddress());
+  }
 }

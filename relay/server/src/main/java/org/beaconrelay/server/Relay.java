@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -97,8 +98,8 @@ public final class Relay implements AutoCloseable {
 
   /// Starts a relay.
   ///
-  /// @param inherited descriptors of sockets that listen already. Those that the relay uses are
-  ///   removed from the map.
+  /// @param inherited descriptors of sockets that listen already, and [share][TcpSockets#share]
+  ///   their ports. Those that the relay uses are removed from the map.
   public static Relay start(
       RelaySettings settings,
       @Nullable LinkObserver observer,
@@ -121,14 +122,22 @@ public final class Relay implements AutoCloseable {
   }
 
   private void listen(Map<SocketAddress, Integer> inherited) throws RelayStartException {
+    Set<SocketAddress> taken = Set.copyOf(inherited.keySet());
     for (InetSocketAddress address : settings.listen().addresses()) {
       Shard shard = shards.get(acceptors.size() % shards.size());
       TcpSockets socket = new TcpSockets();
       Integer known = inherited.remove(address);
-      int fd =
-          known == null
-              ? socket.listen(address, settings.timeouts().tcpOptions())
-              : socket.adopt(known, settings.timeouts().tcpOptions());
+      TcpSockets.TcpOptions options = settings.timeouts().tcpOptions();
+      int fd;
+      if (known != null) {
+        fd = socket.adopt(known, options);
+      } else if (taken.stream()
+          .anyMatch(
+              other -> other instanceof InetSocketAddress ip && Addresses.overlap(address, ip))) {
+        fd = socket.listenBeside(address, options);
+      } else {
+        fd = socket.listen(address, options);
+      }
       acceptors.add(
           new Acceptor(socket, check(fd, address, "--listen"), shard.tools().loop(), shard));
     }

@@ -56,6 +56,6 @@ public final class EndpointAdmin extends ServiceAdmin {
   }
 
   private EndpointReport report() {
-    return new EndpointReport(endpoint.status(), build.version(), notReadyReasons());
+    return new EndpointReport(endpoint.status(), build.version(), notReadyReasons(), service());
   }
 }

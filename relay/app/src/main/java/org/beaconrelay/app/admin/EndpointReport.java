@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.beaconrelay.app.supervisor.ServiceState;
 import org.beaconrelay.app.terminal.JsonText;
 import org.beaconrelay.endpoint.status.BridgeStatus;
 import org.beaconrelay.endpoint.status.EndpointStatus;
@@ -21,7 +22,8 @@ import org.beaconrelay.protocol.Role;
 /// The status of a bridge or a broker, for programs and for people.
 ///
 /// @param reasons why it is not ready; empty if it is
-record EndpointReport(EndpointStatus status, String version, List<String> reasons) {
+record EndpointReport(
+    EndpointStatus status, String version, List<String> reasons, ServiceState service) {
   // ---- for programs
 
   Response json() {
@@ -74,6 +76,10 @@ record EndpointReport(EndpointStatus status, String version, List<String> reason
                 "limit", status.connections().limit(),
                 "opened", status.connections().opened(),
                 "refused", refused),
+            "restart_pending",
+            service.isRestartPending(),
+            "earlier_processes",
+            service.earlier().stream().map(EndpointReport::json).toList(),
             "last_problem",
             problem == null ? Map.of() : object("at", time(problem.at()), "text", problem.text()),
             "certificate_expires",
@@ -107,10 +113,20 @@ record EndpointReport(EndpointStatus status, String version, List<String> reason
         bridge.connections());
   }
 
+  private static Map<String, Object> json(ServiceState.Earlier process) {
+    return object(
+        "pid",
+        process.pid(),
+        "started",
+        time(process.started()),
+        "connections",
+        process.connections());
+  }
+
   // ---- for people
 
   Response text() {
-    StatusText text = new StatusText(word(status.role()), version, reasons);
+    StatusText text = new StatusText(word(status.role()), version, reasons, service);
     status.serviceFaults().forEach(fault -> text.add("problem", fault));
     Problem problem = status.lastProblem();
     text.add("last problem", problem == null ? "none" : time(problem.at()) + " " + problem.text());

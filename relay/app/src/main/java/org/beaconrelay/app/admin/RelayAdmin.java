@@ -30,7 +30,7 @@ public final class RelayAdmin extends ServiceAdmin {
 
   /// Starts to answer requests, and to audit the relay regularly.
   @Override
-  public void start(AdminPort port) {
+  void start(AdminPort port) {
     super.start(port);
     Thread.ofVirtual().name("beacon-admin-audit").start(this::auditRegularly);
   }
@@ -88,6 +88,6 @@ public final class RelayAdmin extends ServiceAdmin {
     Census census = audit.census();
     return census == null
         ? Response.text(503, EVENT_LOOP_HANGS)
-        : new RelayReport(relay, facts, census, notReadyReasons()).text();
+        : new RelayReport(relay, facts, census, notReadyReasons()).text(service());
   }
 }

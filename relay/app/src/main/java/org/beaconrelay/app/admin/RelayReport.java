@@ -12,6 +12,7 @@ import java.util.SequencedMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.beaconrelay.app.supervisor.ServiceState;
 import org.beaconrelay.app.terminal.JsonText;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.server.Addresses;
@@ -164,8 +165,8 @@ record RelayReport(Relay relay, RelayFacts facts, Census census, List<String> re
 
   // ---- for people
 
-  Response text() {
-    StatusText text = new StatusText("relay", facts.build().version(), reasons);
+  Response text(ServiceState service) {
+    StatusText text = new StatusText("relay", facts.build().version(), reasons, service);
     int alone = census.waitingBrokers();
     if (alone > 0) {
       text.add(

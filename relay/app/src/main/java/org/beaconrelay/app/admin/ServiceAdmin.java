@@ -3,7 +3,10 @@ package org.beaconrelay.app.admin;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
+import org.beaconrelay.app.supervisor.ServiceState;
+import org.beaconrelay.app.supervisor.Succession;
 import org.beaconrelay.app.version.BuildInfo;
+import org.jspecify.annotations.Nullable;
 
 /// The admin port of a relay, a bridge or a broker, with the pages that each of them has.
 ///
@@ -20,6 +23,7 @@ public abstract class ServiceAdmin {
   private final BuildInfo build;
   private final int openFiles;
   private volatile boolean isDraining;
+  private volatile @Nullable Succession succession;
 
   /// @param openFiles limit on file descriptors
   ServiceAdmin(BuildInfo build, int openFiles) {
@@ -39,7 +43,14 @@ public abstract class ServiceAdmin {
   }
 
   /// Starts to answer requests.
-  public void start(AdminPort port) {
+  ///
+  /// @param succession null without systemd
+  public final void start(AdminPort port, @Nullable Succession succession) {
+    this.succession = succession;
+    start(port);
+  }
+
+  void start(AdminPort port) {
     port.start(this::answer);
   }
 
@@ -67,6 +78,11 @@ public abstract class ServiceAdmin {
 
   final List<String> notReadyReasons() {
     return notReadyReasons(isDraining);
+  }
+
+  final ServiceState service() {
+    Succession known = succession;
+    return known == null ? ServiceState.NONE : known.state();
   }
 
   final ProcessMetrics process() {

@@ -3,6 +3,7 @@ package org.beaconrelay.app.admin;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import org.beaconrelay.app.supervisor.ServiceState;
 import org.beaconrelay.app.terminal.Quoted;
 
 /// `/status.txt`: a short status for people, which `beacon status` prints.
@@ -12,10 +13,25 @@ final class StatusText {
   private final StringBuilder text = new StringBuilder();
 
   /// @param reasons why the process is not ready; empty if it is
-  StatusText(String role, String version, List<String> reasons) {
+  StatusText(String role, String version, List<String> reasons, ServiceState service) {
     add("role", "%s, version %s".formatted(role, version));
     add("started", time(ProcessStats.started()));
     add("ready", reasons.isEmpty() ? "yes" : "no: " + String.join("; ", reasons));
+    if (service.isRestartPending()) {
+      add(
+          "problem",
+          "the service was restarted, but this process still serves, with the earlier"
+              + " configuration. The journal says why");
+    }
+    for (ServiceState.Earlier process : service.earlier()) {
+      add(
+          "earlier",
+          "process %d, started %s, finishes %s connections"
+              .formatted(
+                  process.pid(),
+                  time(process.started()),
+                  process.connections() < 0 ? "its" : String.valueOf(process.connections())));
+    }
   }
 
   /// Adds a line. The value may have text of a stranger.

@@ -113,7 +113,7 @@ record BridgeConfig(EndpointConfig endpoint, Bridge.Settings settings) implement
 
   private static Bridge start(Bridge.Settings settings, EndpointObserver observer)
       throws IOException {
-    Bridge bridge = Bridge.start(settings, observer);
+    Bridge bridge = Bridge.prepare(settings, observer);
     bridge.checkServices();
     return bridge;
   }

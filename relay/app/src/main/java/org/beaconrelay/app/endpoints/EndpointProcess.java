@@ -1,6 +1,7 @@
 package org.beaconrelay.app.endpoints;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
@@ -45,11 +46,6 @@ final class EndpointProcess implements EndpointObserver {
         throws IOException;
   }
 
-  private static final Duration TAKEOVER_CHECK_INTERVAL = Duration.ofMillis(20);
-
-  /// How long the supervisor waits for a process that cannot take over yet.
-  private static final Duration TAKEOVER_TIMEOUT = Duration.ofSeconds(20);
-
   private final String role;
   private final EndpointConfig config;
   private final Terminal terminal;
@@ -60,6 +56,8 @@ final class EndpointProcess implements EndpointObserver {
   private @Nullable Running running;
   private volatile @Nullable Succession succession;
   private boolean usable;
+
+  private volatile int exitCodeOfStop = ExitCode.OK;
 
   EndpointProcess(String role, EndpointConfig config, Terminal terminal) {
     this.role = role;
@@ -83,9 +81,10 @@ final class EndpointProcess implements EndpointObserver {
             .add("jdk", Runtime.version()));
     terminal.announce(configLine);
     Predecessor predecessor = Predecessor.find(role, terminal);
+
     Running started;
     try {
-      adminPort = AdminPort.open(config.admin(), predecessor != null);
+      adminPort = AdminPort.open(config.admin(), predecessor);
       started = starter.start(this, predecessor == null ? new HashMap<>() : predecessor.sockets());
     } catch (IOException e) {
       terminal.complain(String.valueOf(e.getMessage()));
@@ -103,8 +102,14 @@ final class EndpointProcess implements EndpointObserver {
                 : keeper.watch(terminal)),
         notifier,
         terminal);
-    if (predecessor != null) {
-      takeOver(predecessor, endpoint);
+    try {
+      takeCallers(endpoint, predecessor);
+    } catch (IOException e) {
+      String problem =
+          "this configuration is not applied, and the earlier process goes on: " + e.getMessage();
+      terminal.complain(Quoted.plain(problem));
+      exitCodeOfStop = ExitCode.UNAVAILABLE;
+      return exitCodeOfStop;
     }
     succession = Succession.listen(role, new Replaceable(endpoint, keeper), terminal);
     serve(started, build);
@@ -120,20 +125,19 @@ final class EndpointProcess implements EndpointObserver {
     return ExitCode.OK;
   }
 
-  /// Lets the earlier process go on until this one can serve.
-  private void takeOver(Predecessor predecessor, Endpoint endpoint) {
-    long startNs = System.nanoTime();
-    String fault = endpoint.status().fault();
-    while (!fault.isEmpty() && !predecessor.awaitEnd(TAKEOVER_CHECK_INTERVAL)) {
-      if (System.nanoTime() - startNs > TAKEOVER_TIMEOUT.toNanos() && !notifier.isReady()) {
-        terminal.warn("the earlier process goes on serving, because this one cannot yet: " + fault);
-        notifier.ready("the earlier process goes on serving: " + fault, endpoint::responds);
+  private void takeCallers(Endpoint endpoint, @Nullable Predecessor predecessor)
+      throws IOException {
+    if (predecessor == null) {
+      endpoint.startListening();
+    } else {
+      TakeOver.begin(endpoint, predecessor, config.admin());
+      try {
+        adminPort = AdminPort.takeOver(adminPort, config.admin(), predecessor, terminal);
+      } catch (IOException e) {
+        endpoint.stopListening(); // leaves the files of its sockets in place
+        throw e;
       }
-      fault = endpoint.status().fault();
     }
-    endpoint.startListening();
-    predecessor.relieve();
-    adminPort = AdminPort.openLate(adminPort, config.admin(), terminal);
   }
 
   /// Synchronized with [#onReady] and [#stop], because a signal can arrive directly after `ready`.
@@ -141,7 +145,7 @@ final class EndpointProcess implements EndpointObserver {
     running = started;
     if (adminPort != null) {
       admin = new EndpointAdmin(started.endpoint(), build);
-      admin.start(adminPort);
+      admin.start(adminPort, succession);
     }
     // Do not wait for a relay: systemd would stop a bridge whose relay is down.
     notifier.ready("not connected to a relay yet", started.endpoint()::responds);
@@ -162,6 +166,28 @@ final class EndpointProcess implements EndpointObserver {
     @Override
     public Map<SocketAddress, Integer> sockets() {
       return endpoint.sockets();
+    }
+
+    @Override
+    public @Nullable InetSocketAddress adminAddress() {
+      return adminPort == null ? null : adminPort.address();
+    }
+
+    @Override
+    public void shareAdminPort(boolean isShared) throws IOException {
+      if (adminPort != null) {
+        adminPort.share(isShared);
+      }
+    }
+
+    @Override
+    public Map<String, Boolean> parts() {
+      return TakeOver.parts(endpoint.status());
+    }
+
+    @Override
+    public int openConnections() {
+      return endpoint.openConnections();
     }
 
     @Override
@@ -246,7 +272,7 @@ final class EndpointProcess implements EndpointObserver {
       terminal.announce(
           new KeyValueLine("stop")
               .add("took", Duration.ofNanos(System.nanoTime() - startNs).toMillis() + "ms"));
-      exitCode = ExitCode.OK;
+      exitCode = exitCodeOfStop;
     } catch (InterruptedException e) {
       terminal.complain("interrupted while draining");
     } finally {

@@ -81,19 +81,19 @@ public final class RelayProcess {
     Relay relay;
     try {
       checkDataPath();
-      // With replicas, another one takes over during a restart.
-      predecessor = config.cluster() == null ? Predecessor.find("relay", terminal) : null;
+      predecessor = Predecessor.find("relay", terminal);
       relay = start(predecessor);
+      if (predecessor != null) {
+        adminPort = AdminPort.takeOver(adminPort, config.admin(), predecessor, terminal);
+      }
     } catch (IOException | RelayStartException e) {
       terminal.complain(String.valueOf(e.getMessage()));
       return ExitCode.UNAVAILABLE;
     }
-    if (predecessor != null) {
-      predecessor.relieve();
-      adminPort = AdminPort.openLate(adminPort, config.admin(), terminal);
-    }
-    if (config.cluster() == null) {
+    if (config.cluster() == null) { // with replicas, the others serve during a restart
       succession = Succession.listen("relay", new Replaceable(relay), terminal);
+    } else {
+      Succession.share(relay.sockets(), false, terminal);
     }
     becomeReady(relay);
     if (succession != null) {
@@ -143,7 +143,7 @@ public final class RelayProcess {
 
   /// The message of its exception is shown to the user.
   private Relay start(@Nullable Predecessor predecessor) throws IOException, RelayStartException {
-    adminPort = AdminPort.open(config.admin(), predecessor != null);
+    adminPort = AdminPort.open(config.admin(), predecessor);
     ServerSocket clusterPort = config.cluster() == null ? null : listen(config.cluster());
     config.tls().sha256(); // waits for the certificate, so that no event loop has to
     try {
@@ -196,6 +196,29 @@ public final class RelayProcess {
     }
 
     @Override
+    public @Nullable InetSocketAddress adminAddress() {
+      return adminPort == null ? null : adminPort.address();
+    }
+
+    @Override
+    public void shareAdminPort(boolean isShared) throws IOException {
+      if (adminPort != null) {
+        adminPort.share(isShared);
+      }
+    }
+
+    @Override
+    public Map<String, Boolean> parts() {
+      return Map.of();
+    }
+
+    @Override
+    public int openConnections() {
+      return (int)
+          Math.max(0, relay.count(Counter.PAIRS_OPENED) - relay.count(Counter.PAIRS_CLOSED));
+    }
+
+    @Override
     public void stopListening() throws IOException {
       relay.stopListening();
       notifier.leave();
@@ -234,7 +257,7 @@ public final class RelayProcess {
     notifier.ready(ready, relay::responds);
     if (adminPort != null) {
       admin = new RelayAdmin(relay, facts());
-      admin.start(adminPort);
+      admin.start(adminPort, succession);
     }
     FileWatch.start(files(), notifier, terminal);
   }

@@ -40,7 +40,7 @@ import picocli.CommandLine.ParseResult;
     },
     footer = {
       "  beacon report transparency --from 2026-11-01 --to 2026-11-30 \\",
-      "    /var/log/beacon/connections.log",
+      "    /var/log/beacon-relay/connections.log",
       "  zcat *.gz | beacon report transparency --from 2026-11-01 --to 2026-11-30 -"
     })
 public final class ReportCommand implements Subcommand {

@@ -33,7 +33,7 @@ import picocli.CommandLine.ParseResult;
       "64:wrong command line",
       "1:there is no such log, or it cannot be read"
     },
-    footer = "  beacon retention --connection-log /var/log/beacon/connections.log")
+    footer = "  beacon retention --connection-log /var/log/beacon-relay/connections.log")
 public final class RetentionCommand implements Subcommand {
   @Option(
       names = "--connection-log",

@@ -87,7 +87,7 @@ public final class Notifier {
     left = true;
   }
 
-  public synchronized boolean isReady() {
+  private synchronized boolean isReady() {
     return ready;
   }
 

@@ -1,6 +1,9 @@
 package org.beaconrelay.app.supervisor;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -9,12 +12,15 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.app.values.ServiceAddresses;
+import org.beaconrelay.server.Addresses;
 import org.beaconrelay.server.linux.DescriptorSocket;
 import org.beaconrelay.server.linux.DescriptorSocket.Message;
 import org.beaconrelay.server.linux.ErrnoException;
@@ -25,9 +31,15 @@ import org.jspecify.annotations.Nullable;
 /// **Thread:** confined to one at a time.
 ///
 /// @param sockets the descriptors of its listening sockets. A caller that uses one has to remove it
-///   from the map, because [#relieve] closes the others.
+///   from the map, because [#relieve] closes the others. Other addresses with their ports can be
+///   bound too.
+/// @param facts the lines of its offer behind the addresses
 public record Predecessor(
-    DescriptorSocket connection, long pid, Map<SocketAddress, Integer> sockets, Terminal terminal) {
+    DescriptorSocket connection,
+    long pid,
+    Map<SocketAddress, Integer> sockets,
+    List<String> facts,
+    Terminal terminal) {
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
 
   /// @return null if there is none, such as at the first start
@@ -65,7 +77,9 @@ public record Predecessor(
       List<String> lines = offer.text().lines().toList();
       if (!lines.isEmpty() && lines.getFirst().equals(name)) {
         Map<SocketAddress, Integer> sockets = read(lines, offer.descriptors(), connection);
-        return new Predecessor(connection, connection.peerPid(), sockets, terminal);
+        Succession.share(sockets, true, terminal);
+        List<String> facts = lines.stream().skip(1L + offer.descriptors().size()).toList();
+        return new Predecessor(connection, connection.peerPid(), sockets, facts, terminal);
       }
       offer.descriptors().forEach(connection::discard);
       connection.close();
@@ -105,6 +119,47 @@ public record Predecessor(
     }
   }
 
+  /// Whether it tells nothing but its sockets.
+  public boolean isOfEarlierVersion() {
+    return facts.isEmpty();
+  }
+
+  /// The kernel lets only processes of one user share a port.
+  public boolean canSharePorts() {
+    return facts.contains(Succession.USER);
+  }
+
+  /// Whether its admin port is in the way of one at this address.
+  public boolean hasAdminAt(InetSocketAddress address) {
+    return valuesOf(Succession.ADMIN).stream()
+        .anyMatch(
+            text -> {
+              try {
+                return ServiceAddresses.parse(text) instanceof InetSocketAddress own
+                    && Addresses.overlap(address, own);
+              } catch (BadValueException _) {
+                return false; // a later version can know other addresses
+              }
+            });
+  }
+
+  /// The parts that work: see [Succession.Service#parts].
+  public Set<String> working() {
+    return valuesOf(Succession.WORKS);
+  }
+
+  /// The parts that do not.
+  public Set<String> failing() {
+    return valuesOf(Succession.FAILS);
+  }
+
+  private Set<String> valuesOf(String prefix) {
+    return facts.stream()
+        .filter(fact -> fact.startsWith(prefix))
+        .map(fact -> fact.substring(prefix.length()))
+        .collect(Collectors.toSet());
+  }
+
   /// Completes when the process has ended. Until then, it writes to its log.
   public CompletionStage<?> end() {
     return ProcessHandle.of(pid)
@@ -124,6 +179,7 @@ public record Predecessor(
   /// Lets this process serve alone. Returns when the other one has stopped to listen.
   public void relieve() {
     sockets.values().forEach(connection::discard); // nobody wants to listen there any more
+    new EarlierProcesses(requireNonNull(Succession.directory(terminal))).add(pid, terminal);
     try {
       connection.send(Succession.READY, List.of());
       connection.receive(ANSWER_TIMEOUT);

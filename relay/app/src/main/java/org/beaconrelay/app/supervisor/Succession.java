@@ -1,7 +1,9 @@
 package org.beaconrelay.app.supervisor;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -10,18 +12,25 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.ServiceAddresses;
 import org.beaconrelay.server.linux.DescriptorSocket;
+import org.beaconrelay.server.linux.Errno;
 import org.beaconrelay.server.linux.ErrnoException;
+import org.beaconrelay.server.linux.TcpSockets;
 import org.jspecify.annotations.Nullable;
 
 /// Lets the next process of a service take over from this one, so that a restart refuses nobody.
 ///
 /// Both run side by side for a while. The next process gets the listening sockets, and says when it
 /// can serve. Until then, this one accepts connections. They meet at a socket in the runtime
-/// directory, which systemd keeps while a service restarts, and deletes when it stops.
+/// directory. This process ends when that is deleted, or when its [Lease] is over.
+///
+/// The offer to the next process is a line with the name of the service, a line with the address of
+/// each descriptor, and further lines that earlier versions neither send nor read.
 ///
 /// **Thread:** any. **Owns:** a thread, `beacon-successor`.
 public final class Succession {
@@ -29,6 +38,18 @@ public final class Succession {
   public interface Service {
     /// The descriptors of the listening sockets.
     Map<SocketAddress, Integer> sockets();
+
+    /// Null for none.
+    @Nullable InetSocketAddress adminAddress();
+
+    /// Whether another process may listen at the admin port too.
+    void shareAdminPort(boolean isShared) throws IOException;
+
+    /// What it depends on, and whether that works at the moment. The next process takes over only
+    /// if it is no worse.
+    Map<String, Boolean> parts();
+
+    int openConnections();
 
     /// Closes the listening sockets and the admin port. The next process accepts connections
     /// already.
@@ -40,8 +61,11 @@ public final class Succession {
 
   static final String PREFIX = "successor.";
   static final String READY = "ready";
-  private static final Path CONTROL_GROUP = Path.of("/proc/self/cgroup");
-  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+  static final String ADMIN = "admin ";
+  static final String WORKS = "works ";
+  static final String FAILS = "fails ";
+  static final String USER = "user " + System.getProperty("user.name");
+  static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration FOREVER = Duration.ofDays(20);
 
   private final Path directory;
@@ -50,6 +74,8 @@ public final class Succession {
   private final DescriptorSocket listener;
   private final Service service;
   private final Terminal terminal;
+  private final Lease lease;
+  private final EarlierProcesses earlier;
   private volatile boolean isReplaced;
 
   private Succession(
@@ -65,6 +91,8 @@ public final class Succession {
     this.listener = listener;
     this.service = service;
     this.terminal = terminal;
+    this.lease = new Lease(directory, System::nanoTime);
+    this.earlier = new EarlierProcesses(directory);
   }
 
   /// The runtime directory of this service, null without systemd.
@@ -76,7 +104,27 @@ public final class Succession {
   /// Tells services apart that share a runtime directory: by role and control group, which a unit
   /// keeps.
   static String name(String role) throws IOException {
-    return role + " " + String.join(" ", Files.readAllLines(CONTROL_GROUP));
+    return role + " " + controlGroup(ProcessHandle.current());
+  }
+
+  static String controlGroup(ProcessHandle process) throws IOException {
+    return String.join(" ", Files.readAllLines(Path.of("/proc/" + process.pid() + "/cgroup")));
+  }
+
+  /// The files in the directory whose names are the prefix and a number, by that number.
+  static SortedMap<Long, Path> filesOf(Path directory, String prefix) {
+    SortedMap<Long, Path> found = new TreeMap<>();
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, prefix + "*")) {
+      for (Path file : files) {
+        String pid = file.getFileName().toString().substring(prefix.length());
+        if (pid.matches("[0-9]{1,10}")) {
+          found.put(Long.parseLong(pid), file);
+        }
+      }
+    } catch (IOException _) {
+      // The service has stopped, so there are none.
+    }
+    return found;
   }
 
   /// Lets the next process connect. Call it before anybody learns that this one is ready, because
@@ -111,7 +159,14 @@ public final class Succession {
 
   /// Answers the next process from now on.
   public void start() {
+    endSharing();
+    earlier.endSurplus(terminal);
     Thread.ofPlatform().daemon().name("beacon-successor").start(this::run);
+  }
+
+  /// The other processes of this service.
+  public ServiceState state() {
+    return new ServiceState(earlier.list(), lease.isHeldByAnother());
   }
 
   /// Lets no process take over any more, because this one ends.
@@ -128,14 +183,16 @@ public final class Succession {
     // Java opens a jar when it first looks there. An upgrade replaces the files, but not open ones.
     ClassLoader.getSystemResource("no/such/resource");
     try {
-      while (!isReplaced && Files.isDirectory(directory)) {
+      while (!isReplaced && mayLive()) {
+        earlier.endHung(terminal);
         DescriptorSocket successor = listener.accept(CHECK_INTERVAL);
         if (successor != null) {
           Thread.ofPlatform().daemon().name("beacon-successor").start(() -> serve(successor));
         }
       }
       listener.close();
-      while (isReplaced && !service.hasFinished() && Files.isDirectory(directory)) {
+      while (isReplaced && !service.hasFinished() && mayLive()) {
+
         Thread.sleep(CHECK_INTERVAL);
       }
       System.exit(0); // which ends the connections that are left
@@ -144,6 +201,14 @@ public final class Succession {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  private boolean mayLive() {
+    if (lease.isOver()) {
+      terminal.warn("this process ends, because its service no longer runs");
+      return false;
+    }
+    return Files.isDirectory(directory);
   }
 
   private void serve(DescriptorSocket successor) {
@@ -157,6 +222,13 @@ public final class Succession {
                 lines.add(ServiceAddresses.format(address));
                 descriptors.add(descriptor);
               });
+      lines.add(USER);
+      InetSocketAddress admin = service.adminAddress();
+      if (admin != null) {
+        lines.add(ADMIN + ServiceAddresses.format(admin));
+        service.shareAdminPort(true);
+      }
+      service.parts().forEach((part, works) -> lines.add((works ? WORKS : FAILS) + part));
       successor.send(String.join("\n", lines), descriptors);
       if (successor.receive(FOREVER).text().equals(READY)) {
         release();
@@ -164,12 +236,39 @@ public final class Succession {
     } catch (ErrnoException | IOException e) {
       terminal.debug("the next process has ended: " + e.getMessage());
     }
+    endSharing();
+  }
+
+  /// Otherwise another service of this user could get half of the connections.
+  private synchronized void endSharing() {
+    if (!isReplaced) {
+      share(service.sockets(), false, terminal);
+      try {
+        service.shareAdminPort(false);
+      } catch (IOException e) {
+        terminal.warn("the admin port stays shared: " + IoProblems.text(e));
+      }
+    }
+  }
+
+  /// See [TcpSockets#share].
+  public static void share(
+      Map<SocketAddress, Integer> sockets, boolean isShared, Terminal terminal) {
+    TcpSockets tcp = new TcpSockets();
+    sockets.forEach(
+        (address, descriptor) -> {
+          int result = address instanceof InetSocketAddress ? tcp.share(descriptor, isShared) : 0;
+          if (result < 0) {
+            terminal.warn("cannot set SO_REUSEPORT: " + Errno.text(-result));
+          }
+        });
   }
 
   private synchronized void release() throws IOException {
     if (!isReplaced) {
       Files.deleteIfExists(file);
       service.stopListening();
+      earlier.keepReporting(service::openConnections, terminal);
       isReplaced = true;
     }
   }

@@ -45,7 +45,7 @@ final class AdminPortIT {
 
   @BeforeEach
   void start() throws IOException {
-    port = AdminPort.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    port = AdminPort.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), false);
     port.start(this::answer);
   }
 

@@ -54,7 +54,7 @@ final class ServiceAdminTest {
   private final Service service = new Service();
 
   private AdminPort start(InetSocketAddress address) throws IOException {
-    AdminPort port = AdminPort.open(address);
+    AdminPort port = AdminPort.open(address, false);
     service.start(port);
     return port;
   }

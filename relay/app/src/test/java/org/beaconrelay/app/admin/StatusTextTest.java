@@ -6,13 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
+import org.beaconrelay.app.supervisor.ServiceState;
 import org.junit.jupiter.api.Test;
 
 final class StatusTextTest {
   @Test
   void aValueCannotForgeALine() throws IOException {
     ByteArrayOutputStream text = new ByteArrayOutputStream();
-    new StatusText("bridge", "1", List.of())
+    new StatusText("bridge", "1", List.of(), ServiceState.NONE)
         .add("last problem", "São Paulo\nready          yes\u001b[2J")
         .answer()
         .body()

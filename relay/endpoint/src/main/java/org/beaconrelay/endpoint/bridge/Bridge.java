@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.beaconrelay.endpoint.Endpoint;
@@ -120,6 +121,7 @@ public final class Bridge implements Endpoint {
   private final int tag;
   private final ChannelLoop planLoop;
   private final List<Thread> tasks = new CopyOnWriteArrayList<>();
+  private final AtomicBoolean isListening = new AtomicBoolean();
 
   private Bridge(Settings settings, EndpointObserver observer, TunnelVersion newest)
       throws IOException {
@@ -192,8 +194,13 @@ public final class Bridge implements Endpoint {
   public static Bridge start(Settings settings, EndpointObserver observer, TunnelVersion newest)
       throws IOException {
     Bridge bridge = new Bridge(settings, observer, newest);
-    bridge.repeat("beacon-bridge", bridge::lookUp);
+    bridge.startListening();
     return bridge;
+  }
+
+  /// Like [#start(Settings, EndpointObserver)], but brokers find it only after [#startListening].
+  public static Bridge prepare(Settings settings, EndpointObserver observer) throws IOException {
+    return new Bridge(settings, observer, TunnelVersion.NEWEST);
   }
 
   /// Checks from now on whether the services can be reached, also while there are no callers: see
@@ -280,7 +287,11 @@ public final class Bridge implements Endpoint {
   }
 
   @Override
-  public void startListening() {}
+  public void startListening() {
+    if (!isListening.getAndSet(true)) {
+      repeat("beacon-bridge", this::lookUp);
+    }
+  }
 
   @Override
   public void stopListening() {

@@ -4,21 +4,17 @@ import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.unix.UnixChannel;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.beaconrelay.endpoint.Endpoint;
 import org.beaconrelay.endpoint.broker.plan.BridgeReport;
 import org.beaconrelay.endpoint.broker.plan.BrokerLimits;
@@ -53,7 +49,6 @@ import org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel;
 import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
 import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.Role;
-import org.jspecify.annotations.Nullable;
 
 /// The endpoint next to the clients of services. It listens on local addresses. It connects every
 /// caller through a tunnel to a bridge, which connects it to the service.
@@ -113,7 +108,7 @@ public final class Broker implements Endpoint {
   private final EventRecord events;
   private final EventLoopGroup loops = EndpointLoops.start("beacon-broker");
   private final ChannelGroup callers = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-  private final List<Channel> listeners = new ArrayList<>();
+  private final CallerListeners listeners;
   private final TunnelVersion newest;
   private final Relays relays;
   private final Reachability bridge;
@@ -138,6 +133,7 @@ public final class Broker implements Endpoint {
     this.dialler = new BrokerDialler(settings.listen(), access, relays, bridge, events, this::plan);
     List<ChannelLoop> all = ChannelLoop.of(loops);
     this.planLoop = all.getFirst();
+    this.listeners = new CallerListeners(planLoop.netty(), settings, this::serve, events);
     BrokerLimits limits =
         new BrokerLimits(
             settings.waitTimeout().toMillis(),
@@ -199,9 +195,7 @@ public final class Broker implements Endpoint {
       throws IOException {
     Broker broker = new Broker(settings, observer, newest);
     try {
-      for (Listener listen : settings.listen()) {
-        broker.listeners.add(broker.listen(listen, inherited.remove(listen.address())));
-      }
+      broker.listeners.open(inherited);
       broker.begin();
       observer.onReady();
       return broker;
@@ -211,30 +205,14 @@ public final class Broker implements Endpoint {
     }
   }
 
-  private Channel listen(Listener listen, @Nullable Integer inherited) throws IOException {
-    Consumer<Channel> onCaller = caller -> serve(caller, listen.service());
-    SocketAccess access = settings.socketAccess();
-    return inherited == null
-        ? CallerListener.start(planLoop.netty(), listen.address(), access, onCaller, events)
-        : CallerListener.adopt(
-            planLoop.netty(), listen.address(), inherited, access, onCaller, events);
-  }
-
   /// The addresses that it listens on, with the ports that were selected.
   public List<Listener> listeners() {
-    return IntStream.range(0, listeners.size())
-        .mapToObj(
-            i ->
-                settings.listen().get(i).address() instanceof InetSocketAddress
-                    ? new Listener(
-                        listeners.get(i).localAddress(), settings.listen().get(i).service())
-                    : settings.listen().get(i))
-        .toList();
+    return listeners.addresses();
   }
 
   /// The first address, which must be an IP address.
   public InetSocketAddress address() {
-    return (InetSocketAddress) listeners.getFirst().localAddress();
+    return (InetSocketAddress) listeners().getFirst().address();
   }
 
   private void serve(Channel caller, String service) {
@@ -374,21 +352,17 @@ public final class Broker implements Endpoint {
 
   @Override
   public Map<SocketAddress, Integer> sockets() {
-    Map<SocketAddress, Integer> sockets = new HashMap<>();
-    for (int i = 0; i < listeners.size(); i++) {
-      sockets.put(listeners().get(i).address(), ((UnixChannel) listeners.get(i)).fd().intValue());
-    }
-    return sockets;
+    return listeners.descriptors();
   }
 
   @Override
-  public void startListening() {
-    listeners.forEach(listener -> listener.config().setAutoRead(true));
+  public void startListening() throws IOException {
+    listeners.start();
   }
 
   @Override
   public void stopListening() {
-    listeners.forEach(CallerListener::leave);
+    listeners.leave();
   }
 
   @Override
@@ -403,7 +377,7 @@ public final class Broker implements Endpoint {
 
   @Override
   public void drain(Duration atMost) throws InterruptedException {
-    listeners.forEach(Channel::close);
+    listeners.close();
     Waits.until(
         () -> loops.isShuttingDown() || (callers.isEmpty() && memory.connections() == 0), atMost);
     close();
@@ -414,7 +388,7 @@ public final class Broker implements Endpoint {
     if (loops.isShuttingDown()) {
       return;
     }
-    listeners.forEach(Channel::close);
+    listeners.close();
     events.losses().stop();
     planLoop.await(plan::close);
     dialler.close();

@@ -12,6 +12,7 @@ import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.socket.SocketProtocolFamily;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.channel.unix.IntegerUnixChannelOption;
+import io.netty.channel.unix.UnixChannelOption;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetSocketAddress;
@@ -55,6 +56,7 @@ final class CallerListener extends ChannelInboundHandlerAdapter {
 
   /// Starts to listen.
   ///
+  /// @param isShared whether another process of this user may listen at its port: SO_REUSEPORT
   /// @param access for a Unix domain socket
   /// @param onCaller gets channels that are not registered with an event loop yet
   /// @return the channel that listens
@@ -62,6 +64,7 @@ final class CallerListener extends ChannelInboundHandlerAdapter {
   static Channel start(
       EventLoopGroup loops,
       SocketAddress address,
+      boolean isShared,
       SocketAccess access,
       Consumer<Channel> onCaller,
       EndpointObserver observer)
@@ -69,6 +72,9 @@ final class CallerListener extends ChannelInboundHandlerAdapter {
     ServerChannel listener = newChannel(address);
     listener.config().setOption(ChannelOption.SO_BACKLOG, BACKLOG);
     listener.config().setOption(ChannelOption.SO_REUSEADDR, true);
+    if (isShared) {
+      listener.config().setOption(UnixChannelOption.SO_REUSEPORT, true);
+    }
     CallerListener handler = new CallerListener(onCaller, observer);
     handler.addTo(listener);
     Waits.await(loops.register(listener), BIND_TIMEOUT);
@@ -88,14 +94,13 @@ final class CallerListener extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// Takes over the socket of another process, but accepts nothing until auto-read is switched on.
+  /// Takes over the socket of another process, but accepts nothing until [#begin].
   ///
   /// @param descriptor a socket that listens at `address`
   static Channel adopt(
       EventLoopGroup loops,
       SocketAddress address,
       int descriptor,
-      SocketAccess access,
       Consumer<Channel> onCaller,
       EndpointObserver observer)
       throws IOException {
@@ -106,11 +111,19 @@ final class CallerListener extends ChannelInboundHandlerAdapter {
             : new EpollServerSocketChannel(descriptor);
     listener.config().setAutoRead(false);
     handler.addTo(listener);
-    if (address instanceof UnixDomainSocketAddress unix) {
-      handler.own(SocketFile.adopt(unix.getPath(), access), listener);
-    }
     Waits.await(loops.register(listener), BIND_TIMEOUT);
     return listener;
+  }
+
+  /// Accepts callers at a socket that was adopted, whose file then belongs to this process.
+  /// Idempotent.
+  static void begin(Channel listener, SocketAddress address, SocketAccess access)
+      throws IOException {
+    CallerListener handler = listener.pipeline().get(CallerListener.class);
+    if (handler.file == null && address instanceof UnixDomainSocketAddress unix) {
+      handler.own(SocketFile.adopt(unix.getPath(), access), listener);
+    }
+    listener.config().setAutoRead(true);
   }
 
   /// By default Netty accepts one caller in each loop iteration. On a busy loop, the others would

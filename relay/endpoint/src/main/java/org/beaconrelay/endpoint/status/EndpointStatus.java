@@ -107,7 +107,8 @@ public record EndpointStatus(
         .toList();
   }
 
-  private String serviceFault(String service) {
+  /// Why no bridge leads to this service, if none does.
+  public String serviceFault(String service) {
     boolean isOffered = bridges.stream().anyMatch(bridge -> bridge.offers(service));
     if (service.isEmpty()) {
       return isOffered

@@ -36,6 +36,7 @@ final class CallerListenerTest {
           CallerListener.start(
               loop,
               new InetSocketAddress(host, 0),
+              false,
               SocketAccess.DEFAULT,
               onCaller,
               new RecordingObserver());

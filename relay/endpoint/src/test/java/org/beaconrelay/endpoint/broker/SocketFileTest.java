@@ -43,6 +43,7 @@ final class SocketFileTest {
     return CallerListener.start(
         loops,
         UnixDomainSocketAddress.of(path),
+        false,
         access,
         caller -> caller.unsafe().closeForcibly(),
         new RecordingObserver());

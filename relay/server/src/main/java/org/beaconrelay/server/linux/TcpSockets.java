@@ -23,6 +23,7 @@ public final class TcpSockets {
   private static final int SOL_SOCKET = 1;
   private static final int SO_REUSEADDR = 2;
   private static final int SO_KEEPALIVE = 9;
+  private static final int SO_REUSEPORT = 15;
   private static final int IPPROTO_TCP = 6;
   private static final int TCP_NODELAY = 1;
   private static final int TCP_KEEPIDLE = 4;
@@ -59,7 +60,20 @@ public final class TcpSockets {
   ///
   /// @return its descriptor, or `-errno`: EADDRINUSE, EADDRNOTAVAIL, EACCES, EMFILE
   public int listen(InetSocketAddress address, TcpOptions options) {
-    return listen(address, options, true);
+    return listen(address, options, true, false);
+  }
+
+  /// Like [#listen(InetSocketAddress, TcpOptions)], at a port that [#share] has been called for.
+  public int listenBeside(InetSocketAddress address, TcpOptions options) {
+    return listen(address, options, true, true);
+  }
+
+  /// Lets a process of the same user listen at the port of this socket too, such as at 127.0.0.1
+  /// beside 0.0.0.0.
+  ///
+  /// @return 0, or `-errno`
+  public int share(int listenFd, boolean isShared) {
+    return set(listenFd, SOL_SOCKET, SO_REUSEPORT, isShared ? 1 : 0);
   }
 
   /// Like [#listen(InetSocketAddress, TcpOptions)], but `0.0.0.0` and `[::]` each accept IPv4 and
@@ -69,16 +83,21 @@ public final class TcpSockets {
     return listen(
         isDual ? new InetSocketAddress(InetAddress.ofLiteral("::"), address.getPort()) : address,
         options,
-        !isDual);
+        !isDual,
+        false);
   }
 
   /// @param ipv6Only whether `0.0.0.0` and `[::]` can listen on the same port
-  private int listen(InetSocketAddress address, TcpOptions options, boolean ipv6Only) {
+  private int listen(
+      InetSocketAddress address, TcpOptions options, boolean ipv6Only, boolean isShared) {
     int fd = open(address);
     if (fd < 0) {
       return fd;
     }
     int result = adopt(fd, options);
+    if (result >= 0 && isShared) {
+      result = share(fd, true);
+    }
     if (result >= 0 && address.getAddress() instanceof Inet6Address) {
       result = set(fd, IPPROTO_IPV6, IPV6_V6ONLY, ipv6Only ? 1 : 0);
     }

@@ -1,0 +1,131 @@
+package org.beaconrelay.app.endpoints;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.beaconrelay.app.supervisor.Predecessor;
+import org.beaconrelay.endpoint.Endpoint;
+import org.beaconrelay.endpoint.status.EndpointStatus;
+import org.beaconrelay.endpoint.status.PeerStatus;
+import org.beaconrelay.protocol.Role;
+
+/// Decides whether a bridge or broker may take over from the earlier process: if it is no worse. It
+/// compares *parts*: the way to a relay, a broker's way to a bridge, and each service.
+///
+/// **Thread:** confined to one.
+final class TakeOver {
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final int ADMIN_TIMEOUT_MS = 2_000;
+  private static final String NOT_READY = "HTTP/1.1 503";
+  private static final String RELAY = "relay";
+  private static final String BRIDGE = "bridge";
+  private static final String SERVICE = "service ";
+
+  private TakeOver() {}
+
+  /// Whether each part works.
+  static Map<String, Boolean> parts(EndpointStatus status) {
+    return faults(status).entrySet().stream()
+        .collect(Collectors.toMap(Map.Entry::getKey, part -> part.getValue().isEmpty()));
+  }
+
+  /// What is wrong with each part; empty if it works.
+  private static Map<String, String> faults(EndpointStatus status) {
+    Map<String, String> faults = new LinkedHashMap<>();
+    boolean hasRelay =
+        status.tunnels() > 0 || status.relays().stream().anyMatch(PeerStatus::isConnected);
+    faults.put(RELAY, hasRelay ? "" : status.fault());
+    if (status.role() == Role.BROKER) {
+      faults.put(BRIDGE, status.fault());
+      for (String name : status.wantedServices()) {
+        boolean isReached = status.bridges().stream().anyMatch(bridge -> bridge.reaches(name));
+        faults.put(SERVICE + name, isReached ? "" : status.serviceFault(name));
+      }
+      return faults;
+    }
+    for (PeerStatus service : status.targets()) {
+      // By its name, which callers ask for: a new address can be the mistake.
+      String name = service.peer().name().substring(0, service.peer().name().indexOf('=') + 1);
+      faults.put(SERVICE + name, service.isConnected() ? "" : service.fault());
+    }
+    return faults;
+  }
+
+  /// Lets the endpoint take callers as soon as it is no worse than the earlier process.
+  ///
+  /// @param admin the address of this process's admin port
+  /// @throws IOException if that does not happen in time; its message says why
+  static void begin(Endpoint endpoint, Predecessor earlier, Optional<InetSocketAddress> admin)
+      throws IOException {
+    long endNs = System.nanoTime() + TIMEOUT.toNanos();
+    Predicate<String> needed =
+        earlier.isOfEarlierVersion()
+            ? neededAfterEarlierVersion(admin)
+            : needed(faults(endpoint.status()).keySet(), earlier);
+    if (endpoint.status().role() == Role.BRIDGE) {
+      // It tries its relays by waiting there, and that brings callers.
+      await(endpoint, earlier, needed.and(part -> part.startsWith(SERVICE)), endNs);
+      endpoint.startListening();
+    }
+    await(endpoint, earlier, needed, endNs);
+    endpoint.startListening();
+  }
+
+  /// What has worked has to work. So has a new part if one that has worked is gone, because its
+  /// name can be a typing error.
+  private static Predicate<String> needed(Set<String> parts, Predecessor earlier) {
+    Set<String> working = earlier.working();
+    Set<String> failing = earlier.failing();
+    boolean losesOne = !parts.containsAll(working);
+    return part -> working.contains(part) || (losesOne && !failing.contains(part));
+  }
+
+  /// An earlier version tells only at its admin port whether it is ready. What is down anyway must
+  /// not prevent its upgrade.
+  private static Predicate<String> neededAfterEarlierVersion(Optional<InetSocketAddress> admin) {
+    boolean isDown = admin.isPresent() && saysNotReady(admin.get());
+    return part -> !isDown && !part.startsWith(SERVICE);
+  }
+
+  private static boolean saysNotReady(InetSocketAddress admin) {
+    try (Socket socket = new Socket()) {
+      socket.connect(admin, ADMIN_TIMEOUT_MS);
+      socket.setSoTimeout(ADMIN_TIMEOUT_MS);
+      socket
+          .getOutputStream()
+          .write("GET /readyz HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(US_ASCII));
+      return new String(socket.getInputStream().readNBytes(NOT_READY.length()), US_ASCII)
+          .equals(NOT_READY);
+    } catch (IOException _) {
+      return false; // it has no admin port there
+    }
+  }
+
+  private static void await(
+      Endpoint endpoint, Predecessor earlier, Predicate<String> needed, long endNs)
+      throws IOException {
+    do {
+      Optional<String> fault =
+          faults(endpoint.status()).entrySet().stream()
+              .filter(part -> needed.test(part.getKey()) && !part.getValue().isEmpty())
+              .map(Map.Entry::getValue)
+              .findFirst();
+      if (fault.isEmpty()) {
+        return;
+      }
+      if (System.nanoTime() - endNs > 0) {
+        throw new IOException(fault.get());
+      }
+    } while (!earlier.awaitEnd(CHECK_INTERVAL));
+  }
+}

@@ -1,0 +1,152 @@
+package org.beaconrelay.app.supervisor;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntSupplier;
+import org.beaconrelay.app.supervisor.ServiceState.Earlier;
+import org.beaconrelay.app.terminal.IoProblems;
+import org.beaconrelay.app.terminal.Terminal;
+
+/// The processes of a service that were replaced, and finish their connections. Each has a file in
+/// the runtime directory, with the number of its connections.
+///
+/// **Thread:** any.
+final class EarlierProcesses {
+  /// Each takes the memory of a whole process, and grants access by its own configuration.
+  static final int LIMIT = 3;
+
+  private static final String PREFIX = "finishing.";
+
+  /// Counted in checks, so that a pause of the whole host ends no process.
+  private static final int HUNG_AFTER_CHECKS = 15;
+
+  private final Path directory;
+
+  /// For each process: when it had last renewed its file, and in how many checks that has not
+  /// changed.
+  private Map<Long, Silence> silences = Map.of();
+
+  private record Silence(long renewedMs, int checks) {}
+
+  EarlierProcesses(Path directory) {
+    this.directory = directory;
+  }
+
+  /// Lists a process that is about to be replaced.
+  void add(long pid, Terminal terminal) {
+    try {
+      write(pid, "");
+    } catch (IOException e) {
+      warn(terminal, e);
+    }
+  }
+
+  /// Tells the connections of this process, until it ends. That also shows that it does not hang.
+  void keepReporting(IntSupplier connections, Terminal terminal) {
+    if (report(connections, terminal)) {
+      Thread.ofPlatform()
+          .daemon()
+          .name("beacon-finishing")
+          .start(
+              () -> {
+                do {
+                  LockSupport.parkNanos(Succession.CHECK_INTERVAL.toNanos());
+                } while (report(connections, terminal));
+              });
+    }
+  }
+
+  private boolean report(IntSupplier connections, Terminal terminal) {
+    long pid = ProcessHandle.current().pid();
+    try {
+      write(pid, String.valueOf(connections.getAsInt()));
+      return true;
+    } catch (IOException e) {
+      // Without its file, it is not taken for one that hangs.
+      if (directory.resolve(PREFIX + pid).toFile().delete()) {
+        warn(terminal, e);
+      }
+      return false;
+    }
+  }
+
+  private void write(long pid, String text) throws IOException {
+    Path first = directory.resolve("." + PREFIX + pid);
+    Files.writeString(first, text);
+    Files.move(first, directory.resolve(PREFIX + pid), StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  private static void warn(Terminal terminal, IOException problem) {
+    terminal.warn("beacon status cannot show the earlier process: " + IoProblems.text(problem));
+  }
+
+  /// Kills the processes that no longer report. systemd does not watch them, and bridges would wait
+  /// forever at a relay that hangs. Call it regularly, from one thread.
+  void endHung(Terminal terminal) {
+    Map<Long, Silence> now = new HashMap<>();
+    for (Earlier process : list()) {
+      if (process.connections() >= 0) {
+        long renewedMs = directory.resolve(PREFIX + process.pid()).toFile().lastModified();
+        Silence before = silences.get(process.pid());
+        int checks = before != null && before.renewedMs == renewedMs ? before.checks + 1 : 0;
+        now.put(process.pid(), new Silence(renewedMs, checks));
+        if (checks == HUNG_AFTER_CHECKS) {
+          terminal.warn("killing the earlier process %d, which hangs".formatted(process.pid()));
+          ProcessHandle.of(process.pid()).ifPresent(ProcessHandle::destroyForcibly);
+        }
+      }
+    }
+    silences = now;
+  }
+
+  /// The oldest first. Deletes the files of those that have ended.
+  List<Earlier> list() {
+    return Succession.filesOf(directory, PREFIX).entrySet().stream()
+        .flatMap(file -> read(file.getKey(), file.getValue()).stream())
+        .sorted(Comparator.comparing(Earlier::started))
+        .toList();
+  }
+
+  private static Optional<Earlier> read(long pid, Path file) {
+    ProcessHandle self = ProcessHandle.current();
+    try {
+      ProcessHandle process = ProcessHandle.of(pid).orElse(null);
+      Instant started = process == null ? null : process.info().startInstant().orElse(null);
+      // A process that is not older than this one has got the number of one that has ended.
+      if (process == null
+          || started == null
+          || !started.isBefore(self.info().startInstant().orElseThrow())) {
+        Files.deleteIfExists(file);
+        return Optional.empty();
+      }
+      if (!Succession.controlGroup(process).equals(Succession.controlGroup(self))) {
+        return Optional.empty(); // another service with this directory
+      }
+      String text = Files.readString(file);
+      return Optional.of(
+          new Earlier(pid, started, text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : -1));
+    } catch (IOException _) {
+      return Optional.empty(); // it has just ended
+    }
+  }
+
+  /// Stops the oldest processes beyond the limit, as SIGTERM does.
+  void endSurplus(Terminal terminal) {
+    List<Earlier> all = list();
+    for (Earlier oldest : all.subList(0, Math.max(0, all.size() - LIMIT))) {
+      terminal.warn(
+          "stopping the earlier process %d, because at most %d may finish their connections"
+              .formatted(oldest.pid(), LIMIT));
+      ProcessHandle.of(oldest.pid()).ifPresent(ProcessHandle::destroy);
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package org.beaconrelay.app.supervisor;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+
+/// The right of a process to outlive the run of its systemd service that has started it. It ends a
+/// process that a stop has missed.
+///
+/// The main process of each run writes its number to the file `lease`. The lease is renewed by each
+/// new run, and for as long as the latest one lives, or a process that has taken over. A process
+/// that was started in another way needs no lease.
+///
+/// **Thread:** [#isOver] is confined to one at a time.
+final class Lease {
+  /// Much longer than the pause between two attempts to start.
+  static final Duration TIME = Duration.ofSeconds(60);
+
+  private static final long NOBODY = -1;
+
+  private final Path directory;
+  private final LongSupplier clockNs;
+  private final long parent = ProcessHandle.current().parent().map(ProcessHandle::pid).orElse(0L);
+  private final boolean applies;
+  private long holder;
+  private long renewedNs;
+
+  Lease(Path directory, LongSupplier clockNs) {
+    this.directory = directory;
+    this.clockNs = clockNs;
+    this.holder = readHolder();
+    this.applies = holder == parent;
+    this.renewedNs = clockNs.getAsLong();
+  }
+
+  private long readHolder() {
+    try {
+      return Long.parseLong(Files.readString(directory.resolve("lease")).strip());
+    } catch (IOException | NumberFormatException _) {
+      return NOBODY;
+    }
+  }
+
+  /// Whether a later run has begun.
+  boolean isHeldByAnother() {
+    return applies && readHolder() != parent;
+  }
+
+  /// Call it regularly.
+  boolean isOver() {
+    if (!applies) {
+      return false;
+    }
+    long before = holder;
+    holder = readHolder();
+    if (holder != before || isAnother(holder) || hasSuccessor()) {
+      renewedNs = clockNs.getAsLong();
+    }
+    return clockNs.getAsLong() - renewedNs > TIME.toNanos();
+  }
+
+  /// The run of an earlier version writes no file, so after a rollback only this renews the lease.
+  private boolean hasSuccessor() {
+    return Succession.filesOf(directory, Succession.PREFIX).keySet().stream()
+        .anyMatch(Lease::isAnother);
+  }
+
+  private static boolean isAnother(long pid) {
+    return pid > 0 && pid != ProcessHandle.current().pid() && ProcessHandle.of(pid).isPresent();
+  }
+}

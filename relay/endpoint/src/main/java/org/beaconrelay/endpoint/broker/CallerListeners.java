@@ -1,0 +1,130 @@
+package org.beaconrelay.endpoint.broker;
+
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.unix.UnixChannel;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.beaconrelay.endpoint.status.EndpointObserver;
+
+/// The sockets at which a broker listens, also those that it takes over from another process.
+///
+/// **Thread:** any.
+final class CallerListeners {
+  private final EventLoopGroup loop;
+  private final List<Listener> wanted;
+  private final SocketAccess access;
+  private final BiConsumer<Channel, String> onCaller;
+  private final EndpointObserver observer;
+
+  /// By their indexes in [#wanted].
+  private final Map<Integer, Channel> open = new ConcurrentSkipListMap<>();
+
+  /// The addresses at which only the other process listens.
+  private volatile Set<SocketAddress> givenUp = Set.of();
+
+  /// @param onCaller gets a caller, and the service of its listener
+  CallerListeners(
+      EventLoopGroup loop,
+      Broker.Settings settings,
+      BiConsumer<Channel, String> onCaller,
+      EndpointObserver observer) {
+    this.loop = loop;
+    this.wanted = settings.listen();
+    this.access = settings.socketAccess();
+    this.onCaller = onCaller;
+    this.observer = observer;
+  }
+
+  /// Listens at each address. At a take-over, it only adopts sockets, and nothing changes for
+  /// callers until [#start].
+  ///
+  /// @param inherited descriptors of sockets that listen already. Those that are used are removed.
+  void open(Map<SocketAddress, Integer> inherited) throws IOException {
+    boolean isTakeOver = !inherited.isEmpty();
+    for (int i = 0; i < wanted.size(); i++) {
+      SocketAddress address = wanted.get(i).address();
+      Integer descriptor = inherited.remove(address);
+      if (descriptor != null) {
+        open.put(i, CallerListener.adopt(loop, address, descriptor, callersOf(i), observer));
+      } else if (!isTakeOver) {
+        open.put(i, CallerListener.start(loop, address, false, access, callersOf(i), observer));
+      }
+    }
+    givenUp = Set.copyOf(inherited.keySet());
+  }
+
+  /// Whether the kernel lets only one of them listen.
+  private static boolean overlap(SocketAddress first, SocketAddress second) {
+    return first instanceof InetSocketAddress one
+        && second instanceof InetSocketAddress other
+        && one.getPort() == other.getPort()
+        && (one.getAddress().isAnyLocalAddress() || other.getAddress().isAnyLocalAddress());
+  }
+
+  private Consumer<Channel> callersOf(int index) {
+    return caller -> onCaller.accept(caller, wanted.get(index).service());
+  }
+
+  /// Accepts callers at every address.
+  void start() throws IOException {
+    Map<Integer, Channel> earlier = Map.copyOf(open);
+    for (int i = 0; i < wanted.size(); i++) {
+      if (!open.containsKey(i)) {
+        open.put(i, listenBeside(i));
+      }
+    }
+    for (Map.Entry<Integer, Channel> each : earlier.entrySet()) {
+      CallerListener.begin(each.getValue(), wanted.get(each.getKey()).address(), access);
+    }
+  }
+
+  private Channel listenBeside(int index) throws IOException {
+    SocketAddress address = wanted.get(index).address();
+    boolean isShared = givenUp.stream().anyMatch(other -> overlap(address, other));
+    try {
+      return CallerListener.start(loop, address, isShared, access, callersOf(index), observer);
+    } catch (IOException e) {
+      throw new IOException("cannot listen on a new address of --listen: " + e.getMessage(), e);
+    }
+  }
+
+  /// With the ports that were selected.
+  List<Listener> addresses() {
+    return IntStream.range(0, wanted.size()).mapToObj(this::address).toList();
+  }
+
+  private Listener address(int index) {
+    Listener listener = wanted.get(index);
+    Channel channel = open.get(index);
+    return channel != null && listener.address() instanceof InetSocketAddress
+        ? new Listener(channel.localAddress(), listener.service())
+        : listener;
+  }
+
+  Map<SocketAddress, Integer> descriptors() {
+    Map<SocketAddress, Integer> descriptors = new HashMap<>();
+    open.forEach(
+        (index, channel) ->
+            descriptors.put(address(index).address(), ((UnixChannel) channel).fd().intValue()));
+    return descriptors;
+  }
+
+  /// Closes the sockets, and leaves their files to another process.
+  void leave() {
+    open.values().forEach(CallerListener::leave);
+  }
+
+  void close() {
+    open.values().forEach(Channel::close);
+  }
+}
