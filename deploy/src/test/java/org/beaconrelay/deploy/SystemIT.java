@@ -8,6 +8,8 @@ import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The packages in whole systems, which a script starts and then uses as an operator does.
 final class SystemIT {
@@ -20,12 +22,35 @@ final class SystemIT {
   /// relay, and write nothing outside their own folders. No service can read the files of another.
   /// They survive a rollback to a package in which all share a user, and the upgrade from there.
   @Test
-  @Timeout(Release.TIMEOUT_S + 600) // the script bounds itself
+  @Timeout(Release.TIMEOUT_S + 900) // the script bounds itself
   @Needs(
       value = {"mmdebstrap", "systemd-nspawn"},
       root = true)
   void unitsWorkInDebian() throws Exception {
     check("boot/run", Release.make().debianPackage());
+  }
+
+  /// After each of 100 random steps, the units' states, their processes and who gets an answer
+  /// agree. An upgrade from the last release refuses nobody.
+  @ParameterizedTest
+  @ValueSource(strings = {"bookworm", "trixie"}) // systemd 252 and 257
+  @Timeout(Release.TIMEOUT_S + 3_000)
+  @Needs(
+      value = {"mmdebstrap", "systemd-nspawn"},
+      root = true)
+  @Tag("system")
+  void unitsSurviveAnOperator(String suite) throws Exception {
+    String deb = Release.make().debianPackage().toString();
+    Run run =
+        Run.of(
+            Release.PROJECT,
+            "env",
+            "SUITE=" + suite,
+            "STEPS=100",
+            "RELEASED=1964f711",
+            "deploy/src/test/boot/run",
+            deb);
+    assertThat(run.exitCode()).as(run.output()).isZero();
   }
 
   /// The archive needs no other program, and can be installed twice.
