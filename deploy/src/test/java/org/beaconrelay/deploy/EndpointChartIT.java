@@ -53,7 +53,8 @@ final class EndpointChartIT {
             + " | are both set",
         "{operator: {broker: {beacon: {address: 'a:1'}}}} | operator.broker.listeners is missing",
         "{operator: {broker: {listeners: [{service: a}]}}} | missing property 'port'",
-        "{operator: {broker: {listeners: [{port: 443}]}}} | minimum: got 443, want 1,024",
+        "{operator: {broker: {invitation: a, listeners: [{port: 443}, {port: 20443}]}}}"
+            + " | need the port 20443 in the pod",
         "{bridge: {beacon: {address: 'a:1'}, services: ['b:1']}, certificate: {secret: c}, options:"
             + " {service: 'b:2'}} | options.service does not work here: set bridge.services",
         "{bridge: {beacon: {address: 'a:1'}, services: ['b:1']}, proxy: {secret: c}, options:"
