@@ -188,8 +188,12 @@ final class Guests {
     guest.services = enrols ? guest.services : offer.limitedTo(allowed);
     guest.tunnel().offer(enrols ? ServiceOffer.ENROLMENT : guest.services);
     plan.notices.tell(guest);
-    if (plan.isStopping()) {
+    // A bridge that stops still enrols: its links can be the newest at a relay for a minute.
+    if (plan.isStopping() && !enrols) {
       guest.tunnel().stop(); // after SERVICES, which must be the first frame, and before HELLO
+      if (!guest.isShared()) {
+        plan.stepAside();
+      }
     }
   }
 
