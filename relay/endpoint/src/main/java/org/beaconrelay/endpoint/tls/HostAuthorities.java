@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -78,10 +77,10 @@ final class HostAuthorities {
   }
 
   private static List<X509Certificate> read(Path bundle) throws IOException, CertificateException {
-    String text;
-    try (InputStream in = Files.newInputStream(bundle)) {
-      text = new String(in.readNBytes(MAX_BUNDLE_BYTES), ISO_8859_1);
+    if (Files.size(bundle) > MAX_BUNDLE_BYTES) {
+      throw new IOException("%s is larger than %d MiB".formatted(bundle, MAX_BUNDLE_BYTES >> 20));
     }
+    String text = Files.readString(bundle, ISO_8859_1);
     CertificateFactory factory = CertificateFactory.getInstance("X.509");
     List<X509Certificate> found = new ArrayList<>();
     for (MatchResult block : BLOCK.matcher(text).results().toList()) {

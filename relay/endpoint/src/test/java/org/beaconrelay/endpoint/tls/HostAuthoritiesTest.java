@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.Base64;
@@ -43,6 +44,13 @@ final class HostAuthoritiesTest {
     assertThat(HostAuthorities.load("", List.of(folder.resolve("missing"), bundle())))
         .contains(own);
     assertThat(HostAuthorities.load("", List.of(empty, bundle()))).doesNotContain(own);
+  }
+
+  @Test
+  void aHugeBundleIsRefusedAndNotCut() throws Exception {
+    Path huge = Files.write(bundle(), new byte[16 << 20], StandardOpenOption.APPEND);
+    assertThatThrownBy(() -> HostAuthorities.load(huge.toString(), List.of()))
+        .hasMessageContaining("larger than 16 MiB");
   }
 
   @Test
