@@ -39,6 +39,25 @@ record Chart(Path folder) {
     }
   }
 
+  /// What helm prints after an installation with these values.
+  String notes(JsonObject values) throws IOException {
+    Path file = Files.createTempFile("values", ".yaml");
+    try {
+      Files.writeString(file, values.toString());
+      return new Helm(folder)
+          .install()
+          .withName("beacon")
+          .withKubeVersion("1.33.0")
+          .clientOnly()
+          .dryRun()
+          .withValuesFile(file)
+          .call()
+          .getOutput();
+    } finally {
+      Files.delete(file);
+    }
+  }
+
   /// Lints a copy that has these values as its defaults, because helm-java lints no others.
   LintResult lint(JsonObject values, Path temporary) throws IOException {
     Path copy = temporary.resolve(folder.getFileName());

@@ -155,6 +155,15 @@ final class EndpointChartIT {
     assertThat(replicas("bridge-with-shared-identity")).isEqualTo(2);
   }
 
+  @Test
+  void theNotesSayWhyThereIsOnlyOneBridge() throws IOException {
+    JsonObject values = Chart.ENDPOINT.example("bridge");
+    values.addProperty("replicas", 1);
+    assertThat(Chart.ENDPOINT.notes(values)).doesNotContain("Only one bridge");
+    values.addProperty("replicas", 3);
+    assertThat(Chart.ENDPOINT.notes(values)).contains("Only one bridge runs, not 3.");
+  }
+
   private static int replicas(String example) throws IOException {
     Manifests manifests = Chart.ENDPOINT.render(Chart.ENDPOINT.example(example));
     return Manifests.at(manifests.the("Deployment"), "spec").get("replicas").getAsInt();

@@ -173,7 +173,6 @@ final class RelayChartIT {
         .hasToString("{\"maxSurge\":0,\"maxUnavailable\":1}");
   }
 
-  /// The alert rules of this project expect the job name beacon-relay.
   @Test
   void theLoadBalancerCanBeRestricted() throws IOException {
     assertThat(render("restricted-load-balancer").of("Service").toString())
@@ -182,6 +181,7 @@ final class RelayChartIT {
             "\"loadBalancerSourceRanges\":[\"192.0.2.0/24\"]");
   }
 
+  /// The alert rules of this project expect the job name beacon-relay.
   @Test
   void monitoringUsesTheFilesOfThisProject() throws IOException {
     Manifests manifests = render("monitored");

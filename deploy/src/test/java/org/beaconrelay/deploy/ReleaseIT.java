@@ -67,6 +67,15 @@ final class ReleaseIT {
     assertThat(run(script, root.toString(), "/usr/bin/beacon", "demo")).contains("Done, in ");
   }
 
+  /// The list of a JDK can have private CAs of the machine that has built the packages.
+  @Test
+  void runtimeHasOnlyThePublicAuthorities() throws Exception {
+    Path security = release.tree().resolve("runtime/lib/security");
+    assertThat(security.resolve("cacerts")).doesNotExist();
+    assertThat(security.resolve("ca-certificates.crt"))
+        .hasContent(run("bash", "-c", "cat /usr/share/ca-certificates/mozilla/*.crt"));
+  }
+
   @Test
   void classDataArchiveIsReproducible() throws Exception {
     Path copy = folder.resolve("copy");
