@@ -39,7 +39,7 @@ final class Replicas implements AutoCloseable {
   /// @param folder for their files
   /// @param options further ones of each relay
   static Replicas start(Path folder, int count, String... options) throws Exception {
-    TestPki.create(folder).issue("replica", NAME);
+    issueCertificate(folder);
     Replicas replicas = new Replicas(folder, options);
     try {
       for (int i = 0; i < count; i++) {
@@ -56,15 +56,19 @@ final class Replicas implements AutoCloseable {
     }
   }
 
+  static void issueCertificate(Path folder) throws Exception {
+    TestPki.create(folder).issue("replica", NAME);
+  }
+
   private RelayJar start(int index, int port) throws IOException {
     List<String> all = new ArrayList<>(List.of("--admin", "127.0.0.1:0"));
-    all.addAll(clusterOptions(index));
+    all.addAll(clusterOptions(folder, index));
     all.addAll(List.of(options));
     all.addAll(List.of("--listen", "127.0.0.1:" + port));
     return RelayJar.start(folder, all.toArray(String[]::new));
   }
 
-  private List<String> clusterOptions(int index) {
+  static List<String> clusterOptions(Path folder, int index) {
     return List.of(
         "--cluster-listen",
         clusterAddress(index).getHostString() + ":" + CLUSTER_PORT,

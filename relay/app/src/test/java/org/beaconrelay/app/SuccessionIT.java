@@ -24,8 +24,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.beaconrelay.app.terminal.ExitCode;
+import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.StablePorts;
+import org.beaconrelay.testing.TestPair;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -37,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class SuccessionIT {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
   @TempDir private Path folder;
 
@@ -63,10 +66,12 @@ final class SuccessionIT {
     Path runtime = Files.createDirectories(folder.resolve("run-" + role));
     List<String> arguments = new ArrayList<>(List.of(role));
     switch (role) {
-      case "relay" ->
-          arguments.addAll(
-              List.of(
-                  "--tls", "off", "--listen", relay, "--drain-timeout", "7s", "--admin", "off"));
+      case "relay" -> {
+        arguments.addAll(List.of("--tls", "off", "--listen", relay, "--drain-timeout", "7s"));
+        if (!List.of(more).contains("--admin")) {
+          arguments.addAll(List.of("--admin", "off"));
+        }
+      }
       case "bridge" -> {
         if (!List.of(more).contains("--service")) {
           arguments.addAll(List.of("--service", requests.service()));
@@ -80,7 +85,9 @@ final class SuccessionIT {
     }
     if (!role.equals("relay")) {
       arguments.addAll(List.of("--relay-tls", "off", "--relay", relay));
-      arguments.addAll(new EndpointFiles(folder).options(role));
+      if (!List.of(more).contains("--identity") && !List.of(more).contains("--invite")) {
+        arguments.addAll(new EndpointFiles(folder).options(role));
+      }
     }
     arguments.addAll(List.of(more));
     BeaconProcess process =
@@ -158,6 +165,74 @@ final class SuccessionIT {
   }
 
   @Test
+  void aServiceThatHasDiedUnnoticedPreventsNoTakeOver() throws Exception {
+    startReady("relay");
+    String[] options;
+    BeaconProcess first;
+    try (ServerSocket service = new ServerSocket(StablePorts.next(), 9, LOOPBACK)) {
+      options = new String[] {"--service", "idle=127.0.0.1:" + service.getLocalPort()};
+      startReady("bridge", options);
+      first = startReady("bridge", options); // only after it has found the service
+    }
+    startReady("bridge", options);
+    assertEnds(first);
+  }
+
+  /// The earlier bridge waits at the relay for a broker that has died, and a relay pairs the newest
+  /// link.
+  @Test
+  void aBridgeThatFinishesKeepsNoBrokerFromEnrolling() throws Exception {
+    startReady("relay");
+    String[] identity = {"--identity", folder.resolve("identity").toString()};
+    BeaconProcess earlier = startReady("bridge", identity);
+    BeaconProcess invite =
+        BeaconProcess.start(
+            List.of(), folder, List.of("invite", "pods", "--reusable", identity[0], identity[1]));
+    String[] invitation = {"--invite", invite.awaitEnd().out().strip()};
+    BeaconProcess dead = startReady("broker", invitation);
+    try (Socket open = new Socket(LOOPBACK, brokerPort)) {
+      open.getOutputStream().write('1');
+      dead.awaitErr("connected to bridge");
+      startReady("bridge", identity);
+      earlier.awaitErr("1 are open here");
+      dead.kill();
+      earlier.awaitErr("waits for another tunnel");
+    }
+    Thread.sleep(
+        Timeouts.STEP_ASIDE_MS + 2 * Timeouts.LINK_RENEWAL_MS); // its links are the newest then
+    BeaconProcess next = startReady("broker", invitation);
+    next.awaitErr("connected to bridge");
+    assertThat(next.err()).doesNotContain("cannot get");
+  }
+
+  @Test
+  void aRelayWithReplicasTakesOverAndWatchesTheEarlierOne() throws Exception {
+    String admin = "127.0.0.1:" + StablePorts.next();
+    BeaconProcess first = startReady("relay", "--admin", admin, "--require-proof", "off");
+    Replicas.issueCertificate(folder);
+    List<String> options = new ArrayList<>(List.of("--admin", admin));
+    options.addAll(Replicas.clusterOptions(folder, 0));
+    InetSocketAddress address = first.readyLine().address();
+    try (TestPair _ = TestPair.open(address)) { // lets the first one drain for a while
+      startReady("relay", options.toArray(String[]::new));
+      first.signal("STOP");
+      assertThat(status(admin)).contains("finishes 1 connections");
+      assertIsNotShared(relayPort);
+
+      Patience.until(
+          Duration.ofSeconds(60), "its end", () -> started.getLast().err().contains("which hangs"));
+    }
+  }
+
+  private static void assertIsNotShared(int port) throws IOException {
+    try (ServerSocket other = new ServerSocket()) {
+      other.setOption(StandardSocketOptions.SO_REUSEPORT, true);
+      assertThatThrownBy(() -> other.bind(new InetSocketAddress(LOOPBACK, port)))
+          .isInstanceOf(BindException.class);
+    }
+  }
+
+  @Test
   void aTakeOverThatFailsChangesNothing() throws Exception {
     startReady("relay");
     startReady("bridge", "--service", "vault=" + requests.service());
@@ -169,7 +244,7 @@ final class SuccessionIT {
         "unix:%s=vault,%s=vault".formatted(socket, tcp),
         "--socket-mode",
         "600");
-    requests.startThrough(new InetSocketAddress(InetAddress.getLoopbackAddress(), brokerPort));
+    requests.startThrough(new InetSocketAddress(LOOPBACK, brokerPort));
     Patience.until(
         PATIENCE, "a bridge", () -> started.getLast().err().contains("connected to bridge"));
 
@@ -193,12 +268,7 @@ final class SuccessionIT {
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(socket)))
         .isEqualTo("rw-------");
     requests.assertNoneFailed();
-    try (ServerSocket other = new ServerSocket()) {
-      other.setOption(StandardSocketOptions.SO_REUSEPORT, true);
-      assertThatThrownBy(
-              () -> other.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), brokerPort)))
-          .isInstanceOf(BindException.class);
-    }
+    assertIsNotShared(brokerPort);
   }
 
   @Test
@@ -223,7 +293,7 @@ final class SuccessionIT {
     List<Socket> open = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
       brokers.add(startReady("broker", "--admin", admin, "--drain-timeout", "1s"));
-      open.add(new Socket(InetAddress.getLoopbackAddress(), brokerPort));
+      open.add(new Socket(LOOPBACK, brokerPort));
     }
     assertEnds(brokers.getFirst());
     Patience.until(
@@ -251,23 +321,29 @@ final class SuccessionIT {
     Path log = folder.resolve("log");
     String[] options = {"--connection-log", log.toString()};
     BeaconProcess first = startReady("relay", options);
-    new Socket(InetAddress.getLoopbackAddress(), relayPort).close();
+    new Socket(LOOPBACK, relayPort).close();
     Patience.until(PATIENCE, "a record", () -> log.toFile().length() > 0);
     BeaconProcess next = startReady("relay", options);
-    new Socket(InetAddress.getLoopbackAddress(), relayPort).close();
+    new Socket(LOOPBACK, relayPort).close();
     assertEnds(first);
     Patience.until(PATIENCE, "both records", () -> linesOf(log) == 2);
     assertThat(next.err()).isEmpty();
   }
 
   @Test
-  void aRelayCanStopWhileTheEarlierOneHasTheLog() throws Exception {
-    String[] options = {"--connection-log", folder.resolve("log").toString()};
-    startReady("relay", options);
-    BeaconProcess next = startReady("relay", options);
-    // The first one checks only once a second whether it can end.
-    next.terminate();
+  void aRelayThatStopsWaitsForTheLogOfTheEarlierOne() throws Exception {
+    Path log = folder.resolve("log");
+    String[] options = {"--connection-log", log.toString(), "--require-proof", "off"};
+    BeaconProcess first = startReady("relay", options);
+    BeaconProcess next;
+    try (TestPair _ = TestPair.open(first.readyLine().address())) {
+      next = startReady("relay", options);
+      TestPair.open(next.readyLine().address()).close();
+      next.terminate();
+      next.awaitLine("drain");
+    }
     assertEnds(next);
+    assertThat(linesOf(log)).isEqualTo(4);
   }
 
   @Test
@@ -275,7 +351,7 @@ final class SuccessionIT {
     startReady("relay");
     startReady("bridge");
     BeaconProcess first = startReady("broker");
-    try (Socket _ = new Socket(InetAddress.getLoopbackAddress(), brokerPort)) {
+    try (Socket _ = new Socket(LOOPBACK, brokerPort)) {
       BeaconProcess next = startReady("broker");
       first.signal("STOP");
       Patience.until(Duration.ofSeconds(60), "its end", () -> next.err().contains("which hangs"));

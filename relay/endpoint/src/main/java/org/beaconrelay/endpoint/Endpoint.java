@@ -22,6 +22,13 @@ public interface Endpoint extends AutoCloseable {
 
   EndpointStatus status();
 
+  /// Like [#status], but first checks what an idle endpoint learns only late.
+  ///
+  /// @throws InterruptedException if the thread is interrupted while it waits
+  default EndpointStatus freshStatus(Duration atMost) throws InterruptedException {
+    return status();
+  }
+
   /// Whether all event loops respond in time.
   ///
   /// @throws InterruptedException if the thread is interrupted while it waits

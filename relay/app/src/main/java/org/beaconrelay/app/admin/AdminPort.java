@@ -1,23 +1,15 @@
 package org.beaconrelay.app.admin;
 
 import java.io.IOException;
-import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.StandardSocketOptions;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
-import org.beaconrelay.app.supervisor.Predecessor;
-import org.beaconrelay.app.terminal.IoProblems;
-import org.beaconrelay.app.terminal.Terminal;
-import org.beaconrelay.server.Addresses;
-import org.jspecify.annotations.Nullable;
+import org.beaconrelay.app.supervisor.Succession;
 
 /// HTTP server of the admin port. It binds when it is opened and accepts connections once it is
 /// started. So a relay reports a port that is in use before it accepts links, and loads the page
@@ -29,12 +21,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** any. One thread, `beacon-admin`, accepts; each connection has a virtual thread.
 /// **Owns:** the listening socket and the connections.
-public final class AdminPort implements AutoCloseable {
+public final class AdminPort implements Succession.Port {
   /// Each uses a file descriptor of the reserve that links cannot use.
   static final int MAX_CONNECTIONS = 32;
 
   private static final int RETRY_MS = 100;
-  private static final int ATTEMPTS = 50;
 
   private final ServerSocket listener;
   private final ConcurrentLinkedQueue<AdminConnection> open = new ConcurrentLinkedQueue<>();
@@ -42,75 +33,6 @@ public final class AdminPort implements AutoCloseable {
 
   private AdminPort(ServerSocket listener) {
     this.listener = listener;
-  }
-
-  /// Binds the port of a service, unless the earlier process has it: see [#takeOver].
-  ///
-  /// @param address port 0 picks a free port; empty for none
-  /// @throws IOException if the address cannot be bound; the message says what to do
-  public static @Nullable AdminPort open(
-      Optional<InetSocketAddress> address, @Nullable Predecessor earlier) throws IOException {
-    if (address.isEmpty() || (earlier != null && earlier.hasAdminAt(address.get()))) {
-      return null;
-    }
-    try {
-      return open(address.get(), false);
-    } catch (IOException e) {
-      if (earlier != null && earlier.isOfEarlierVersion() && e instanceof BindException) {
-        return null;
-      }
-      throw explain(address.get(), e);
-    }
-  }
-
-  /// Relieves the earlier process, and returns the port of this one. Both listen for a moment, so
-  /// that the port is never free.
-  ///
-  /// @param opened the result of [#open(Optional, Predecessor)]
-  /// @throws IOException if the address cannot be bound; then the earlier process goes on
-  public static @Nullable AdminPort takeOver(
-      @Nullable AdminPort opened,
-      Optional<InetSocketAddress> address,
-      Predecessor earlier,
-      Terminal terminal)
-      throws IOException {
-    if (opened != null || address.isEmpty()) {
-      earlier.relieve();
-      return opened;
-    }
-    if (!earlier.canSharePorts()) {
-      earlier.relieve();
-      return openWhenFree(address.get(), terminal);
-    }
-    try {
-      AdminPort port = open(address.get(), true);
-      earlier.relieve();
-      return port;
-    } catch (IOException e) {
-      throw explain(address.get(), e);
-    }
-  }
-
-  /// The kernel frees a port a moment after it was closed.
-  private static @Nullable AdminPort openWhenFree(InetSocketAddress address, Terminal terminal) {
-    for (int left = ATTEMPTS; ; left--) {
-      try {
-        return open(address, false);
-      } catch (IOException e) {
-        if (left == 0) {
-          terminal.complain(String.valueOf(explain(address, e).getMessage()));
-          return null;
-        }
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MS));
-      }
-    }
-  }
-
-  private static IOException explain(InetSocketAddress address, IOException problem) {
-    return new IOException(
-        "cannot listen on %s for the admin port: %s. Choose another address with --admin, or --admin off"
-            .formatted(Addresses.format(address), IoProblems.text(problem)),
-        problem);
   }
 
   static AdminPort open(InetSocketAddress address, boolean isShared) throws IOException {
@@ -125,12 +47,13 @@ public final class AdminPort implements AutoCloseable {
     }
   }
 
-  /// Whether another process of this user may listen at this port too.
+  @Override
   public void share(boolean isShared) throws IOException {
     listener.setOption(StandardSocketOptions.SO_REUSEPORT, isShared);
   }
 
   /// The bound address, with the real port if port 0 was requested.
+  @Override
   public InetSocketAddress address() {
     return (InetSocketAddress) listener.getLocalSocketAddress();
   }

@@ -1,15 +1,14 @@
 package org.beaconrelay.app.endpoints;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.beaconrelay.app.admin.AdminPort;
 import org.beaconrelay.app.admin.EndpointAdmin;
+import org.beaconrelay.app.admin.HandOver;
 import org.beaconrelay.app.supervisor.ExpiryWarnings;
 import org.beaconrelay.app.supervisor.FileWatch;
 import org.beaconrelay.app.supervisor.Notifier;
@@ -80,12 +79,11 @@ final class EndpointProcess implements EndpointObserver {
             .add("commit", build.commit())
             .add("jdk", Runtime.version()));
     terminal.announce(configLine);
-    Predecessor predecessor = Predecessor.find(role, terminal);
-
+    HandOver handOver;
     Running started;
     try {
-      adminPort = AdminPort.open(config.admin(), predecessor);
-      started = starter.start(this, predecessor == null ? new HashMap<>() : predecessor.sockets());
+      handOver = HandOver.begin(role, config.admin(), terminal);
+      started = starter.start(this, handOver.sockets());
     } catch (IOException e) {
       terminal.complain(String.valueOf(e.getMessage()));
       return ExitCode.UNAVAILABLE;
@@ -103,7 +101,7 @@ final class EndpointProcess implements EndpointObserver {
         notifier,
         terminal);
     try {
-      takeCallers(endpoint, predecessor);
+      takeCallers(endpoint, handOver);
     } catch (IOException e) {
       String problem =
           "this configuration is not applied, and the earlier process goes on: " + e.getMessage();
@@ -111,7 +109,10 @@ final class EndpointProcess implements EndpointObserver {
       exitCodeOfStop = ExitCode.UNAVAILABLE;
       return exitCodeOfStop;
     }
-    succession = Succession.listen(role, new Replaceable(endpoint, keeper), terminal);
+    succession = Succession.of(role, new Replaceable(endpoint, keeper), adminPort, terminal);
+    if (succession != null) {
+      succession.listen();
+    }
     serve(started, build);
     if (succession != null) {
       succession.start();
@@ -125,18 +126,18 @@ final class EndpointProcess implements EndpointObserver {
     return ExitCode.OK;
   }
 
-  private void takeCallers(Endpoint endpoint, @Nullable Predecessor predecessor)
-      throws IOException {
-    if (predecessor == null) {
+  private void takeCallers(Endpoint endpoint, HandOver handOver) throws IOException {
+    Predecessor earlier = handOver.earlier();
+    if (earlier == null) {
       endpoint.startListening();
     } else {
-      TakeOver.begin(endpoint, predecessor, config.admin());
-      try {
-        adminPort = AdminPort.takeOver(adminPort, config.admin(), predecessor, terminal);
-      } catch (IOException e) {
-        endpoint.stopListening(); // leaves the files of its sockets in place
-        throw e;
-      }
+      TakeOver.begin(endpoint, earlier, config.admin());
+    }
+    try {
+      adminPort = handOver.complete();
+    } catch (IOException e) {
+      endpoint.stopListening(); // leaves the files of its sockets in place
+      throw e;
     }
   }
 
@@ -169,20 +170,8 @@ final class EndpointProcess implements EndpointObserver {
     }
 
     @Override
-    public @Nullable InetSocketAddress adminAddress() {
-      return adminPort == null ? null : adminPort.address();
-    }
-
-    @Override
-    public void shareAdminPort(boolean isShared) throws IOException {
-      if (adminPort != null) {
-        adminPort.share(isShared);
-      }
-    }
-
-    @Override
-    public Map<String, Boolean> parts() {
-      return TakeOver.parts(endpoint.status());
+    public Map<String, Boolean> parts() throws InterruptedException {
+      return TakeOver.parts(endpoint);
     }
 
     @Override
@@ -191,15 +180,13 @@ final class EndpointProcess implements EndpointObserver {
     }
 
     @Override
-    public void stopListening() throws IOException {
+    public void stopListening() {
       synchronized (EndpointProcess.this) {
         running = null; // no `ready` any more
       }
       endpoint.stopListening();
       notifier.leave();
-      if (adminPort != null) {
-        adminPort.close();
-      }
+
       if (keeper != null && config.role() == Role.BROKER) {
         keeper.stop(); // the next process renews the certificate that both have
       }

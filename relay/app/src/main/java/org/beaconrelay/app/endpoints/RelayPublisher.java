@@ -107,9 +107,8 @@ final class RelayPublisher {
     Map<String, String> options = RelayDefaults.of(config, working);
     try {
       boolean isComplete = working.equals(config.relays());
-      Map<String, String> saved =
-          isComplete ? options : RelayDefaults.merge(options, folder.relay());
       Map<String, String> before = folder.relay();
+      Map<String, String> saved = isComplete ? options : RelayDefaults.merge(options, before);
       folder.setRelay(saved);
       if (!before.isEmpty() && !before.equals(saved)) {
         warnOfInvitations();

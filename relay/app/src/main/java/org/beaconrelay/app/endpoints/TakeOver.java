@@ -25,6 +25,10 @@ import org.beaconrelay.protocol.Role;
 final class TakeOver {
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(20);
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+  /// Well below the time after which the next process takes this one for hung.
+  private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(3);
+
   private static final int ADMIN_TIMEOUT_MS = 2_000;
   private static final String NOT_READY = "HTTP/1.1 503";
   private static final String RELAY = "relay";
@@ -34,17 +38,15 @@ final class TakeOver {
   private TakeOver() {}
 
   /// Whether each part works.
-  static Map<String, Boolean> parts(EndpointStatus status) {
-    return faults(status).entrySet().stream()
+  static Map<String, Boolean> parts(Endpoint endpoint) throws InterruptedException {
+    return faults(endpoint.freshStatus(STATUS_TIMEOUT)).entrySet().stream()
         .collect(Collectors.toMap(Map.Entry::getKey, part -> part.getValue().isEmpty()));
   }
 
   /// What is wrong with each part; empty if it works.
   private static Map<String, String> faults(EndpointStatus status) {
     Map<String, String> faults = new LinkedHashMap<>();
-    boolean hasRelay =
-        status.tunnels() > 0 || status.relays().stream().anyMatch(PeerStatus::isConnected);
-    faults.put(RELAY, hasRelay ? "" : status.fault());
+    faults.put(RELAY, status.hasRelay() ? "" : status.fault());
     if (status.role() == Role.BROKER) {
       faults.put(BRIDGE, status.fault());
       for (String name : status.wantedServices()) {

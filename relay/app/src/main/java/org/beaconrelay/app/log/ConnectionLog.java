@@ -5,6 +5,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
@@ -17,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// Links never wait for the log. Records that do not fit into its queue or cannot be written are
 /// dropped and counted. Repeated port checks are summarized.
 ///
-/// **Thread:** any, but start and stop must not overlap. [#onClosed] is lock-free. One thread
-/// writes the lines, another reports problems.
+/// **Thread:** any. [#onClosed] is lock-free. One thread writes the lines, another reports
+/// problems.
 public final class ConnectionLog implements LinkObserver {
   /// Capacity of the queue in records: a few megabytes of heap.
   private static final int CAPACITY = 16_384;
@@ -43,6 +46,7 @@ public final class ConnectionLog implements LinkObserver {
       Thread.ofPlatform().daemon().name("beacon-log-problem").unstarted(this::reportRegularly);
   private final StringBuilder batch = new StringBuilder(BATCH_BYTES);
   private final AtomicLong written = new AtomicLong();
+  private final CountDownLatch started = new CountDownLatch(1);
   private volatile boolean stopping;
 
   /// @param capacity maximum number of queued records
@@ -93,6 +97,12 @@ public final class ConnectionLog implements LinkObserver {
   public void start() {
     writing.start();
     reporting.start();
+    started.countDown();
+  }
+
+  /// Starts when another process no longer writes to the same files.
+  public void startAfter(CompletionStage<?> free) {
+    free.thenRun(this::start);
   }
 
   @Override
@@ -117,15 +127,19 @@ public final class ConnectionLog implements LinkObserver {
 
   /// Writes the queued records and stops. Records that cannot be written in time are dropped.
   public void stop(Duration atMost) throws InterruptedException {
+    boolean hasStarted = started.await(atMost.toMillis(), TimeUnit.MILLISECONDS);
     stopping = true;
-    boolean hasStarted = reporting.isAlive(); // not while the earlier process still writes
     if (hasStarted) {
       LockSupport.unpark(writing);
       writing.join(atMost);
     }
     int left = unwritten();
     if (left > 0) {
-      problems.addDropped(left, new IOException("the relay stopped before they were written"));
+      String why =
+          hasStarted
+              ? "the relay stopped before they were written"
+              : "the earlier process still had the log when this one stopped";
+      problems.addDropped(left, new IOException(why));
     }
     if (hasStarted) {
       reporting.interrupt();

@@ -6,13 +6,12 @@ import java.net.ServerSocket;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.beaconrelay.app.admin.AdminPort;
+import org.beaconrelay.app.admin.HandOver;
 import org.beaconrelay.app.admin.LogFacts;
 import org.beaconrelay.app.admin.RelayAdmin;
 import org.beaconrelay.app.admin.RelayFacts;
@@ -77,32 +76,29 @@ public final class RelayProcess {
   int run(String configLine) {
     terminal.announce(startLine());
     terminal.announce(configLine);
-    Predecessor predecessor;
+    HandOver handOver;
     Relay relay;
     try {
       checkDataPath();
-      predecessor = Predecessor.find("relay", terminal);
-      relay = start(predecessor);
-      if (predecessor != null) {
-        adminPort = AdminPort.takeOver(adminPort, config.admin(), predecessor, terminal);
-      }
+      handOver = HandOver.begin("relay", config.admin(), terminal);
+      relay = start(handOver.sockets());
+      adminPort = handOver.complete();
     } catch (IOException | RelayStartException e) {
       terminal.complain(String.valueOf(e.getMessage()));
       return ExitCode.UNAVAILABLE;
     }
-    if (config.cluster() == null) { // with replicas, the others serve during a restart
-      succession = Succession.listen("relay", new Replaceable(relay), terminal);
-    } else {
-      Succession.share(relay.sockets(), false, terminal);
+    succession = Succession.of("relay", new Replaceable(relay), adminPort, terminal);
+    // With replicas, the others serve during a restart.
+    if (succession != null && config.cluster() == null) {
+      succession.listen();
+    }
+    if (log != null) {
+      Predecessor earlier = handOver.earlier();
+      log.startAfter(earlier == null ? CompletableFuture.completedStage(null) : earlier.end());
     }
     becomeReady(relay);
     if (succession != null) {
       succession.start();
-    }
-    if (log != null) {
-      CompletionStage<?> free =
-          predecessor == null ? CompletableFuture.completedStage(null) : predecessor.end();
-      free.thenRun(log::start);
     }
     // After `ready`, to not delay it.
     HostWarnings.of(config, Host.readSomaxconn()).forEach(terminal::warn);
@@ -142,8 +138,8 @@ public final class RelayProcess {
   }
 
   /// The message of its exception is shown to the user.
-  private Relay start(@Nullable Predecessor predecessor) throws IOException, RelayStartException {
-    adminPort = AdminPort.open(config.admin(), predecessor);
+  private Relay start(Map<SocketAddress, Integer> inherited)
+      throws IOException, RelayStartException {
     ServerSocket clusterPort = config.cluster() == null ? null : listen(config.cluster());
     config.tls().sha256(); // waits for the certificate, so that no event loop has to
     try {
@@ -152,8 +148,7 @@ public final class RelayProcess {
       throw new IOException(
           "cannot keep the certificate in the directory of --identity: " + IoProblems.text(e), e);
     }
-    Relay relay =
-        Relay.start(settings, log, predecessor == null ? new HashMap<>() : predecessor.sockets());
+    Relay relay = Relay.start(settings, log, inherited);
     if (config.cluster() != null && clusterPort != null) {
       cluster =
           Cluster.start(
@@ -196,18 +191,6 @@ public final class RelayProcess {
     }
 
     @Override
-    public @Nullable InetSocketAddress adminAddress() {
-      return adminPort == null ? null : adminPort.address();
-    }
-
-    @Override
-    public void shareAdminPort(boolean isShared) throws IOException {
-      if (adminPort != null) {
-        adminPort.share(isShared);
-      }
-    }
-
-    @Override
     public Map<String, Boolean> parts() {
       return Map.of();
     }
@@ -219,12 +202,9 @@ public final class RelayProcess {
     }
 
     @Override
-    public void stopListening() throws IOException {
+    public void stopListening() {
       relay.stopListening();
       notifier.leave();
-      if (adminPort != null) {
-        adminPort.close();
-      }
     }
 
     /// The end of this process lets the endpoints continue at the next one.

@@ -6,12 +6,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/// The right of a process to outlive the run of its systemd service that has started it. It ends a
-/// process that a stop has missed.
+/// Ends a process that a stop of its systemd service has missed.
 ///
-/// The main process of each run writes its number to the file `lease`. The lease is renewed by each
-/// new run, and for as long as the latest one lives, or a process that has taken over. A process
-/// that was started in another way needs no lease.
+/// Each start of the service writes the PID of its main process to the file `lease`. The lease is
+/// renewed when that file changes, while that process lives, and while a successor lives. Without
+/// renewal, it is over after [#TIME]. A process that systemd has not started needs no lease.
 ///
 /// **Thread:** [#isOver] is confined to one at a time.
 final class Lease {

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// @param sockets the descriptors of its listening sockets. A caller that uses one has to remove it
 ///   from the map, because [#relieve] closes the others. Other addresses with their ports can be
 ///   bound too.
-/// @param facts the lines of its offer behind the addresses
+/// @param facts the lines of its offer after the addresses
 public record Predecessor(
     DescriptorSocket connection,
     long pid,
@@ -45,13 +44,12 @@ public record Predecessor(
   /// @return null if there is none, such as at the first start
   public static @Nullable Predecessor find(String role, Terminal terminal) {
     Path directory = Succession.directory(terminal);
-    if (directory == null || !Files.isDirectory(directory)) {
+    if (directory == null) {
       return null;
     }
-    try (DirectoryStream<Path> files =
-        Files.newDirectoryStream(directory, Succession.PREFIX + "*")) {
+    try {
       String name = Succession.name(role);
-      for (Path file : files) {
+      for (Path file : Succession.filesOf(directory, Succession.PREFIX).values()) {
         Predecessor found = connect(file, name, terminal);
         if (found != null) {
           return found;

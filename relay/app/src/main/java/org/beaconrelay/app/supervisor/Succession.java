@@ -1,5 +1,6 @@
 package org.beaconrelay.app.supervisor;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -39,24 +40,25 @@ public final class Succession {
     /// The descriptors of the listening sockets.
     Map<SocketAddress, Integer> sockets();
 
-    /// Null for none.
-    @Nullable InetSocketAddress adminAddress();
-
-    /// Whether another process may listen at the admin port too.
-    void shareAdminPort(boolean isShared) throws IOException;
-
     /// What it depends on, and whether that works at the moment. The next process takes over only
     /// if it is no worse.
-    Map<String, Boolean> parts();
+    Map<String, Boolean> parts() throws InterruptedException;
 
     int openConnections();
 
-    /// Closes the listening sockets and the admin port. The next process accepts connections
-    /// already.
-    void stopListening() throws IOException;
+    /// Closes the listening sockets. The next process accepts connections already.
+    void stopListening();
 
     /// Whether this process can end: its open connections have finished, or their time is over.
     boolean hasFinished();
+  }
+
+  /// The admin port. The next process does not inherit it, but binds its own beside it.
+  public interface Port extends Closeable {
+    InetSocketAddress address();
+
+    /// Whether another process of this user may listen at this port too.
+    void share(boolean isShared) throws IOException;
   }
 
   static final String PREFIX = "successor.";
@@ -70,29 +72,33 @@ public final class Succession {
 
   private final Path directory;
   private final Path file;
-  private final String name;
-  private final DescriptorSocket listener;
+  private final String role;
   private final Service service;
+  private final @Nullable Port admin;
   private final Terminal terminal;
   private final Lease lease;
   private final EarlierProcesses earlier;
+  private @Nullable DescriptorSocket listener;
   private volatile boolean isReplaced;
 
   private Succession(
-      Path directory,
-      Path file,
-      String name,
-      DescriptorSocket listener,
-      Service service,
-      Terminal terminal) {
+      Path directory, String role, Service service, @Nullable Port admin, Terminal terminal) {
     this.directory = directory;
-    this.file = file;
-    this.name = name;
-    this.listener = listener;
+    this.file = directory.resolve(PREFIX + ProcessHandle.current().pid());
+    this.role = role;
     this.service = service;
+    this.admin = admin;
     this.terminal = terminal;
     this.lease = new Lease(directory, System::nanoTime);
     this.earlier = new EarlierProcesses(directory);
+  }
+
+  /// @param admin null for none
+  /// @return null without a runtime directory
+  public static @Nullable Succession of(
+      String role, Service service, @Nullable Port admin, Terminal terminal) {
+    Path directory = directory(terminal);
+    return directory == null ? null : new Succession(directory, role, service, admin, terminal);
   }
 
   /// The runtime directory of this service, null without systemd.
@@ -129,35 +135,26 @@ public final class Succession {
 
   /// Lets the next process connect. Call it before anybody learns that this one is ready, because
   /// the next one can start directly after that.
-  ///
-  /// @return null without a runtime directory
-  public static @Nullable Succession listen(String role, Service service, Terminal terminal) {
-    Path directory = directory(terminal);
-    if (directory == null) {
-      return null;
-    }
-    String name = PREFIX + ProcessHandle.current().pid();
-    Path first = directory.resolve("." + name);
-    Path file = directory.resolve(name);
+  public void listen() {
+    Path first = directory.resolve("." + file.getFileName());
     try {
       Files.deleteIfExists(first);
-      DescriptorSocket listener = DescriptorSocket.listen(first);
+      DescriptorSocket opened = DescriptorSocket.listen(first);
       Files.setPosixFilePermissions(first, PosixFilePermissions.fromString("rw-------"));
       Files.move(first, file, StandardCopyOption.ATOMIC_MOVE);
-      return new Succession(directory, file, name(role), listener, service, terminal);
+      listener = opened;
     } catch (IOException e) {
-      warn(terminal, IoProblems.text(e));
+      warn(IoProblems.text(e));
     } catch (ErrnoException e) {
-      warn(terminal, e.getMessage());
+      warn(e.getMessage());
     }
-    return null;
   }
 
-  private static void warn(Terminal terminal, @Nullable String why) {
+  private void warn(@Nullable String why) {
     terminal.warn("no other process can take over at the next restart: " + why);
   }
 
-  /// Answers the next process from now on.
+  /// Watches the earlier processes from now on. After [#listen], it also answers the next one.
   public void start() {
     endSharing();
     earlier.endSurplus(terminal);
@@ -185,21 +182,30 @@ public final class Succession {
     try {
       while (!isReplaced && mayLive()) {
         earlier.endHung(terminal);
-        DescriptorSocket successor = listener.accept(CHECK_INTERVAL);
-        if (successor != null) {
-          Thread.ofPlatform().daemon().name("beacon-successor").start(() -> serve(successor));
-        }
+        awaitSuccessor();
       }
-      listener.close();
+      if (listener != null) {
+        listener.close();
+      }
       while (isReplaced && !service.hasFinished() && mayLive()) {
-
         Thread.sleep(CHECK_INTERVAL);
       }
       System.exit(0); // which ends the connections that are left
     } catch (ErrnoException e) {
-      warn(terminal, e.getMessage());
+      warn(e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  private void awaitSuccessor() throws ErrnoException, InterruptedException {
+    if (listener == null) {
+      Thread.sleep(CHECK_INTERVAL);
+      return;
+    }
+    DescriptorSocket successor = listener.accept(CHECK_INTERVAL);
+    if (successor != null) {
+      Thread.ofPlatform().daemon().name("beacon-successor").start(() -> serve(successor));
     }
   }
 
@@ -213,7 +219,7 @@ public final class Succession {
 
   private void serve(DescriptorSocket successor) {
     try (successor) {
-      List<String> lines = new ArrayList<>(List.of(name));
+      List<String> lines = new ArrayList<>(List.of(name(role)));
       List<Integer> descriptors = new ArrayList<>();
       service
           .sockets()
@@ -223,10 +229,9 @@ public final class Succession {
                 descriptors.add(descriptor);
               });
       lines.add(USER);
-      InetSocketAddress admin = service.adminAddress();
       if (admin != null) {
-        lines.add(ADMIN + ServiceAddresses.format(admin));
-        service.shareAdminPort(true);
+        lines.add(ADMIN + ServiceAddresses.format(admin.address()));
+        admin.share(true);
       }
       service.parts().forEach((part, works) -> lines.add((works ? WORKS : FAILS) + part));
       successor.send(String.join("\n", lines), descriptors);
@@ -235,16 +240,22 @@ public final class Succession {
       }
     } catch (ErrnoException | IOException e) {
       terminal.debug("the next process has ended: " + e.getMessage());
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
     }
     endSharing();
   }
 
-  /// Otherwise another service of this user could get half of the connections.
+  /// Otherwise another service of this user could get half of the connections. A port that was
+  /// bound as a shared one stays open to programs of this user that set SO_REUSEPORT, because the
+  /// kernel remembers that.
   private synchronized void endSharing() {
     if (!isReplaced) {
       share(service.sockets(), false, terminal);
       try {
-        service.shareAdminPort(false);
+        if (admin != null) {
+          admin.share(false);
+        }
       } catch (IOException e) {
         terminal.warn("the admin port stays shared: " + IoProblems.text(e));
       }
@@ -252,8 +263,7 @@ public final class Succession {
   }
 
   /// See [TcpSockets#share].
-  public static void share(
-      Map<SocketAddress, Integer> sockets, boolean isShared, Terminal terminal) {
+  static void share(Map<SocketAddress, Integer> sockets, boolean isShared, Terminal terminal) {
     TcpSockets tcp = new TcpSockets();
     sockets.forEach(
         (address, descriptor) -> {
@@ -268,6 +278,9 @@ public final class Succession {
     if (!isReplaced) {
       Files.deleteIfExists(file);
       service.stopListening();
+      if (admin != null) {
+        admin.close();
+      }
       earlier.keepReporting(service::openConnections, terminal);
       isReplaced = true;
     }

@@ -266,6 +266,12 @@ public final class Bridge implements Endpoint {
   }
 
   @Override
+  public EndpointStatus freshStatus(Duration atMost) throws InterruptedException {
+    services.checkNow(loops, atMost);
+    return status();
+  }
+
+  @Override
   public void renew(EndpointIdentity identity, RelayTrust trust) throws IOException {
     for (BridgeCa each : authorities) {
       if (each.infoHash().equals(identity.infoHash())) {

@@ -8,9 +8,12 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.beaconrelay.endpoint.machine.Loop;
@@ -58,6 +61,17 @@ final class ServiceConnector {
   /// See [ServiceDialler#check].
   void check(EventLoopGroup loops) {
     services.values().forEach(service -> service.check(loops.next()));
+  }
+
+  /// Checks all services at once: see [ServiceDialler#checkNow].
+  void checkNow(EventLoopGroup loops, Duration atMost) throws InterruptedException {
+    CountDownLatch left = new CountDownLatch(services.size());
+    for (ServiceDialler service : services.values()) {
+      Thread.ofVirtual()
+          .name("beacon-bridge-services")
+          .start(() -> service.checkNow(loops.next(), left::countDown));
+    }
+    boolean _ = left.await(atMost.toMillis(), TimeUnit.MILLISECONDS); // slow ones keep their state
   }
 
   /// See [BridgeCommands#connect].

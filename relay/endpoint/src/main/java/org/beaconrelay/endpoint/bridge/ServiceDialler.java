@@ -195,15 +195,37 @@ final class ServiceDialler {
       return;
     }
     boolean wasHere = isHere;
+    if (isFoundHere()) {
+      return;
+    }
+    if (state != State.CONNECTED || wasHere || age.compareTo(CONNECT_INTERVAL) >= 0) {
+      tryConnection(loop, () -> {});
+    }
+  }
+
+  /// Like [#check], but trusts no earlier result.
+  ///
+  /// @param done runs when [#status] has the new one
+  void checkNow(EventLoop loop, Runnable done) {
+    if (isFoundHere()) {
+      done.run();
+    } else {
+      tryConnection(loop, done);
+    }
+  }
+
+  /// A service that was lost has to accept a connection to count again.
+  private boolean isFoundHere() {
     isHere = isListeningHere();
-    if (state != State.LOST && isHere) {
-      connectedNs = clockNs.getAsLong();
-      reachability.onConnected();
-      return;
+    if (!isHere || status().state() == State.LOST) {
+      return false;
     }
-    if (state == State.CONNECTED && !wasHere && age.compareTo(CONNECT_INTERVAL) < 0) {
-      return;
-    }
+    connectedNs = clockNs.getAsLong();
+    reachability.onConnected();
+    return true;
+  }
+
+  private void tryConnection(EventLoop loop, Runnable done) {
     connect(
         loop,
         connection -> {
@@ -211,6 +233,7 @@ final class ServiceDialler {
             Resets.setOnClose(connection, false);
             connection.close();
           }
+          done.run();
         });
   }
 

@@ -106,7 +106,7 @@ public final class BrokerMembership {
   /// @throws PkiException if there is neither, the invitation has expired, or the file is damaged
   public static BrokerMembership open(
       @Nullable Path directory, @Nullable Invitation invitation, Instant now) throws PkiException {
-    State kept = directory == null ? null : read(directory, FILE);
+    State kept = directory == null ? null : read(directory, FILE); // reports a damaged file
     if (directory != null && invitation != null) {
       kept = find(directory, originOf(invitation));
     }
@@ -197,14 +197,8 @@ public final class BrokerMembership {
   }
 
   /// Reads the file again, because another broker can have renewed the identity.
-  ///
-  /// @return whether the file has this identity
-  private boolean reload(Path from) {
-    State saved = readOwn(from);
-    if (saved != null) {
-      state = saved;
-    }
-    return saved != null;
+  private void reload(Path from) {
+    state = Objects.requireNonNullElse(readOwn(from), state);
   }
 
   /// @return null if no file has this identity

@@ -13,10 +13,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// Keeps the kernel from holding much data for callers and services that stand still. A container
 /// is charged for that memory, and no budget of the process sees it.
 ///
-/// Each socket queues little that it cannot send yet. While many are open, a new one also keeps a
-/// small receive buffer, until it has shown that its data moves. A limited number need not show
-/// that: they get the usual one as soon as a transfer begins, because a small one is slow at a
-/// distance.
+/// Each socket queues little unsent data. While many sockets are open, a new one starts with a
+/// small receive buffer, and gets the usual one after 1 MiB has passed. A small buffer is slow at a
+/// distance, so a limited number of sockets get the usual one as soon as a transfer begins.
 ///
 /// The kernel enlarges a buffer for two reasons: because it is read fast, and because data that the
 /// window has allowed does not fit. A lock prevents both, and in the second case the kernel drops

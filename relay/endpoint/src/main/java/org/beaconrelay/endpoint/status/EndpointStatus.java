@@ -119,9 +119,14 @@ public record EndpointStatus(
         .formatted(isOffered ? "reaches" : "offers", service);
   }
 
+  /// Whether a relay is connected.
+  public boolean hasRelay() {
+    return tunnels > 0 || relays.stream().anyMatch(PeerStatus::isConnected);
+  }
+
   /// Why callers cannot reach a service now, in one sentence; empty if they can.
   public String fault() {
-    if (tunnels == 0 && relays.stream().noneMatch(PeerStatus::isConnected)) {
+    if (!hasRelay()) {
       return relays.isEmpty() ? "no relay has an address" : relays.getFirst().fault();
     }
     return targets.stream()

@@ -1,0 +1,113 @@
+package org.beaconrelay.app.admin;
+
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import org.beaconrelay.app.supervisor.Predecessor;
+import org.beaconrelay.app.terminal.IoProblems;
+import org.beaconrelay.app.terminal.Terminal;
+import org.beaconrelay.server.Addresses;
+import org.jspecify.annotations.Nullable;
+
+/// Gets the admin port for a process that starts, and lets it replace the earlier one, if there is
+/// one. Both listen at the admin port for a moment, so that it is never free.
+///
+/// **Thread:** confined to one.
+public final class HandOver {
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
+  private static final int ATTEMPTS = 50;
+
+  private final Optional<InetSocketAddress> address;
+  private final @Nullable Predecessor earlier;
+  private final Terminal terminal;
+  private @Nullable AdminPort port;
+
+  private HandOver(
+      Optional<InetSocketAddress> address, @Nullable Predecessor earlier, Terminal terminal) {
+    this.address = address;
+    this.earlier = earlier;
+    this.terminal = terminal;
+  }
+
+  /// Looks for the earlier process, and binds the admin port unless that process has it.
+  ///
+  /// @param address port 0 picks a free port; empty for none
+  /// @throws IOException if the address cannot be bound; the message says what to do
+  public static HandOver begin(String role, Optional<InetSocketAddress> address, Terminal terminal)
+      throws IOException {
+    Predecessor earlier = Predecessor.find(role, terminal);
+    HandOver handOver = new HandOver(address, earlier, terminal);
+    if (address.isPresent() && (earlier == null || !earlier.hasAdminAt(address.get()))) {
+      try {
+        handOver.port = AdminPort.open(address.get(), false);
+      } catch (IOException e) {
+        // An earlier version does not tell where its admin port is.
+        if (earlier == null || !earlier.isOfEarlierVersion() || !(e instanceof BindException)) {
+          throw handOver.explain(e);
+        }
+      }
+    }
+    return handOver;
+  }
+
+  /// Null if there is none, such as at the first start.
+  public @Nullable Predecessor earlier() {
+    return earlier;
+  }
+
+  /// See [Predecessor#sockets].
+  public Map<SocketAddress, Integer> sockets() {
+    return earlier == null ? new HashMap<>() : earlier.sockets();
+  }
+
+  /// Relieves the earlier process.
+  ///
+  /// @return the admin port of this one; null for none
+  /// @throws IOException if the address cannot be bound; then the earlier process goes on
+  public @Nullable AdminPort complete() throws IOException {
+    if (earlier == null) {
+      return port;
+    }
+    if (isPortMissing() && earlier.canSharePorts()) {
+      try {
+        port = AdminPort.open(address.orElseThrow(), true);
+      } catch (IOException e) {
+        throw explain(e);
+      }
+    }
+    earlier.relieve();
+    return isPortMissing() ? openWhenFree() : port;
+  }
+
+  private boolean isPortMissing() {
+    return port == null && address.isPresent();
+  }
+
+  /// The kernel frees a port a moment after it was closed.
+  private @Nullable AdminPort openWhenFree() {
+    for (int left = ATTEMPTS; ; left--) {
+      try {
+        return AdminPort.open(address.orElseThrow(), false);
+      } catch (IOException e) {
+        if (left == 0) {
+          terminal.complain(String.valueOf(explain(e).getMessage()));
+          return null;
+        }
+        LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
+      }
+    }
+  }
+
+  private IOException explain(IOException problem) {
+    return new IOException(
+        "cannot listen on %s for the admin port: %s. Choose another address with --admin, or --admin off"
+            .formatted(Addresses.format(address.orElseThrow()), IoProblems.text(problem)),
+        problem);
+  }
+}
