@@ -156,6 +156,23 @@ final class SuccessionIT {
   }
 
   @Test
+  void aProcessThatHangsDuringTheTakeOverIsReplaced() throws Exception {
+    BeaconProcess relay = startReady("relay");
+    startReady("bridge");
+    BeaconProcess first = startReady("broker");
+    first.awaitErr("connected to bridge");
+    int laterPort = StablePorts.next();
+    this.relay += ",127.0.0.1:" + laterPort;
+    relay.signal("STOP"); // the next broker has to wait for it
+    BeaconProcess next = start("broker");
+    next.awaitErr("127.0.0.1:" + laterPort); // it has the offer
+    first.signal("STOP");
+    relay.signal("CONT");
+    next.awaitReady();
+    assertThat(first.awaitExitCode()).isNotEqualTo(ExitCode.OK);
+  }
+
+  @Test
   void aServiceThatIsDownAnywayPreventsNoTakeOver() throws Exception {
     startReady("relay");
     String[] down = {"--service", "down=127.0.0.1:" + StablePorts.next()};

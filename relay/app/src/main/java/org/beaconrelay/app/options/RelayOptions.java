@@ -166,7 +166,8 @@ public final class RelayOptions {
               TimeoutSettings.DEFAULT.user())
           .help(
               "How long an endpoint may be silent while data waits for it. One that answers but"
-                  + " does not read is never dropped.");
+                  + " does not read is never dropped; if it dies then, that can take four minutes"
+                  + " to notice.");
 
   public static final Option<Integer> MAX_LINKS =
       ALL.addDerived(

@@ -1,6 +1,7 @@
 package org.beaconrelay.app.supervisor;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +19,9 @@ final class Lease {
   static final Duration TIME = Duration.ofSeconds(60);
 
   private static final long NOBODY = -1;
+
+  /// The service runs as another user now, whose processes this one cannot see.
+  private static final long OTHER_USER = -2;
 
   private final Path directory;
   private final LongSupplier clockNs;
@@ -37,6 +41,8 @@ final class Lease {
   private long readHolder() {
     try {
       return Long.parseLong(Files.readString(directory.resolve("lease")).strip());
+    } catch (AccessDeniedException _) {
+      return OTHER_USER;
     } catch (IOException | NumberFormatException _) {
       return NOBODY;
     }
@@ -54,7 +60,7 @@ final class Lease {
     }
     long before = holder;
     holder = readHolder();
-    if (holder != before || isAnother(holder) || hasSuccessor()) {
+    if (holder != before || holder == OTHER_USER || isAnother(holder) || hasSuccessor()) {
       renewedNs = clockNs.getAsLong();
     }
     return clockNs.getAsLong() - renewedNs > TIME.toNanos();

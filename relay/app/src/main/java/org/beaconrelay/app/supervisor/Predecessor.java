@@ -83,8 +83,7 @@ public record Predecessor(
       connection.close();
       return null; // another service
     } catch (ErrnoException e) {
-      terminal.warn("ended the earlier process, which does not answer: " + e.getMessage());
-      kill(connection);
+      kill(connection, e, terminal);
       connection.close();
       return null;
     }
@@ -104,14 +103,15 @@ public record Predecessor(
     return sockets;
   }
 
-  private static void kill(DescriptorSocket connection) {
+  private static void kill(DescriptorSocket connection, ErrnoException why, Terminal terminal) {
     try {
-      ProcessHandle.of(connection.peerPid())
-          .ifPresent(
-              process -> {
-                process.destroyForcibly();
-                process.onExit().join();
-              });
+      ProcessHandle process = ProcessHandle.of(connection.peerPid()).orElse(null);
+      if (process != null && process.destroyForcibly()) {
+        terminal.warn("ended the earlier process, which does not answer: " + why.getMessage());
+        process.onExit().join();
+      } else {
+        terminal.warn("the earlier process does not answer: " + why.getMessage());
+      }
     } catch (ErrnoException _) {
       // It has ended by itself.
     }
@@ -177,14 +177,26 @@ public record Predecessor(
   /// Lets this process serve alone. Returns when the other one has stopped to listen.
   public void relieve() {
     sockets.values().forEach(connection::discard); // nobody wants to listen there any more
-    new EarlierProcesses(requireNonNull(Succession.directory(terminal))).add(pid, terminal);
+    Path directory = requireNonNull(Succession.directory(terminal));
+    new EarlierProcesses(directory).add(pid, terminal);
     try {
+      removeFile(directory);
       connection.send(Succession.READY, List.of());
       connection.receive(ANSWER_TIMEOUT);
     } catch (ErrnoException e) {
-      terminal.warn("the earlier process does not answer: " + e.getMessage());
+      kill(connection, e, terminal);
     } finally {
       connection.close();
+    }
+  }
+
+  /// After a change of the service's user, the earlier process cannot do this. One of version
+  /// 1964f711 would then go on listening.
+  private void removeFile(Path directory) {
+    try {
+      Files.deleteIfExists(directory.resolve(Succession.PREFIX + pid));
+    } catch (IOException e) {
+      terminal.warn("cannot delete the socket of the earlier process: " + IoProblems.text(e));
     }
   }
 }

@@ -169,10 +169,14 @@ public final class Succession {
   /// Lets no process take over any more, because this one ends.
   public void end() {
     isReplaced = true;
+    removeFile();
+  }
+
+  private void removeFile() {
     try {
       Files.deleteIfExists(file);
     } catch (IOException _) {
-      // The next process finds nobody there.
+      // The directory belongs to the next user of the service, whose process deletes the file.
     }
   }
 
@@ -276,7 +280,7 @@ public final class Succession {
 
   private synchronized void release() throws IOException {
     if (!isReplaced) {
-      Files.deleteIfExists(file);
+      removeFile();
       service.stopListening();
       if (admin != null) {
         admin.close();
