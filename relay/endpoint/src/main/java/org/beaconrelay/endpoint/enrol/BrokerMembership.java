@@ -181,14 +181,23 @@ public final class BrokerMembership {
     if (directory == null) {
       return;
     }
-    try (FileChannel _ = openLock(directory)) { // fails now, and not only at the next renewal
+    try (FileChannel channel = openLock(directory)) { // fails now, and not only at the next renewal
+      if (isInFile(directory)) {
+        reload(directory);
+        return; // without the lock, which another broker can hold while it waits for a bridge
+      }
+      lock(channel);
       reload(directory);
-      if (readIfWhole(directory, FILE)
-          .filter(saved -> saved.origin().equals(state.origin()))
-          .isEmpty()) {
+      if (!isInFile(directory)) {
         save(state);
       }
     }
+  }
+
+  private boolean isInFile(Path folder) {
+    return readIfWhole(folder, FILE)
+        .filter(saved -> saved.origin().equals(state.origin()))
+        .isPresent();
   }
 
   private static FileChannel openLock(Path directory) throws IOException {
