@@ -1,7 +1,6 @@
 package org.beaconrelay.server;
 
 import org.beaconrelay.server.admission.Admission;
-import org.beaconrelay.server.link.RelayTools;
 import org.beaconrelay.server.transport.CryptoThreads;
 
 /// Lets new links wait in the kernel while the relay is busy with the handshakes of others. After a
@@ -23,10 +22,10 @@ final class AcceptBrake {
   /// The last time when the relay had few pending links, or computed for them.
   private long advancingNs = System.nanoTime();
 
-  AcceptBrake(RelayTools relay) {
-    this.admission = relay.admission();
-    this.crypto = relay.crypto();
-    this.maxPending = relay.settings().limits().maxPending();
+  AcceptBrake(Admission admission, CryptoThreads crypto, int maxPending) {
+    this.admission = admission;
+    this.crypto = crypto;
+    this.maxPending = maxPending;
   }
 
   /// Whether no link should be accepted now.

@@ -5,9 +5,10 @@ import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import org.beaconrelay.server.admission.LinkBudget;
 import org.beaconrelay.server.link.HopOpening;
-import org.beaconrelay.server.link.LinkTools;
+import org.beaconrelay.server.link.ShardIo;
 import org.beaconrelay.server.linux.PackedAddress;
 import org.beaconrelay.server.metrics.Counter;
+import org.beaconrelay.server.metrics.Counters;
 import org.beaconrelay.server.replicas.Offer;
 import org.beaconrelay.server.replicas.Offers;
 import org.beaconrelay.server.transport.Acceptor;
@@ -24,16 +25,19 @@ final class HopIntake implements Acceptor.Handler {
   private static final int MAX_OPENINGS = 256;
   private static final long REQUEST_NS = 1_000_000_000L;
 
-  private final LinkTools tools;
+  private final ShardIo io;
+  private final Counters<Counter> counters;
   private final LinkBudget budget;
   private final Offers offers;
   private final Router router;
   private final SecureRandom random = new SecureRandom();
   private final SequencedSet<HopOpening> openings = new LinkedHashSet<>();
 
-  HopIntake(LinkTools tools, Offers offers, Router router) {
-    this.tools = tools;
-    this.budget = tools.relay().budget();
+  HopIntake(
+      ShardIo io, Counters<Counter> counters, LinkBudget budget, Offers offers, Router router) {
+    this.counters = counters;
+    this.io = io;
+    this.budget = budget;
     this.offers = offers;
     this.router = router;
   }
@@ -45,14 +49,14 @@ final class HopIntake implements Acceptor.Handler {
 
   @Override
   public void onPause() {
-    tools.counters().increment(Counter.ACCEPT_PAUSES);
+    counters.increment(Counter.ACCEPT_PAUSES);
   }
 
   @Override
   public void onAccepted(int fd, PackedAddress source) {
     if (!budget.openHop()) {
-      tools.counters().increment(Counter.HOPS_REFUSED);
-      tools.syscalls().close(fd);
+      counters.increment(Counter.HOPS_REFUSED);
+      io.syscalls().close(fd);
       return;
     }
     if (openings.size() >= MAX_OPENINGS) {
@@ -64,7 +68,7 @@ final class HopIntake implements Acceptor.Handler {
     random.nextBytes(nonce);
     HopOpening opening =
         new HopOpening(
-            tools,
+            io,
             fd,
             nonce,
             HopMessages.LENGTH,
@@ -80,8 +84,8 @@ final class HopIntake implements Acceptor.Handler {
     }
     Offer offer = offers.find(HopMessages.number(request));
     if (offer == null || !HopMessages.isProven(request, offer.ticket(), nonce)) {
-      int _ = tools.syscalls().send(opening.fd(), HopMessages.gone());
-      tools.syscalls().close(opening.fd());
+      int _ = io.syscalls().send(opening.fd(), HopMessages.gone());
+      io.syscalls().close(opening.fd());
       refuse(opening);
     } else {
       openings.remove(opening);
@@ -94,12 +98,12 @@ final class HopIntake implements Acceptor.Handler {
   private void refuse(HopOpening opening) {
     openings.remove(opening);
     budget.closeHop();
-    tools.counters().increment(Counter.HOPS_REFUSED);
+    counters.increment(Counter.HOPS_REFUSED);
   }
 
   @Override
   public void onBug(Throwable bug) {
-    tools.owner().onBug(bug);
+    io.onBug().accept(bug);
   }
 
   void stop() {

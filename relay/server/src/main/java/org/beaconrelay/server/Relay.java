@@ -158,7 +158,9 @@ public final class Relay implements AutoCloseable {
   private ReplicaLinks openHops(InetSocketAddress address, Offers offered)
       throws RelayStartException {
     Shard shard = shards.getFirst();
-    HopIntake intake = new HopIntake(shard.tools(), offered, router);
+    HopIntake intake =
+        new HopIntake(
+            shard.tools().io(), shard.tools().counters(), tools.budget(), offered, router);
     TcpSockets socket = new TcpSockets();
     int fd = socket.listenForBoth(address, settings.timeouts().tcpOptions());
     check(fd, address, "--cluster-listen");

@@ -136,7 +136,7 @@ final class RemotePairing implements RemoteRendezvous.Hops {
       int fd, byte[] message, int answerLength, Consumer<byte @Nullable []> onEnd) {
     HopOpening opening =
         new HopOpening(
-            tools,
+            tools.io(),
             fd,
             message,
             answerLength,
@@ -179,7 +179,7 @@ final class RemotePairing implements RemoteRendezvous.Hops {
     } else {
       tools.counters().increment(Counter.HOPS_PAIRED);
       tools.timings().get(Timing.HOP).record(System.nanoTime() - startNs);
-      Pair.join(tools, pairId, broker, new Hop(tools, fd, budget::closeHop));
+      Pair.join(tools, pairId, broker, new Hop(tools.io(), fd, budget::closeHop));
     }
   }
 
@@ -228,7 +228,7 @@ final class RemotePairing implements RemoteRendezvous.Hops {
       return;
     }
     tools.timings().get(Timing.WAIT).record(System.nanoTime() - bridge.link().phaseStartNs());
-    Pair.join(tools, pairId, bridge, new Hop(tools, fd, budget::closeHop));
+    Pair.join(tools, pairId, bridge, new Hop(tools.io(), fd, budget::closeHop));
   }
 
   private void refuse(int fd) {

@@ -68,7 +68,8 @@ final class Shard implements Acceptor.Handler, LinkOwner {
   Shard(RelayTools relay, Router router, EventLoop loop) {
     this.router = router;
     this.tools = LinkTools.create(relay, loop, this);
-    this.brake = new AcceptBrake(relay);
+    this.brake =
+        new AcceptBrake(relay.admission(), relay.crypto(), relay.settings().limits().maxPending());
     this.remote =
         relay.offers() == null
             ? null
@@ -279,7 +280,7 @@ final class Shard implements Acceptor.Handler, LinkOwner {
   /// Rejects new and waiting links. Pairs continue.
   void drain() {
     assert isOwnThread();
-    tools.opening().drain();
+    tools.access().drain();
     for (WaitingLink waiting : tools.rendezvous().drain()) {
       linkOf(waiting).reject(RejectReason.DRAINING);
     }
@@ -299,7 +300,7 @@ final class Shard implements Acceptor.Handler, LinkOwner {
   /// Resets every open link, and every link that arrives later.
   void stop() {
     assert isOwnThread();
-    tools.opening().drain();
+    tools.access().drain();
     stopped = true;
     Link link = links.first();
     while (link != null) {

@@ -37,70 +37,107 @@ record RelayReport(Relay relay, RelayFacts facts, Census census, List<String> re
     ProcessStats process = ProcessStats.read();
     SequencedMap<String, Object> report =
         object(
-            "at", System.currentTimeMillis(),
-            "relay", relay(engine),
+            "at",
+            System.currentTimeMillis(),
+            "relay",
+            relay(engine),
             "links",
-                object(
-                    "open", census.links(),
-                    "pending", census.pendingLinks(),
-                    "waiting", census.waitingLinks(),
-                    "waiting_brokers", census.waitingBrokers(),
-                    "refused", census.refusedLinks(),
-                    "limit", facts.settings().limits().maxLinks(),
-                    "opened", relay.count(Counter.LINKS_OPENED)),
+            links(),
             "pairs",
-                object(
-                    "open", census.pairs(),
-                    "opened", relay.count(Counter.PAIRS_OPENED),
-                    "closed", relay.count(Counter.PAIRS_CLOSED)),
+            pairs(),
             "replicas",
-                facts.members().stream()
-                    .map(
-                        member ->
-                            object(
-                                "address", Addresses.format(member.address()),
-                                "responds", member.responds(),
-                                "waiting_bridges", member.waitingBridges()))
-                    .toList(),
+            members(),
             "bytes",
-                object(
-                    "to_broker", relay.count(Counter.BYTES_TO_BROKER),
-                    "to_bridge", relay.count(Counter.BYTES_TO_BRIDGE),
-                    "copied", relay.count(Counter.BYTES_COPIED)),
+            bytes(),
             "pipes",
-                object(
-                    "open", census.held().pipes(),
-                    "leased", census.held().leasedPipes(),
-                    "limit", engine.maxPipes(),
-                    "capacity_bytes", census.held().pipeCapacityBytes(),
-                    "budget_bytes", engine.pipeBudgetBytes(),
-                    "waits", relay.count(Counter.PIPE_WAITS)),
-            "descriptors", object("open", process.openFds(), "limit", facts.openFiles()),
+            pipes(engine),
+            "descriptors",
+            object("open", process.openFds(), "limit", facts.openFiles()),
             "memory",
-                object(
-                    "resident_bytes", process.residentBytes(),
-                    "heap_used_bytes", process.heapUsedBytes(),
-                    "heap_limit_bytes", process.heapLimitBytes()),
-            "cpu_ns", process.cpu().toNanos(),
-            "accept_pauses", relay.count(Counter.ACCEPT_PAUSES),
-            "bugs", relay.count(Counter.BUGS),
-            "closed", each(CloseReason.values(), relay::closedCount),
-            "refusal_reasons", Arrays.stream(RejectReason.values()).map(Metric::word).toList(),
+            memory(process),
+            "cpu_ns",
+            process.cpu().toNanos(),
+            "accept_pauses",
+            relay.count(Counter.ACCEPT_PAUSES),
+            "bugs",
+            relay.count(Counter.BUGS),
+            "closed",
+            each(CloseReason.values(), relay::closedCount),
+            "refusal_reasons",
+            Arrays.stream(RejectReason.values()).map(Metric::word).toList(),
             "failures",
-                failures.lastHour().stream()
-                    .map(
-                        failure ->
-                            object(
-                                "reason", word(failure.reason()),
-                                "kind", word(failure.kind()),
-                                "last_hour", failure.lastHour(),
-                                "last", failure.lastMs()))
-                    .toList(),
-            "timings", each(Timing.values(), timing -> json(relay.timing(timing))),
+            failures(failures),
+            "timings",
+            each(Timing.values(), timing -> json(relay.timing(timing))),
             "audit",
-                object("ok", audit.isOk(), "runs", audit.audits(), "failures", audit.failures()));
+            object("ok", audit.isOk(), "runs", audit.audits(), "failures", audit.failures()));
     report.putAll(trust());
     return Response.of(200, "application/json", JsonText.compact(report));
+  }
+
+  private Map<String, Object> links() {
+    return object(
+        "open", census.links(),
+        "pending", census.pendingLinks(),
+        "waiting", census.waitingLinks(),
+        "waiting_brokers", census.waitingBrokers(),
+        "refused", census.refusedLinks(),
+        "limit", facts.settings().limits().maxLinks(),
+        "opened", relay.count(Counter.LINKS_OPENED));
+  }
+
+  private Map<String, Object> pairs() {
+    return object(
+        "open", census.pairs(),
+        "opened", relay.count(Counter.PAIRS_OPENED),
+        "closed", relay.count(Counter.PAIRS_CLOSED));
+  }
+
+  private List<SequencedMap<String, Object>> members() {
+    return facts.members().stream()
+        .map(
+            member ->
+                object(
+                    "address", Addresses.format(member.address()),
+                    "responds", member.responds(),
+                    "waiting_bridges", member.waitingBridges()))
+        .toList();
+  }
+
+  private Map<String, Object> bytes() {
+    return object(
+        "to_broker", relay.count(Counter.BYTES_TO_BROKER),
+        "to_bridge", relay.count(Counter.BYTES_TO_BRIDGE),
+        "copied", relay.count(Counter.BYTES_COPIED));
+  }
+
+  private Map<String, Object> pipes(EngineSettings engine) {
+    return object(
+        "open", census.held().pipes(),
+        "leased", census.held().leasedPipes(),
+        "limit", engine.maxPipes(),
+        "capacity_bytes", census.held().pipeCapacityBytes(),
+        "budget_bytes", engine.pipeBudgetBytes(),
+        "waits", relay.count(Counter.PIPE_WAITS));
+  }
+
+  private static Map<String, Object> memory(ProcessStats process) {
+    return object(
+        "resident_bytes", process.residentBytes(),
+        "heap_used_bytes", process.heapUsedBytes(),
+        "heap_limit_bytes", process.heapLimitBytes());
+  }
+
+  private static List<SequencedMap<String, Object>> failures(RecentFailures failures) {
+    return failures.lastHour().stream()
+        .map(
+            failure ->
+                object(
+                    "reason", word(failure.reason()),
+                    "kind", word(failure.kind()),
+                    "last_hour", failure.lastHour(),
+                    "last", failure.lastMs()))
+        .toList();
   }
 
   private Map<String, Object> relay(EngineSettings engine) {

@@ -13,7 +13,7 @@ interface LineTarget extends AutoCloseable {
 
   /// Writes lines of links that were closed in the span that starts at `spanStartMs`.
   ///
-  /// @param lines at most [ConnectionLog#BATCH_BYTES]
+  /// @param lines at most [LogWriter#BATCH_BYTES]
   void write(long spanStartMs, byte[] lines) throws IOException;
 
   /// Rotates files and removes old ones, if it is time.

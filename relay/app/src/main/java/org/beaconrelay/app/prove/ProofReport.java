@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ final class ProofReport {
 
   private final PrintStream out;
   private final List<Claim> claims;
+  private final List<ClaimResult> results = new ArrayList<>();
   private final String date = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
   private final String kernel = "Linux " + System.getProperty("os.version", "unknown");
   private final String architecture = System.getProperty("os.arch", "unknown");
@@ -38,12 +40,12 @@ final class ProofReport {
 
   /// Whether every claim holds.
   boolean allHeld() {
-    return claims.stream().allMatch(Claim::isHeld);
+    return results.size() == claims.size() && results.stream().allMatch(ClaimResult::isHeld);
   }
 
   void testAndPrintJson() throws InterruptedException {
     for (Claim claim : claims) {
-      claim.test();
+      results.add(claim.test());
     }
     Map<String, Object> proof = new LinkedHashMap<>();
     proof.put("date", date);
@@ -54,7 +56,7 @@ final class ProofReport {
     proof.put("program", program);
     proof.put("version", version);
     proof.put("canary", canary);
-    proof.put("claims", claims.stream().map(Claim::json).toList());
+    proof.put("claims", results.stream().map(ClaimResult::json).toList());
     proof.put("all_held", allHeld());
     out.println(JsonText.of(proof));
   }
@@ -69,20 +71,20 @@ final class ProofReport {
     printLine("program", String.join(" ", program));
     version.forEach(this::print);
     print("canary", canary);
-    int number = 0;
+
     for (Claim claim : claims) {
       out.flush();
-      claim.test();
-      number++;
+      results.add(claim.test());
+
       out.println();
-      claim.print(this, number);
+      results.getLast().print(this, results.size());
     }
     out.println();
     out.println(
         "%s: %d of %d claims"
             .formatted(
                 allHeld() ? "ALL HELD" : "NOT ALL HELD",
-                claims.stream().filter(Claim::isHeld).count(),
+                results.stream().filter(ClaimResult::isHeld).count(),
                 claims.size()));
   }
 

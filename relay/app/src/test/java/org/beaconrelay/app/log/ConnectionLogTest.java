@@ -52,7 +52,7 @@ final class ConnectionLogTest {
 
     @Override
     public void write(long spanStartMs, byte[] text) throws IOException {
-      assertThat(text).hasSizeLessThanOrEqualTo(ConnectionLog.BATCH_BYTES);
+      assertThat(text).hasSizeLessThanOrEqualTo(LogWriter.BATCH_BYTES);
       List<String> batch = new String(text, US_ASCII).lines().toList();
       assertThat(batch)
           .allSatisfy(

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class Hop implements PairEnd, ReadyListener {
   private static final int ALWAYS = Readiness.END_OF_STREAM | Readiness.EDGE_TRIGGERED;
 
-  private final LinkTools tools;
+  private final ShardIo io;
   private final int fd;
   private final Runnable onClosed;
   private int watchedFor = Readiness.READABLE;
@@ -23,8 +23,8 @@ public final class Hop implements PairEnd, ReadyListener {
 
   /// @param fd a connected socket that no event loop watches
   /// @param onClosed is run after the socket was closed
-  public Hop(LinkTools tools, int fd, Runnable onClosed) {
-    this.tools = tools;
+  public Hop(ShardIo io, int fd, Runnable onClosed) {
+    this.io = io;
     this.fd = fd;
     this.onClosed = onClosed;
   }
@@ -33,7 +33,7 @@ public final class Hop implements PairEnd, ReadyListener {
   void join(Pair joined, Role linkRole) {
     pair = joined;
     role = linkRole;
-    watch = tools.loop().watch(fd, watchedFor | ALWAYS, this);
+    watch = io.loop().watch(fd, watchedFor | ALWAYS, this);
   }
 
   private Pair pair() {
@@ -47,7 +47,7 @@ public final class Hop implements PairEnd, ReadyListener {
 
   @Override
   public void onBug(Throwable bug) {
-    tools.owner().onBug(bug);
+    io.onBug().accept(bug);
     pair().end(CloseReason.BUG);
   }
 
@@ -75,7 +75,7 @@ public final class Hop implements PairEnd, ReadyListener {
 
   @Override
   public void reset(CloseReason reason) {
-    tools.syscalls().lingerZero(fd);
+    io.syscalls().lingerZero(fd);
     close(reason);
   }
 }

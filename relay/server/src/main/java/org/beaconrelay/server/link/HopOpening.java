@@ -16,7 +16,7 @@ public final class HopOpening implements ReadyListener {
   private static final int EVENTS =
       Readiness.READABLE | Readiness.WRITABLE | Readiness.END_OF_STREAM | Readiness.EDGE_TRIGGERED;
 
-  private final LinkTools tools;
+  private final ShardIo io;
   private final int fd;
   private final byte[] received;
   private final BiConsumer<HopOpening, byte @Nullable []> onEnd;
@@ -30,12 +30,12 @@ public final class HopOpening implements ReadyListener {
   /// @param onEnd gets the answer, and the socket ([#fd]) with it; or null if there is none in
   ///   time, and then the socket is closed. Not called after [#close].
   public HopOpening(
-      LinkTools tools,
+      ShardIo io,
       int fd,
       byte[] message,
       int answerLength,
       BiConsumer<HopOpening, byte @Nullable []> onEnd) {
-    this.tools = tools;
+    this.io = io;
     this.fd = fd;
     this.unsent = message;
     this.received = new byte[answerLength];
@@ -44,8 +44,8 @@ public final class HopOpening implements ReadyListener {
 
   /// Starts the exchange.
   public void start(long timeoutNs) {
-    tools.deadlines().schedule(deadline, timeoutNs);
-    watch = tools.loop().watch(fd, EVENTS, this);
+    io.deadlines().schedule(deadline, timeoutNs);
+    watch = io.loop().watch(fd, EVENTS, this);
   }
 
   public int fd() {
@@ -61,7 +61,7 @@ public final class HopOpening implements ReadyListener {
       if ((readiness & Readiness.WRITABLE) == 0) {
         return;
       }
-      if (tools.syscalls().send(fd, unsent) != unsent.length) {
+      if (io.syscalls().send(fd, unsent) != unsent.length) {
         fail();
         return;
       }
@@ -73,7 +73,7 @@ public final class HopOpening implements ReadyListener {
   private void receive() {
     while (receivedBytes < received.length) {
       int count =
-          tools.syscalls().receive(fd, received, receivedBytes, received.length - receivedBytes);
+          io.syscalls().receive(fd, received, receivedBytes, received.length - receivedBytes);
       if (count == -Errno.EAGAIN) {
         return;
       }
@@ -87,7 +87,7 @@ public final class HopOpening implements ReadyListener {
       watch.release();
       watch = null;
     }
-    tools.deadlines().cancel(deadline);
+    io.deadlines().cancel(deadline);
     onEnd.accept(this, received);
   }
 
@@ -99,9 +99,9 @@ public final class HopOpening implements ReadyListener {
   /// Closes the socket, if it has not been handed over. This sends a reset, because the other side
   /// may have paired a link with it already.
   public void close() {
-    tools.deadlines().cancel(deadline);
+    io.deadlines().cancel(deadline);
     if (watch != null) {
-      tools.syscalls().lingerZero(fd);
+      io.syscalls().lingerZero(fd);
       watch.close();
       watch = null;
     }
@@ -109,7 +109,7 @@ public final class HopOpening implements ReadyListener {
 
   @Override
   public void onBug(Throwable bug) {
-    tools.owner().onBug(bug);
+    io.onBug().accept(bug);
     if (watch != null) {
       fail();
     }

@@ -21,9 +21,14 @@ public record LinkTools(
     Deadlines deadlines,
     Counters<Counter> counters,
     Timings timings,
+    AccessRules access,
     OpeningTools opening,
     Rendezvous rendezvous,
     ShardSplices splices) {
+
+  public ShardIo io() {
+    return new ShardIo(loop, syscalls, deadlines, owner::onBug);
+  }
 
   public static LinkTools create(RelayTools relay, EventLoop loop, LinkOwner owner) {
     Syscalls syscalls = new Syscalls();
@@ -37,7 +42,13 @@ public record LinkTools(
         deadlines,
         counters,
         new Timings(),
-        new OpeningTools(relay, loop, syscalls, counters),
+        new AccessRules(relay.settings().access(), relay.admission(), relay.sourceHash(), counters),
+        new OpeningTools(
+            relay.settings().listen().outerTls(),
+            relay.proofVerifier(),
+            relay.crypto(),
+            loop,
+            syscalls),
         new Rendezvous(relay.settings().limits().maxWaitingPerHash()),
         new ShardSplices(
             loop,

@@ -49,6 +49,7 @@ final class Opening implements Phase {
 
   private final Link link;
   private final LinkTools tools;
+  private final AccessRules access;
   private final OpeningTools opening;
   private final boolean withinLimit;
   private @Nullable ProxyReader proxyReader;
@@ -63,16 +64,17 @@ final class Opening implements Phase {
   Opening(Link link, LinkTools tools, boolean withinLimit) {
     this.link = link;
     this.tools = tools;
+    this.access = tools.access();
     this.opening = tools.opening();
     this.withinLimit = withinLimit;
   }
 
   /// Starts to handle a link that was just accepted.
   void start() {
-    if (opening.isFromProxy(link)) {
+    if (access.isFromProxy(link)) {
       step = Step.PROXY_HEADER;
       proxyReader = new ProxyReader();
-      RejectReason refusal = opening.refuseUnidentified(link);
+      RejectReason refusal = access.refuseUnidentified(link);
       if (refusal == null) {
         readProxyHeader();
       } else {
@@ -160,8 +162,8 @@ final class Opening implements Phase {
   }
 
   private void onSourceKnown() {
-    RejectReason refusal = opening.refuse(link, withinLimit);
-    if (refusal != null && !opening.admitForRejection(link)) {
+    RejectReason refusal = access.refuse(link, withinLimit);
+    if (refusal != null && !access.admitForRejection(link)) {
       shed(refusal);
       return;
     }
@@ -203,7 +205,7 @@ final class Opening implements Phase {
   }
 
   private void onAnnounced(Announce announced) {
-    RejectReason refusal = opening.refuse(announced.infoHash());
+    RejectReason refusal = access.refuse(announced.infoHash());
     if (refusal != null) {
       reject(refusal);
       return;

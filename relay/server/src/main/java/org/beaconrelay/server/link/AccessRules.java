@@ -1,0 +1,94 @@
+package org.beaconrelay.server.link;
+
+import org.beaconrelay.protocol.InfoHash;
+import org.beaconrelay.protocol.RejectReason;
+import org.beaconrelay.server.admission.Admission;
+import org.beaconrelay.server.admission.Refusal;
+import org.beaconrelay.server.linux.PackedAddress;
+import org.beaconrelay.server.metrics.Counter;
+import org.beaconrelay.server.metrics.Counters;
+import org.beaconrelay.server.rendezvous.KeyedHash;
+import org.beaconrelay.server.settings.AccessSettings;
+import org.beaconrelay.server.settings.AddressRange;
+import org.beaconrelay.server.settings.AllowedHashes;
+import org.jspecify.annotations.Nullable;
+
+/// Decides which links a shard lets in: by access lists and limits, and none while it drains.
+///
+/// **Thread:** shard-confined, except the constructor.
+public final class AccessRules {
+  private final AccessSettings access;
+  private final Admission admission;
+  private final KeyedHash sourceHash;
+  private final Counters<Counter> counters;
+  private boolean draining;
+
+  AccessRules(
+      AccessSettings access,
+      Admission admission,
+      KeyedHash sourceHash,
+      Counters<Counter> counters) {
+    this.access = access;
+    this.admission = admission;
+    this.sourceHash = sourceHash;
+    this.counters = counters;
+  }
+
+  /// Refuses every new link from now on.
+  public void drain() {
+    draining = true;
+  }
+
+  /// Whether a link has to begin with a PROXY header, because it comes from a trusted proxy.
+  boolean isFromProxy(Link link) {
+    return AddressRange.anyContains(access.proxies(), link.source());
+  }
+
+  /// Counts a link whose source address is not known yet.
+  ///
+  /// @return why the link is refused, or null
+  @Nullable RejectReason refuseUnidentified(Link link) {
+    return count(admission.admitUnidentified(link));
+  }
+
+  /// Counts a link of a known source address.
+  ///
+  /// @param withinLimit whether the relay has room for the link
+  /// @return why the link is refused, or null
+  @Nullable RejectReason refuse(Link link, boolean withinLimit) {
+    if (draining) {
+      return RejectReason.DRAINING;
+    }
+    return count(withinLimit ? enter(link) : Refusal.MAX_LINKS);
+  }
+
+  private @Nullable Refusal enter(Link link) {
+    PackedAddress source = link.source();
+    if (AddressRange.anyContains(access.denyFrom(), source)) {
+      return Refusal.DENY_FROM;
+    }
+    if (!access.allowFrom().isEmpty() && !AddressRange.anyContains(access.allowFrom(), source)) {
+      return Refusal.ALLOW_FROM;
+    }
+    return admission.enter(link, hash(source), System.nanoTime());
+  }
+
+  /// Whether a refused link may stay open until it has received a REJECTED frame.
+  boolean admitForRejection(Link link) {
+    return admission.admitForRejection(link, hash(link.source()), System.nanoTime());
+  }
+
+  private long hash(PackedAddress source) {
+    return sourceHash.of(source.network());
+  }
+
+  /// The reason why an info_hash may not be announced, or null.
+  @Nullable RejectReason refuse(InfoHash infoHash) {
+    AllowedHashes allowed = access.allowedHashes();
+    return count(allowed == null || allowed.contains(infoHash) ? null : Refusal.ALLOW_HASH_FILE);
+  }
+
+  private @Nullable RejectReason count(@Nullable Refusal refusal) {
+    return refusal == null ? null : refusal.countedBy(counters);
+  }
+}

@@ -1,0 +1,12 @@
+package org.beaconrelay.server.link;
+
+import java.util.function.Consumer;
+import org.beaconrelay.server.linux.Syscalls;
+import org.beaconrelay.server.time.Deadlines;
+import org.beaconrelay.server.transport.EventLoop;
+
+/// What it takes to serve a socket on the thread of a shard.
+///
+/// @param onBug receives exceptions, which are defects
+public record ShardIo(
+    EventLoop loop, Syscalls syscalls, Deadlines deadlines, Consumer<Throwable> onBug) {}
