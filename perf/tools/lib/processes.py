@@ -1,4 +1,4 @@
-"""Processes of Beacon that a script can kill and start again. Shared by the scripts of this folder."""
+"""Processes of Beacon that a script can kill and start again."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ import time
 import urllib.request
 from collections.abc import Sequence
 
-from relay_process import LAUNCHER
+from lib.relay_process import LAUNCHER
 
 
 class Part:

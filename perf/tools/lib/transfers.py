@@ -13,7 +13,7 @@ import struct
 import threading
 import time
 
-from callers import BACKLOG, PERIOD, PIECE, TEXT
+from lib.callers import BACKLOG, PERIOD, PIECE, TEXT
 
 HEADER = struct.Struct("!Q")
 SIZES = (1, 100, 3_000, 3_000, 50_000, 50_000, 300_000, 3_000_000)

@@ -1,15 +1,14 @@
-"""Shared by the Python scripts in this folder: a relay to measure, figures and tables."""
+"""A relay to measure."""
 from __future__ import annotations
 
 import hashlib
 import pathlib
 import resource
 import ssl
-import statistics
 import subprocess
 import time
 
-PERF = pathlib.Path(__file__).resolve().parent
+PERF = pathlib.Path(__file__).resolve().parents[2]
 LAUNCHER = str(PERF.parent / "beacon")
 STOP_TIMEOUT_S = 5
 
@@ -66,17 +65,3 @@ def make_relay_certificate(folder: str) -> str:
 
 def cpu_s(process: subprocess.Popen) -> float:
     return time.clock_gettime(~process.pid << 3 | CPU_CLOCK_OF_PROCESS)
-
-
-def spread(figures: tuple[float, ...], digits: int = 0) -> str:
-    """The median, and the range."""
-    median, least, most = (f"{each:.{digits}f}" for each in (statistics.median(figures), min(figures), max(figures)))
-    return f"{median} ({least}-{most})"
-
-
-def table(rows: list[list[str]]) -> str:
-    """A Markdown table with aligned columns. The first row has the titles."""
-    lines = [rows[0], ["---"] * len(rows[0]), *rows[1:]]
-    widths = [max(map(len, column)) for column in zip(*lines)]
-    padded = ([cell.ljust(width) for cell, width in zip(line, widths)] for line in lines)
-    return "".join(f"| {' | '.join(line)} |\n" for line in padded)

@@ -1,0 +1,77 @@
+#!/usr/bin/env python3
+"""Measures how soon many callers at once get their first answer, just after the start of a whole chain: broker, relay
+and bridge, or another one of perf/peers. The chains take turns.
+"""
+from __future__ import annotations
+
+import argparse
+import os
+import pathlib
+import socket
+import subprocess
+import tempfile
+import time
+
+from lib.callers import Caller, Callers, EchoService, raise_descriptor_limit
+from lib.relay_process import LAUNCHER, PERF
+from lib.report import spread, table
+
+FIRST_PORT = 21000
+TIMEOUT_S = 120
+
+
+def is_open(port: int) -> bool:
+    try:
+        socket.create_connection(("127.0.0.1", port)).close()
+        return True
+    except OSError:
+        return False
+
+
+def measure(chain: pathlib.Path, callers: int, port: int) -> tuple[float, float, float]:
+    """Returns the seconds until half of the callers and all of them have an answer, and how many have none."""
+    with tempfile.TemporaryDirectory() as folder, EchoService() as service:
+        ports = {"FRONT_PORT": port, "BACK_PORT": int(service.address.rpartition(":")[2]), "RELAY_PORT": port + 1,
+                 "RELAY_VIA": port + 1, "BRIDGE_PORT": port + 2, "BRIDGE_VIA": port + 2}  # fmt: skip
+        variables = os.environ | {name: str(value) for name, value in ports.items()}
+        process = subprocess.Popen([chain], cwd=folder, env=variables)
+        try:
+            while not is_open(port):
+                time.sleep(0.1)
+            crowd = Callers()
+            begun_s = time.monotonic()
+            for number in range(callers):
+                crowd.add(Caller(("127.0.0.1", port), number, every_s=TIMEOUT_S))
+            while crowd.done < callers and time.monotonic() - begun_s < TIMEOUT_S:
+                crowd.run(0.1)
+            answered_s = sorted(each.asked_s + each.slowest_s - begun_s for each in crowd.open.values() if each.answers)
+            return answered_s[len(answered_s) // 2], answered_s[-1], callers - len(answered_s)
+        finally:
+            process.terminate()
+            process.wait()
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--callers", type=int, default=1500, help="default: 1500")
+    parser.add_argument("--rounds", type=int, default=3, help="starts of each chain; default: 3")
+    parser.add_argument("chains", nargs="*", default=["chain-beacon", "chain-ssh"],
+                        help="names in perf/peers, or paths; default: chain-beacon chain-ssh")  # fmt: skip
+    arguments = parser.parse_args()
+    raise_descriptor_limit()
+    subprocess.run([LAUNCHER, "version"], check=True, stdout=subprocess.DEVNULL)  # builds it if necessary
+    samples: dict[str, list[tuple[float, float, float]]] = {chain: [] for chain in arguments.chains}
+    port = FIRST_PORT
+    for _ in range(arguments.rounds):
+        for chain, taken in samples.items():
+            taken.append(measure(PERF / "peers" / chain, arguments.callers, port))
+            port += 3  # the old ones stay in use for a minute
+    rows = [["chain", "median answer, s", "last answer, s", "without an answer"]]
+    for chain, taken in samples.items():
+        median_s, last_s, missing = zip(*taken)
+        rows.append([chain, spread(median_s, digits=2), spread(last_s, digits=2), spread(missing)])
+    print(table(rows), end="")
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,81 @@
+#!/usr/bin/env python3
+"""Measures how much attacks on a relay disturb its honest users: messages of beacon load go through it
+while it is attacked from another address of this host, in one way after another.
+"""
+from __future__ import annotations
+
+import argparse
+import json
+import multiprocessing
+import os
+import subprocess
+import sys
+import tempfile
+import time
+from typing import Callable
+
+from lib import attacks
+from lib.relay_process import PERF, RelayProcess
+from lib.report import table
+
+MAX_DESCRIPTORS = 6000
+FIGURES = {"P50": "p50 us", "P99": "p99 us", "MAX": "max us", "MEMORY": "relay MiB", "DESCRIPTORS": "descriptors"}
+
+
+def no_attack(_: attacks.Attacker) -> None:
+    """The baseline."""
+    time.sleep(attacks.PAUSE_S)
+
+
+def attack_forever(attack: Callable[[attacks.Attacker], None], relay: str) -> None:
+    """Runs at idle priority, so that the figures show the attack, and not a lack of CPU time."""
+    os.sched_setscheduler(0, os.SCHED_IDLE, os.sched_param(0))
+    attacker = attacks.Attacker(relay)
+    while True:
+        try:
+            attack(attacker)
+        except OSError:
+            time.sleep(attacks.PAUSE_S)  # rejected
+
+
+def measure(attack: Callable[[attacks.Attacker], None], relay: RelayProcess, seconds: int) -> list[str]:
+    """One row of the report."""
+    attacker = multiprocessing.Process(target=attack_forever, args=(attack, relay.address), daemon=True)
+    attacker.start()
+    try:
+        with tempfile.NamedTemporaryFile(suffix=".json") as result:
+            command = [PERF / "load", PERF / "scenarios/messages.properties", "--relay", relay.address]
+            command += ["--set", "rate=1000", "--set", "warmup=3s", "--set", f"duration={seconds}s"]
+            command += ["--out", result.name] + (["--relay-pin", relay.pin] if relay.pin else [])
+            load = subprocess.run(command, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)
+            if load.returncode != 0:
+                return ["FAILED: " + load.stderr.splitlines()[-1]] + ["-"] * (len(FIGURES) - 1)
+            figures = json.load(result)["runs"][-1]["figures"]
+            return [f"{figures[name]:.0f}" for name in FIGURES]
+    finally:
+        attacker.terminate()
+        attacker.join()
+
+
+def main() -> int:
+    names = sorted({attack.__name__ for attack in attacks.PLAIN + attacks.TLS})
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--attack", action="append", choices=names, help="only this one; repeatable")
+    parser.add_argument("--seconds", type=int, default=10, help="length of each attack; default: 10")
+    options = parser.parse_args()
+    rows = [["--tls", "attack", *FIGURES.values()]]
+    for tls, known in ("off", attacks.PLAIN), ("self-signed", attacks.TLS):
+        chosen = [attack for attack in known if not options.attack or attack.__name__ in options.attack]
+        if not chosen:
+            continue
+        limits = ["--max-links-per-address", "2000", "--proxy-protocol-from", f"{attacks.PROXY_ADDRESS}/32"]
+        with RelayProcess("--tls", tls, *limits, max_descriptors=MAX_DESCRIPTORS) as relay:
+            for attack in [no_attack, *chosen]:
+                print(f"hostile: {attack.__name__}", file=sys.stderr)
+                rows.append([tls, attack.__name__, *measure(attack, relay, options.seconds)])
+    print(table(rows), end="")
+    return any(row[2].startswith("FAILED") for row in rows)
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,196 @@
+#!/usr/bin/env python3
+"""Measures the memory of bridge and broker, with that of their sockets in the kernel, while readers stand still. Fails
+if one of them needs more than the limit, if a connection is reset, or if other callers are not served.
+"""
+from __future__ import annotations
+
+import argparse
+import contextlib
+import multiprocessing
+import re
+import select
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+import time
+from pathlib import Path
+
+from lib.callers import BACKLOG, PERIOD, TEXT, raise_descriptor_limit
+from lib.processes import Part
+from lib.relay_process import LAUNCHER
+from lib.report import table
+
+# The first byte of a connection tells the service what to do.
+DOWNLOAD, UPLOAD, ECHO = b"D", b"U", b"E"
+# Otherwise the sockets of this script would take so much that Linux lets no buffer grow, and drops data instead.
+WRITER_BUFFER, SERVICE_BUFFER = 1 << 14, 1 << 15
+SO_BUF_LOCK = 72
+# More than all buffers hold for one connection, so that it has to move again.
+RESUMED_BYTES = 400 << 10
+
+
+class Writers:
+    """Sends TEXT over and over through sockets, as fast as they take it."""
+
+    def __init__(self) -> None:
+        self.events = select.epoll()
+        self.sockets: dict[int, tuple[socket.socket, int]] = {}
+
+    def add(self, connection: socket.socket) -> None:
+        connection.setblocking(False)
+        connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        connection.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, WRITER_BUFFER)
+        self.sockets[connection.fileno()] = connection, 0
+        self.events.register(connection, select.EPOLLOUT)
+
+    def write(self) -> None:
+        for number, _ in self.events.poll(0):
+            connection, position = self.sockets[number]
+            try:
+                position += connection.send(TEXT[position : position + PERIOD])
+                self.sockets[number] = connection, position % PERIOD
+            except BlockingIOError:
+                pass
+            except OSError:  # its reader reports that
+                self.events.unregister(number)
+
+
+def read_on(connection: socket.socket) -> bool:
+    """Whether a reader that has stood still gets the right bytes."""
+    connection.settimeout(30)
+    done = 0
+    with contextlib.suppress(OSError):
+        while done < RESUMED_BYTES and (data := connection.recv(PERIOD)):
+            if data != TEXT[done % PERIOD : done % PERIOD + len(data)]:
+                break
+            done += len(data)
+    return done >= RESUMED_BYTES
+
+
+def write(listener: socket.socket, sockets: list[socket.socket], readers: multiprocessing.Queue) -> None:
+    """Is the service, and the writer of each connection. Hands the service's end of each upload to `readers`."""
+    writers = Writers()
+    for connection in sockets:
+        writers.add(connection)
+    events = select.poll()
+    events.register(listener, select.POLLIN)
+    events.register(writers.events, select.POLLIN)
+    while True:
+        if listener.fileno() in dict(events.poll()):
+            connection, _ = listener.accept()
+            order = connection.recv(1)
+            if order == DOWNLOAD:
+                writers.add(connection)
+            elif order == UPLOAD:
+                readers.put(connection)
+            else:
+                connection.sendall(order)
+                connection.close()
+        writers.write()
+
+
+def kernel_mib(parts: list[Part]) -> list[int]:
+    """What the TCP sockets of each process are charged: both queues, and what is allocated in advance (ss(8))."""
+    listed = subprocess.run(["ss", "-HOtmne"], capture_output=True, text=True, check=True).stdout
+    found = re.findall(r"ino:(\d+) .*skmem:\(r(\d+),.*,f(\d+),w(\d+),", listed)
+    charged = {f"socket:[{inode}]": sum(map(int, sizes)) for inode, *sizes in found}
+    return [sum(charged.get(target, 0) for target in part.opened()) >> 20 for part in parts]
+
+
+def check_host() -> None:
+    """Above the first value of tcp_mem (tcp(7)), any socket of the host can lose data and then waits for minutes."""
+    used = re.findall(r"TCP: .* mem (\d+)", Path("/proc/net/sockstat").read_text())[0]
+    allowed = Path("/proc/sys/net/ipv4/tcp_mem").read_text().split()[0]
+    if int(used) > int(allowed):
+        raise SystemExit(f"the sockets of this host use {used} pages: net.ipv4.tcp_mem allows {allowed}")
+
+
+def call(broker: Part, order: bytes) -> socket.socket:
+    connection = socket.create_connection(("127.0.0.1", int(broker.ready["listen"].rpartition(":")[2])), timeout=30)
+    connection.sendall(order)
+    return connection
+
+
+def answer_ms(broker: Part) -> float:
+    begun_s = time.monotonic()
+    with call(broker, ECHO) as connection:
+        if connection.recv(1) != ECHO:
+            raise SystemExit("another caller got no answer")
+    return (time.monotonic() - begun_s) * 1000
+
+
+def start(stack: contextlib.ExitStack, launcher: str, brokers: int, service: str) -> list[Part]:
+    """Returns the bridge, and then the brokers."""
+    folder = stack.enter_context(tempfile.TemporaryDirectory())
+
+    def part(name: str, *arguments: str) -> Part:
+        started = Part(folder, name, *arguments, "--admin", "off", launcher=[launcher])
+        stack.callback(started.process.wait)
+        stack.callback(started.process.kill)
+        return started
+
+    subprocess.run([launcher, "pki"], cwd=folder, check=True, stdout=subprocess.DEVNULL)
+    relay = part("relay", "relay", "--listen", "127.0.0.1:0")
+    common = ["--relay", relay.ready["listen"], "--relay-pin", relay.ready["sha256"], "--ca", "bridge-ca.pem"]
+    bridge = part("bridge", "bridge", *common, "--cert", "bridge.pem", "--key", "bridge.key", "--service", service)
+    common += ["--cert", "broker.pem", "--key", "broker.key", "--listen", "127.0.0.1:0"]
+    return [bridge] + [part(f"broker-{number}", "broker", *common) for number in range(brokers)]
+
+
+def measure(stack: contextlib.ExitStack, arguments: argparse.Namespace) -> bool:
+    listener = stack.enter_context(socket.create_server(("127.0.0.1", 0), backlog=BACKLOG))
+    listener.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, SERVICE_BUFFER)
+    listener.setsockopt(socket.SOL_SOCKET, SO_BUF_LOCK, 0)
+    parts = start(stack, arguments.beacon, arguments.brokers, "127.0.0.1:%d" % listener.getsockname()[1])
+    brokers = parts[1:]
+    order = UPLOAD if arguments.upload else DOWNLOAD
+    callers = [call(brokers[number % len(brokers)], order) for number in range(arguments.connections)]
+    served: multiprocessing.Queue = multiprocessing.Queue()
+    writer = multiprocessing.Process(target=write, args=(listener, callers * arguments.upload, served), daemon=True)
+    writer.start()
+    stack.callback(writer.kill)
+    readers = [served.get(timeout=60) for _ in callers] if arguments.upload else callers
+
+    peaks = [(0, 0, 0)] * len(parts)
+    changed_s = time.monotonic()
+    in_sockets_mib = 0
+    while time.monotonic() - changed_s < arguments.seconds:
+        time.sleep(1)
+        now = [(part.resident_mib(), kernel) for part, kernel in zip(parts, kernel_mib(parts))]
+        peaks = [max(peak, (sum(each), *each)) for peak, each in zip(peaks, now)]
+        if sum(kernel for _, kernel in now) > in_sockets_mib:
+            in_sockets_mib = sum(kernel for _, kernel in now)
+            changed_s = time.monotonic()
+    check_host()
+    slowest_ms = max(answer_ms(broker) for broker in brokers for _ in range(5))
+    failed = 0
+    for reader in readers:
+        failed += not read_on(reader)
+        reader.close()
+
+    rows = [["", "total, MiB", "resident", "in sockets"], ["bridge", *map(str, peaks[0])],
+            ["largest broker", *map(str, max(peaks[1:]))]]  # fmt: skip
+    print(table(rows) + f"slowest answer to another caller: {slowest_ms:.0f} ms\nfailed connections: {failed}")
+    return failed == 0 and max(peaks)[0] <= arguments.limit_mib
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--connections", type=int, default=3000, help="default: 3000")
+    parser.add_argument("--brokers", type=int, default=1, help="default: 1")
+    parser.add_argument("--upload", action="store_true", help="the service stands still, and not the callers")
+    parser.add_argument("--seconds", type=int, default=20, help="how long the sockets must not grow; default: 20")
+    parser.add_argument("--limit-mib", type=int, default=384, help="default: 384, as in the chart")
+    parser.add_argument("--beacon", default=LAUNCHER, help="the absolute path of a launcher; default: this checkout")
+    arguments = parser.parse_args()
+    raise_descriptor_limit()
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))  # so that the processes are ended
+    with contextlib.ExitStack() as stack:
+        is_right = measure(stack, arguments)
+    return 0 if is_right else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())

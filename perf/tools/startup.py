@@ -1,0 +1,39 @@
+#!/usr/bin/env python3
+"""Measures how long a relay takes from the start of its process until it is ready, and how much CPU
+time and memory it has used by then. To measure another option of Java, set JAVA_TOOL_OPTIONS.
+"""
+from __future__ import annotations
+
+import argparse
+import pathlib
+import re
+import subprocess
+
+from lib.relay_process import LAUNCHER, RelayProcess, cpu_s
+from lib.report import spread, table
+
+
+def start(tls: str) -> tuple[float, float, float]:
+    with RelayProcess("--tls", tls) as relay:
+        used_s = cpu_s(relay.process)
+        status = pathlib.Path(f"/proc/{relay.process.pid}/status").read_text()
+        memory_kib = int(re.search(r"VmRSS:\s+(\d+)", status)[1])
+        return relay.ready_after_s * 1000, used_s * 1000, memory_kib / 1024
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--rounds", type=int, default=20, help="starts with and without TLS; default: 20")
+    rounds = parser.parse_args().rounds
+    subprocess.run([LAUNCHER, "version"], check=True, stdout=subprocess.DEVNULL)  # builds it if necessary
+    samples: dict[str, list[tuple[float, float, float]]] = {"off": [], "self-signed": []}
+    for _ in range(rounds):
+        for tls, taken in samples.items():
+            taken.append(start(tls))
+    rows = [["--tls", "ready after ms", "CPU ms", "memory MiB"]]
+    rows += [[tls, *map(spread, zip(*taken))] for tls, taken in samples.items()]
+    print(table(rows), end="")
+
+
+if __name__ == "__main__":
+    main()
