@@ -4,7 +4,7 @@
 
   <groupId>org.beaconrelay</groupId>
   <artifactId>beacon-parent</artifactId>
-  <version>0.1.0</version>
+  <version>0.2.0</version>
   <packaging>pom</packaging>
 
   <name>Beacon Relay</name>
@@ -24,7 +24,7 @@
 
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
-    <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2026-12-26T00:00:00Z</project.build.outputTimestamp>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
 
     <japicmp.version>0.27.0</japicmp.version>
@@ -269,6 +269,27 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.9.0</version>
+        </plugin>
+        <!-- The list of libraries for the packages, completed by deploy/sbom. -->
+        <plugin>
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.3</version>
+          <executions>
+            <execution>
+              <id>sbom</id>
+              <phase>package</phase>
+              <goals>
+                <goal>makeBom</goal>
+              </goals>
+              <configuration>
+                <includeBomSerialNumber>false</includeBomSerialNumber>
+                <outputFormat>json</outputFormat>
+                <outputName>libraries.cdx</outputName>
+                <skipAttach>true</skipAttach>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>

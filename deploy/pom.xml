@@ -5,7 +5,7 @@
   <parent>
     <groupId>org.beaconrelay</groupId>
     <artifactId>beacon-parent</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
   </parent>
 
   <artifactId>beacon-deploy</artifactId>
@@ -13,12 +13,24 @@
   <name>Beacon Relay: packages</name>
 
   <dependencies>
-    <!-- Built first, because the packages contain it. -->
+    <!-- Built first, because the packages contain them. -->
     <dependency>
       <groupId>org.beaconrelay</groupId>
       <artifactId>beacon-app</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.beaconrelay</groupId>
+      <artifactId>beacon-perf</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <!-- A real helm, as a library. -->
     <dependency>

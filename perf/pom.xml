@@ -5,7 +5,7 @@
   <parent>
     <groupId>org.beaconrelay</groupId>
     <artifactId>beacon-parent</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
   </parent>
 
   <artifactId>beacon-perf</artifactId>
@@ -13,35 +13,25 @@
   <name>Beacon Relay: load and comparison</name>
 
   <dependencies>
+    <!-- The tools run beside the program, and use its libraries. Packages add only those that lib gets below. -->
+    <dependency>
+      <groupId>org.beaconrelay</groupId>
+      <artifactId>beacon-app</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.beaconrelay</groupId>
-      <artifactId>beacon-client</artifactId>
-    </dependency>
-    <!-- Checks the relay's certificate. -->
-    <dependency>
-      <groupId>org.beaconrelay</groupId>
-      <artifactId>beacon-endpoint</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.beaconrelay</groupId>
-      <artifactId>beacon-protocol</artifactId>
-    </dependency>
-    <!-- The relay's own rules for descriptors and pipes, by which a plan is made. -->
-    <dependency>
-      <groupId>org.beaconrelay</groupId>
-      <artifactId>beacon-server</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
       <groupId>org.beaconrelay</groupId>
@@ -51,6 +41,7 @@
   </dependencies>
 
   <build>
+    <finalName>beacon-perf</finalName>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -67,33 +58,16 @@
               <goal>copy-dependencies</goal>
             </goals>
             <configuration>
-              <includeScope>runtime</includeScope>
+              <includeArtifactIds>HdrHistogram,jackson-annotations,jackson-databind</includeArtifactIds>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
             </configuration>
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <groupId>org.cyclonedx</groupId>
+        <artifactId>cyclonedx-maven-plugin</artifactId>
+      </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>ci</id>
-      <dependencies>
-        <!-- The slow tests start the program. This makes a parallel build finish it first. -->
-        <dependency>
-          <groupId>org.beaconrelay</groupId>
-          <artifactId>beacon-app</artifactId>
-          <version>${project.version}</version>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

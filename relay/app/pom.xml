@@ -5,7 +5,7 @@
   <parent>
     <groupId>org.beaconrelay</groupId>
     <artifactId>beacon-relay</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
   </parent>
 
   <artifactId>beacon-app</artifactId>
@@ -130,26 +130,9 @@
           </execution>
         </executions>
       </plugin>
-      <!-- The list of libraries for the packages, completed by deploy/sbom. -->
       <plugin>
         <groupId>org.cyclonedx</groupId>
         <artifactId>cyclonedx-maven-plugin</artifactId>
-        <version>2.9.3</version>
-        <executions>
-          <execution>
-            <id>sbom</id>
-            <phase>package</phase>
-            <goals>
-              <goal>makeBom</goal>
-            </goals>
-            <configuration>
-              <includeBomSerialNumber>false</includeBomSerialNumber>
-              <outputFormat>json</outputFormat>
-              <outputName>libraries.cdx</outputName>
-              <skipAttach>true</skipAttach>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <!--

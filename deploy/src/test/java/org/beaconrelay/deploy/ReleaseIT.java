@@ -77,6 +77,25 @@ final class ReleaseIT {
   }
 
   @Test
+  void debianPackageMeasuresARelayAndPlans() throws Exception {
+    run("dpkg-deb", "--extract", release.debianPackage().toString(), "root");
+    String beacon = folder.resolve("root/usr/bin/beacon").toString();
+    assertThat(
+            run(
+                beacon,
+                "load",
+                "pairing",
+                "--set=rate=20",
+                "--set=warmup=1s",
+                "--set=duration=2s",
+                "--out=result.json"))
+        .contains("outer TLS on, proofs on")
+        .doesNotContain("\033");
+    assertThat(run(beacon, "plan", "result.json", "--pairings-per-second=1"))
+        .contains("Deploy 2 replicas", "measured with outer TLS and proofs");
+  }
+
+  @Test
   void classDataArchiveIsReproducible() throws Exception {
     Path copy = folder.resolve("copy");
     run("cp", "-a", release.tree().toString(), copy.toString());
@@ -100,7 +119,10 @@ final class ReleaseIT {
   @Test
   void sbomNamesEachLibraryAndTheRuntime() throws Exception {
     String parts = Files.readString(release.tree().resolve("beacon.cdx.json"));
-    try (Stream<Path> jars = Files.list(release.tree().resolve("lib/lib"))) {
+    try (Stream<Path> libraries = Files.list(release.tree().resolve("lib/lib"));
+        Stream<Path> tools = Files.list(release.tree().resolve("tools"))) {
+      Stream<Path> jars =
+          Stream.concat(libraries, tools.filter(file -> file.toString().endsWith(".jar")));
       List<String> hashes = List.of(run(hashCommand(jars)).split("  .*\n", -1));
       assertThat(parts).contains(hashes).contains("\"OpenJDK\"");
     }

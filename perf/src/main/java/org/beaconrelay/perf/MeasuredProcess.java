@@ -2,34 +2,74 @@ package org.beaconrelay.perf;
 
 import java.io.IOException;
 import java.math.BigInteger;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
+import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// The process of the relay and its children.
 public record MeasuredProcess(ProcessHandle main) {
-  private static final Pattern PID = Pattern.compile("pid=(\\d+)");
+  /// Columns of /proc/net/tcp, and the state of a listener there: see proc_net(5).
+  private static final int ADDRESS = 1;
 
-  /// Finds the process that listens on a port of this host.
+  private static final int STATE = 3;
+  private static final int INODE = 9;
+  private static final String LISTENING = "0A";
+
+  /// Finds the process that listens at an address of this host.
   ///
-  /// @return empty if this user cannot see it, or if `ss` (iproute2) is missing
-  public static Optional<MeasuredProcess> listeningOn(int port) {
-    try {
-      Process ss = new ProcessBuilder("ss", "-Hltnp", "sport = :" + port).start();
-      return PID.matcher(ss.inputReader().readAllAsString())
-          .results()
-          .findFirst()
-          .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid.group(1))))
-          .map(MeasuredProcess::new);
-    } catch (IOException _) {
+  /// @return empty if it is on another host, or this user cannot see it
+  public static Optional<MeasuredProcess> listeningOn(InetSocketAddress address)
+      throws IOException {
+    InetAddress host = address.getAddress();
+    if (!host.isLoopbackAddress()
+        && !host.isAnyLocalAddress()
+        && NetworkInterface.getByInetAddress(host) == null) {
       return Optional.empty();
+    }
+    Set<String> sockets = new HashSet<>();
+    for (Path table : List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"))) {
+      for (String line : Files.exists(table) ? Files.readAllLines(table) : List.<String>of()) {
+        String[] row = line.strip().split(" +", -1);
+        if (row[STATE].equals(LISTENING)
+            && row[ADDRESS].endsWith(":%04X".formatted(address.getPort()))) {
+          sockets.add("socket:[%s]".formatted(row[INODE]));
+        }
+      }
+    }
+    return ProcessHandle.allProcesses()
+        .filter(process -> hasOneOf(process, sockets))
+        .findFirst()
+        .map(MeasuredProcess::new);
+  }
+
+  private static boolean hasOneOf(ProcessHandle process, Set<String> sockets) {
+    try (DirectoryStream<Path> open = Files.newDirectoryStream(folder(process).resolve("fd"))) {
+      for (Path descriptor : open) {
+        try {
+          if (sockets.contains(Files.readSymbolicLink(descriptor).toString())) {
+            return true;
+          }
+        } catch (NoSuchFileException _) {
+          // It has just been closed.
+        }
+      }
+      return false;
+    } catch (IOException | DirectoryIteratorException _) {
+      return false; // it belongs to another user, or has ended
     }
   }
 
@@ -38,14 +78,22 @@ public record MeasuredProcess(ProcessHandle main) {
   }
 
   public Duration cpuTime() {
-    return all().stream()
-        .flatMap(process -> process.info().totalCpuDuration().stream())
-        .reduce(Duration.ZERO, Duration::plus);
+    return all().stream().map(CpuClock::of).reduce(Duration.ZERO, Duration::plus);
   }
 
-  public int cores() throws IOException {
-    String mask = status(main, "Cpus_allowed").replace(",", "");
-    return new BigInteger(mask, 16).bitCount();
+  /// The numbers of the cores on which it may run.
+  public List<Integer> cores() throws IOException {
+    return coresOf(main);
+  }
+
+  public static List<Integer> coresOf(ProcessHandle process) throws IOException {
+    BigInteger mask = new BigInteger(status(process, "Cpus_allowed").replace(",", ""), 16);
+    return IntStream.range(0, mask.bitLength()).filter(mask::testBit).boxed().toList();
+  }
+
+  /// The CPU time of this process, without its children.
+  public static Duration ownCpuTime() {
+    return CpuClock.of(ProcessHandle.current());
   }
 
   /// Resident memory. Pages that processes share count for each.

@@ -1,12 +1,35 @@
 package org.beaconrelay.perf;
 
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import org.beaconrelay.app.terminal.IoProblems;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// A command of this module. It returns its exit code.
 public abstract class ToolCommand implements Callable<Integer> {
   private static final int EXIT_USAGE = 64;
+
+  private String commandLine = "";
+
+  /// How this command was called.
+  protected final String commandLine() {
+    return commandLine;
+  }
+
+  /// Call it before a measurement, whose result would otherwise be lost.
+  ///
+  /// @throws IllegalArgumentException if the file cannot be written
+  public static void requireWritable(Path file) {
+    Path folder = file.toAbsolutePath().getParent();
+    if (Files.isDirectory(file)
+        || folder == null
+        || !Files.isWritable(Files.exists(file) ? file : folder)) {
+      throw new IllegalArgumentException(file + " cannot be written: check its folder");
+    }
+  }
 
   /// Runs a command with these arguments.
   ///
@@ -24,9 +47,14 @@ public abstract class ToolCommand implements Callable<Integer> {
                 .description("Shows this help.")
                 .build());
     String name = commandLine.getCommandName();
+    tool.commandLine = name + " " + String.join(" ", arguments);
     commandLine.setExecutionExceptionHandler(
         (failure, _, _) -> {
-          System.err.println(name + ": " + failure.getMessage());
+          String text =
+              failure instanceof FileSystemException problem
+                  ? problem.getFile() + ": " + IoProblems.text(problem)
+                  : String.valueOf(failure.getMessage());
+          (name + ": " + text).lines().forEach(Progress::say);
           return failure instanceof IllegalArgumentException ? EXIT_USAGE : 1;
         });
     return commandLine.execute(arguments);

@@ -7,14 +7,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.beaconrelay.perf.Figure;
-import org.beaconrelay.perf.MeasuredRun;
-import org.beaconrelay.perf.MeasuredRuns;
+import org.beaconrelay.perf.Progress;
 import org.beaconrelay.perf.ToolCommand;
 import org.beaconrelay.perf.load.LoadRunner;
 import org.beaconrelay.perf.load.Scenario;
 import org.beaconrelay.perf.pairs.ForwardedPairs;
 import org.beaconrelay.perf.pairs.PairSource;
+import org.beaconrelay.perf.results.Figure;
+import org.beaconrelay.perf.results.MeasuredRun;
+import org.beaconrelay.perf.results.MeasuredRuns;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -82,8 +83,7 @@ public final class CompareCommand extends ToolCommand {
   public Integer call() throws IOException, InterruptedException {
     List<Scenario> all = new ArrayList<>();
     for (String name : scenarios) {
-      Path file = PERF.resolve("scenarios", name + ".properties");
-      all.add(Scenario.read(file, changes == null ? Map.of() : changes));
+      all.add(Scenario.read(Path.of(name), changes == null ? Map.of() : changes));
     }
     for (String name : contenders) {
       if (!name.equals(MeasuredRun.DIRECT) && !Files.isExecutable(script(name))) {
@@ -94,20 +94,20 @@ public final class CompareCommand extends ToolCommand {
             "--contender %s: --path needs chains, such as chain-beacon".formatted(name));
       }
     }
-    Map<String, String> facts =
-        MeasuredRuns.facts("perf/compare --rounds %d --set %s".formatted(rounds, changes));
+    Map<String, String> facts = MeasuredRuns.facts(commandLine());
     facts.put("cores", CORE.isEmpty() ? "shared with the generator" : "one, without the generator");
     facts.put("path", path == null ? "loopback" : path + " (round trip in ms, Mbit/s, loss in %)");
     List<MeasuredRun> runs = new ArrayList<>();
     for (Scenario scenario : all) {
       for (int round = 1; round <= rounds; round++) {
         for (String name : contenders) {
-          System.err.printf("%s %d/%d: %s%n", scenario.name(), round, rounds, name);
+          Progress.begin("%s %d/%d: %s".formatted(scenario.name(), round, rounds, name));
           runs.add(
               new MeasuredRun(scenario.name(), scenario.settings(), name, measure(scenario, name)));
         }
       }
     }
+    Progress.end();
     MeasuredRuns result = new MeasuredRuns(facts, runs);
     System.out.print(result.toText());
     if (out != null) {

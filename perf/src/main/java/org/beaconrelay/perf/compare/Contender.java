@@ -9,13 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.beaconrelay.endpoint.tls.RelayTrust;
+import org.beaconrelay.perf.Folders;
 import org.beaconrelay.perf.MeasuredProcess;
 import org.beaconrelay.perf.pairs.ForwardedPairs;
 import org.beaconrelay.perf.pairs.PairSource;
@@ -50,9 +51,10 @@ public record Contender(
     InetSocketAddress secondAddress = freeAddress();
     PairSource pairs =
         switch (script.getFileName().toString()) {
-          case "beacon-replicas" -> new RelayedPairs(address, secondAddress, null);
+          case "beacon-replicas" ->
+              new RelayedPairs(address, secondAddress, new RelayTrust.Plain());
           case String relay when relay.startsWith("beacon") ->
-              new RelayedPairs(address, address, null);
+              new RelayedPairs(address, address, new RelayTrust.Plain());
           default -> forwarded; // only Beacon's endpoints announce
         };
     List<String> command = new ArrayList<>(launcher);
@@ -146,10 +148,6 @@ public record Contender(
       all.forEach(ProcessHandle::destroyForcibly);
       Thread.currentThread().interrupt();
     }
-    try (Stream<Path> files = Files.walk(folder)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    }
+    Folders.delete(folder);
   }
 }

@@ -28,9 +28,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.beaconrelay.perf.Figure;
+import org.beaconrelay.perf.Progress;
 import org.beaconrelay.perf.pairs.PairSockets;
 import org.beaconrelay.perf.pairs.PairSource;
+import org.beaconrelay.perf.results.Figure;
 
 /// Opens pairs that carry random numbers of bytes and end in different ways, and compares every
 /// byte count of the relay with what was sent and received: in its connection log, in its metrics,
@@ -47,6 +48,7 @@ record Accounting(
     PairSource source, Path log, String admin, AtomicInteger left, Map<Long, Carried> carried) {
   private static final Duration LOG_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration LOG_START_TIMEOUT = Duration.ofSeconds(5);
+  private static final int PROGRESS_PAIRS = 100;
   private static final int SMALL_BYTES = 200;
   private static final int MEDIUM_BYTES = 20_000;
   private static final int LARGE_BYTES = 2_000_000;
@@ -90,6 +92,9 @@ record Accounting(
 
   private Void run(SplittableRandom random) throws IOException {
     while (left.getAndDecrement() > 0) {
+      if (left.get() % PROGRESS_PAIRS == 0) {
+        Progress.update("%d pairs left".formatted(left.get()));
+      }
       try (PairSockets pair = source.open()) {
         exchange(pair, random);
         end(pair, random.nextInt(4));

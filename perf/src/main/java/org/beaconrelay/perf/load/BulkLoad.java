@@ -9,14 +9,27 @@ import org.beaconrelay.perf.pairs.PairSockets;
 /// Sends bytes through all pairs, from bridge to broker or both ways: as many as the relay takes,
 /// or at a set rate.
 final class BulkLoad extends Load {
+  /// What flows against the stream from bridge to broker.
+  enum Directions {
+    ONE,
+    BOTH,
+    /// Small confirmations, as in a tunnel.
+    CONFIRMED
+  }
+
+  private static final double BYTES_PER_MBIT = 125_000;
+
   private final List<BulkStream> streams = new ArrayList<>();
+  private final long bytesPerSecond;
 
   /// @param bytesPerSecond of each stream, 0 for as many as the relay takes
-  BulkLoad(List<PairSockets> pairs, boolean bothWays, long bytesPerSecond) {
+  BulkLoad(List<PairSockets> pairs, Directions directions, long bytesPerSecond) {
+    this.bytesPerSecond = bytesPerSecond;
+    boolean confirms = directions == Directions.CONFIRMED;
     for (PairSockets pair : pairs) {
-      streams.add(new BulkStream(pair.bridge(), pair.broker(), this, bytesPerSecond));
-      if (bothWays) {
-        streams.add(new BulkStream(pair.broker(), pair.bridge(), this, bytesPerSecond));
+      streams.add(new BulkStream(pair.bridge(), pair.broker(), this, bytesPerSecond, confirms));
+      if (directions == Directions.BOTH) {
+        streams.add(new BulkStream(pair.broker(), pair.bridge(), this, bytesPerSecond, false));
       }
     }
     streams.forEach(BulkStream::start);
@@ -25,6 +38,12 @@ final class BulkLoad extends Load {
   @Override
   long done() {
     return streams.stream().mapToLong(BulkStream::receivedBytes).sum();
+  }
+
+  @Override
+  String rate(double reached) {
+    return "%.0f of %.0f Mbit/s"
+        .formatted(reached / BYTES_PER_MBIT, bytesPerSecond * streams.size() / BYTES_PER_MBIT);
   }
 
   @Override

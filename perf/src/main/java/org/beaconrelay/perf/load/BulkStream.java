@@ -11,6 +11,11 @@ final class BulkStream {
   private static final int SEND_BYTES = 64 << 10;
   private static final int RECEIVE_BYTES = 256 << 10;
 
+  /// As a tunnel confirms a fast stream.
+  private static final int CONFIRMED_BYTES = 256 << 10;
+
+  private static final int CONFIRMATION_BYTES = 48;
+
   // Shared by all streams, because the content does not matter, and copying is fastest within the
   // CPU cache.
   private static final ByteBuffer SENT = ByteBuffer.allocateDirect(SEND_BYTES);
@@ -20,6 +25,7 @@ final class BulkStream {
   private final SocketChannel sink;
   private final Load load;
   private final long intervalNs;
+  private final boolean confirms;
   private final Thread sender = Thread.ofPlatform().daemon().unstarted(this::send);
   private final Thread receiver = Thread.ofPlatform().daemon().unstarted(this::receive);
   private final AtomicLong sentBytes = new AtomicLong();
@@ -27,7 +33,10 @@ final class BulkStream {
 
   /// @param load receives failures
   /// @param bytesPerSecond 0 for as many as the relay takes
-  BulkStream(SocketChannel source, SocketChannel sink, Load load, long bytesPerSecond) {
+  /// @param confirms whether the receiver sends small confirmations back
+  BulkStream(
+      SocketChannel source, SocketChannel sink, Load load, long bytesPerSecond, boolean confirms) {
+    this.confirms = confirms;
     this.source = source;
     this.sink = sink;
     this.load = load;
@@ -37,6 +46,9 @@ final class BulkStream {
   void start() {
     receiver.start();
     sender.start();
+    if (confirms) {
+      Thread.ofPlatform().daemon().start(this::takeConfirmations);
+    }
   }
 
   long receivedBytes() {
@@ -62,7 +74,7 @@ final class BulkStream {
     try {
       while (!load.isStopping()) {
         Load.sleepUntil(dueNs);
-        dueNs += intervalNs;
+        dueNs = load.skipBacklog(dueNs, intervalNs) + intervalNs;
         chunk.clear();
         while (chunk.hasRemaining()) {
           sentBytes.lazySet(sentBytes.getPlain() + source.write(chunk));
@@ -73,11 +85,30 @@ final class BulkStream {
     }
   }
 
+  private void takeConfirmations() {
+    ByteBuffer chunk = RECEIVED.duplicate();
+    try {
+      while (source.read(chunk.clear()) >= 0) {
+        // Only their traffic matters.
+      }
+    } catch (IOException _) {
+      // The pair is closed, or sender and receiver report the failure.
+    }
+  }
+
   private void receive() {
     ByteBuffer chunk = RECEIVED.duplicate();
+    ByteBuffer confirmation = SENT.slice(0, CONFIRMATION_BYTES);
+    long confirmedBytes = 0;
     try {
       for (int length = 0; length >= 0; length = sink.read(chunk.clear())) {
         receivedBytes.lazySet(receivedBytes.getPlain() + length);
+        if (confirms
+            && receivedBytes.getPlain() - confirmedBytes >= CONFIRMED_BYTES
+            && !load.isStopping()) {
+          confirmedBytes = receivedBytes.getPlain();
+          sink.write(confirmation.clear());
+        }
       }
       if (!load.isStopping()) {
         throw new EOFException("a stream ended before its sender stopped");

@@ -8,8 +8,9 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import org.beaconrelay.perf.Figure;
 import org.beaconrelay.perf.MeasuredProcess;
+import org.beaconrelay.perf.Progress;
+import org.beaconrelay.perf.results.Figure;
 
 /// Measures how much memory each waiting link or idle pair takes, and that of the endpoints if the
 /// pairs go through a chain.
@@ -27,7 +28,7 @@ final class IdleLinks {
       throws IOException, InterruptedException {
     // The first links cost more, because code is compiled and the heap grows.
     for (int i = 0; i < count; i += WARMUP_LINKS) {
-      close(open(WARMUP_LINKS, opener));
+      close(open(WARMUP_LINKS, opener, "warm-up, %d links left".formatted(count - i)));
     }
     Thread.sleep(SETTLE_MS);
     double processBefore = relay.memoryBytes();
@@ -36,7 +37,7 @@ final class IdleLinks {
     putEndpoint(figures, Figure.BRIDGE_IDLE_MEMORY, relay.memoryBytes("bridge"));
     putEndpoint(figures, Figure.BROKER_IDLE_MEMORY, relay.memoryBytes("broker"));
     boolean isChain = !figures.isEmpty();
-    List<Closeable> links = open(count, opener);
+    List<Closeable> links = open(count, opener, "opening %d links".formatted(count));
     try {
       Thread.sleep(SETTLE_MS);
       putEndpoint(figures, Figure.BRIDGE_MEMORY, relay.memoryBytes("bridge"));
@@ -61,10 +62,14 @@ final class IdleLinks {
     }
   }
 
-  private static List<Closeable> open(int count, Opener opener) throws IOException {
+  private static List<Closeable> open(int count, Opener opener, String progress)
+      throws IOException {
     List<Closeable> links = new ArrayList<>();
     try {
       while (links.size() < count) {
+        if (links.size() % WARMUP_LINKS == 0) {
+          Progress.update(progress);
+        }
         links.add(opener.open());
       }
       return links;

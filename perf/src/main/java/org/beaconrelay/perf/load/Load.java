@@ -19,6 +19,11 @@ import org.beaconrelay.perf.pairs.LimitException;
 /// **Owns:** its threads and connections.
 abstract class Load implements Closeable {
   static final Duration FINISH_TIMEOUT = Duration.ofSeconds(10);
+
+  /// A load with a set rate leaves operations out while it is more than this behind. Otherwise one
+  /// that is too high would never end.
+  static final Duration MAX_BACKLOG = Duration.ofSeconds(2);
+
   private static final int POLL_MS = 50;
   private static final int DIGITS = 3;
 
@@ -27,6 +32,7 @@ abstract class Load implements Closeable {
   private final CompletableFuture<Void> failure = new CompletableFuture<>();
   private final Map<String, Long> rejected = new ConcurrentHashMap<>();
   private final AtomicLong done = new AtomicLong();
+  private final AtomicLong missed = new AtomicLong();
   private volatile boolean measuring;
   private volatile boolean stopping;
   private long measuredFromNs;
@@ -34,6 +40,13 @@ abstract class Load implements Closeable {
   /// The number of completed bytes, messages or pairs.
   long done() {
     return done.get();
+  }
+
+  /// Says how much of the set rate was reached.
+  ///
+  /// @param perSecond the growth of [#done]
+  String rate(double perSecond) {
+    return "%.0f operations per second".formatted(perSecond);
   }
 
   /// Stops sending, and waits until everything has arrived.
@@ -73,6 +86,27 @@ abstract class Load implements Closeable {
     if (measuring) {
       rejected.merge(String.valueOf(e.getMessage()), 1L, Long::sum);
     }
+  }
+
+  /// The operations that were left out since the end of the warm-up.
+  final long missed() {
+    return missed.get();
+  }
+
+  final void miss(long operations) {
+    if (measuring) {
+      missed.addAndGet(operations);
+    }
+  }
+
+  /// Leaves out the operations that are overdue by more than [#MAX_BACKLOG].
+  ///
+  /// @return when the first one that is left is due
+  final long skipBacklog(long dueNs, long intervalNs) {
+    long excessNs = System.nanoTime() - dueNs - MAX_BACKLOG.toNanos();
+    long count = intervalNs == 0 ? 0 : Math.max(0, excessNs / intervalNs);
+    miss(count);
+    return dueNs + count * intervalNs;
   }
 
   final void fail(Exception e) {
@@ -116,12 +150,11 @@ abstract class Load implements Closeable {
   }
 
   /// Returns when all operations that have begun are complete.
-  final void awaitLast(ExecutorService operations) throws IOException, InterruptedException {
+  final void awaitLast(ExecutorService operations, Duration atMost)
+      throws IOException, InterruptedException {
     operations.shutdown();
-    if (!operations.awaitTermination(FINISH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-      throw new IOException(
-          "%s: not complete after %d ms"
-              .formatted(getClass().getSimpleName(), FINISH_TIMEOUT.toMillis()));
+    if (!operations.awaitTermination(atMost.toMillis(), TimeUnit.MILLISECONDS)) {
+      throw new IOException("a pair has got no answer for %d s".formatted(atMost.toSeconds()));
     }
     throwFailure();
   }

@@ -1,26 +1,31 @@
 package org.beaconrelay.perf.load;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
+import org.beaconrelay.app.values.BadValueException;
+import org.beaconrelay.app.values.HostPorts;
+import org.beaconrelay.app.values.Pins;
+import org.beaconrelay.app.values.TypedText;
+import org.beaconrelay.endpoint.net.HostPort;
 import org.beaconrelay.endpoint.tls.RelayTrust;
-import org.beaconrelay.perf.Figure;
+import org.beaconrelay.perf.Folders;
 import org.beaconrelay.perf.MeasuredProcess;
-import org.beaconrelay.perf.MeasuredRun;
-import org.beaconrelay.perf.MeasuredRuns;
+import org.beaconrelay.perf.OwnRelay;
+import org.beaconrelay.perf.Progress;
+import org.beaconrelay.perf.RelayConfiguration;
 import org.beaconrelay.perf.ToolCommand;
 import org.beaconrelay.perf.pairs.ForwardedPairs;
 import org.beaconrelay.perf.pairs.PairSource;
-import org.beaconrelay.perf.pairs.RelayedPairs;
+import org.beaconrelay.perf.results.Figure;
+import org.beaconrelay.perf.results.MeasuredRun;
+import org.beaconrelay.perf.results.MeasuredRuns;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -33,19 +38,29 @@ import picocli.CommandLine.Parameters;
     exitCodeListHeading = "Exit codes:%n",
     exitCodeList = {
       "0:everything that was sent has arrived",
-      "1:the run failed, or the relay has rejected links",
+      "1:the run failed, the load was too high, or the relay has rejected links",
       "64:the command line or the scenario is wrong"
     })
 public final class LoadCommand extends ToolCommand {
-  @Parameters(paramLabel = "SCENARIO", description = "A file such as those in perf/scenarios.")
+  @Parameters(
+      paramLabel = "SCENARIO",
+      description =
+          "A file, or the name of a scenario that comes with Beacon, such as messages, pairing or"
+              + " bulk.")
   private Path file;
 
   @Option(
       names = "--relay",
-      required = true,
       paramLabel = "HOST:PORT",
-      description = "The relay. It needs --require-proof off.")
-  private String relay;
+      description = "The relay. Without it, one is started on this host.")
+  private @Nullable String relay;
+
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description =
+          "For a relay that is started: takes the options that change its cost from this file.")
+  private @Nullable Path config;
 
   @Option(
       names = "--relay-pin",
@@ -74,75 +89,85 @@ public final class LoadCommand extends ToolCommand {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Scenario scenario = Scenario.read(file, changes);
-    InetSocketAddress address = address(relay);
-    Map<String, String> settings = new TreeMap<>(scenario.settings());
-    settings.put("tls", pin == null ? "off" : "on");
-    Map<String, String> facts =
-        MeasuredRuns.facts("beacon load %s --relay %s".formatted(file, relay));
-    MeasuredProcess process = MeasuredProcess.listeningOn(address.getPort()).orElse(null);
-    if (process != null) {
-      settings.put("relay-cores", String.valueOf(process.cores()));
-    } else {
-      System.err.println("The relay's process cannot be seen: CPU and memory are not measured.");
+    if (relay == null ? pin != null : config != null) {
+      throw new IllegalArgumentException("--relay-pin needs --relay, and --config excludes it");
     }
-    List<MeasuredRun> runs = new ArrayList<>();
-    try (PairSource pairs = new RelayedPairs(address, address, pin == null ? null : trust(pin))) {
-      requireRelay(relay, pairs);
-      if (scenario.hasBaseline()) {
-        try (PairSource direct = ForwardedPairs.direct()) {
-          runs.add(run(scenario, settings, MeasuredRun.DIRECT, direct, null));
-        }
-      }
-      runs.add(run(scenario, settings, "relay", pairs, process));
+    if (out != null) {
+      requireWritable(out);
     }
+    Map<String, String> facts = MeasuredRuns.facts(commandLine());
+    List<MeasuredRun> runs = relay == null ? runOwn(scenario) : runAt(relay, scenario);
+    Progress.end();
     MeasuredRuns result = new MeasuredRuns(facts, runs);
     System.out.print(result.toText());
     if (out != null) {
       result.write(out);
     }
-    return runs.stream().anyMatch(run -> run.figures().containsKey(Figure.REJECTED)) ? 1 : 0;
+    return runs.getLast().carriedAll() ? 0 : 1;
   }
 
-  private static void requireRelay(String address, PairSource pairs) throws IOException {
-    try {
-      pairs.open().close();
-    } catch (IOException e) {
-      throw new IOException(
-          "cannot open a pair through %s: %s. Start the relay with --config perf/relay.properties, and give the sha256 of its ready line as --relay-pin"
-              .formatted(address, e.getMessage()),
-          e);
+  private List<MeasuredRun> runOwn(Scenario scenario) throws IOException, InterruptedException {
+    List<String> options = new ArrayList<>(RelayConfiguration.read(config).flags());
+    boolean counts = scenario.load() == Scenario.Kind.ACCOUNTING;
+    Path folder = Files.createTempDirectory("beacon-load-");
+    String log = folder.resolve("connections.log").toString();
+    if (counts) {
+      options.add("--connection-log=" + log);
+    }
+    try (OwnRelay own = OwnRelay.start(options);
+        LoadedRelay loaded = LoadedRelay.of(own)) {
+      return run(
+          counts ? scenario.with(Map.of("log", log, "admin", own.admin())) : scenario, loaded);
+    } finally {
+      Folders.delete(folder);
     }
   }
 
-  private static MeasuredRun run(
-      Scenario scenario,
-      Map<String, String> settings,
-      String target,
-      PairSource pairs,
-      @Nullable MeasuredProcess process)
+  private List<MeasuredRun> runAt(String text, Scenario scenario)
       throws IOException, InterruptedException {
-    System.err.printf("%s, %s: %s%n", scenario.name(), target, settings);
-    return new MeasuredRun(
-        scenario.name(), settings, target, new LoadRunner(scenario, pairs, process).run());
-  }
-
-  private static InetSocketAddress address(String text) {
-    int colon = text.lastIndexOf(':');
-    if (colon < 1 || !text.substring(colon + 1).matches("\\d{1,5}")) {
-      throw new IllegalArgumentException("--relay %s: write HOST:PORT".formatted(text));
+    InetSocketAddress address = address(text);
+    RelayTrust trust = trust();
+    MeasuredProcess process = MeasuredProcess.listeningOn(address).orElse(null);
+    try (LoadedRelay loaded = LoadedRelay.at(address, trust, process)) {
+      if (process == null) {
+        Progress.say("The relay's process cannot be seen: CPU and memory are not measured.");
+      }
+      return run(scenario, loaded);
     }
-    return new InetSocketAddress(
-        text.substring(0, colon), Integer.parseInt(text.substring(colon + 1)));
   }
 
-  private static SSLContext trust(String pin) throws IOException {
+  private static List<MeasuredRun> run(Scenario scenario, LoadedRelay relay)
+      throws IOException, InterruptedException {
+    List<MeasuredRun> runs = new ArrayList<>();
+    Map<String, String> settings = relay.settings(scenario);
+    if (scenario.hasBaseline()) {
+      Progress.begin(scenario.name() + ", without a relay");
+      try (PairSource direct = ForwardedPairs.direct()) {
+        Map<Figure, Double> figures = new LoadRunner(scenario, direct, null).run();
+        runs.add(new MeasuredRun(scenario.name(), settings, MeasuredRun.DIRECT, figures));
+      }
+    }
+    Progress.begin(
+        "%s, outer TLS %s, proofs %s"
+            .formatted(scenario.name(), settings.get("tls"), settings.get("proof")));
+    runs.add(relay.run(scenario));
+    return runs;
+  }
+
+  private static InetSocketAddress address(String text) throws IOException {
     try {
-      SSLContext context = SSLContext.getInstance("TLSv1.3");
-      Set<String> pins = Set.of(pin.toLowerCase(Locale.ROOT));
-      context.init(null, new TrustManager[] {new RelayTrust.Pins(pins).manager()}, null);
-      return context;
-    } catch (GeneralSecurityException e) {
-      throw new IOException("this Java has no TLS 1.3", e);
+      HostPort relay = HostPorts.parse(TypedText.clean(text));
+      return new InetSocketAddress(InetAddress.getByName(relay.host()), relay.port());
+    } catch (BadValueException e) {
+      throw new IllegalArgumentException("--relay %s: %s".formatted(text, e.advice()), e);
+    }
+  }
+
+  private RelayTrust trust() {
+    try {
+      return pin == null ? new RelayTrust.Plain() : new RelayTrust.Pins(Set.of(Pins.parse(pin)));
+    } catch (BadValueException e) {
+      throw new IllegalArgumentException("--relay-pin: " + e.advice(), e);
     }
   }
 }

@@ -11,12 +11,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
-import org.beaconrelay.perf.Figure;
-import org.beaconrelay.perf.FigureSpread;
 import org.beaconrelay.perf.MeasuredProcess;
+import org.beaconrelay.perf.Progress;
 import org.beaconrelay.perf.pairs.PairSockets;
 import org.beaconrelay.perf.pairs.PairSource;
+import org.beaconrelay.perf.results.Figure;
+import org.beaconrelay.perf.results.FigureSpread;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a scenario against one relay, and measures both the load and the relay's process.
@@ -76,32 +78,42 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
     try {
       start(loads, pairs);
       Load load = loads.getFirst(); // others only keep the relay busy
-      follow(loads, warmup);
+      followSeconds(loads, warmup, "warm-up");
       loads.forEach(Load::measure);
       Duration cpuBefore = relay == null ? Duration.ZERO : relay.cpuTime();
       long memoryBefore = relay == null ? 0 : relay.memoryBytes();
-      long doneBefore = load.done();
+      HostTime hostBefore = HostTime.read();
+      Duration ownCpuBefore = MeasuredProcess.ownCpuTime();
+      List<Long> doneBefore = loads.stream().map(Load::done).toList();
       long startNs = System.nanoTime();
-      List<Histogram> eachSecond = followSeconds(loads, duration);
+      List<Histogram> eachSecond = followSeconds(loads, duration, "measuring");
       if (!scenario.roundTrip().isZero()) {
         finish(loads);
         return roundTrips(load.latencies());
       }
-      double done = load.done() - doneBefore;
       double seconds = (System.nanoTime() - startNs) / 1e9;
+      List<Double> rates =
+          IntStream.range(0, loads.size())
+              .mapToObj(i -> (loads.get(i).done() - doneBefore.get(i)) / seconds)
+              .toList();
+      BusyCores busy = busyCores(hostBefore, ownCpuBefore, cpuBefore, seconds);
       Map<Figure, Double> figures = new EnumMap<>(Figure.class);
+      figures.put(Figure.GENERATOR_CORES, busy.generator());
+      figures.put(Figure.STOLEN, 100 * busy.stolenShare());
       if (relay != null) {
         putProcess(figures, relay, memoryBefore);
-        Duration cpuTime = relay.cpuTime().minus(cpuBefore);
-        figures.put(Figure.BUSY_CORES, cpuTime.toNanos() / 1e9 / seconds);
-        putCpu(figures, cpuTime, done);
+        figures.put(Figure.BUSY_CORES, busy.relay());
+        putCpu(figures, busy.relay() / rates.getFirst());
+      }
+      for (int i = 0; i < loads.size(); i++) {
+        putMissed(figures, loads.get(i), rates.get(i), busy);
       }
       finish(loads);
       loads.forEach(each -> putRejected(figures, each));
       if (scenario.load() == Scenario.Kind.BULK) {
-        figures.put(Figure.GIB_PER_SECOND, done / BYTES_PER_GIB / seconds);
+        figures.put(Figure.GIB_PER_SECOND, rates.getFirst() / BYTES_PER_GIB);
       } else if (load.latencies().getTotalCount() > 0) {
-        figures.put(Figure.PER_SECOND, done / seconds);
+        figures.put(Figure.PER_SECOND, rates.getFirst());
         putLatencies(figures, load);
         putTypical(figures, eachSecond);
       }
@@ -109,6 +121,27 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
     } finally {
       IdleLinks.close(loads);
       IdleLinks.close(pairs);
+    }
+  }
+
+  private BusyCores busyCores(
+      HostTime hostBefore, Duration ownBefore, Duration relayBefore, double seconds)
+      throws IOException {
+    return new BusyCores(
+        MeasuredProcess.ownCpuTime().minus(ownBefore).toNanos() / 1e9 / seconds,
+        MeasuredProcess.coresOf(ProcessHandle.current()),
+        relay == null ? Double.NaN : relay.cpuTime().minus(relayBefore).toNanos() / 1e9 / seconds,
+        relay == null ? List.of() : relay.cores(),
+        HostTime.read().stolenShareSince(hostBefore));
+  }
+
+  private static void putMissed(
+      Map<Figure, Double> figures, Load load, double perSecond, BusyCores busy) {
+    if (load.missed() > 0) {
+      Progress.say(
+          "The load is too high: it has reached %s. %s."
+              .formatted(load.rate(perSecond), busy.limit()));
+      figures.merge(Figure.MISSED, (double) load.missed(), Double::sum);
     }
   }
 
@@ -123,7 +156,7 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
     load.rejected()
         .forEach(
             (advice, count) -> {
-              System.err.printf("%d links were rejected: %s%n", count, advice);
+              Progress.say("%d links were rejected: %s".formatted(count, advice));
               figures.merge(Figure.REJECTED, (double) count, Double::sum);
             });
   }
@@ -135,8 +168,10 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
         int rate = scenario.number("rate", 1, MAX_RATE);
         loads.add(new MessageLoad(open(pairs), rate, size));
       }
-      case BULK ->
-          loads.add(new BulkLoad(open(pairs), scenario.text("directions").equals("both"), 0));
+      case BULK -> {
+        BulkLoad.Directions directions = scenario.choice("directions", BulkLoad.Directions.class);
+        loads.add(new BulkLoad(open(pairs), directions, 0));
+      }
       case MIXED -> startMixed(loads, pairs);
       case REQUESTS ->
           loads.add(
@@ -175,7 +210,7 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
         streams.add(source.open());
         pairs.add(streams.getLast());
       }
-      loads.add(new BulkLoad(streams, false, bytesPerSecond / MIXED_STREAMS));
+      loads.add(new BulkLoad(streams, BulkLoad.Directions.ONE, bytesPerSecond / MIXED_STREAMS));
     }
     if (loads.isEmpty()) {
       throw new IllegalArgumentException("load=mixed needs messages, pairings or mbit");
@@ -205,12 +240,13 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
   }
 
   /// @return the latencies of each second
-  private static List<Histogram> followSeconds(List<Load> loads, Duration time)
+  private static List<Histogram> followSeconds(List<Load> loads, Duration time, String phase)
       throws IOException, InterruptedException {
     Load load = loads.getFirst();
     List<Histogram> seconds = new ArrayList<>();
     Histogram before = load.latencies().copy();
     for (Duration left = time; left.isPositive(); left = left.minus(SECOND)) {
+      Progress.update("%s, %d s left".formatted(phase, left.toSeconds()));
       follow(loads, left.compareTo(SECOND) < 0 ? left : SECOND);
       Histogram now = load.latencies().copy();
       Histogram second = now.copy();
@@ -241,12 +277,12 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
     figures.put(Figure.DESCRIPTORS, (double) relay.descriptors());
   }
 
-  private void putCpu(Map<Figure, Double> figures, Duration cpuTime, double done) {
-    double cpuSeconds = cpuTime.toNanos() / 1e9;
+  /// @param eachS CPU time for each byte or operation
+  private void putCpu(Map<Figure, Double> figures, double eachS) {
     if (scenario.load() == Scenario.Kind.BULK) {
-      figures.put(Figure.CPU_PER_GIB, cpuSeconds / (done / BYTES_PER_GIB));
+      figures.put(Figure.CPU_PER_GIB, eachS * BYTES_PER_GIB);
     } else if (scenario.load() != Scenario.Kind.MIXED) {
-      figures.put(Figure.CPU_EACH, cpuSeconds * 1e6 / done);
+      figures.put(Figure.CPU_EACH, eachS * 1e6);
     }
   }
 

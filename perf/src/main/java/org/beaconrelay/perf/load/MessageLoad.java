@@ -14,6 +14,7 @@ import org.beaconrelay.perf.pairs.PairSockets;
 /// was due until it has arrived.
 final class MessageLoad extends Load {
   private final List<MessageStream> streams = new ArrayList<>();
+  private final int perSecond;
   private final long intervalNs;
   private final Selector selector = Selector.open();
   private final Thread sender = Thread.ofPlatform().daemon().unstarted(this::send);
@@ -21,6 +22,7 @@ final class MessageLoad extends Load {
   private final AtomicLong sent = new AtomicLong();
 
   MessageLoad(List<PairSockets> pairs, int perSecond, int sizeBytes) throws IOException {
+    this.perSecond = perSecond;
     this.intervalNs = TimeUnit.SECONDS.toNanos(1) / perSecond;
     for (PairSockets pair : pairs) {
       MessageStream stream = new MessageStream(pair, sizeBytes);
@@ -36,9 +38,14 @@ final class MessageLoad extends Load {
     try {
       for (int next = 0; !isStopping(); next = (next + 1) % streams.size()) {
         sleepUntil(dueNs);
+        dueNs = skipBacklog(dueNs, intervalNs);
         recordDelay(dueNs);
-        streams.get(next).send(dueNs);
-        sent.lazySet(sent.getPlain() + 1);
+        boolean isBehind = sent.getPlain() - done() > perSecond * MAX_BACKLOG.toSeconds();
+        if (!isBehind && streams.get(next).send(dueNs)) {
+          sent.lazySet(sent.getPlain() + 1);
+        } else {
+          miss(1);
+        }
         dueNs += intervalNs;
       }
     } catch (IOException e) {
@@ -74,12 +81,24 @@ final class MessageLoad extends Load {
   void finish() throws IOException, InterruptedException {
     stop();
     sender.join();
-    boolean isComplete = await(FINISH_TIMEOUT, () -> failure().isDone() || done() == sent.get());
+    boolean isComplete = await(FINISH_TIMEOUT, this::hasEnded);
     throwFailure();
     if (!isComplete) {
       throw new IOException(
           "%d of %d messages did not arrive".formatted(sent.get() - done(), sent.get()));
     }
+  }
+
+  private boolean hasEnded() throws IOException {
+    for (MessageStream stream : streams) {
+      stream.sendRest();
+    }
+    return failure().isDone() || done() == sent.get();
+  }
+
+  @Override
+  String rate(double reached) {
+    return "%.0f of %d messages per second".formatted(reached, perSecond);
   }
 
   @Override

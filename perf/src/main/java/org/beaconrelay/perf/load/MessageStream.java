@@ -20,19 +20,27 @@ final class MessageStream {
   /// Switches both ends to non-blocking.
   MessageStream(PairSockets pair, int sizeBytes) throws IOException {
     this.pair = pair;
-    this.sent = ByteBuffer.allocateDirect(sizeBytes);
+    this.sent = ByteBuffer.allocateDirect(sizeBytes).limit(0);
     this.received = ByteBuffer.allocateDirect(sizeBytes);
     pair.bridge().configureBlocking(false);
     pair.broker().configureBlocking(false);
   }
 
-  /// @throws IOException if the send buffer is full, because the relay is slower than the message
-  ///   rate
-  void send(long dueNs) throws IOException {
-    pair.broker().write(sent.clear().putLong(0, dueNs));
-    if (sent.hasRemaining()) {
-      throw new IOException("the relay does not keep up with the messages: lower the rate");
+  /// @return false if the last message still does not fit into the send buffer
+  boolean send(long dueNs) throws IOException {
+    if (!sendRest()) {
+      return false;
     }
+    pair.broker().write(sent.clear().putLong(0, dueNs));
+    return true;
+  }
+
+  /// @return whether nothing is left of the last message
+  boolean sendRest() throws IOException {
+    if (sent.hasRemaining()) {
+      pair.broker().write(sent);
+    }
+    return !sent.hasRemaining();
   }
 
   /// Reads the available part of the next message.

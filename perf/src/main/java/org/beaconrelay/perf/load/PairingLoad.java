@@ -7,6 +7,7 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.beaconrelay.perf.pairs.LimitException;
 import org.beaconrelay.perf.pairs.PairSockets;
@@ -19,35 +20,54 @@ import org.beaconrelay.perf.pairs.PairSource;
 ///
 /// The rate grows during the warm-up, because a relay that has just started is many times slower.
 final class PairingLoad extends Load {
-  private static final long PREPARATION_NS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final long MAX_PREPARATION_NS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final double FIRST_SHARE = 0.1;
 
+  /// Connect and announce of each end, and the data: each can take the time of a timeout.
+  private static final int STEPS = 5;
+
+  /// More overdue pairs would only compete for the processor, and reach their timeouts.
+  private static final int MAX_OVERDUE = 300;
+
+  /// At a high rate, pairs are prepared later, so that their brokers stay below `--max-pending`.
+  private static final int MAX_PREPARED = 500;
+
   private final PairSource pairs;
+  private final int perSecond;
+  private final Semaphore room;
   private final int requestBytes;
   private final int replyBytes;
   private final long intervalNs;
   private final long warmupNs;
+  private final long preparationNs;
   private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
   private final Thread scheduler = Thread.ofPlatform().daemon().unstarted(this::schedule);
 
   PairingLoad(PairSource pairs, int perSecond, int requestBytes, int replyBytes, Duration warmup) {
     this.pairs = pairs;
+    this.perSecond = perSecond;
     this.requestBytes = requestBytes;
     this.replyBytes = replyBytes;
     this.intervalNs = TimeUnit.SECONDS.toNanos(1) / perSecond;
     this.warmupNs = warmup.toNanos();
+    this.preparationNs = Math.min(MAX_PREPARATION_NS, MAX_PREPARED * intervalNs);
+    this.room = new Semaphore(MAX_OVERDUE + (int) (preparationNs / intervalNs));
     scheduler.start();
   }
 
   private void schedule() {
-    long startNs = System.nanoTime() + PREPARATION_NS;
+    long startNs = System.nanoTime() + preparationNs;
     long dueNs = startNs;
     while (!isStopping()) {
       long pairDueNs = dueNs;
-      executor.execute(() -> run(pairDueNs));
+      if (room.tryAcquire()) {
+        executor.execute(() -> run(pairDueNs));
+      } else {
+        miss(1);
+      }
       double share = warmupNs == 0 ? 1 : (double) (dueNs - startNs) / warmupNs;
       dueNs += (long) (intervalNs / Math.clamp(share, FIRST_SHARE, 1));
-      sleepUntil(dueNs - PREPARATION_NS);
+      sleepUntil(dueNs - preparationNs);
     }
   }
 
@@ -70,7 +90,14 @@ final class PairingLoad extends Load {
       reject(e);
     } catch (IOException e) {
       fail(e);
+    } finally {
+      room.release();
     }
+  }
+
+  @Override
+  String rate(double reached) {
+    return "%.0f of %d pairings per second".formatted(reached, perSecond);
   }
 
   /// @param content identifies the message
@@ -99,7 +126,7 @@ final class PairingLoad extends Load {
   void finish() throws IOException, InterruptedException {
     stop();
     scheduler.join();
-    awaitLast(executor);
+    awaitLast(executor, FINISH_TIMEOUT.multipliedBy(STEPS));
   }
 
   @Override

@@ -81,7 +81,7 @@ final class RequestLoad extends Load {
   @Override
   void finish() throws IOException, InterruptedException {
     stopped.countDown();
-    awaitLast(callers);
+    awaitLast(callers, FINISH_TIMEOUT);
   }
 
   @Override

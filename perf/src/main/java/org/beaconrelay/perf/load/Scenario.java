@@ -1,7 +1,7 @@
 package org.beaconrelay.perf.load;
 
 import java.io.IOException;
-import java.io.Reader;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.DateTimeException;
@@ -9,12 +9,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.beaconrelay.app.options.PropertiesText;
+import org.beaconrelay.app.values.BadValueException;
+import org.beaconrelay.app.values.Durations;
+import org.beaconrelay.app.values.TypedText;
+import org.beaconrelay.endpoint.pki.TextEncoding;
 
-/// A file in perf/scenarios, which describes a run.
+/// The description of a run, such as a file in perf/scenarios.
 ///
 /// @param settings all keys of the file with their values
 public record Scenario(String name, Kind load, Map<String, String> settings) {
@@ -43,7 +48,7 @@ public record Scenario(String name, Kind load, Map<String, String> settings) {
 
     private static Kind of(String name) {
       for (Kind kind : values()) {
-        if (kind.toString().equals(name)) {
+        if (kind.toString().equalsIgnoreCase(name)) {
           return kind;
         }
       }
@@ -57,26 +62,77 @@ public record Scenario(String name, Kind load, Map<String, String> settings) {
     }
   }
 
+  private static final String SUFFIX = ".properties";
+  private static final int MAX_FILE_BYTES = 1 << 20;
+
+  /// The folder of the scenarios that come with Beacon.
+  private static final Path STOCK = Path.of(System.getProperty("perf.folder", "."), "scenarios");
+
   /// Reads a scenario from a properties file.
   ///
+  /// @param given a file, or the name of a scenario that comes with Beacon
   /// @param changes values that replace those of the file
-  /// @throws IllegalArgumentException if keys are missing or unknown
-  public static Scenario read(Path file, Map<String, String> changes) throws IOException {
-    Properties properties = new Properties();
-    try (Reader reader = Files.newBufferedReader(file)) {
-      properties.load(reader);
-    }
+  /// @throws IllegalArgumentException if there is no such scenario, or keys are missing or unknown
+  public static Scenario read(Path given, Map<String, String> changes) throws IOException {
+    Path file = find(given);
     Map<String, String> settings = new TreeMap<>();
-    properties.stringPropertyNames().forEach(key -> settings.put(key, properties.getProperty(key)));
-    settings.putAll(changes);
+    for (PropertiesText.Entry entry : PropertiesText.read(text(file))) {
+      put(settings, entry.key(), entry.value());
+    }
+    changes.forEach((key, value) -> put(settings, key, value));
     Kind kind = Kind.of(settings.getOrDefault("load", ""));
     if (!settings.keySet().equals(kind.keys())) {
       throw new IllegalArgumentException(
           "%s has the keys %s, but load=%s needs %s"
               .formatted(file, settings.keySet(), kind, kind.keys()));
     }
-    String name = file.getFileName().toString().replace(".properties", "");
-    return new Scenario(name, kind, settings);
+    return new Scenario(nameOf(file), kind, settings);
+  }
+
+  /// The file of a scenario that comes with Beacon.
+  public static Path stock(String name) {
+    return STOCK.resolve(name + SUFFIX);
+  }
+
+  private static Path find(Path given) throws IOException {
+    Path stock = stock(given.toString());
+    if (Files.exists(given) && !Files.isDirectory(given)) {
+      return given;
+    }
+    if (Files.exists(stock)) {
+      return stock;
+    }
+    try (Stream<Path> files = Files.list(STOCK)) {
+      throw new IllegalArgumentException(
+          "there is no file %s. Scenarios in %s: %s"
+              .formatted(
+                  given, STOCK, String.join(", ", files.map(Scenario::nameOf).sorted().toList())));
+    }
+  }
+
+  private static String nameOf(Path file) {
+    return file.getFileName().toString().replace(SUFFIX, "");
+  }
+
+  private static String text(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] bytes = in.readNBytes(MAX_FILE_BYTES + 1);
+      if (bytes.length > MAX_FILE_BYTES) {
+        throw new IllegalArgumentException(file + " is larger than 1 MiB, so it is no scenario");
+      }
+      return TextEncoding.decode(bytes);
+    }
+  }
+
+  private static void put(Map<String, String> settings, String key, String value) {
+    settings.put(TypedText.clean(key).toLowerCase(Locale.ROOT), TypedText.clean(value));
+  }
+
+  /// The same with other values.
+  Scenario with(Map<String, String> changes) {
+    Map<String, String> changed = new TreeMap<>(settings);
+    changed.putAll(changes);
+    return new Scenario(name, load, changed);
   }
 
   /// Whether a run without a relay shows the limits of the generator itself.
@@ -102,12 +158,28 @@ public record Scenario(String name, Kind load, Map<String, String> settings) {
   }
 
   Duration duration(String key) {
+    String value = text(key);
     try {
-      return Duration.parse("PT" + text(key));
-    } catch (DateTimeException e) {
+      // Unlike options of the relay, it may have a fraction, or several units.
+      return value.matches("(?i)[0-9][0-9.,hm]*[hms]") && !value.endsWith("ms")
+          ? Duration.parse("PT" + value)
+          : Durations.parse(value, Duration.ZERO, Durations.MAX);
+    } catch (DateTimeException | BadValueException e) {
       throw new IllegalArgumentException(
-          "%s=%s: write a duration such as 20s or 10m".formatted(key, text(key)), e);
+          "%s=%s: write a duration such as 20s or 10m".formatted(key, value), e);
     }
+  }
+
+  <E extends Enum<E>> E choice(String key, Class<E> type) {
+    List<E> all = List.of(type.getEnumConstants());
+    return all.stream()
+        .filter(each -> each.name().equalsIgnoreCase(text(key)))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "%s=%s: write one of %s"
+                        .formatted(key, text(key), all.toString().toLowerCase(Locale.ROOT))));
   }
 
   String text(String key) {

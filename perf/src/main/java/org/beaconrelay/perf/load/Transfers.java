@@ -13,9 +13,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.beaconrelay.perf.Figure;
-import org.beaconrelay.perf.FigureSpread;
 import org.beaconrelay.perf.pairs.PairSource;
+import org.beaconrelay.perf.results.Figure;
+import org.beaconrelay.perf.results.FigureSpread;
 
 /// Measures how long a [Transfer] on a new connection takes, beside idle or busy connections.
 ///

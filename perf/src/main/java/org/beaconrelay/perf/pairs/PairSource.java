@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 public interface PairSource extends Closeable {
   /// A pair whose bridge waits for its broker.
   ///
-  /// **Owns:** its connections, which are also those of the pair.
+  /// **Owns:** the broker's connection, which is also that of the pair.
   interface Pending extends Closeable {
     /// Connects the broker to the bridge, and returns when both ends can send.
     PairSockets join() throws IOException;

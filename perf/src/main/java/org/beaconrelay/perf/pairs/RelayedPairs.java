@@ -1,108 +1,78 @@
 package org.beaconrelay.perf.pairs;
 
-import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.net.SocketException;
 import java.net.StandardSocketOptions;
 import java.nio.channels.SocketChannel;
-import java.util.concurrent.ThreadLocalRandom;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLException;
-import org.beaconrelay.client.RejectedException;
-import org.beaconrelay.client.RelayLink;
-import org.beaconrelay.protocol.Announce;
-import org.beaconrelay.protocol.Frame;
-import org.beaconrelay.protocol.InfoHash;
-import org.beaconrelay.protocol.Proof;
-import org.beaconrelay.protocol.RejectReason;
-import org.beaconrelay.protocol.Role;
-import org.jspecify.annotations.Nullable;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.beaconrelay.endpoint.net.Waits;
+import org.beaconrelay.endpoint.tls.RelayTrust;
 
-/// Pairs through a Beacon relay or two of its replicas: both ends dial and announce the same
-/// info_hash.
+/// Pairs through a Beacon relay or two of its replicas. Both ends prove their role as endpoints do.
 ///
-/// @param bridgesAt the relay that bridges dial
-/// @param brokersAt the relay that brokers dial: the same, or a replica
-/// @param tls decides which relay to trust; null for a relay without outer TLS
-public record RelayedPairs(
-    InetSocketAddress bridgesAt, InetSocketAddress brokersAt, @Nullable SSLContext tls)
-    implements PairSource {
-  private static final int TIMEOUT_MS = 10_000;
+/// A relay may give a broker any waiting link of its bridge. The pair_id shows which one it was.
+///
+/// **Owns:** the links that wait for a broker.
+public final class RelayedPairs implements PairSource {
+  /// So many share the pairs, which keeps each below `--max-waiting-per-hash`.
+  private static final int TENANTS = 8;
+
+  /// Links that only wait get another bridge CA after so many, for the same reason.
+  private static final int WAITING_PER_TENANT = 100;
+
+  private final InetSocketAddress bridgesAt;
+  private final InetSocketAddress brokersAt;
+  private final RelayTrust trust;
+  private final List<Tenant> tenants = new ArrayList<>();
+  private final AtomicInteger prepared = new AtomicInteger();
+  private final Set<SocketChannel> unpaired = ConcurrentHashMap.newKeySet();
+  private final Map<Long, CompletableFuture<SocketChannel>> bridgesByPairId =
+      new ConcurrentHashMap<>();
+  private final Queue<Tenant> placesToWait = new ArrayDeque<>();
+  private volatile boolean hasProved;
+
+  /// @param bridgesAt the relay that bridges dial
+  /// @param brokersAt the relay that brokers dial: the same, or a replica
+  public RelayedPairs(InetSocketAddress bridgesAt, InetSocketAddress brokersAt, RelayTrust trust)
+      throws IOException {
+    this.bridgesAt = bridgesAt;
+    this.brokersAt = brokersAt;
+    this.trust = trust;
+    while (tenants.size() < TENANTS) {
+      tenants.add(Tenant.create(trust));
+    }
+  }
+
+  /// What makes a pairing costly, for [MeasuredRun#settings]. It is known after the first pair.
+  public Map<String, String> settings() {
+    return Map.of(
+        "tls", trust instanceof RelayTrust.Plain ? "off" : "on", "proof", hasProved ? "on" : "off");
+  }
 
   @Override
   public Pending prepare() throws IOException {
-    InfoHash infoHash = randomInfoHash();
-    RelayLink bridge = waiting(infoHash);
+    Tenant tenant = tenants.get(Math.floorMod(prepared.getAndIncrement(), TENANTS));
+    GeneratorLink bridge = waiting(tenant);
+    unpaired.add(bridge.channel());
+    Thread.startVirtualThread(() -> awaitBroker(bridge));
+    return new Announcement(GeneratorLink.connect(tenant.broker(), brokersAt));
+  }
+
+  private GeneratorLink waiting(Tenant tenant) throws IOException {
+    GeneratorLink link = GeneratorLink.connect(tenant.bridge(), bridgesAt);
     try {
-      return new Announcement(infoHash, bridge, connect(brokersAt));
-    } catch (IOException e) {
-      bridge.close();
-      throw e;
-    }
-  }
-
-  @Override
-  public SocketChannel openWaiting() throws IOException {
-    SocketChannel channel = waiting(randomInfoHash()).socket().getChannel();
-    return channel.setOption(StandardSocketOptions.SO_LINGER, 0);
-  }
-
-  private static InfoHash randomInfoHash() {
-    ThreadLocalRandom random = ThreadLocalRandom.current();
-    return new InfoHash(random.nextLong(), random.nextLong(), random.nextLong(), random.nextLong());
-  }
-
-  private RelayLink connect(InetSocketAddress relay) throws IOException {
-    SocketChannel channel = SocketChannel.open();
-    try {
-      channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
-      Socket socket = channel.socket();
-      socket.connect(relay, TIMEOUT_MS);
-      socket.setSoTimeout(TIMEOUT_MS);
-      RelayLink link = new RelayLink(socket);
-      if (tls != null) {
-        secure(link, tls, relay.getHostString());
-      }
-      return link;
-    } catch (IOException e) {
-      channel.close();
-      throw e;
-    }
-  }
-
-  private static void secure(RelayLink link, SSLContext tls, String host) throws IOException {
-    try {
-      link.secure(tls, host, false);
-    } catch (EOFException | SocketException e) {
-      throw LimitException.duringHandshake(e);
-    } catch (SSLException e) {
-      // The cause tells the end of the connection from a false pin.
-      boolean hasEnded =
-          e.getCause() instanceof EOFException || e.getCause() instanceof SocketException;
-      throw hasEnded ? LimitException.duringHandshake(e) : e;
-    }
-  }
-
-  private RelayLink waiting(InfoHash infoHash) throws IOException {
-    RelayLink link = connect(bridgesAt);
-    try {
-      link.send(Announce.of(Role.BRIDGE, infoHash).toBytes());
-      Frame answer = link.receiveFrame();
-      if (answer == null) { // the relay has ended the outer TLS: the announce is accepted
-        link.endTls();
-        answer = link.receiveFrame();
-      }
-      if (answer instanceof Frame.Challenge) {
-        refuseProof(new byte[0], new byte[0]);
-      }
-      if (answer instanceof Frame.Rejected(RejectReason reason, int retryAfterS)) {
-        throw LimitException.of(new RejectedException(reason, retryAfterS));
-      }
-      if (!(answer instanceof Frame.Waiting)) {
-        throw new IOException("the relay answered an announce with " + answer);
-      }
+      link.announce();
+      hasProved = link.hasProved();
       return link;
     } catch (IOException e) {
       link.close();
@@ -110,38 +80,63 @@ public record RelayedPairs(
     }
   }
 
-  private static Proof refuseProof(byte[] nonce, byte[] binding) throws IOException {
-    throw new IOException("the relay demands a proof: start it with --require-proof off");
+  private void awaitBroker(GeneratorLink bridge) {
+    try {
+      bridgeOf(bridge.awaitBroker()).complete(bridge.channel());
+    } catch (IOException _) {
+      // The link is closed. A broker notices if it finds no bridge.
+    } finally {
+      unpaired.remove(bridge.channel());
+    }
+  }
+
+  private CompletableFuture<SocketChannel> bridgeOf(long pairId) {
+    return bridgesByPairId.computeIfAbsent(pairId, _ -> new CompletableFuture<>());
   }
 
   @Override
-  public void close() {}
+  public SocketChannel openWaiting() throws IOException {
+    return waiting(nextPlaceToWait()).channel().setOption(StandardSocketOptions.SO_LINGER, 0);
+  }
 
-  /// A waiting bridge, and a broker that is connected but has not announced.
-  private record Announcement(InfoHash infoHash, RelayLink bridge, RelayLink broker)
-      implements Pending {
+  private synchronized Tenant nextPlaceToWait() throws IOException {
+    if (placesToWait.isEmpty()) {
+      placesToWait.addAll(Collections.nCopies(WAITING_PER_TENANT, Tenant.create(trust)));
+    }
+    return placesToWait.remove();
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (SocketChannel bridge : unpaired) {
+      bridge.close();
+    }
+  }
+
+  /// A broker that is connected but has not announced. A bridge waits for it.
+  private final class Announcement implements Pending {
+    private final GeneratorLink broker;
+
+    Announcement(GeneratorLink broker) {
+      this.broker = broker;
+    }
+
     @Override
     public PairSockets join() throws IOException {
-      long pairId;
+      broker.announce();
+      long pairId = broker.awaitPaired();
       try {
-        pairId =
-            broker.awaitPaired(
-                Announce.of(Role.BROKER, infoHash), RelayedPairs::refuseProof, () -> {});
-      } catch (RejectedException e) {
-        throw LimitException.of(e);
+        SocketChannel bridge =
+            Waits.await(bridgeOf(pairId), Duration.ofMillis(GeneratorLink.TIMEOUT_MS));
+        return new PairSockets(bridge, broker.channel(), pairId);
+      } finally {
+        bridgesByPairId.remove(pairId);
       }
-      Frame answer = bridge.receiveFrame();
-      if (!new Frame.Paired(pairId).equals(answer)) {
-        throw new IOException("the bridge got %s, the broker pair_id %x".formatted(answer, pairId));
-      }
-      return new PairSockets(bridge.socket().getChannel(), broker.socket().getChannel(), pairId);
     }
 
     @Override
     public void close() throws IOException {
-      try (bridge) {
-        broker.close();
-      }
+      broker.close();
     }
   }
 }

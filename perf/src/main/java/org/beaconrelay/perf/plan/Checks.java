@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
-import org.beaconrelay.perf.Figure;
-import org.beaconrelay.perf.FigureSpread;
-import org.beaconrelay.perf.MeasuredRun;
-import org.beaconrelay.perf.TextTable;
 import org.beaconrelay.perf.load.Scenario;
+import org.beaconrelay.perf.results.Figure;
+import org.beaconrelay.perf.results.FigureSpread;
+import org.beaconrelay.perf.results.MeasuredRun;
+import org.beaconrelay.perf.results.TextTable;
 
 /// Compares predictions with mixed loads that they are not based on.
 final class Checks {
@@ -44,7 +44,7 @@ final class Checks {
     }
   }
 
-  PlanText.Section section() {
+  Section section() {
     TextTable table =
         new TextTable(
             List.of(
@@ -71,7 +71,8 @@ final class Checks {
               "%.0f".formatted(Latency.measuredUs(check.run())),
               percent(check.latencyError())));
     }
-    return new PlanText.Section(
+    return new Section(
+        "How well it predicts",
         """
         Predictions beside %d loads that they are not based on: the CPU time of %d is within %.0f %%, \
         and the latency of %d within %.0f %%. Measured again, the same loads differ by %s in CPU time \

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.beaconrelay.perf.Figure;
-import org.beaconrelay.perf.MeasuredRun;
 import org.beaconrelay.perf.load.Scenario;
+import org.beaconrelay.perf.results.Figure;
+import org.beaconrelay.perf.results.MeasuredRun;
 
 /// What a kind of load costs a replica, as measured.
 ///

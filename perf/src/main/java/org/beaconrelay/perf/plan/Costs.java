@@ -1,9 +1,10 @@
 package org.beaconrelay.perf.plan;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
-import org.beaconrelay.perf.MeasuredRun;
 import org.beaconrelay.perf.load.Scenario;
+import org.beaconrelay.perf.results.MeasuredRun;
 
 /// What several kinds of load cost a replica together.
 record Costs(List<Cost> all) {
@@ -16,6 +17,10 @@ record Costs(List<Cost> all) {
   static Costs of(List<MeasuredRun> runs) {
     return new Costs(
         Stream.of(Scenario.Kind.values()).flatMap(kind -> Cost.of(kind, runs).stream()).toList());
+  }
+
+  Optional<Cost> of(Scenario.Kind kind) {
+    return all.stream().filter(cost -> cost.kind() == kind).findFirst();
   }
 
   double busyCores(Demand load) {

@@ -37,12 +37,14 @@ record Demand(Map<Kind, Double> parts) {
     return with((_, amount) -> factor * amount);
   }
 
-  /// A bridge waits at all replicas.
-  Demand perReplica(int replicas) {
-    return with((kind, amount) -> kind == Kind.WAITING ? amount : amount / replicas);
+  Demand plus(Demand other) {
+    Map<Kind, Double> sum = new EnumMap<>(Kind.class);
+    sum.putAll(parts);
+    other.parts.forEach((kind, amount) -> sum.merge(kind, amount, Double::sum));
+    return new Demand(sum);
   }
 
-  private Demand with(BiFunction<Kind, Double, Double> change) {
+  Demand with(BiFunction<Kind, Double, Double> change) {
     Map<Kind, Double> changed = new EnumMap<>(parts);
     changed.replaceAll(change);
     return new Demand(changed);

@@ -2,8 +2,8 @@ package org.beaconrelay.perf.plan;
 
 import java.util.List;
 import java.util.Optional;
-import org.beaconrelay.perf.Figure;
-import org.beaconrelay.perf.MeasuredRun;
+import org.beaconrelay.perf.results.Figure;
+import org.beaconrelay.perf.results.MeasuredRun;
 
 /// The 99th percentile of the latency of messages: how it grows with the load of a core. It is
 /// exponential in the measured range, and not known beyond.
@@ -19,8 +19,7 @@ record Latency(double idleUs, double growth, double measuredUpTo) {
   static Optional<Latency> of(List<MeasuredRun> runs) {
     List<Point> points =
         runs.stream()
-            .filter(Checks::isMixed)
-            .filter(run -> run.figures().containsKey(Figure.P99_TYPICAL))
+            .filter(Latency::isMeasuredBy)
             .map(run -> new Point(busyShare(run), Math.log(measuredUs(run))))
             .toList();
     double most = points.stream().mapToDouble(Point::busyShare).max().orElse(0);
@@ -41,7 +40,11 @@ record Latency(double idleUs, double growth, double measuredUpTo) {
     return Optional.of(new Latency(Math.exp(y - growth * x), growth, most));
   }
 
-  private static double busyShare(MeasuredRun run) {
+  static boolean isMeasuredBy(MeasuredRun run) {
+    return Checks.isMixed(run) && run.figures().containsKey(Figure.P99_TYPICAL);
+  }
+
+  static double busyShare(MeasuredRun run) {
     double cores = Double.parseDouble(run.settings().getOrDefault("relay-cores", "1"));
     return run.figure(Figure.BUSY_CORES) / cores;
   }

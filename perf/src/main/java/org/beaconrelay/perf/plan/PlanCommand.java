@@ -3,15 +3,22 @@ package org.beaconrelay.perf.plan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalDouble;
 import java.util.stream.Collectors;
-import org.beaconrelay.perf.Figure;
-import org.beaconrelay.perf.MeasuredRun;
-import org.beaconrelay.perf.MeasuredRuns;
+import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
+import org.beaconrelay.app.doctor.Host;
+import org.beaconrelay.perf.RelayConfiguration;
 import org.beaconrelay.perf.ToolCommand;
 import org.beaconrelay.perf.load.Scenario;
+import org.beaconrelay.perf.results.Figure;
+import org.beaconrelay.perf.results.MeasuredRun;
+import org.beaconrelay.perf.results.MeasuredRuns;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -20,22 +27,67 @@ import picocli.CommandLine.Parameters;
 /// `beacon plan`: prints how many replicas a load needs.
 @Command(
     name = "beacon plan",
-    description =
-        "Prints how many replicas a load needs, from results of beacon load on such a node.")
+    description = "Prints how many replicas a load needs, from measurements on such a node.",
+    sortOptions = false,
+    footer = {
+      "",
+      "Example:",
+      "  beacon plan --calibrate --clusters 200 --requests-per-second 2000 --html plan.html"
+    })
 public final class PlanCommand extends ToolCommand {
-  @Parameters(
-      arity = "1..*",
-      paramLabel = "RESULT",
-      description = "Files written by beacon load --out.")
-  private List<Path> files;
+  private static final double MAX_AMOUNT = 1e9;
+
+  @Parameters(paramLabel = "RESULT", description = "Files written by beacon load --out.")
+  private List<Path> files = List.of();
 
   @Option(
       names = "--calibrate",
-      description =
-          "Instead of RESULT: measures a relay on this host. --config FILE names the"
-              + " configuration of your relay, and --checks N compares the estimate with N"
-              + " random loads.")
+      description = "Instead of RESULT: measures a relay on this host, for five minutes.")
   private boolean calibrate;
+
+  @Option(names = "--config", paramLabel = "FILE", description = "The configuration of your relay.")
+  private @Nullable Path config;
+
+  @Option(names = "--clusters", paramLabel = "N", description = "Clusters with brokers.")
+  private int clusters;
+
+  @Option(
+      names = "--pods",
+      paramLabel = "N",
+      description = "Pods with a broker in each cluster. Default: 2")
+  private int pods = 2;
+
+  @Option(
+      names = "--bridges",
+      paramLabel = "N",
+      description = "Bridges that the brokers use. Default: 2")
+  private int bridges = 2;
+
+  @Option(
+      names = "--requests-per-second",
+      paramLabel = "N",
+      description = "Requests of all clusters together.")
+  private double requests;
+
+  @Option(
+      names = "--request-kib",
+      paramLabel = "N",
+      description = "Size of a request with its answer. Default: 8")
+  private double requestKib = 8;
+
+  @Option(
+      names = "--round-trip-ms",
+      paramLabel = "N",
+      description = "Round trip between a bridge and a relay. Default: 20")
+  private double roundTripMs = 20;
+
+  @Option(
+      names = "--crossing",
+      paramLabel = "PERCENT",
+      description =
+          "Share of pairs whose ends are at different replicas: 0 if bridges dial each replica."
+              + " Default: as behind a load balancer")
+  private @Nullable Double crossing;
 
   @Option(names = "--pairs", paramLabel = "N", description = "Pairs that are open at once.")
   private double pairs;
@@ -61,15 +113,17 @@ public final class PlanCommand extends ToolCommand {
       description = "Bulk data of all pairs, both directions together.")
   private double gbit;
 
-  @Option(names = "--cores", required = true, paramLabel = "N", description = "Cores of a node.")
-  private int cores;
+  @Option(
+      names = "--cores",
+      paramLabel = "N",
+      description = "Cores of a node. Default: those of this host")
+  private int cores = Runtime.getRuntime().availableProcessors();
 
   @Option(
       names = "--memory-mib",
-      required = true,
       paramLabel = "N",
-      description = "Memory of a node.")
-  private long memoryMib;
+      description = "Memory of a node. Default: that of this host")
+  private @Nullable Long memoryMib;
 
   @Option(
       names = "--headroom",
@@ -87,6 +141,20 @@ public final class PlanCommand extends ToolCommand {
   private List<Path> checks = List.of();
 
   @Option(
+      names = "--checks",
+      paramLabel = "N",
+      description = "With --calibrate: also measures so many random loads, and compares.")
+  private int randomChecks;
+
+  @Option(
+      names = "--out",
+      paramLabel = "FILE",
+      description =
+          "With --calibrate: writes the measurements to this file, as a RESULT for other"
+              + " questions.")
+  private @Nullable Path out;
+
+  @Option(
       names = "--html",
       paramLabel = "FILE",
       description = "Writes the report to this file, too, as a page with plots.")
@@ -97,55 +165,86 @@ public final class PlanCommand extends ToolCommand {
   }
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
+    Workload workload = workload();
+    CapacityPlan.Node node = node();
+    RelayConfiguration relay = RelayConfiguration.read(config);
+    checkSources();
+    List<MeasuredRun> others = read(checks);
+    MeasuredRuns basis;
+    if (calibrate) {
+      Map<String, String> facts = MeasuredRuns.facts(commandLine());
+      Calibration calibration = Calibration.measure(relay, randomChecks);
+      basis = new MeasuredRuns(facts, calibration.runs());
+      others.addAll(calibration.checks());
+      if (out != null) {
+        basis.write(out);
+      }
+    } else {
+      basis = new MeasuredRuns(MeasuredRuns.read(files.getFirst()).facts(), read(files));
+    }
+    Duration roundTrip = Duration.ofNanos((long) (roundTripMs * 1e6));
+    report(
+        new PlanText(plan(workload, node, basis.runs()), basis.runs(), relay, roundTrip),
+        others,
+        basis.facts());
+    return 0;
+  }
+
+  private Workload workload() {
+    if (DoubleStream.of(
+            pairs, waiting, pairings, messages, gbit, clusters, requests, requestKib, roundTripMs)
+        .anyMatch(amount -> !(amount >= 0 && amount <= MAX_AMOUNT))) {
+      throw new IllegalArgumentException("each part of the load is a number from 0 to 1e9");
+    }
+    if (pods < 1 || bridges < 1 || (crossing != null && !(crossing >= 0 && crossing <= 100))) {
+      throw new IllegalArgumentException(
+          "--pods and --bridges are 1 or more, and --crossing 0 to 100 percent");
+    }
+    if (requests > 0 && clusters == 0) {
+      throw new IllegalArgumentException("--requests-per-second needs --clusters");
+    }
+    Workload workload =
+        new Workload(
+            new Demand(
+                Map.of(
+                    Scenario.Kind.IDLE, pairs,
+                    Scenario.Kind.WAITING, waiting,
+                    Scenario.Kind.PAIRING, pairings,
+                    Scenario.Kind.MESSAGES, messages,
+                    Scenario.Kind.BULK, gbit)),
+            clusters == 0
+                ? Fleet.NONE
+                : new Fleet(clusters, pods, bridges, requests, requestKib * (1 << 10)),
+            crossing == null ? OptionalDouble.empty() : OptionalDouble.of(crossing / 100));
+    if (workload.total(1).parts().isEmpty()) {
+      throw new IllegalArgumentException(
+          "name the load to plan for, such as --clusters 50 --requests-per-second 1000");
+    }
+    return workload;
+  }
+
+  private CapacityPlan.Node node() {
     if (headroom < 0 || headroom > 90 || cores < 1) {
       throw new IllegalArgumentException("--headroom is 0 to 90 percent, and --cores 1 or more");
     }
-    Demand demand =
-        new Demand(
-            Map.of(
-                Scenario.Kind.IDLE, pairs,
-                Scenario.Kind.WAITING, waiting,
-                Scenario.Kind.PAIRING, pairings,
-                Scenario.Kind.MESSAGES, messages,
-                Scenario.Kind.BULK, gbit));
-    if (demand.parts().isEmpty()) {
-      throw new IllegalArgumentException("name the load to plan for, such as --pairs 1000");
+    long bytes =
+        memoryMib == null
+            ? Host.read().limits().memoryBytes()
+            : (long) (memoryMib * Figure.BYTES_PER_MIB);
+    return new CapacityPlan.Node(cores, bytes, headroom / 100.0);
+  }
+
+  /// Finds mistakes before the measurement, and not after it.
+  private void checkSources() {
+    if (!calibrate && files.isEmpty()) {
+      throw new IllegalArgumentException("add --calibrate, or name results of beacon load --out");
     }
-    if (calibrate) {
-      return 0; // perf/plan measures when the options are right
+    if (randomChecks < 0 || (!calibrate && (randomChecks > 0 || out != null))) {
+      throw new IllegalArgumentException(
+          "--checks is 0 or more. It needs --calibrate, and so does --out");
     }
-    List<MeasuredRun> runs = read(files);
-    List<Cost> costs = demand.parts().keySet().stream().map(kind -> cost(kind, runs)).toList();
-    double processMib = runs.stream().mapToDouble(run -> run.figure(Figure.MEMORY)).max().orElse(0);
-    CapacityPlan plan =
-        new CapacityPlan(
-            demand,
-            new Costs(costs),
-            processMib * Figure.BYTES_PER_MIB,
-            cores,
-            (long) (memoryMib * Figure.BYTES_PER_MIB),
-            headroom / 100.0);
-    Latency latency = Latency.of(runs).orElse(null);
-    List<PlanText.Section> sections = new ArrayList<>(PlanText.of(plan, latency));
-    if (pairings > 0 && runs.stream().noneMatch(run -> "on".equals(run.settings().get("tls")))) {
-      sections.add(
-          new PlanText.Section(
-              "Note: pairings were measured without outer TLS, whose handshakes cost much more"
-                  + " CPU.",
-              null));
-    }
-    if (!checks.isEmpty() && latency != null) {
-      List<MeasuredRun> others = read(checks).stream().filter(Checks::isMixed).toList();
-      sections.add(new Checks(others, Costs.of(runs), latency).section());
-    }
-    System.out.print(
-        sections.stream().map(PlanText.Section::toString).collect(Collectors.joining("\n")));
-    if (page != null) {
-      Map<String, String> facts = MeasuredRuns.read(files.getFirst()).facts();
-      Files.writeString(page, PlanPage.of(plan, latency, sections, facts));
-    }
-    return 0;
+    Stream.of(out, page).filter(Objects::nonNull).forEach(ToolCommand::requireWritable);
   }
 
   private static List<MeasuredRun> read(List<Path> files) throws IOException {
@@ -153,15 +252,40 @@ public final class PlanCommand extends ToolCommand {
     for (Path file : files) {
       runs.addAll(MeasuredRuns.read(file).runs());
     }
+    runs.removeIf(
+        run -> run.figures().containsKey(Figure.MISSED)); // its rates are not the set ones
     return runs;
   }
 
-  private static Cost cost(Scenario.Kind kind, List<MeasuredRun> runs) {
-    return Cost.of(kind, runs)
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "%s: not measured. Run beacon load with a scenario that has load=%s"
-                        .formatted(PlanText.label(kind), kind)));
+  private static CapacityPlan plan(
+      Workload workload, CapacityPlan.Node node, List<MeasuredRun> runs) {
+    Costs costs = Costs.of(runs);
+    for (Scenario.Kind kind : workload.total(1).parts().keySet()) {
+      if (costs.of(kind).isEmpty()) {
+        throw new IllegalArgumentException(
+            "%s: not measured. Run beacon load with a scenario that has load=%s"
+                .formatted(Amounts.label(kind), kind));
+      }
+    }
+    double processMib = runs.stream().mapToDouble(run -> run.figure(Figure.MEMORY)).max().orElse(0);
+    return new CapacityPlan(workload, 1, costs, processMib * Figure.BYTES_PER_MIB, node);
+  }
+
+  private void report(PlanText text, List<MeasuredRun> others, Map<String, String> facts)
+      throws IOException {
+    List<MeasuredRun> mixed = others.stream().filter(Checks::isMixed).toList();
+    List<Section> further =
+        Latency.of(text.runs())
+            .filter(_ -> !mixed.isEmpty())
+            .map(latency -> new Checks(mixed, text.plan().costs(), latency).section())
+            .stream()
+            .toList();
+    List<Section> all = new ArrayList<>(List.of(text.question(), text.answer()));
+    all.addAll(text.details());
+    all.addAll(further);
+    System.out.print(all.stream().map(Section::toString).collect(Collectors.joining("\n")));
+    if (page != null) {
+      Files.writeString(page, new PlanPage(text).toHtml(further, facts));
+    }
   }
 }

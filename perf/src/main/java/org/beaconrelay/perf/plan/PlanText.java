@@ -1,58 +1,85 @@
 package org.beaconrelay.perf.plan;
 
+import static org.beaconrelay.perf.plan.Amounts.count;
+import static org.beaconrelay.perf.plan.Amounts.mib;
+import static org.beaconrelay.perf.plan.Amounts.number;
+
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
-import org.beaconrelay.perf.Figure;
-import org.beaconrelay.perf.TextTable;
-import org.beaconrelay.perf.load.Scenario;
-import org.jspecify.annotations.Nullable;
+import org.beaconrelay.app.options.Option;
+import org.beaconrelay.app.options.RelayOptions;
+import org.beaconrelay.perf.RelayConfiguration;
+import org.beaconrelay.perf.results.Figure;
+import org.beaconrelay.perf.results.MeasuredRun;
+import org.beaconrelay.perf.results.TextTable;
 
-/// A [CapacityPlan] in words and tables.
+/// A [CapacityPlan] in words and tables: first the question, then the answer, then its reasons.
 ///
-/// @param latency null if it was not measured
-/// @param needed the number of replicas
-record PlanText(CapacityPlan plan, @Nullable Latency latency, int needed) {
+/// @param runs the measurements on which it is based
+/// @param roundTrip between a bridge and a relay
+record PlanText(
+    CapacityPlan plan, List<MeasuredRun> runs, RelayConfiguration relay, Duration roundTrip) {
+  private static final int DISTURBING_STEAL_PERCENT = 10;
 
-  /// A part of the report.
-  ///
-  /// @param table null if the text says it all
-  record Section(String text, @Nullable TextTable table) {
-    @Override
-    public String toString() {
-      return table == null ? text + "\n" : text + "\n\n" + table;
+  /// That of jvm.options.
+  private static final long DEFAULT_HEAP_BYTES = 192 << 20;
+
+  Section question() {
+    Workload workload = plan.workload();
+    Fleet fleet = workload.fleet();
+    List<String> parts = new ArrayList<>();
+    if (fleet.brokers() > 0) {
+      parts.add(
+          "%s with %s each, %s, and %s requests per second of %s KiB"
+              .formatted(
+                  count(fleet.clusters(), "cluster"),
+                  count(fleet.pods(), "broker"),
+                  count(fleet.bridges(), "bridge"),
+                  number(fleet.requestsPerSecond()),
+                  number(fleet.requestBytes() / (1 << 10))));
     }
+    if (!workload.given().parts().isEmpty()) {
+      parts.add(Amounts.of(workload.given()));
+    }
+    return new Section(
+        "Question",
+        "How many replicas with %s and %s carry %s?"
+            .formatted(
+                count(plan.node().cores(), "core"),
+                mib((double) plan.node().memoryBytes()),
+                String.join(", and also ", parts)),
+        null);
   }
 
-  static List<Section> of(CapacityPlan plan, @Nullable Latency latency) {
-    PlanText text = new PlanText(plan, latency, plan.replicas());
-    return List.of(
-        new Section(
-            "Deploy %d replicas: the load needs %d with %.0f %% headroom, and one may fail."
-                .formatted(text.needed + 1, text.needed, 100 * plan.headroom()),
-            text.replicas()),
-        new Section(text.asked(), null),
-        new Section(
-            "What the estimate is based on; the load is that of a replica when one has failed:",
-            text.costs()),
-        new Section(
-            "Settings of each replica. Run beacon doctor on its node for those of the kernel.",
-            text.settings()));
+  Section answer() {
+    int needed = plan.replicas();
+    double limit = plan.limit();
+    return new Section(
+        "Answer",
+        "Deploy %d replicas: the load needs %d with %.0f %% headroom, and one may fail. That holds up to %s times this load. Beyond, %s runs out."
+                .formatted(
+                    needed + 1,
+                    needed,
+                    100 * plan.node().headroom(),
+                    number(limit),
+                    plan.scaled(limit).hasCores(needed) ? "memory" : "CPU time")
+            + disturbance(),
+        replicas(needed));
   }
 
-  private String asked() {
-    String load =
-        plan.costs().all().stream()
-            .map(cost -> decimal(plan.demand().of(cost.kind())) + " " + label(cost.kind()))
-            .collect(Collectors.joining(", "));
-    double cores = plan.busyCores(needed) / plan.cores();
-    double memory = plan.usedBytes(needed) / plan.memoryBytes();
-    return "Planned: %s. If the load grows, %s runs out first."
-        .formatted(load, cores > memory ? "CPU time" : "memory");
+  private String disturbance() {
+    double stolenPercent =
+        runs.stream().mapToDouble(run -> run.figure(Figure.STOLEN)).max().orElse(0);
+    return stolenPercent < DISTURBING_STEAL_PERCENT
+        ? ""
+        : " But other virtual machines took up to %.0f %% of the time during the measurement: repeat it on a quiet host."
+            .formatted(stolenPercent);
   }
 
-  private TextTable replicas() {
+  private TextTable replicas(int needed) {
     TextTable table =
         new TextTable(
             List.of("replicas", "busy cores of each", "memory of each", "message p99", "enough"));
@@ -60,8 +87,10 @@ record PlanText(CapacityPlan plan, @Nullable Latency latency, int needed) {
       table.add(
           List.of(
               String.valueOf(replicas),
-              "%s of %d".formatted(decimal(plan.busyCores(replicas)), plan.cores()),
-              "%s of %s".formatted(mib(plan.usedBytes(replicas)), mib((double) plan.memoryBytes())),
+              "%s of %d".formatted(number(plan.busyCores(replicas)), plan.node().cores()),
+              "%s of %s"
+                  .formatted(
+                      mib(plan.usedBytes(replicas)), mib((double) plan.node().memoryBytes())),
               latency(replicas),
               replicas < needed ? "no" : replicas == needed ? "yes" : "yes, and one may fail"));
     }
@@ -69,63 +98,124 @@ record PlanText(CapacityPlan plan, @Nullable Latency latency, int needed) {
   }
 
   private String latency(int replicas) {
-    double busyShare = plan.busyCores(replicas) / plan.cores();
+    Latency latency = Latency.of(runs).orElse(null);
     if (latency == null) {
       return "not measured";
     }
+    double busyShare = plan.busyCores(replicas) / plan.node().cores();
     String most = busyShare > latency.measuredUpTo() ? "more than " : "";
-    double share = Math.min(busyShare, latency.measuredUpTo());
-    return most + decimal(latency.atUs(share) / 1e3) + " ms";
+    return most + number(latency.atUs(Math.min(busyShare, latency.measuredUpTo())) / 1e3) + " ms";
   }
 
-  private TextTable costs() {
-    TextTable table =
-        new TextTable(
-            List.of("load", "planned", "measured up to", "cost each", "runs", "confidence"));
-    Demand share = plan.demand().perReplica(needed);
-    for (Cost cost : plan.costs().all()) {
-      double load = share.of(cost.kind());
-      table.add(
-          List.of(
-              label(cost.kind()),
-              decimal(load),
-              decimal(cost.measuredUpTo()),
-              cost.isMemory()
-                  ? "%.0f bytes".formatted(cost.each(load))
-                  : decimal(cost.each(load) * 1e6) + " us of CPU",
-              String.valueOf(cost.runs()),
-              Confidence.of(cost, load).name().toLowerCase(Locale.ROOT)));
+  /// The sections after the answer.
+  List<Section> details() {
+    List<Section> sections = new ArrayList<>();
+    Recovery.of(plan, relay.values().get(RelayOptions.ANNOUNCE_RATE_PER_ADDRESS), roundTrip)
+        .map(PlanText::recovery)
+        .ifPresent(sections::add);
+    if (plan.workload().fleet().brokers() > 0) {
+      sections.add(addressLimits());
     }
-    return table;
+    sections.add(settings());
+    sections.add(basis());
+    return sections;
   }
 
-  private TextTable settings() {
+  private static Section recovery(Recovery recovery) {
+    return new Section(
+        "If a replica fails",
+        "%s pairs end. Once their endpoints have noticed that, all are back after about %s. The limit is %s."
+            .formatted(
+                number(Math.ceil(recovery.pairs())),
+                count(Math.ceil(recovery.seconds()), "second"),
+                recovery.cause()),
+        null);
+  }
+
+  private Section addressLimits() {
+    Fleet fleet = plan.workload().fleet();
+    TextTable table = new TextTable(List.of("option", "needed", "set", "enough"));
+    table.add(limit(RelayOptions.MAX_LINKS_PER_ADDRESS, fleet.linksOfAddress(plan.replicas())));
+    table.add(limit(RelayOptions.ANNOUNCE_RATE_PER_ADDRESS, fleet.announcesOfAddress()));
+    return new Section(
+        "Limits for one address",
+        "With headroom, when a replica has failed. Each cluster and each bridge counts as one"
+            + " address.",
+        table);
+  }
+
+  private List<String> limit(Option<Integer> option, double used) {
+    int needed = (int) Math.max(1, Math.ceil(used / (1 - plan.node().headroom())));
+    int set = relay.values().get(option);
+    return List.of(
+        option.flag(),
+        option.type().format(needed),
+        option.type().format(set),
+        needed <= set ? "yes" : "no: raise it");
+  }
+
+  private Section settings() {
+    int needed = plan.replicas();
     TextTable table = new TextTable(List.of("setting", "at least"));
     table.add(List.of("LimitNOFILE, ulimit -n", String.valueOf(plan.openFiles(needed))));
-    table.add(List.of("-Xmx in native-config/jvm.options", mib((double) plan.heapBytes(needed))));
+    if (plan.heapBytes(needed) > DEFAULT_HEAP_BYTES) {
+      table.add(List.of("-Xmx in JAVA_OPTS_BEACON", mib((double) plan.heapBytes(needed))));
+    }
     table.add(
         List.of(
-            "memory limit of the container", mib(plan.usedBytes(needed) / (1 - plan.headroom()))));
-    return table;
+            "memory limit of the container",
+            mib(plan.usedBytes(needed) / (1 - plan.node().headroom()))));
+    return new Section(
+        "Settings of each replica",
+        "Run beacon doctor on its node for those of the kernel.",
+        table);
   }
 
-  static String label(Scenario.Kind kind) {
-    return switch (kind) {
-      case IDLE -> "pairs";
-      case WAITING -> "waiting links";
-      case PAIRING -> "pairings per second";
-      case MESSAGES -> "messages per second";
-      case BULK -> "Gbit/s";
-      case MIXED, REQUESTS, TRANSFERS, BUSY, ACCOUNTING ->
-          throw new IllegalArgumentException("not planned: " + kind);
-    };
+  private Section basis() {
+    int needed = plan.replicas();
+    double crossing = plan.workload().crossing(needed);
+    TextTable table =
+        new TextTable(List.of("load", "planned", "measured up to", "cost", "runs", "confidence"));
+    plan.perReplica(needed)
+        .parts()
+        .forEach(
+            (kind, load) -> {
+              Cost cost = plan.costs().of(kind).orElseThrow();
+              table.add(
+                  List.of(
+                      Amounts.label(kind),
+                      number(load),
+                      number(cost.measuredUpTo()),
+                      Amounts.each(cost, load),
+                      String.valueOf(cost.runs()),
+                      Confidence.of(cost, load).name().toLowerCase(Locale.ROOT)));
+            });
+    return new Section(
+        "What the estimate is based on",
+        measuredRelay()
+            + " The load is that of a replica when one has failed."
+            + (crossing == 0
+                ? ""
+                : " Then %.0f %% of the pairs cross two replicas, and count at both."
+                    .formatted(100 * crossing)),
+        table);
   }
 
-  private static String decimal(double number) {
-    return String.format(Locale.ROOT, number < 100 ? "%.2f" : "%,.0f", number);
+  private String measuredRelay() {
+    List<String> missing = new ArrayList<>();
+    if (!isOn("tls")) {
+      missing.add("outer TLS");
+    }
+    if (!isOn("proof")) {
+      missing.add("proofs");
+    }
+    return missing.isEmpty()
+        ? "The relay was measured with outer TLS and proofs."
+        : "The relay was measured without %s: with the defaults, a pairing costs much more CPU time."
+            .formatted(String.join(" and ", missing));
   }
 
-  private static String mib(double bytes) {
-    return String.format(Locale.ROOT, "%,.0f MiB", Math.ceil(bytes / Figure.BYTES_PER_MIB));
+  private boolean isOn(String setting) {
+    return runs.stream().allMatch(run -> "on".equals(run.settings().get(setting)));
   }
 }

@@ -9,12 +9,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.beaconrelay.perf.Figure;
-import org.beaconrelay.perf.MeasuredRun;
-import org.beaconrelay.perf.MeasuredRuns;
 import org.beaconrelay.perf.ToolCommand;
 import org.beaconrelay.perf.load.LoadRunner;
 import org.beaconrelay.perf.load.Scenario;
+import org.beaconrelay.perf.results.Figure;
+import org.beaconrelay.perf.results.MeasuredRun;
+import org.beaconrelay.perf.results.MeasuredRuns;
 import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,8 +37,8 @@ final class CompareIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"beacon-epoll", "haproxy", "nginx", "go"})
-  @Needs({"haproxy", "nginx", "go"})
+  @ValueSource(strings = {"beacon-epoll", "haproxy", "nginx", "go", "c"})
+  @Needs({"haproxy", "nginx", "go", "cc"})
   void runsTheSameLoadThroughEachContender(String name) throws Exception {
     try (Contender relay = Contender.start(PEERS, name, List.of(), Duration.ZERO)) {
       for (String scenario : List.of("bulk-both", "messages", "churn", "connections")) {

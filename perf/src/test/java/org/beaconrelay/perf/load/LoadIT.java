@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -13,16 +15,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.beaconrelay.perf.Figure;
-import org.beaconrelay.perf.MeasuredRuns;
+import org.beaconrelay.app.prove.Program;
+import org.beaconrelay.app.prove.RelayRun;
+import org.beaconrelay.perf.MeasuredProcess;
+import org.beaconrelay.perf.OwnRelay;
 import org.beaconrelay.perf.ToolCommand;
 import org.beaconrelay.perf.compare.Contender;
+import org.beaconrelay.perf.results.Figure;
+import org.beaconrelay.perf.results.MeasuredRun;
+import org.beaconrelay.perf.results.MeasuredRuns;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Loads against the packaged relay.
@@ -98,7 +106,7 @@ final class LoadIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"one", "both"})
+  @ValueSource(strings = {"one", "both", "confirmed"})
   void deliversAllBytes(String directions) throws Exception {
     Map<Figure, Double> figures = run("bulk", "pairs=4", "directions=" + directions);
     assertThat(figures.get(Figure.GIB_PER_SECOND)).isPositive();
@@ -126,6 +134,41 @@ final class LoadIT {
     Map<Figure, Double> figures = run("pairing", "rate=100");
     assertThat(figures.get(Figure.REJECTED)).isPositive();
     assertThat(figures.get(Figure.PER_SECOND)).isPositive();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"pairing, 50000", "messages, 1000000"})
+  void aLoadThatIsTooHighEndsWithTheRateThatWasReached(String scenario, int rate) throws Exception {
+    Map<Figure, Double> figures = run(scenario, "rate=" + rate, "duration=4s");
+    assertThat(figures.get(Figure.MISSED)).isPositive();
+    assertThat(figures.get(Figure.PER_SECOND)).isStrictlyBetween(0.0, (double) rate);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"self-signed, on", "self-signed, off", "off, on"})
+  void provesItsRoleIfTheRelayDemandsThat(String tls, String proof) throws Exception {
+    List<String> options = List.of("--admin=off", "--tls=" + tls, "--require-proof=" + proof);
+    try (RelayRun other = RelayRun.start(new Program(List.of("../beacon")), List.of(), options);
+        LoadedRelay loaded = LoadedRelay.of(new OwnRelay(other))) {
+      MeasuredRun run =
+          loaded.run(
+              Scenario.read(
+                  Path.of("churn"), Map.of("rate", "20", "warmup", "0s", "duration", "2s")));
+      assertThat(run.settings()).containsEntry("proof", proof);
+      assertThat(run.figure(Figure.PER_SECOND)).isPositive();
+    }
+  }
+
+  @Test
+  void findsTheProcessThatListens() throws IOException {
+    assertThat(
+            MeasuredProcess.listeningOn(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), relay.port())))
+        .contains(relay.process());
+    assertThat(
+            MeasuredProcess.listeningOn(
+                new InetSocketAddress(InetAddress.ofLiteral("192.0.2.1"), relay.port())))
+        .isEmpty();
   }
 
   /// A generator that waits for the relay would record only one slow pairing.
@@ -169,6 +212,7 @@ final class LoadIT {
             "--relay=127.0.0.1:" + relay.port(),
             "--set=duration=1s",
             "--set=warmup=0s",
+            "--set=rate=500",
             "--out=" + file);
     assertThat(exitCode).isZero();
     assertThat(MeasuredRuns.read(file).runs())

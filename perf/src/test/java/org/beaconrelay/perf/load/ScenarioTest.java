@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class ScenarioTest {
   private static final Path SCENARIOS = Path.of("scenarios");
@@ -25,6 +30,29 @@ final class ScenarioTest {
       Scenario scenario = Scenario.read(file, Map.of());
       assertThat(file.getFileName()).hasToString(scenario.name() + ".properties");
     }
+  }
+
+  @Test
+  void readsAFileAsAnEditorOnWindowsSavesIt(@TempDir Path folder) throws IOException {
+    String text = "\uFEFFLoad = \"waiting\"\r\nlinks='8000' # many\r\n";
+    for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+      Path file = Files.writeString(folder.resolve("waiting-links.properties"), text, charset);
+      assertThat(Scenario.read(file, Map.of()))
+          .isEqualTo(Scenario.read(Path.of("waiting-links"), Map.of()));
+    }
+  }
+
+  @Test
+  void namesTheStockScenariosIfThereIsNoSuchFile() {
+    assertThatThrownBy(() -> Scenario.read(Path.of("mesages"), Map.of()))
+        .hasMessageContaining("messages, mixed");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0.5s, 500", "500ms, 500", "1m30s, 90000", "10 s, 10000"})
+  void readsDurations(String text, long ms) throws IOException {
+    assertThat(Scenario.read(Path.of("bulk"), Map.of("warmup", text)).duration("warmup"))
+        .hasMillis(ms);
   }
 
   @Test

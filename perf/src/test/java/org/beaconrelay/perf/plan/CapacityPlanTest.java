@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.beaconrelay.perf.Figure;
-import org.beaconrelay.perf.MeasuredRun;
+import java.util.OptionalDouble;
+import org.beaconrelay.perf.RelayConfiguration;
 import org.beaconrelay.perf.load.Scenario;
+import org.beaconrelay.perf.results.Figure;
+import org.beaconrelay.perf.results.MeasuredRun;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class CapacityPlanTest {
   private static final long GIB = 1L << 30;
@@ -32,7 +37,97 @@ final class CapacityPlanTest {
 
   private static CapacityPlan plan(Demand demand, Scenario.Kind kind, MeasuredRun... runs) {
     Cost cost = Cost.of(kind, List.of(runs)).orElseThrow();
-    return new CapacityPlan(demand, new Costs(List.of(cost)), 100 << 20, 2, GIB, 0.5);
+    return plan(new Workload(demand, Fleet.NONE, OptionalDouble.of(0)), new Costs(List.of(cost)));
+  }
+
+  private static CapacityPlan plan(Workload workload, Costs costs) {
+    return new CapacityPlan(workload, 1, costs, 100 << 20, new CapacityPlan.Node(2, GIB, 0.5));
+  }
+
+  @Test
+  void aPairThatCrossesCountsAtBothReplicas() {
+    Demand demand = new Demand(Map.of(Scenario.Kind.MESSAGES, 100_000.0));
+    Costs costs = Costs.of(List.of(messages(50)));
+    // 5 cores, and 9 of 10 pairs cost twice.
+    assertThat(plan(new Workload(demand, Fleet.NONE, OptionalDouble.empty()), costs).replicas())
+        .isEqualTo(10);
+    assertThat(plan(new Workload(demand, Fleet.NONE, OptionalDouble.of(0.3)), costs).replicas())
+        .isEqualTo(7);
+  }
+
+  @Test
+  void theLimitIsWhereTheAnswerStopsBeingTrue() {
+    Demand demand = new Demand(Map.of(Scenario.Kind.MESSAGES, 2_000.0));
+    assertThat(plan(demand, Scenario.Kind.MESSAGES, messages(50)).limit())
+        .isCloseTo(10, within(1e-6));
+  }
+
+  /// 3,000 brokers with 2 tunnels to one bridge, at a relay whose work costs next to nothing.
+  private static CapacityPlan largeFleet() {
+    List<MeasuredRun> runs =
+        List.of(
+            messages(1),
+            IDLE,
+            run("waiting", IDLE.figures()),
+            run("pairing", Map.of(Figure.PER_SECOND, 100.0, Figure.CPU_EACH, 100.0)),
+            run("bulk", Map.of(Figure.GIB_PER_SECOND, 1.0, Figure.CPU_PER_GIB, 0.945)));
+    Fleet fleet = new Fleet(30, 100, 1, 1_000, 12_500);
+    return plan(new Workload(new Demand(Map.of()), fleet, OptionalDouble.empty()), Costs.of(runs));
+  }
+
+  private static String report(CapacityPlan plan, int roundTripMs) {
+    return new PlanText(
+            plan, List.of(IDLE), RelayConfiguration.read(null), Duration.ofMillis(roundTripMs))
+        .details()
+        .toString()
+        .replaceAll("\\s+", " ");
+  }
+
+  @Test
+  void translatesAFleetIntoTheLoadOfARelay() {
+    assertThat(Amounts.of(largeFleet().perReplica(1)))
+        .isEqualTo(
+            "75 pairings per second, 9,000 messages per second, 0.1 Gbit/s, 4 waiting links, 6,000"
+                + " pairs");
+    // Each broker asks each replica for the bridges.
+    assertThat(largeFleet().perReplica(3).of(Scenario.Kind.PAIRING)).isEqualTo(75);
+  }
+
+  @Test
+  void saysWhatLimitsTheReturnOfLinks() {
+    assertThat(report(largeFleet(), 1))
+        .contains("4,500 pairs end", "about 23 seconds. The limit is --announce-rate-per-address");
+    assertThat(report(largeFleet(), 100)).contains("The limit is --pool of the bridges");
+  }
+
+  @Test
+  void saysWhichLimitForOneAddressIsTooLow() {
+    assertThat(report(largeFleet(), 1))
+        .contains(
+            "| --max-links-per-address | 12008 | 4096 | no: raise it |", "| 10/s | 200/s | yes |");
+  }
+
+  @Test
+  void warnsIfOtherMachinesHaveDisturbedTheMeasurement() {
+    List<MeasuredRun> runs = List.of(run("messages", Map.of(Figure.STOLEN, 45.0)));
+    assertThat(
+            new PlanText(largeFleet(), runs, RelayConfiguration.read(null), Duration.ZERO)
+                .answer()
+                .text())
+        .contains("took up to 45 % of the time");
+  }
+
+  @Test
+  void saysWhichRelayWasMeasured() {
+    assertThat(report(largeFleet(), 1))
+        .contains("measured without outer TLS and proofs", "0.11 cores for each");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1434, 500, 3", "5735, 1000, 6", "0.07, 0.02, 4", "0, 0.2, 5"})
+  void ticksAreRound(double highest, double step, int ticks) {
+    assertThat(Axis.upTo(highest).step()).isCloseTo(step, within(1e-9));
+    assertThat(Axis.upTo(highest).ticks()).isEqualTo(ticks);
   }
 
   @Test
@@ -149,9 +244,12 @@ final class CapacityPlanTest {
             new Demand(Map.of(Scenario.Kind.MESSAGES, 100_000.0)),
             Scenario.Kind.MESSAGES,
             messages(40));
-    String page = PlanPage.of(plan, null, PlanText.of(plan, null), Map.of("cpu", "<4> cores"));
+    String page =
+        new PlanPage(new PlanText(plan, CALIBRATION, RelayConfiguration.read(null), Duration.ZERO))
+            .toHtml(List.of(), Map.of("cpu", "<4> cores"));
     assertThat(page)
-        .contains("Deploy 5 replicas", "<svg", "cpu: &lt;4> cores")
+        .containsSubsequence(
+            "How many replicas", "Deploy 5 replicas", "<svg", "<circle", "cpu: &lt;4> cores")
         .doesNotContain("NaN", "http", "src=");
   }
 }

@@ -73,7 +73,7 @@ public final class CommandLines {
         .footer(
             "",
             "'beacon COMMAND --help' explains a command.",
-            "Only in a checkout: 'beacon load' measures a relay, 'beacon plan' sizes a fleet.");
+            "Separate tools: 'beacon load' measures a relay, 'beacon plan' sizes a fleet.");
     arrange(root);
     boolean isCommand = arguments.length > 0 && COMMANDS.containsKey(arguments[0]);
     COMMANDS.forEach(

@@ -42,7 +42,7 @@ public final class OptionSet {
               LogLevel.INFO)
           .help("Least severe level of the messages on standard error.");
 
-  static final Option<Path> CONFIG =
+  public static final Option<Path> CONFIG =
       OF_ALL_SERVICES
           .add(CONFIGURATION, "config", ValueType.FILE)
           .help("Properties file (UTF-8) with options as keys, such as `drain-timeout=1m`.");

@@ -12,12 +12,12 @@ import java.util.regex.Pattern;
 /// - A backslash in front of a letter or digit stays, unless it starts an escape: `CORP\jane`.
 /// - `#` behind a blank starts a comment, unless the value is in quotes or has `\#`.
 /// - A line may begin with `export`, as in a shell script.
-final class PropertiesText {
+public final class PropertiesText {
   /// A line with a value.
   ///
   /// @param line its number, from 1
   /// @param hasOddEscape whether a backslash may have been meant as itself, but starts an escape
-  record Entry(int line, String key, String value, boolean hasOddEscape) {}
+  public record Entry(int line, String key, String value, boolean hasOddEscape) {}
 
   /// What [java.util.Properties#store] writes with a backslash, and quotes.
   private static final String USUALLY_ESCAPED = "\\ :=#!\"'";
@@ -37,7 +37,7 @@ final class PropertiesText {
     this.text = text.replaceAll("\r\n?", "\n") + "\n\n";
   }
 
-  static List<Entry> read(String text) {
+  public static List<Entry> read(String text) {
     PropertiesText reader = new PropertiesText(text);
     while (reader.at < reader.text.length()) {
       reader.readLine();

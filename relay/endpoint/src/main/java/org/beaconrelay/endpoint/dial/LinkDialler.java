@@ -3,7 +3,6 @@ package org.beaconrelay.endpoint.dial;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.util.List;
@@ -11,9 +10,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import org.beaconrelay.client.RelayLink;
 import org.beaconrelay.endpoint.net.HostPort;
-import org.beaconrelay.endpoint.tls.CachedKeys;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
-import org.beaconrelay.endpoint.tls.RelayKeyManager;
 import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.beaconrelay.endpoint.tls.TlsContexts;
 import org.beaconrelay.protocol.Role;
@@ -34,29 +31,15 @@ public final class LinkDialler {
     this.loops = loops;
     this.role = role;
     this.identity = identity;
-    this.outerTls = newContext(trust, identity);
+    this.outerTls = TlsContexts.forRelay(trust, identity);
   }
 
   /// Uses other certificates for new links. Whether links have outer TLS must not change.
   ///
   /// @throws IOException if the authorities for the relay cannot be loaded
   public void renew(EndpointIdentity newIdentity, RelayTrust trust) throws IOException {
-    outerTls = newContext(trust, newIdentity);
+    outerTls = TlsContexts.forRelay(trust, newIdentity);
     identity = newIdentity;
-  }
-
-  private static @Nullable SslContext newContext(RelayTrust trust, EndpointIdentity identity)
-      throws IOException {
-    if (trust instanceof RelayTrust.Plain) {
-      return null;
-    }
-    SslContextBuilder builder =
-        SslContextBuilder.forClient()
-            .trustManager(trust.manager())
-            .endpointIdentificationAlgorithm(trust.checksHost() ? "HTTPS" : null);
-    RelayKeyManager own = RelayKeyManager.of(identity);
-    return TlsContexts.build(
-        own == null ? builder : builder.keyManager(CachedKeys.of(own)), RelayLink.ALPN);
   }
 
   Role role() {

@@ -8,12 +8,32 @@ import io.netty.handler.ssl.OpenSslSessionContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import java.io.IOException;
 import javax.net.ssl.SSLException;
+import org.beaconrelay.client.RelayLink;
+import org.jspecify.annotations.Nullable;
 
 /// What the two TLS connections of an endpoint have in common: the one to the relay, and the one to
 /// its counterpart.
 public final class TlsContexts {
   private TlsContexts() {}
+
+  /// Creates the context for the outer TLS of an endpoint.
+  ///
+  /// @return null if links have no outer TLS
+  /// @throws IOException if the authorities for the relay cannot be loaded
+  public static @Nullable SslContext forRelay(RelayTrust trust, EndpointIdentity identity)
+      throws IOException {
+    if (trust instanceof RelayTrust.Plain) {
+      return null;
+    }
+    SslContextBuilder builder =
+        SslContextBuilder.forClient()
+            .trustManager(trust.manager())
+            .endpointIdentificationAlgorithm(trust.checksHost() ? "HTTPS" : null);
+    RelayKeyManager own = RelayKeyManager.of(identity);
+    return build(own == null ? builder : builder.keyManager(CachedKeys.of(own)), RelayLink.ALPN);
+  }
 
   /// Creates a context for TLS 1.3 by BoringSSL. It keeps no session, because a resumed one would
   /// skip the check of the peer's certificate.

@@ -1,24 +1,38 @@
-package org.beaconrelay.perf;
+package org.beaconrelay.perf.results;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.beaconrelay.app.version.BuildInfo;
 
 /// The results of a tool, stored as JSON.
 ///
 /// @param facts the machine and the command, for readers
 public record MeasuredRuns(Map<String, String> facts, List<MeasuredRun> runs) {
   private static final ObjectMapper JSON =
-      new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
+      new ObjectMapper()
+          .enable(SerializationFeature.INDENT_OUTPUT)
+          .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
 
   /// @throws IOException if the file cannot be read, or has another format
   public static MeasuredRuns read(Path file) throws IOException {
-    return JSON.readValue(file.toFile(), MeasuredRuns.class);
+    try (InputStream in = Files.newInputStream(file)) {
+      MeasuredRuns read = JSON.readValue(in, MeasuredRuns.class);
+      if (read != null) {
+        return read;
+      }
+    } catch (JsonProcessingException _) {
+      // Its message would name classes of this program.
+    }
+    throw new IOException(file + " is not a result of beacon load --out");
   }
 
   public void write(Path file) throws IOException {
@@ -31,6 +45,7 @@ public record MeasuredRuns(Map<String, String> facts, List<MeasuredRun> runs) {
   public static Map<String, String> facts(String command) throws IOException {
     Map<String, String> facts = new LinkedHashMap<>();
     facts.put("command", command);
+    facts.put("commit", BuildInfo.read().commit());
     facts.put("kernel", System.getProperty("os.name") + " " + System.getProperty("os.version"));
     facts.put("cpu", cpuModel());
     facts.put("load", Files.readString(Path.of("/proc/loadavg")).strip() + " before the run");

@@ -1,4 +1,4 @@
-package org.beaconrelay.perf;
+package org.beaconrelay.perf.results;
 
 import java.util.EnumSet;
 import java.util.Locale;
@@ -10,11 +10,16 @@ public enum Figure {
   PER_SECOND("completed per second", "%.0f"),
   /// Links that the relay has rejected because of a limit.
   REJECTED("rejected", "%.0f"),
+  /// Operations that were left out, because generator or relay were too slow for their rate.
+  MISSED("left out", "%.0f"),
   /// Links whose byte counts the relay has logged correctly.
   COUNTED("links counted correctly", "%.0f"),
   CPU_EACH("CPU each, us", "%.1f"),
   /// CPU time of the relay for each second.
   BUSY_CORES("busy cores", "%.3f"),
+  GENERATOR_CORES("busy cores of the generator", "%.3f"),
+  /// The share of all cores that a hypervisor gave to other machines.
+  STOLEN("steal time of the host, %", "%.0f"),
   P50("latency p50, us", "%.0f"),
   P90("latency p90, us", "%.0f"),
   P99("latency p99, us", "%.0f"),

@@ -1,16 +1,21 @@
-package org.beaconrelay.perf;
+package org.beaconrelay.perf.results;
 
 import java.util.Map;
 
 /// The results of one run of a scenario.
 ///
 /// @param scenario its name
-/// @param settings those of the scenario, and `tls`: whether links had outer TLS
+/// @param settings those of the scenario, and whether links had outer `tls` and gave a `proof`
 /// @param target the relay, or `direct` for sockets without a relay
 public record MeasuredRun(
     String scenario, Map<String, String> settings, String target, Map<Figure, Double> figures) {
   /// Stands for sockets that are connected without a relay.
   public static final String DIRECT = "direct";
+
+  /// Whether the whole load has reached the relay.
+  public boolean carriedAll() {
+    return !figures.containsKey(Figure.REJECTED) && !figures.containsKey(Figure.MISSED);
+  }
 
   /// @return 0 if it was not measured
   public double figure(Figure figure) {

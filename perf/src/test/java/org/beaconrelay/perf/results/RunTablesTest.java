@@ -1,4 +1,4 @@
-package org.beaconrelay.perf;
+package org.beaconrelay.perf.results;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

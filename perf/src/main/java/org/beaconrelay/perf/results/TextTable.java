@@ -1,4 +1,4 @@
-package org.beaconrelay.perf;
+package org.beaconrelay.perf.results;
 
 import java.util.ArrayList;
 import java.util.Collections;

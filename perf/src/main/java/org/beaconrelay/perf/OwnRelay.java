@@ -1,0 +1,79 @@
+package org.beaconrelay.perf;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.beaconrelay.app.prove.Program;
+import org.beaconrelay.app.prove.RelayRun;
+import org.beaconrelay.endpoint.tls.RelayTrust;
+
+/// A relay that a tool starts on loopback, to measure it.
+///
+/// **Owns:** the process.
+public record OwnRelay(RelayRun run) implements AutoCloseable {
+  /// All links of the generator have one source address.
+  public static final List<String> NO_LIMITS =
+      List.of(
+          "--max-links-per-address=off",
+          "--max-pending-per-address=off",
+          "--announce-rate-per-address=off");
+
+  /// Starts it with the launcher that has started this tool. From now on, this process has one core
+  /// and the relay the others, so that neither takes time from the other.
+  ///
+  /// @param options without addresses
+  public static OwnRelay start(List<String> options) throws IOException, InterruptedException {
+    List<String> all = new ArrayList<>(NO_LIMITS);
+    all.add("--admin=127.0.0.1:0");
+    all.addAll(options);
+    Program beacon = new Program(List.of(System.getProperty("perf.beacon", "beacon")));
+    return new OwnRelay(RelayRun.start(beacon, divideCores(), all));
+  }
+
+  /// @return the command that lets the relay run on its cores
+  private static List<String> divideCores() throws IOException, InterruptedException {
+    ProcessHandle self = ProcessHandle.current();
+    List<String> cores = MeasuredProcess.coresOf(self).stream().map(String::valueOf).toList();
+    if (cores.size() < 2) {
+      return List.of();
+    }
+    try {
+      new ProcessBuilder("taskset", "-a", "-p", "-c", cores.getFirst(), String.valueOf(self.pid()))
+          .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+          .redirectError(ProcessBuilder.Redirect.INHERIT)
+          .start()
+          .waitFor();
+      return List.of("taskset", "-c", String.join(",", cores.subList(1, cores.size())));
+    } catch (IOException _) {
+      Progress.say(
+          "Generator and relay share their cores, because taskset (util-linux) is missing.");
+      return List.of();
+    }
+  }
+
+  public InetSocketAddress address() {
+    return run.address();
+  }
+
+  public RelayTrust trust() {
+    return run.ready().value("tls").equals("off")
+        ? new RelayTrust.Plain()
+        : new RelayTrust.Pins(Set.of(run.ready().certificateSha256()));
+  }
+
+  /// HOST:PORT of its admin port.
+  public String admin() {
+    return run.ready().value("admin");
+  }
+
+  public MeasuredProcess process() {
+    return new MeasuredProcess(ProcessHandle.of(run.pid()).orElseThrow());
+  }
+
+  @Override
+  public void close() {
+    run.close();
+  }
+}

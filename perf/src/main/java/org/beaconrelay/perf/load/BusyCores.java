@@ -1,0 +1,56 @@
+package org.beaconrelay.perf.load;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+
+/// How many cores generator and relay have kept busy during a measurement.
+///
+/// @param relay NaN if its process cannot be seen
+/// @param stolenShare of the time of all cores: see [HostTime]
+record BusyCores(
+    double generator,
+    List<Integer> ofGenerator,
+    double relay,
+    List<Integer> ofRelay,
+    double stolenShare) {
+  /// From this share of its cores on, a process cannot keep up with peaks.
+  private static final double SATURATED = 0.8;
+
+  private static final double NOTABLE_STEAL = 0.05;
+
+  /// Why a load has not reached its rate.
+  String limit() {
+    String text =
+        "The limit was %s: the generator kept %s busy"
+            .formatted(culprit(), share(generator, ofGenerator));
+    if (!Double.isNaN(relay)) {
+      text += ", the relay " + share(relay, ofRelay);
+    }
+    if (stolenShare >= NOTABLE_STEAL) {
+      text += ". Other virtual machines took %.0f %% of the time".formatted(100 * stolenShare);
+    }
+    return text;
+  }
+
+  private String culprit() {
+    if (Double.isNaN(relay)) {
+      return fills(generator, ofGenerator.size()) ? "the generator" : "the relay or the network";
+    }
+    if (!Collections.disjoint(ofGenerator, ofRelay) && fills(generator + relay, ofRelay.size())) {
+      return (generator > relay ? "the generator" : "the relay") + ", on cores that both share";
+    }
+    // One thread of the generator can be its limit.
+    return fills(generator, 1) && generator / ofGenerator.size() >= relay / ofRelay.size()
+        ? "the generator"
+        : "the relay";
+  }
+
+  private boolean fills(double busy, int cores) {
+    return busy >= SATURATED * cores * (1 - stolenShare);
+  }
+
+  private static String share(double busy, List<Integer> cores) {
+    return String.format(Locale.ROOT, "%.2f of %d cores", busy, cores.size());
+  }
+}

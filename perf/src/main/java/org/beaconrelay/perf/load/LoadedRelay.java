@@ -1,0 +1,65 @@
+package org.beaconrelay.perf.load;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Map;
+import java.util.TreeMap;
+import org.beaconrelay.endpoint.tls.RelayTrust;
+import org.beaconrelay.perf.MeasuredProcess;
+import org.beaconrelay.perf.OwnRelay;
+import org.beaconrelay.perf.pairs.RelayedPairs;
+import org.beaconrelay.perf.results.Figure;
+import org.beaconrelay.perf.results.MeasuredRun;
+import org.beaconrelay.server.Addresses;
+import org.jspecify.annotations.Nullable;
+
+/// A relay that scenarios run against.
+///
+/// **Owns:** the source of its pairs.
+///
+/// @param process null if it cannot be seen from here
+public record LoadedRelay(RelayedPairs pairs, @Nullable MeasuredProcess process)
+    implements Closeable {
+  /// @throws IOException if no pair can be opened there
+  public static LoadedRelay at(
+      InetSocketAddress address, RelayTrust trust, @Nullable MeasuredProcess process)
+      throws IOException {
+    RelayedPairs pairs = new RelayedPairs(address, address, trust);
+    try {
+      pairs.open().close();
+      return new LoadedRelay(pairs, process);
+    } catch (IOException e) {
+      pairs.close();
+      throw new IOException(
+          "cannot open a pair through %s: %s. Start the relay with %s, and give the sha256 of its ready line as --relay-pin"
+              .formatted(
+                  Addresses.format(address), e.getMessage(), String.join(" ", OwnRelay.NO_LIMITS)),
+          e);
+    }
+  }
+
+  public static LoadedRelay of(OwnRelay relay) throws IOException {
+    return at(relay.address(), relay.trust(), relay.process());
+  }
+
+  public MeasuredRun run(Scenario scenario) throws IOException, InterruptedException {
+    Map<Figure, Double> figures = new LoadRunner(scenario, pairs, process).run();
+    return new MeasuredRun(scenario.name(), settings(scenario), "relay", figures);
+  }
+
+  /// Those of the scenario, and what else changes the cost.
+  Map<String, String> settings(Scenario scenario) throws IOException {
+    Map<String, String> settings = new TreeMap<>(scenario.settings());
+    settings.putAll(pairs.settings());
+    if (process != null) {
+      settings.put("relay-cores", String.valueOf(process.cores().size()));
+    }
+    return settings;
+  }
+
+  @Override
+  public void close() throws IOException {
+    pairs.close();
+  }
+}

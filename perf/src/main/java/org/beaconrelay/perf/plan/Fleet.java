@@ -1,0 +1,90 @@
+package org.beaconrelay.perf.plan;
+
+import java.util.Map;
+import java.util.Objects;
+import org.beaconrelay.app.options.BridgeOptions;
+import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.perf.load.Scenario.Kind;
+
+/// Endpoints and their traffic, as a planner knows them. What each needs at a relay is in
+/// docs/capacity.md.
+///
+/// @param clusters each reaches the relay from one address
+/// @param pods those with a broker, in each cluster
+/// @param bridges each has an address of its own
+/// @param requestBytes request and answer together
+record Fleet(int clusters, int pods, int bridges, double requestsPerSecond, double requestBytes) {
+  static final Fleet NONE = new Fleet(0, 0, 0, 0, 0);
+
+  /// A broker uses at most so many bridges.
+  private static final int MAX_USED_BRIDGES = 8;
+
+  /// To each bridge, because there are several replicas.
+  private static final int TUNNELS = 2;
+
+  /// Of a request on a new connection: its opening with the request, the answer, and an end and a
+  /// confirmation each way.
+  private static final int MESSAGES_PER_REQUEST = 6;
+
+  /// A PING and its answer.
+  private static final double KEEPALIVES_PER_SECOND = 2e3 / Timeouts.KEEPALIVE_MS;
+
+  private static final int POOL = Objects.requireNonNull(BridgeOptions.POOL.defaultValue());
+
+  long brokers() {
+    return (long) clusters * pods;
+  }
+
+  private int tunnelsOfBroker() {
+    return TUNNELS * Math.min(bridges, MAX_USED_BRIDGES);
+  }
+
+  double tunnels() {
+    return (double) brokers() * tunnelsOfBroker();
+  }
+
+  /// The links of all bridges that wait at one replica.
+  double waitingLinks() {
+    return (double) bridges * POOL;
+  }
+
+  /// The links per second with which all brokers ask one replica for the bridges. A broker asks
+  /// only while callers come.
+  private double listsPerSecond() {
+    return Math.min(requestsPerSecond, brokers() * 1e3 / Timeouts.LIST_MS);
+  }
+
+  /// What it asks of all replicas together.
+  Demand demand(int replicas) {
+    return new Demand(
+        Map.of(
+            Kind.IDLE,
+            tunnels(),
+            Kind.WAITING,
+            waitingLinks(),
+            Kind.PAIRING,
+            replicas * listsPerSecond() / 2, // a pairing has two links
+            Kind.MESSAGES,
+            MESSAGES_PER_REQUEST * requestsPerSecond + KEEPALIVES_PER_SECOND * tunnels(),
+            Kind.BULK,
+            requestsPerSecond * requestBytes * Byte.SIZE / 1e9));
+  }
+
+  /// The links of the busiest address, a cluster or a bridge, at all replicas together.
+  double tunnelsOfAddress() {
+    return bridges == 0
+        ? 0
+        : Math.max(
+            (double) pods * tunnelsOfBroker(), tunnels() / Math.min(bridges, MAX_USED_BRIDGES));
+  }
+
+  /// What `--max-links-per-address` has to allow.
+  double linksOfAddress(int replicas) {
+    return tunnelsOfAddress() / replicas + POOL;
+  }
+
+  /// What `--announce-rate-per-address` has to allow while nothing fails.
+  double announcesOfAddress() {
+    return listsPerSecond() / clusters;
+  }
+}

@@ -1,0 +1,5 @@
+/// What the tools measure, and its forms as JSON and as tables.
+@NullMarked
+package org.beaconrelay.perf.results;
+
+import org.jspecify.annotations.NullMarked;
