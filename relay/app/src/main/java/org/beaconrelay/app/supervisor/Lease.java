@@ -60,7 +60,7 @@ final class Lease {
     }
     long before = holder;
     holder = readHolder();
-    if (holder != before || holder == OTHER_USER || isAnother(holder) || hasSuccessor()) {
+    if (holder != before || isAnother(holder) || hasSuccessor()) {
       renewedNs = clockNs.getAsLong();
     }
     return clockNs.getAsLong() - renewedNs > TIME.toNanos();
@@ -69,7 +69,8 @@ final class Lease {
   /// The run of an earlier version writes no file, so after a rollback only this renews the lease.
   private boolean hasSuccessor() {
     return Succession.filesOf(directory, Succession.PREFIX).keySet().stream()
-        .anyMatch(Lease::isAnother);
+        .anyMatch(
+            pid -> holder == OTHER_USER ? pid != ProcessHandle.current().pid() : isAnother(pid));
   }
 
   private static boolean isAnother(long pid) {

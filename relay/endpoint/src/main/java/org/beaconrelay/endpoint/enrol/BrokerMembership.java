@@ -11,6 +11,7 @@ import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.X509EncodedKeySpec;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Base64;
@@ -21,6 +22,7 @@ import java.util.Properties;
 import java.util.SequencedMap;
 import java.util.stream.Stream;
 import org.beaconrelay.endpoint.broker.Broker;
+import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.endpoint.pki.CertificateAuthority;
 import org.beaconrelay.endpoint.pki.GitIgnore;
 import org.beaconrelay.endpoint.pki.PkiException;
@@ -51,6 +53,8 @@ public final class BrokerMembership {
   private static final String REPLACED = "broker.replaced";
 
   private static final String LOCK = "broker.lock";
+  private static final int LOCK_ATTEMPTS = 100;
+  private static final Duration LOCK_INTERVAL = Duration.ofMillis(20);
 
   /// The properties of the next key. Earlier versions ignore them.
   private static final String NEXT = "next-";
@@ -182,22 +186,25 @@ public final class BrokerMembership {
       return;
     }
     try (FileChannel channel = openLock(directory)) { // fails now, and not only at the next renewal
-      if (isInFile(directory)) {
-        reload(directory);
-        return; // without the lock, which another broker can hold while it waits for a bridge
-      }
-      lock(channel);
+      lockBriefly(channel);
       reload(directory);
-      if (!isInFile(directory)) {
+      if (readIfWhole(directory, FILE)
+          .filter(saved -> saved.origin().equals(state.origin()))
+          .isEmpty()) {
         save(state);
       }
     }
   }
 
-  private boolean isInFile(Path folder) {
-    return readIfWhole(folder, FILE)
-        .filter(saved -> saved.origin().equals(state.origin()))
-        .isPresent();
+  /// Waits while another broker saves a key, but not while that one waits for a bridge or hangs.
+  private static void lockBriefly(FileChannel channel) {
+    try {
+      for (int left = LOCK_ATTEMPTS; left > 0 && channel.tryLock() == null; left--) {
+        Waits.sleep(LOCK_INTERVAL);
+      }
+    } catch (IOException _) {
+      // The file system has no locks. A broker that is alone needs none.
+    }
   }
 
   private static FileChannel openLock(Path directory) throws IOException {
