@@ -44,7 +44,7 @@ def measure(attack: Callable[[attacks.Attacker], None], relay: RelayProcess, sec
     attacker.start()
     try:
         with tempfile.NamedTemporaryFile(suffix=".json") as result:
-            command = [PERF / "load", PERF / "scenarios/messages.properties", "--relay", relay.address]
+            command = [str(PERF / "load"), "messages", "--relay", relay.address]
             command += ["--set", "rate=1000", "--set", "warmup=3s", "--set", f"duration={seconds}s"]
             command += ["--out", result.name] + (["--relay-pin", relay.pin] if relay.pin else [])
             load = subprocess.run(command, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)

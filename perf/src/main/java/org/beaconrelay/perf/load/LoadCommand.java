@@ -108,16 +108,18 @@ public final class LoadCommand extends ToolCommand {
 
   private List<MeasuredRun> runOwn(Scenario scenario) throws IOException, InterruptedException {
     List<String> options = new ArrayList<>(RelayConfiguration.read(config).flags());
-    boolean counts = scenario.load() == Scenario.Kind.ACCOUNTING;
+    if (scenario.load() != Scenario.Kind.ACCOUNTING) {
+      try (OwnRelay own = OwnRelay.start(options);
+          LoadedRelay loaded = LoadedRelay.of(own)) {
+        return run(scenario, loaded);
+      }
+    }
     Path folder = Files.createTempDirectory("beacon-load-");
     String log = folder.resolve("connections.log").toString();
-    if (counts) {
-      options.add("--connection-log=" + log);
-    }
+    options.add("--connection-log=" + log);
     try (OwnRelay own = OwnRelay.start(options);
         LoadedRelay loaded = LoadedRelay.of(own)) {
-      return run(
-          counts ? scenario.with(Map.of("log", log, "admin", own.admin())) : scenario, loaded);
+      return run(scenario.with(Map.of("log", log, "admin", own.admin())), loaded);
     } finally {
       Folders.delete(folder);
     }

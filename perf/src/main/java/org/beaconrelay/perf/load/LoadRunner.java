@@ -73,6 +73,9 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
   private Map<Figure, Double> runLoad() throws IOException, InterruptedException {
     Duration warmup = scenario.duration("warmup");
     Duration duration = scenario.duration("duration");
+    if (duration.isZero()) {
+      throw new IllegalArgumentException("duration=0s measures nothing");
+    }
     List<PairSockets> pairs = new ArrayList<>();
     List<Load> loads = new ArrayList<>();
     try {
@@ -103,7 +106,9 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
       if (relay != null) {
         putProcess(figures, relay, memoryBefore);
         figures.put(Figure.BUSY_CORES, busy.relay());
-        putCpu(figures, busy.relay() / rates.getFirst());
+        if (rates.getFirst() > 0) {
+          putCpu(figures, busy.relay() / rates.getFirst());
+        }
       }
       for (int i = 0; i < loads.size(); i++) {
         putMissed(figures, loads.get(i), rates.get(i), busy);

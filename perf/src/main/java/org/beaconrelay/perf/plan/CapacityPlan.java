@@ -1,6 +1,8 @@
 package org.beaconrelay.perf.plan;
 
 import java.util.stream.IntStream;
+import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.RelayOptions;
 import org.beaconrelay.server.DescriptorPlan;
 import org.beaconrelay.server.HeapNeeds;
 import org.beaconrelay.server.HostLimits;
@@ -17,7 +19,18 @@ record CapacityPlan(Workload workload, double factor, Costs costs, double proces
   /// The host of a replica.
   ///
   /// @param headroom the share of cores and memory that stays free
-  record Node(int cores, long memoryBytes, double headroom) {
+  /// @param pipeBytes what its pipes may take
+  record Node(int cores, long memoryBytes, double headroom, long pipeBytes) {
+    /// With the configuration of its relay.
+    static Node of(int cores, long memoryBytes, double headroom, OptionValues relay) {
+      long pipeBytes = new HostLimits(0, 0, 0, true, memoryBytes).defaultPipeBudgetBytes();
+      return new Node(
+          Math.min(cores, relay.get(RelayOptions.EVENT_LOOPS, cores)),
+          memoryBytes,
+          headroom,
+          relay.get(RelayOptions.PIPE_BUDGET, pipeBytes));
+    }
+
     double usableCores() {
       return (1 - headroom) * cores;
     }
@@ -83,8 +96,7 @@ record CapacityPlan(Workload workload, double factor, Costs costs, double proces
 
   /// The memory that each replica uses, in its process and in the kernel.
   double usedBytes(int replicas) {
-    double pipeBytes = new HostLimits(0, 0, 0, true, node.memoryBytes()).defaultPipeBudgetBytes();
-    return processBytes + pipeBytes + costs.bytes(perReplica(replicas));
+    return processBytes + node.pipeBytes() + costs.bytes(perReplica(replicas));
   }
 
   /// The number of links of each replica, with headroom.

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 import org.beaconrelay.app.doctor.Host;
+import org.beaconrelay.perf.Progress;
 import org.beaconrelay.perf.RelayConfiguration;
 import org.beaconrelay.perf.ToolCommand;
 import org.beaconrelay.perf.load.Scenario;
@@ -35,7 +36,8 @@ import picocli.CommandLine.Parameters;
       "  beacon plan --calibrate --clusters 200 --requests-per-second 2000 --html plan.html"
     })
 public final class PlanCommand extends ToolCommand {
-  private static final double MAX_AMOUNT = 1e9;
+  private static final double MIN_AMOUNT = 1e-4;
+  private static final double MAX_AMOUNT = 1e8;
 
   @Parameters(paramLabel = "RESULT", description = "Files written by beacon load --out.")
   private List<Path> files = List.of();
@@ -167,8 +169,8 @@ public final class PlanCommand extends ToolCommand {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Workload workload = workload();
-    CapacityPlan.Node node = node();
     RelayConfiguration relay = RelayConfiguration.read(config);
+    CapacityPlan.Node node = node(relay);
     checkSources();
     List<MeasuredRun> others = read(checks);
     MeasuredRuns basis;
@@ -194,8 +196,9 @@ public final class PlanCommand extends ToolCommand {
   private Workload workload() {
     if (DoubleStream.of(
             pairs, waiting, pairings, messages, gbit, clusters, requests, requestKib, roundTripMs)
-        .anyMatch(amount -> !(amount >= 0 && amount <= MAX_AMOUNT))) {
-      throw new IllegalArgumentException("each part of the load is a number from 0 to 1e9");
+        .anyMatch(amount -> amount != 0 && !(amount >= MIN_AMOUNT && amount <= MAX_AMOUNT))) {
+      throw new IllegalArgumentException(
+          "each part of the load is 0, or a number from 0.0001 to 100 million");
     }
     if (pods < 1 || bridges < 1 || (crossing != null && !(crossing >= 0 && crossing <= 100))) {
       throw new IllegalArgumentException(
@@ -224,21 +227,23 @@ public final class PlanCommand extends ToolCommand {
     return workload;
   }
 
-  private CapacityPlan.Node node() {
-    if (headroom < 0 || headroom > 90 || cores < 1) {
-      throw new IllegalArgumentException("--headroom is 0 to 90 percent, and --cores 1 or more");
+  private CapacityPlan.Node node(RelayConfiguration relay) {
+    if (headroom < 0 || headroom > 90 || cores < 1 || (memoryMib != null && memoryMib < 1)) {
+      throw new IllegalArgumentException(
+          "--headroom is 0 to 90 percent, and --cores and --memory-mib 1 or more");
     }
     long bytes =
         memoryMib == null
             ? Host.read().limits().memoryBytes()
             : (long) (memoryMib * Figure.BYTES_PER_MIB);
-    return new CapacityPlan.Node(cores, bytes, headroom / 100.0);
+    return CapacityPlan.Node.of(cores, bytes, headroom / 100.0, relay.values());
   }
 
   /// Finds mistakes before the measurement, and not after it.
   private void checkSources() {
-    if (!calibrate && files.isEmpty()) {
-      throw new IllegalArgumentException("add --calibrate, or name results of beacon load --out");
+    if (calibrate != files.isEmpty()) {
+      throw new IllegalArgumentException(
+          "either add --calibrate, or name results of beacon load --out");
     }
     if (randomChecks < 0 || (!calibrate && (randomChecks > 0 || out != null))) {
       throw new IllegalArgumentException(
@@ -250,10 +255,16 @@ public final class PlanCommand extends ToolCommand {
   private static List<MeasuredRun> read(List<Path> files) throws IOException {
     List<MeasuredRun> runs = new ArrayList<>();
     for (Path file : files) {
-      runs.addAll(MeasuredRuns.read(file).runs());
+      for (MeasuredRun run : MeasuredRuns.read(file).runs()) {
+        if (run.carriedAll()) {
+          runs.add(run);
+        } else {
+          Progress.say(
+              "%s: a run does not count, because part of its load was rejected or left out."
+                  .formatted(file));
+        }
+      }
     }
-    runs.removeIf(
-        run -> run.figures().containsKey(Figure.MISSED)); // its rates are not the set ones
     return runs;
   }
 

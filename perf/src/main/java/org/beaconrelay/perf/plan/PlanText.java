@@ -59,12 +59,14 @@ record PlanText(
     double limit = plan.limit();
     return new Section(
         "Answer",
-        "Deploy %d replicas: the load needs %d with %.0f %% headroom, and one may fail. That holds up to %s times this load. Beyond, %s runs out."
+        "Deploy %d replicas: the load needs %d with %.0f %% headroom, and one may fail. %s Beyond, %s runs out."
                 .formatted(
                     needed + 1,
                     needed,
                     100 * plan.node().headroom(),
-                    number(limit),
+                    number(limit).equals("1")
+                        ? "That leaves no room to grow."
+                        : "That holds up to %s times this load.".formatted(number(limit)),
                     plan.scaled(limit).hasCores(needed) ? "memory" : "CPU time")
             + disturbance(),
         replicas(needed));
@@ -158,6 +160,11 @@ record PlanText(
     int needed = plan.replicas();
     TextTable table = new TextTable(List.of("setting", "at least"));
     table.add(List.of("LimitNOFILE, ulimit -n", String.valueOf(plan.openFiles(needed))));
+    Integer maxLinks = relay.values().find(RelayOptions.MAX_LINKS);
+    if (maxLinks != null && maxLinks < plan.maxLinks(needed)) {
+      table.add(
+          List.of("--max-links, which is only " + maxLinks, String.valueOf(plan.maxLinks(needed))));
+    }
     if (plan.heapBytes(needed) > DEFAULT_HEAP_BYTES) {
       table.add(List.of("-Xmx in JAVA_OPTS_BEACON", mib((double) plan.heapBytes(needed))));
     }

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +16,7 @@ import org.beaconrelay.perf.load.Scenario;
 import org.beaconrelay.perf.results.Figure;
 import org.beaconrelay.perf.results.MeasuredRun;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -41,7 +45,12 @@ final class CapacityPlanTest {
   }
 
   private static CapacityPlan plan(Workload workload, Costs costs) {
-    return new CapacityPlan(workload, 1, costs, 100 << 20, new CapacityPlan.Node(2, GIB, 0.5));
+    return new CapacityPlan(
+        workload,
+        1,
+        costs,
+        100 << 20,
+        CapacityPlan.Node.of(2, GIB, 0.5, RelayConfiguration.read(null).values()));
   }
 
   @Test
@@ -115,6 +124,17 @@ final class CapacityPlanTest {
                 .answer()
                 .text())
         .contains("took up to 45 % of the time");
+  }
+
+  @Test
+  void usesTheLimitsOfTheConfiguredRelay(@TempDir Path folder) throws IOException {
+    List<String> lines = List.of("max-links=1000", "pipe-budget=2GiB", "event-loops=3");
+    RelayConfiguration relay =
+        RelayConfiguration.read(Files.write(folder.resolve("relay.conf"), lines));
+    assertThat(CapacityPlan.Node.of(8, 8 * GIB, 0.5, relay.values()))
+        .isEqualTo(new CapacityPlan.Node(3, 8 * GIB, 0.5, 2 * GIB));
+    assertThat(new PlanText(largeFleet(), List.of(IDLE), relay, Duration.ZERO).details().toString())
+        .contains("--max-links, which is only 1000");
   }
 
   @Test
