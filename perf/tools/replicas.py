@@ -24,7 +24,7 @@ TIMEOUT_S = 120
 
 
 def start_replica(folder: str, number: int) -> RelayProcess:
-    certificate = pathlib.Path(folder, "replica.pem")
+    certificate = f"{folder}/replica.pem"
     return RelayProcess("--tls", "off", "--admin", "127.0.0.1:0", "--cluster-listen", f"127.0.78.{number}:{PORT}",
                         "--cluster-peers", ",".join(f"127.0.78.{each}" for each in range(1, COUNT + 2)),
                         "--cluster-cert", certificate, "--cluster-key", f"{folder}/replica.key",
@@ -45,7 +45,7 @@ def await_known(relay: RelayProcess, links: int) -> float:
     begun_s = time.monotonic()
     while time.monotonic() - begun_s < TIMEOUT_S:
         metrics = urllib.request.urlopen(f"http://{relay.admin}/metrics", timeout=10).read().decode()
-        if int(re.search(r"^beacon_remote_bridges (\d+)", metrics, re.MULTILINE)[1]) == links:
+        if int(re.findall(r"^beacon_remote_bridges (\d+)", metrics, re.MULTILINE)[0]) == links:
             return time.monotonic() - begun_s
         time.sleep(0.05)
     raise SystemExit(f"a replica does not know all {links} links after {TIMEOUT_S} s")
@@ -53,7 +53,7 @@ def await_known(relay: RelayProcess, links: int) -> float:
 
 def memory_mib(relay: RelayProcess) -> float:
     status = pathlib.Path(f"/proc/{relay.process.pid}/status").read_text()
-    return int(re.search(r"VmRSS:\s+(\d+)", status)[1]) / 1024
+    return int(re.findall(r"VmRSS:\s+(\d+)", status)[0]) / 1024
 
 
 def main() -> None:

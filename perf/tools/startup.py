@@ -17,7 +17,7 @@ def start(tls: str) -> tuple[float, float, float]:
     with RelayProcess("--tls", tls) as relay:
         used_s = cpu_s(relay.process)
         status = pathlib.Path(f"/proc/{relay.process.pid}/status").read_text()
-        memory_kib = int(re.search(r"VmRSS:\s+(\d+)", status)[1])
+        memory_kib = int(re.findall(r"VmRSS:\s+(\d+)", status)[0])
         return relay.ready_after_s * 1000, used_s * 1000, memory_kib / 1024
 
 

@@ -2,9 +2,10 @@
 from __future__ import annotations
 
 import statistics
+from collections.abc import Sequence
 
 
-def spread(figures: tuple[float, ...], digits: int = 0) -> str:
+def spread(figures: Sequence[float], digits: int = 0) -> str:
     """The median, and the range."""
     median, least, most = (f"{each:.{digits}f}" for each in (statistics.median(figures), min(figures), max(figures)))
     return f"{median} ({least}-{most})"
