@@ -198,7 +198,8 @@ final class SendStream {
     if (offset > limit && limit - written < MIN_READ_BYTES && earnings.endsPause(nowMs)) {
       earnings.resume(confirmed);
     }
-    limit = isRevocable ? offset : Math.max(limit, offset);
+    // Differences to a negative limit could overflow.
+    limit = Math.max(isRevocable ? 0 : limit, offset);
   }
 
   /// Sends again what the peer has not confirmed.

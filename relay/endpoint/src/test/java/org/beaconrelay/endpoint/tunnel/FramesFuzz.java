@@ -32,7 +32,7 @@ public final class FramesFuzz {
   private static final int ZEROS = FrameHeader.MAX_DATA_BYTES + 100;
 
   /// This bit of the first byte makes a shared tunnel speak `beacon-tunnel/3`.
-  private static final int THIRD_VERSION = 4;
+  static final int THIRD_VERSION = 4;
 
   enum End {
     SINGLE_BRIDGE,

@@ -8,6 +8,7 @@ import org.beaconrelay.testing.Seeded;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs [FramesFuzz] with random frames after the start of a connection. `-Dbeacon.rounds` says how
 /// many tunnels are tried.
@@ -30,6 +31,18 @@ final class HostileFramesTest {
               (random.nextInt(4) == 0 ? random.nextInt(256) : i % 4 == 3 ? random.nextInt(3) : 0);
     }
     return RawTunnel.frame(random.nextInt(TYPES), length, random.nextInt(5), payload);
+  }
+
+  /// An OPEN with a damaged request is refused, and the REFUSED takes one offset.
+  @ParameterizedTest
+  @ValueSource(longs = {Long.MIN_VALUE, -1, Long.MAX_VALUE})
+  void noLimitOverflows(long limit) {
+    int end = FramesFuzz.End.SHARED_BRIDGE.ordinal() | FramesFuzz.THIRD_VERSION;
+    FramesFuzz.fuzzerTestOneInput(
+        RawPeer.join(
+            new byte[] {(byte) end, 0},
+            RawPeer.frame(RawPeer.HELLO, 0),
+            RawPeer.frame(RawPeer.OPEN, 1, 1, 0L, limit, 1, (byte) 0, new byte[9])));
   }
 
   @ParameterizedTest
