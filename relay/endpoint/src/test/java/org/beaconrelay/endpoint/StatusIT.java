@@ -70,7 +70,8 @@ final class StatusIT {
       Patience.until(PATIENCE, "a tunnel", () -> rig.broker.status().tunnels() == 1);
       awaitFault(rig.bridge, "");
       assertThat(rig.broker.status().fault()).isEmpty();
-      assertThat(rig.bridge.status().waitingLinks()).isEqualTo(POOL);
+      // The relay counts a link before the bridge has read its WAITING.
+      Patience.until(PATIENCE, "a full pool", () -> rig.bridge.status().waitingLinks() == POOL);
       first.close();
       rig.bridgeSaid.awaitChange("no connection to %s: ".formatted(relay));
       rig.brokerSaid.awaitChange("no connection to %s: ".formatted(relay));
