@@ -191,7 +191,15 @@ final class SuccessionIT {
       startReady("bridge", options);
       first = startReady("bridge", options); // only after it has found the service
     }
-    startReady("bridge", options);
+    BeaconProcess next = start("bridge", options);
+    Patience.until(
+        Duration.ofSeconds(60),
+        "a result",
+        () -> first.err().contains("another process takes") || next.err().contains("not applied"));
+    if (next.err().contains("not applied")) {
+      // On a busy host, the check of the service can end after the offer. systemd then tries again.
+      startReady("bridge", options);
+    }
     assertEnds(first);
   }
 
