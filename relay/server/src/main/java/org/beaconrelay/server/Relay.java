@@ -22,7 +22,6 @@ import org.beaconrelay.server.link.CloseReason;
 import org.beaconrelay.server.link.LinkObserver;
 import org.beaconrelay.server.link.LinkRecord;
 import org.beaconrelay.server.link.LinkWalk;
-import org.beaconrelay.server.link.RelayTools;
 import org.beaconrelay.server.linux.Syscalls;
 import org.beaconrelay.server.linux.TcpSockets;
 import org.beaconrelay.server.metrics.Counter;
@@ -138,8 +137,7 @@ public final class Relay implements AutoCloseable {
       } else {
         fd = socket.listen(address, options);
       }
-      acceptors.add(
-          new Acceptor(socket, check(fd, address, "--listen"), shard.tools().loop(), shard));
+      acceptors.add(new Acceptor(socket, check(fd, address, "--listen"), shard.io().loop(), shard));
     }
     if (settings.hops() != null && tools.offers() != null) {
       replicas = openHops(settings.hops(), tools.offers());
@@ -158,14 +156,12 @@ public final class Relay implements AutoCloseable {
   private ReplicaLinks openHops(InetSocketAddress address, Offers offered)
       throws RelayStartException {
     Shard shard = shards.getFirst();
-    HopIntake intake =
-        new HopIntake(
-            shard.tools().io(), shard.tools().counters(), tools.budget(), offered, router);
+    HopIntake intake = new HopIntake(shard.io(), shard.counters(), tools.budget(), offered, router);
     TcpSockets socket = new TcpSockets();
     int fd = socket.listenForBoth(address, settings.timeouts().tcpOptions());
     check(fd, address, "--cluster-listen");
     return new ReplicaLinks(
-        router, offered, intake, new Acceptor(socket, fd, shard.tools().loop(), intake));
+        router, offered, intake, new Acceptor(socket, fd, shard.io().loop(), intake));
   }
 
   /// @param fd a listening socket, or `-errno`
@@ -223,7 +219,7 @@ public final class Relay implements AutoCloseable {
 
   /// The value of a counter, summed over all shards.
   public long count(Counter counter) {
-    return shards.stream().mapToLong(shard -> shard.tools().counters().get(counter)).sum();
+    return shards.stream().mapToLong(shard -> shard.counters().get(counter)).sum();
   }
 
   /// The number of links closed for a reason.
@@ -241,7 +237,7 @@ public final class Relay implements AutoCloseable {
   /// The histogram of a duration, summed over all shards.
   public Histogram timing(Timing timing) {
     Timings sum = new Timings();
-    shards.forEach(shard -> sum.addAll(shard.tools().timings()));
+    shards.forEach(shard -> sum.addAll(shard.timings()));
     return sum.get(timing);
   }
 

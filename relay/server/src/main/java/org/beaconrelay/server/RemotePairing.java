@@ -11,13 +11,17 @@ import org.beaconrelay.server.admission.LinkBudget;
 import org.beaconrelay.server.link.CloseReason;
 import org.beaconrelay.server.link.Hop;
 import org.beaconrelay.server.link.HopOpening;
-import org.beaconrelay.server.link.LinkTools;
 import org.beaconrelay.server.link.Pair;
+import org.beaconrelay.server.link.PairTools;
+import org.beaconrelay.server.link.ShardIo;
 import org.beaconrelay.server.link.Waiting;
 import org.beaconrelay.server.linux.TcpSockets;
 import org.beaconrelay.server.metrics.Counter;
+import org.beaconrelay.server.metrics.Counters;
 import org.beaconrelay.server.metrics.Timing;
+import org.beaconrelay.server.metrics.Timings;
 import org.beaconrelay.server.rendezvous.RemoteRendezvous;
+import org.beaconrelay.server.rendezvous.Rendezvous;
 import org.beaconrelay.server.rendezvous.WaitingLink;
 import org.beaconrelay.server.replicas.Offer;
 import org.beaconrelay.server.replicas.Offers;
@@ -38,7 +42,11 @@ final class RemotePairing implements RemoteRendezvous.Hops {
   /// The pause before links are matched again whose counterpart could not be reached.
   private static final long RETRY_NS = 1_000_000_000L;
 
-  private final LinkTools tools;
+  private final PairTools pairs;
+  private final ShardIo io;
+  private final Rendezvous rendezvous;
+  private final Counters<Counter> counters;
+  private final Timings timings;
   private final LinkBudget budget;
   private final Offers offers;
   private final LongSupplier pairIds;
@@ -51,13 +59,25 @@ final class RemotePairing implements RemoteRendezvous.Hops {
 
   /// @param pairIds creates the ids of new pairs
   /// @param findAgain looks for a local counterpart, or lets a broker link wait again
-  RemotePairing(LinkTools tools, Offers offers, LongSupplier pairIds, Consumer<Waiting> findAgain) {
-    this.tools = tools;
-    this.budget = tools.relay().budget();
+  RemotePairing(
+      PairTools pairs,
+      Rendezvous rendezvous,
+      Offers offers,
+      LinkBudget budget,
+      Counters<Counter> counters,
+      Timings timings,
+      LongSupplier pairIds,
+      Consumer<Waiting> findAgain) {
+    this.pairs = pairs;
+    this.io = pairs.io();
+    this.rendezvous = rendezvous;
+    this.budget = budget;
+    this.counters = counters;
+    this.timings = timings;
     this.offers = offers;
     this.pairIds = pairIds;
     this.findAgain = findAgain;
-    this.remote = new RemoteRendezvous(tools.rendezvous(), this);
+    this.remote = new RemoteRendezvous(rendezvous, this);
     this.retryDue = new Deadline(remote::retry);
   }
 
@@ -99,7 +119,7 @@ final class RemotePairing implements RemoteRendezvous.Hops {
 
   @Override
   public void retryLater() {
-    tools.deadlines().schedule(retryDue, RETRY_NS);
+    io.deadlines().schedule(retryDue, RETRY_NS);
   }
 
   @Override
@@ -136,7 +156,7 @@ final class RemotePairing implements RemoteRendezvous.Hops {
       int fd, byte[] message, int answerLength, Consumer<byte @Nullable []> onEnd) {
     HopOpening opening =
         new HopOpening(
-            tools.io(),
+            io,
             fd,
             message,
             answerLength,
@@ -149,9 +169,7 @@ final class RemotePairing implements RemoteRendezvous.Hops {
   }
 
   private int connect(RemoteBridge bridge) {
-    int fd =
-        sockets.connect(
-            bridge.replica().hopAddress(), tools.relay().settings().timeouts().tcpOptions());
+    int fd = sockets.connect(bridge.replica().hopAddress(), pairs.timeouts().tcpOptions());
     if (fd < 0) {
       budget.closeHop();
     }
@@ -167,7 +185,7 @@ final class RemotePairing implements RemoteRendezvous.Hops {
     Long pairId = HopMessages.readPairId(answer, bridge.ticket());
     if (pairId == null) {
       close(fd);
-      tools.counters().increment(Counter.HOPS_LATE);
+      counters.increment(Counter.HOPS_LATE);
       resume(broker);
       return;
     }
@@ -177,9 +195,9 @@ final class RemotePairing implements RemoteRendezvous.Hops {
       broker.link().close(CloseReason.WITHDRAWN);
       reset(fd);
     } else {
-      tools.counters().increment(Counter.HOPS_PAIRED);
-      tools.timings().get(Timing.HOP).record(System.nanoTime() - startNs);
-      Pair.join(tools, pairId, broker, new Hop(tools.io(), fd, budget::closeHop));
+      counters.increment(Counter.HOPS_PAIRED);
+      timings.get(Timing.HOP).record(System.nanoTime() - startNs);
+      Pair.join(pairs, pairId, broker, new Hop(io, fd, budget::closeHop));
     }
   }
 
@@ -190,7 +208,7 @@ final class RemotePairing implements RemoteRendezvous.Hops {
 
   /// The bridge link may still wait, so it stays known.
   private void onFailed(Waiting broker, RemoteBridge bridge) {
-    tools.counters().increment(Counter.HOPS_FAILED);
+    counters.increment(Counter.HOPS_FAILED);
     bridge.replica().onHopFailed();
     remote.putBack(bridge.place());
     resume(broker);
@@ -214,7 +232,7 @@ final class RemotePairing implements RemoteRendezvous.Hops {
       refuse(fd);
       return;
     }
-    tools.rendezvous().withdraw(offer.place());
+    rendezvous.withdraw(offer.place());
     long pairId = pairIds.getAsLong();
     if (!bridge.tellPaired(pairId)) {
       bridge.link().close(CloseReason.WITHDRAWN);
@@ -222,27 +240,27 @@ final class RemotePairing implements RemoteRendezvous.Hops {
       return;
     }
     byte[] answer = HopMessages.answer(offer.ticket(), pairId);
-    if (tools.syscalls().send(fd, answer) != answer.length) {
+    if (io.syscalls().send(fd, answer) != answer.length) {
       bridge.link().reset(CloseReason.COUNTERPART_LOST);
       reset(fd);
       return;
     }
-    tools.timings().get(Timing.WAIT).record(System.nanoTime() - bridge.link().phaseStartNs());
-    Pair.join(tools, pairId, bridge, new Hop(tools.io(), fd, budget::closeHop));
+    timings.get(Timing.WAIT).record(System.nanoTime() - bridge.link().phaseStartNs());
+    Pair.join(pairs, pairId, bridge, new Hop(io, fd, budget::closeHop));
   }
 
   private void refuse(int fd) {
-    int _ = tools.syscalls().send(fd, HopMessages.gone());
+    int _ = io.syscalls().send(fd, HopMessages.gone());
     close(fd);
   }
 
   private void reset(int fd) {
-    tools.syscalls().lingerZero(fd);
+    io.syscalls().lingerZero(fd);
     close(fd);
   }
 
   private void close(int fd) {
-    tools.syscalls().close(fd);
+    io.syscalls().close(fd);
     budget.closeHop();
   }
 

@@ -6,6 +6,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.RejectedExecutionException;
@@ -16,7 +17,10 @@ import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.protocol.Role;
+import org.beaconrelay.server.admission.Admission;
+import org.beaconrelay.server.admission.LinkBudget;
 import org.beaconrelay.server.admission.Refusal;
+import org.beaconrelay.server.link.AccessRules;
 import org.beaconrelay.server.link.CloseReason;
 import org.beaconrelay.server.link.Link;
 import org.beaconrelay.server.link.LinkList;
@@ -25,17 +29,26 @@ import org.beaconrelay.server.link.LinkRecord;
 import org.beaconrelay.server.link.LinkTally;
 import org.beaconrelay.server.link.LinkTools;
 import org.beaconrelay.server.link.LinkWalk;
+import org.beaconrelay.server.link.OpeningTools;
 import org.beaconrelay.server.link.Pair;
-import org.beaconrelay.server.link.RelayTools;
+import org.beaconrelay.server.link.PairTools;
+import org.beaconrelay.server.link.ShardIo;
 import org.beaconrelay.server.link.Waiting;
 import org.beaconrelay.server.linux.PackedAddress;
 import org.beaconrelay.server.linux.TcpInfo;
 import org.beaconrelay.server.metrics.Counter;
 import org.beaconrelay.server.metrics.Counters;
 import org.beaconrelay.server.metrics.Timing;
+import org.beaconrelay.server.metrics.Timings;
 import org.beaconrelay.server.rendezvous.Liveness;
 import org.beaconrelay.server.rendezvous.MatchResult;
+import org.beaconrelay.server.rendezvous.Rendezvous;
 import org.beaconrelay.server.rendezvous.WaitingLink;
+import org.beaconrelay.server.replicas.Offer;
+import org.beaconrelay.server.replicas.Offers;
+import org.beaconrelay.server.settings.RelaySettings;
+import org.beaconrelay.server.settings.TimeoutSettings;
+import org.beaconrelay.server.splice.ShardSplices;
 import org.beaconrelay.server.time.Deadline;
 import org.beaconrelay.server.transport.Acceptor;
 import org.beaconrelay.server.transport.EventLoop;
@@ -55,7 +68,19 @@ final class Shard implements Acceptor.Handler, LinkOwner {
   private static final long FORGET_NS = 1_000_000_000L;
 
   private final Router router;
-  private final LinkTools tools;
+  private final ShardIo io;
+  private final LinkBudget budget;
+  private final Admission admission;
+  private final @Nullable Offers offers;
+  private final TimeoutSettings timeouts;
+  private final Counters<Counter> counters = new Counters<>(Counter.class);
+  private final Timings timings = new Timings();
+  private final AccessRules access;
+  private final Rendezvous rendezvous;
+  private final ShardSplices splices;
+  private final LinkTools linkTools;
+  private final OpeningTools openingTools;
+  private final PairTools pairTools;
   private final AcceptBrake brake;
   private final Counters<CloseReason> closed = new Counters<>(CloseReason.class);
   private final LinkList links = new LinkList();
@@ -67,32 +92,59 @@ final class Shard implements Acceptor.Handler, LinkOwner {
 
   Shard(RelayTools relay, Router router, EventLoop loop) {
     this.router = router;
-    this.tools = LinkTools.create(relay, loop, this);
-    this.brake =
-        new AcceptBrake(relay.admission(), relay.crypto(), relay.settings().limits().maxPending());
+    RelaySettings settings = relay.settings();
+    this.linkTools = LinkTools.create(loop, this, relay.observer());
+    this.io = linkTools.io();
+    this.budget = relay.budget();
+    this.admission = relay.admission();
+    this.offers = relay.offers();
+    this.timeouts = settings.timeouts();
+    this.access = new AccessRules(settings.access(), admission, relay.sourceHash(), counters);
+    this.rendezvous = new Rendezvous(settings.limits().maxWaitingPerHash());
+    this.splices =
+        new ShardSplices(
+            loop,
+            io.deadlines(),
+            io.syscalls(),
+            counters,
+            settings,
+            relay.totalRates(),
+            io.onBug());
+    this.openingTools =
+        new OpeningTools(
+            io, settings, access, relay.proofVerifier(), relay.crypto(), counters, timings);
+    this.pairTools = new PairTools(io, splices, timeouts);
+    this.brake = new AcceptBrake(admission, relay.crypto(), settings.limits().maxPending());
     this.remote =
-        relay.offers() == null
+        offers == null
             ? null
             : new RemotePairing(
-                tools, relay.offers(), pairIds::nextLong, broker -> findCounterpart(broker, 0));
+                pairTools,
+                rendezvous,
+                offers,
+                budget,
+                counters,
+                timings,
+                pairIds::nextLong,
+                broker -> findCounterpart(broker, 0));
   }
 
   /// Runs an action on the shard's thread.
   void execute(Runnable action) {
-    tools.loop().execute(action);
+    io.loop().execute(action);
   }
 
   /// Whether the calling thread is the shard's own. Methods that only this thread may call assert
   /// it.
   private boolean isOwnThread() {
-    return tools.loop().isCurrentThread();
+    return io.loop().isCurrentThread();
   }
 
   // ---- 1. a link is accepted
 
   @Override
   public boolean hasRoom() {
-    return tools.relay().budget().hasRoom();
+    return budget.hasRoom();
   }
 
   @Override
@@ -102,14 +154,14 @@ final class Shard implements Acceptor.Handler, LinkOwner {
 
   @Override
   public void onPause() {
-    tools.counters().increment(Counter.ACCEPT_PAUSES);
+    counters.increment(Counter.ACCEPT_PAUSES);
   }
 
   @Override
   public void onAccepted(int fd, PackedAddress source) {
     assert isOwnThread();
-    tools.counters().increment(Counter.LINKS_OPENED);
-    Link.accept(tools, links, fd, source, tools.relay().budget().open());
+    counters.increment(Counter.LINKS_OPENED);
+    Link.accept(linkTools, openingTools, links, fd, source, budget.open());
   }
 
   // ---- 2. it has announced, and moves to the shard that owns its info_hash
@@ -118,7 +170,7 @@ final class Shard implements Acceptor.Handler, LinkOwner {
   public void onAnnounced(Link link, Announce announce, BridgeTag tag) {
     assert isOwnThread();
     long hash = router.hash(announce.infoHash());
-    long waitNs = tools.relay().settings().timeouts().waitNs(announce.waitMs());
+    long waitNs = timeouts.waitNs(announce.waitMs());
     Waiting waiting = Waiting.begin(link, announce, tag, hash);
     Shard owner = router.owner(hash);
     if (owner == this) {
@@ -131,7 +183,7 @@ final class Shard implements Acceptor.Handler, LinkOwner {
   }
 
   private void onRouted(Waiting waiting, long waitNs) {
-    waiting.link().join(links, tools);
+    waiting.link().join(links, linkTools);
     onTheWay--;
     try {
       findCounterpart(waiting, waitNs);
@@ -160,7 +212,7 @@ final class Shard implements Acceptor.Handler, LinkOwner {
   private BridgeList bridgesOf(WaitingLink key) {
     assert isOwnThread();
     Set<Integer> tags = new LinkedHashSet<>();
-    tools.rendezvous().collectTags(key, tags);
+    rendezvous.collectTags(key, tags);
     if (remote != null) {
       remote.collectTags(key, tags);
     }
@@ -190,12 +242,12 @@ final class Shard implements Acceptor.Handler, LinkOwner {
         return;
       }
       settled =
-          switch (tools.rendezvous().announce(arriving.place())) {
+          switch (rendezvous.announce(arriving.place())) {
             case MatchResult.Paired(WaitingLink counterpart) ->
                 pair(arriving, (Waiting) counterpart.waiter());
             case MatchResult.Waiting(WaitingLink displaced) -> {
               if (displaced != null) {
-                linkOf(displaced).reject(Refusal.MAX_WAITING_PER_HASH.countedBy(tools.counters()));
+                linkOf(displaced).reject(Refusal.MAX_WAITING_PER_HASH.countedBy(counters));
               }
               if (info.isEstablished()) {
                 arriving.park(waitNs);
@@ -212,6 +264,14 @@ final class Shard implements Acceptor.Handler, LinkOwner {
               yield true;
             }
           };
+    }
+  }
+
+  @Override
+  public void onWaitEnded(WaitingLink place, @Nullable Offer offer) {
+    rendezvous.withdraw(place);
+    if (offer != null) {
+      Objects.requireNonNull(offers).withdraw(offer);
     }
   }
 
@@ -234,9 +294,9 @@ final class Shard implements Acceptor.Handler, LinkOwner {
       return true;
     }
     long nowNs = System.nanoTime();
-    tools.timings().get(Timing.WAIT).record(nowNs - counterpart.link().phaseStartNs());
-    tools.timings().get(Timing.PAIRING).record(nowNs - arriving.link().phaseStartNs());
-    Pair.join(tools, pairId, arriving, counterpart);
+    timings.get(Timing.WAIT).record(nowNs - counterpart.link().phaseStartNs());
+    timings.get(Timing.PAIRING).record(nowNs - arriving.link().phaseStartNs());
+    Pair.join(pairTools, pairId, arriving, counterpart);
     return true;
   }
 
@@ -256,22 +316,22 @@ final class Shard implements Acceptor.Handler, LinkOwner {
   public void onClosed(Link link, CloseReason reason) {
     assert isOwnThread();
     links.remove(link);
-    if (tools.relay().admission().leave(link, System.nanoTime()) && !forgetDue.isScheduled()) {
-      tools.deadlines().schedule(forgetDue, FORGET_NS);
+    if (admission.leave(link, System.nanoTime()) && !forgetDue.isScheduled()) {
+      io.deadlines().schedule(forgetDue, FORGET_NS);
     }
     closed.increment(reason); // first, so that a concurrent census notices the change
-    tools.relay().budget().close();
+    budget.close();
   }
 
   private void forgetSources() {
-    if (tools.relay().admission().forget(System.nanoTime())) {
-      tools.deadlines().schedule(forgetDue, FORGET_NS);
+    if (admission.forget(System.nanoTime())) {
+      io.deadlines().schedule(forgetDue, FORGET_NS);
     }
   }
 
   @Override
   public void onBug(Throwable bug) {
-    tools.counters().increment(Counter.BUGS);
+    counters.increment(Counter.BUGS);
     LOGGER.log(Level.ERROR, "a link was closed because of a defect of the relay", bug);
   }
 
@@ -280,8 +340,8 @@ final class Shard implements Acceptor.Handler, LinkOwner {
   /// Rejects new and waiting links. Pairs continue.
   void drain() {
     assert isOwnThread();
-    tools.access().drain();
-    for (WaitingLink waiting : tools.rendezvous().drain()) {
+    access.drain();
+    for (WaitingLink waiting : rendezvous.drain()) {
       linkOf(waiting).reject(RejectReason.DRAINING);
     }
   }
@@ -300,7 +360,7 @@ final class Shard implements Acceptor.Handler, LinkOwner {
   /// Resets every open link, and every link that arrives later.
   void stop() {
     assert isOwnThread();
-    tools.access().drain();
+    access.drain();
     stopped = true;
     Link link = links.first();
     while (link != null) {
@@ -310,25 +370,34 @@ final class Shard implements Acceptor.Handler, LinkOwner {
     if (remote != null) {
       remote.stop();
     }
-    tools.splices().stop();
+    splices.stop();
   }
 
   /// Closes the timers. Call it when no link can arrive any more.
   void closeTimers() {
-    tools.deadlines().close();
-    tools.splices().closeAlarms();
+    io.deadlines().close();
+    splices.closeAlarms();
   }
 
   // ---- status
 
-  LinkTools tools() {
-    return tools;
+  ShardIo io() {
+    return io;
+  }
+
+  Counters<Counter> counters() {
+    return counters;
+  }
+
+  Timings timings() {
+    return timings;
   }
 
   /// The waiting links and pipes of the shard.
   ShardStatus status() {
     assert isOwnThread();
-    return ShardStatus.of(tools, remote == null ? 0 : remote.remoteCount());
+    return ShardStatus.of(
+        rendezvous, splices.engine().pipes(), remote == null ? 0 : remote.remoteCount());
   }
 
   /// Counts the links, pairs and bytes of the shard one by one, and compares them with its
@@ -336,14 +405,14 @@ final class Shard implements Acceptor.Handler, LinkOwner {
   ///
   /// @param postedNs the time at which the call was submitted, by [System#nanoTime]
   Census census(long postedNs) {
-    tools.timings().get(Timing.LOOP_DELAY).record(System.nanoTime() - postedNs);
+    timings.get(Timing.LOOP_DELAY).record(System.nanoTime() - postedNs);
     ShardAudit.Books books =
         new ShardAudit.Books(
-            tools.counters().get(Counter.LINKS_OPENED) - onTheWay - closed.sum(),
+            counters.get(Counter.LINKS_OPENED) - onTheWay - closed.sum(),
             onTheWay,
-            tools.splices().openPairs(),
-            tools.splices().endedBytes(),
-            tools.splices().movedBytes());
+            splices.openPairs(),
+            splices.endedBytes(),
+            splices.movedBytes());
     return ShardAudit.take(LinkTally.of(links), status(), books);
   }
 

@@ -1,6 +1,6 @@
 package org.beaconrelay.server;
 
-import org.beaconrelay.server.link.LinkTools;
+import org.beaconrelay.server.rendezvous.Rendezvous;
 import org.beaconrelay.server.splice.PipePool;
 
 /// The waiting links and pipes of shards at one moment.
@@ -12,10 +12,9 @@ import org.beaconrelay.server.splice.PipePool;
 /// @param pipeCapacityBytes total capacity of all pipes, as the kernel granted it
 public record ShardStatus(
     int waitingLinks, int remoteBridges, int leasedPipes, int pipes, long pipeCapacityBytes) {
-  static ShardStatus of(LinkTools tools, int remoteBridges) {
-    PipePool pipes = tools.splices().engine().pipes();
+  static ShardStatus of(Rendezvous rendezvous, PipePool pipes, int remoteBridges) {
     return new ShardStatus(
-        tools.rendezvous().waitingCount(),
+        rendezvous.waitingCount(),
         remoteBridges,
         pipes.leasedCount(),
         pipes.count(),

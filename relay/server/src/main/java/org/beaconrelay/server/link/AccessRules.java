@@ -23,7 +23,7 @@ public final class AccessRules {
   private final Counters<Counter> counters;
   private boolean draining;
 
-  AccessRules(
+  public AccessRules(
       AccessSettings access,
       Admission admission,
       KeyedHash sourceHash,
@@ -76,6 +76,11 @@ public final class AccessRules {
   /// Whether a refused link may stay open until it has received a REJECTED frame.
   boolean admitForRejection(Link link) {
     return admission.admitForRejection(link, hash(link.source()), System.nanoTime());
+  }
+
+  /// The announce of a link was accepted, so it no longer counts for `--max-pending`.
+  void endPending(Link link) {
+    admission.endPending(link);
   }
 
   private long hash(PackedAddress source) {

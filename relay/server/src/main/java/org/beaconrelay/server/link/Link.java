@@ -6,6 +6,7 @@ import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.server.admission.LimitedLink;
 import org.beaconrelay.server.linux.PackedAddress;
 import org.beaconrelay.server.linux.Readiness;
+import org.beaconrelay.server.linux.Syscalls;
 import org.beaconrelay.server.linux.TcpInfo;
 import org.beaconrelay.server.proof.VerifiedCertificates;
 import org.beaconrelay.server.time.Deadline;
@@ -48,15 +49,18 @@ public final class Link extends LimitedLink implements ReadyListener {
   ///
   /// @param withinLimit whether the relay has room for it; if not, the link is rejected
   public static void accept(
-      LinkTools tools, LinkList links, int fd, PackedAddress source, boolean withinLimit) {
+      LinkTools tools,
+      OpeningTools openings,
+      LinkList links,
+      int fd,
+      PackedAddress source,
+      boolean withinLimit) {
     Link link = new Link(tools, fd, source);
     links.add(link);
     try {
-      // Before Linux 5.14 the receive buffer keeps its usual size: a limit could not be lifted
-      // again,
-      // and would slow down the pair.
-      int _ = tools.syscalls().fixReceiveBuffer(fd, Waiting.EARLY_KERNEL_BYTES);
-      Opening opening = new Opening(link, tools, withinLimit);
+      // Before Linux 5.14 this fails, and the buffer keeps its usual size.
+      int _ = link.syscalls().fixReceiveBuffer(fd, Waiting.EARLY_KERNEL_BYTES);
+      Opening opening = new Opening(link, openings, withinLimit);
       link.phase = opening;
       opening.start();
     } catch (RuntimeException | AssertionError e) {
@@ -120,14 +124,14 @@ public final class Link extends LimitedLink implements ReadyListener {
   /// Half-closes the link and gives the endpoint a second to close it: a reset could destroy the
   /// last frame (docs/protocol.md, section 4).
   void awaitEnd(CloseReason reason) {
-    Rejection rejection = new Rejection(this, tools, reason, phase);
+    Rejection rejection = new Rejection(this, tools.io(), reason, phase);
     enter(rejection);
     rejection.start();
   }
 
   /// Ends the link with a reset.
   public void reset(CloseReason reason) {
-    tools.syscalls().lingerZero(fd);
+    syscalls().lingerZero(fd);
     close(reason);
   }
 
@@ -137,7 +141,7 @@ public final class Link extends LimitedLink implements ReadyListener {
     if (last == null) {
       throw new IllegalStateException("the link is closed already");
     }
-    LinkObserver observer = tools.relay().observer();
+    LinkObserver observer = tools.observer();
     LinkRecord record =
         observer == null ? null : toRecord(last, System.currentTimeMillis(), reason);
     unschedule();
@@ -146,7 +150,7 @@ public final class Link extends LimitedLink implements ReadyListener {
     if (watch != null) {
       watch.close();
     } else {
-      tools.syscalls().close(fd);
+      syscalls().close(fd);
     }
     if (certificates != null) {
       certificates.leave();
@@ -200,9 +204,13 @@ public final class Link extends LimitedLink implements ReadyListener {
     return fd;
   }
 
-  /// The tools of the shard that the link belongs to now.
-  LinkTools tools() {
-    return tools;
+  /// The shard that the link belongs to now.
+  LinkOwner owner() {
+    return tools.owner();
+  }
+
+  Syscalls syscalls() {
+    return tools.io().syscalls();
   }
 
   /// Sends a frame. It always fits in the send buffer: the link was sent a challenge and one other
@@ -211,17 +219,17 @@ public final class Link extends LimitedLink implements ReadyListener {
   /// @return false if the connection is broken
   boolean send(Frame frame) {
     byte[] bytes = frame.toBytes();
-    return tools.syscalls().send(fd, bytes) == bytes.length;
+    return syscalls().send(fd, bytes) == bytes.length;
   }
 
   /// How the kernel sees the connection.
   public TcpInfo tcpInfo() {
-    return tools.syscalls().tcpInfo(fd);
+    return syscalls().tcpInfo(fd);
   }
 
   void startWatching() {
     if (watch == null) {
-      watch = tools.loop().watch(fd, watchedFor | ALWAYS, this);
+      watch = tools.io().loop().watch(fd, watchedFor | ALWAYS, this);
     }
   }
 
@@ -252,13 +260,13 @@ public final class Link extends LimitedLink implements ReadyListener {
       if (deadline == null) {
         deadline = new Deadline(this::onDeadline);
       }
-      tools.deadlines().schedule(deadline, delayNs);
+      tools.io().deadlines().schedule(deadline, delayNs);
     }
   }
 
   private void unschedule() {
     if (deadline != null) {
-      tools.deadlines().cancel(deadline);
+      tools.io().deadlines().cancel(deadline);
       deadline = null;
     }
   }
@@ -282,8 +290,7 @@ public final class Link extends LimitedLink implements ReadyListener {
 
   /// The address that the endpoint dialled: the relay's, or that of the proxy in front of it.
   private InetSocketAddress destination() {
-    return (proxiedDestination == null ? tools.syscalls().localAddress(fd) : proxiedDestination)
-        .unpack();
+    return (proxiedDestination == null ? syscalls().localAddress(fd) : proxiedDestination).unpack();
   }
 
   /// The current record of the link, or null if it is closed.

@@ -5,6 +5,9 @@ import org.beaconrelay.protocol.Announce;
 import org.beaconrelay.protocol.BridgeList;
 import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.InfoHash;
+import org.beaconrelay.server.rendezvous.WaitingLink;
+import org.beaconrelay.server.replicas.Offer;
+import org.jspecify.annotations.Nullable;
 
 /// The shard that a link belongs to, as the link sees it.
 ///
@@ -17,6 +20,11 @@ public interface LinkOwner {
   ///
   /// @param answer is called on this shard's thread
   void list(InfoHash infoHash, Consumer<BridgeList> answer);
+
+  /// A link no longer waits: forget it.
+  ///
+  /// @param offer what other replicas know of it, or null
+  void onWaitEnded(WaitingLink place, @Nullable Offer offer);
 
   void onClosed(Link link, CloseReason reason);
 

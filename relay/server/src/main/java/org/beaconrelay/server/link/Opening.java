@@ -16,7 +16,6 @@ import org.beaconrelay.server.linux.Errno;
 import org.beaconrelay.server.linux.PackedAddress;
 import org.beaconrelay.server.linux.Readiness;
 import org.beaconrelay.server.metrics.Counter;
-import org.beaconrelay.server.metrics.Timing;
 import org.beaconrelay.server.proof.ProofVerdict;
 import org.beaconrelay.server.proof.ShownCertificates;
 import org.beaconrelay.server.transport.AnnounceReader;
@@ -48,7 +47,6 @@ final class Opening implements Phase {
   }
 
   private final Link link;
-  private final LinkTools tools;
   private final AccessRules access;
   private final OpeningTools opening;
   private final boolean withinLimit;
@@ -61,11 +59,10 @@ final class Opening implements Phase {
   private Step step = Step.ANNOUNCE;
 
   /// @param withinLimit whether the relay has room for the link
-  Opening(Link link, LinkTools tools, boolean withinLimit) {
+  Opening(Link link, OpeningTools opening, boolean withinLimit) {
     this.link = link;
-    this.tools = tools;
-    this.access = tools.access();
-    this.opening = tools.opening();
+    this.access = opening.access();
+    this.opening = opening;
     this.withinLimit = withinLimit;
   }
 
@@ -86,7 +83,7 @@ final class Opening implements Phase {
     // Most announces have arrived by now and belong to another shard. Then this one needs neither a
     // deadline nor a watch.
     if (link.phase() == this) {
-      link.schedule(tools.relay().settings().timeouts().handshake().toNanos());
+      link.schedule(opening.timeoutNs());
       if (step != Step.VERDICT && step != Step.LIST) {
         link.startWatching();
       }
@@ -142,13 +139,13 @@ final class Opening implements Phase {
 
   private void readProxyHeader() {
     ProxyReader reader = Objects.requireNonNull(proxyReader);
-    switch (reader.read(tools.syscalls(), link.fd())) {
+    switch (reader.read(link.syscalls(), link.fd())) {
       case null -> link.close(CloseReason.UNANNOUNCED);
       case ProxyHeader.Incomplete() -> {}
-      case ProxyHeader.Refused() when reader.isEmpty() && !tools.syscalls().hasUnread(link.fd()) ->
+      case ProxyHeader.Refused() when reader.isEmpty() && !link.syscalls().hasUnread(link.fd()) ->
           link.close(CloseReason.UNANNOUNCED); // a port check by a load balancer
       case ProxyHeader.Refused() -> {
-        Refusal.PROXY_PROTOCOL_FROM.countedBy(tools.counters());
+        Refusal.PROXY_PROTOCOL_FROM.countedBy(opening.counters());
         link.reset(CloseReason.BAD_PROXY_HEADER);
       }
       case ProxyHeader.Complete(_, PackedAddress source, PackedAddress destination) -> {
@@ -181,11 +178,11 @@ final class Opening implements Phase {
   /// reset may destroy the frame if the endpoint sends something at the same time.
   private void shed(RejectReason reason) {
     if (opening.hasOuterTls()) {
-      tools.counters().increment(Counter.CLOSED_UNTOLD);
+      opening.counters().increment(Counter.CLOSED_UNTOLD);
       link.reset(CloseReason.of(reason));
     } else {
       boolean _ = link.send(new Frame.Rejected(reason));
-      tools.syscalls().discard(link.fd(), Rejection.DISCARD_BYTES);
+      link.syscalls().discard(link.fd(), Rejection.DISCARD_BYTES);
       link.close(CloseReason.of(reason));
     }
   }
@@ -276,7 +273,7 @@ final class Opening implements Phase {
     if (tag.equals(BridgeTag.LIST)) {
       step = Step.LIST;
       link.stopWatching();
-      tools.owner().list(Objects.requireNonNull(announce).infoHash(), this::onList);
+      link.owner().list(Objects.requireNonNull(announce).infoHash(), this::onList);
       return;
     }
     if (tls == null) {
@@ -319,9 +316,9 @@ final class Opening implements Phase {
   }
 
   private void admit() {
-    tools.relay().admission().endPending(link);
-    tools.timings().get(Timing.HANDSHAKE).record(System.nanoTime() - link.phaseStartNs());
-    tools.owner().onAnnounced(link, Objects.requireNonNull(announce), tag);
+    access.endPending(link);
+    opening.recordHandshake(System.nanoTime() - link.phaseStartNs());
+    link.owner().onAnnounced(link, Objects.requireNonNull(announce), tag);
   }
 
   /// The list stays inside the outer TLS: tags would tell the network which brokers belong
@@ -350,14 +347,14 @@ final class Opening implements Phase {
 
   private int receive(byte[] target, int offset, int length) {
     return tls == null
-        ? tools.syscalls().receive(link.fd(), target, offset, length)
+        ? link.syscalls().receive(link.fd(), target, offset, length)
         : tls.receive(opening.tlsBuffers(), link.fd(), target, offset, length);
   }
 
   /// @return false if the connection is broken
   private boolean send(byte[] bytes) {
     if (tls == null) {
-      return tools.syscalls().send(link.fd(), bytes) == bytes.length;
+      return link.syscalls().send(link.fd(), bytes) == bytes.length;
     }
     return tls.isEstablished() && tls.send(opening.tlsBuffers(), link.fd(), bytes);
   }

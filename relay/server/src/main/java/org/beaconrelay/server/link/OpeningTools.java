@@ -2,8 +2,12 @@ package org.beaconrelay.server.link;
 
 import java.security.SecureRandom;
 import org.beaconrelay.protocol.Announce;
-import org.beaconrelay.server.linux.Syscalls;
+import org.beaconrelay.server.metrics.Counter;
+import org.beaconrelay.server.metrics.Counters;
+import org.beaconrelay.server.metrics.Timing;
+import org.beaconrelay.server.metrics.Timings;
 import org.beaconrelay.server.proof.ProofVerifier;
+import org.beaconrelay.server.settings.RelaySettings;
 import org.beaconrelay.server.settings.TlsIdentity;
 import org.beaconrelay.server.transport.CryptoThreads;
 import org.beaconrelay.server.transport.EventLoop;
@@ -11,30 +15,56 @@ import org.beaconrelay.server.transport.OuterTls;
 import org.beaconrelay.server.transport.TlsBuffers;
 import org.jspecify.annotations.Nullable;
 
-/// What the links of a shard need until their announce is accepted: outer TLS and proofs.
+/// What the links of a shard need until their announce is accepted.
 ///
 /// **Thread:** shard-confined, except the constructor.
 public final class OpeningTools {
+  private final EventLoop loop;
+  private final AccessRules access;
+  private final Counters<Counter> counters;
+  private final Timings timings;
+  private final long timeoutNs;
+  private final @Nullable TlsIdentity outerTls;
   private final @Nullable ProofVerifier verifier;
   private final CryptoThreads crypto;
-  private final EventLoop loop;
-
-  private final @Nullable TlsIdentity outerTls;
   private final SecureRandom nonces = new SecureRandom();
   private final TlsBuffers tlsBuffers;
 
-  OpeningTools(
-      @Nullable TlsIdentity outerTls,
+  /// @param verifier null if links have to prove nothing
+  public OpeningTools(
+      ShardIo io,
+      RelaySettings settings,
+      AccessRules access,
       @Nullable ProofVerifier verifier,
       CryptoThreads crypto,
-      EventLoop loop,
-      Syscalls syscalls) {
+      Counters<Counter> counters,
+      Timings timings) {
+    this.loop = io.loop();
+    this.access = access;
+    this.counters = counters;
+    this.timings = timings;
+    this.timeoutNs = settings.timeouts().handshake().toNanos();
+    this.outerTls = settings.listen().outerTls();
     this.verifier = verifier;
     this.crypto = crypto;
-    this.loop = loop;
+    this.tlsBuffers = new TlsBuffers(io.syscalls());
+  }
 
-    this.outerTls = outerTls;
-    this.tlsBuffers = new TlsBuffers(syscalls);
+  AccessRules access() {
+    return access;
+  }
+
+  Counters<Counter> counters() {
+    return counters;
+  }
+
+  /// The time that a link has until its announce is accepted.
+  long timeoutNs() {
+    return timeoutNs;
+  }
+
+  void recordHandshake(long durationNs) {
+    timings.get(Timing.HANDSHAKE).record(durationNs);
   }
 
   // ---- outer TLS
@@ -68,7 +98,6 @@ public final class OpeningTools {
 
   /// What the link has to prove, or null if the relay demands no proof.
   @Nullable Challenge newChallenge(Link link, Announce announce) {
-
     return verifier == null ? null : new Challenge(link, announce, nonces, verifier, crypto, loop);
   }
 }

@@ -30,22 +30,22 @@ public final class Pair implements Splice.Listener {
   private final Deadline deadline = new Deadline(this::onDeadline);
   private long halfClosedNs;
 
-  private Pair(LinkTools tools, long id, InfoHash infoHash, PairEnd bridge, PairEnd broker) {
+  private Pair(PairTools tools, long id, InfoHash infoHash, PairEnd bridge, PairEnd broker) {
     this.splices = tools.splices();
-    this.deadlines = tools.deadlines();
-    this.timeouts = tools.relay().settings().timeouts();
+    this.deadlines = tools.io().deadlines();
+    this.timeouts = tools.timeouts();
     this.id = id;
     this.infoHash = infoHash;
     this.bridge = bridge;
     this.broker = broker;
     this.splice = new Splice(splices.engine(), this, bridge, broker, deadlines.nowNs());
-    this.silence = new SilenceWatch(tools.syscalls(), timeouts.user(), bridge, broker);
+    this.silence = new SilenceWatch(tools.io().syscalls(), timeouts.user(), bridge, broker);
   }
 
   /// Joins two links that have received PAIRED, and starts to move their bytes.
   ///
   /// @param id the id in the PAIRED frames
-  public static void join(LinkTools tools, long id, Waiting one, Waiting other) {
+  public static void join(PairTools tools, long id, Waiting one, Waiting other) {
     InfoHash infoHash = one.infoHash();
     Paired bridge = Paired.begin(one.role() == Role.BRIDGE ? one : other);
     Paired broker = Paired.begin(one.role() == Role.BRIDGE ? other : one);
@@ -58,7 +58,7 @@ public final class Pair implements Splice.Listener {
   /// Joins a link that has received PAIRED with a link at another replica.
   ///
   /// @param hop the connection to that replica
-  public static void join(LinkTools tools, long id, Waiting waiting, Hop hop) {
+  public static void join(PairTools tools, long id, Waiting waiting, Hop hop) {
     InfoHash infoHash = waiting.infoHash();
     Role role = waiting.role();
     Paired link = Paired.begin(waiting);

@@ -15,23 +15,23 @@ final class Rejection implements Phase {
   private static final long LIMIT_NS = 1_000_000_000L;
 
   private final Link link;
-  private final LinkTools tools;
+  private final ShardIo io;
   private final CloseReason recorded;
   private final @Nullable Role role;
   private final @Nullable InfoHash infoHash;
 
   /// @param recorded the close reason for the operator
   /// @param before the phase that ends with the rejection
-  Rejection(Link link, LinkTools tools, CloseReason recorded, @Nullable Phase before) {
+  Rejection(Link link, ShardIo io, CloseReason recorded, @Nullable Phase before) {
     this.link = link;
-    this.tools = tools;
+    this.io = io;
     this.recorded = recorded;
     this.role = before == null ? null : before.role();
     this.infoHash = before == null ? null : before.infoHash();
   }
 
   void start() {
-    if (tools.syscalls().shutdownWrite(link.fd()) < 0) {
+    if (io.syscalls().shutdownWrite(link.fd()) < 0) {
       link.close(recorded);
       return;
     }
@@ -49,11 +49,11 @@ final class Rejection implements Phase {
     long discardedBytes = 0;
     long result;
     do {
-      result = tools.syscalls().discard(link.fd(), DISCARD_BYTES);
+      result = io.syscalls().discard(link.fd(), DISCARD_BYTES);
       discardedBytes += result;
     } while (result > 0 && discardedBytes < DISCARD_BYTES);
     if (result > 0) {
-      tools.loop().execute(this::discardMore); // no event reports what is there already
+      io.loop().execute(this::discardMore); // no event reports what is there already
     } else if (result != -Errno.EAGAIN) {
       link.close(recorded);
     }

@@ -1,6 +1,5 @@
 package org.beaconrelay.server.link;
 
-import java.util.Objects;
 import org.beaconrelay.protocol.Announce;
 import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.Frame;
@@ -9,7 +8,6 @@ import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.server.linux.Errno;
 import org.beaconrelay.server.linux.Readiness;
-import org.beaconrelay.server.linux.Syscalls;
 import org.beaconrelay.server.linux.TcpInfo;
 import org.beaconrelay.server.rendezvous.Liveness;
 import org.beaconrelay.server.rendezvous.Waiter;
@@ -87,7 +85,7 @@ public final class Waiting implements Phase, Waiter {
   public boolean tellPaired(long pairId) {
     // Before PAIRED is sent: the data that follows can fill the window that the endpoint was first
     // offered, which is larger than EARLY_KERNEL_BYTES.
-    int _ = syscalls().freeReceiveBuffer(link.fd());
+    int _ = link.syscalls().freeReceiveBuffer(link.fd());
     return link.send(new Frame.Paired(pairId));
   }
 
@@ -100,17 +98,17 @@ public final class Waiting implements Phase, Waiter {
     if (!hasEarlyData) {
       hasEarlyData = true;
       // Less data than too much need not wake the event loop again.
-      int _ = syscalls().reportReadableFrom(link.fd(), MAX_EARLY_BYTES + 1);
+      int _ = link.syscalls().reportReadableFrom(link.fd(), MAX_EARLY_BYTES + 1);
     }
     if ((readiness & ENDING) != 0 && liveness() == Liveness.GONE) {
-      boolean silent = syscalls().takeError(link.fd()) == Errno.ETIMEDOUT;
+      boolean silent = link.syscalls().takeError(link.fd()) == Errno.ETIMEDOUT;
       link.close(silent ? CloseReason.SILENT : CloseReason.WITHDRAWN);
     }
   }
 
   /// Early data stays in the kernel, which reports it once, and again if it becomes too much.
   public boolean hasTooMuchEarlyData() {
-    return syscalls().unreadBytes(link.fd()) > MAX_EARLY_BYTES;
+    return link.syscalls().unreadBytes(link.fd()) > MAX_EARLY_BYTES;
   }
 
   @Override
@@ -121,16 +119,9 @@ public final class Waiting implements Phase, Waiter {
   @Override
   public void end() {
     if (hasEarlyData) {
-      int _ = syscalls().reportReadableFrom(link.fd(), 1);
+      int _ = link.syscalls().reportReadableFrom(link.fd(), 1);
     }
-    link.tools().rendezvous().withdraw(place);
-    if (offer != null) {
-      Objects.requireNonNull(link.tools().relay().offers()).withdraw(offer);
-    }
-  }
-
-  private Syscalls syscalls() {
-    return link.tools().syscalls();
+    link.owner().onWaitEnded(place, offer);
   }
 
   @Override

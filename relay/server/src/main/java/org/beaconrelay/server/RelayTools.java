@@ -1,8 +1,9 @@
-package org.beaconrelay.server.link;
+package org.beaconrelay.server;
 
 import java.time.InstantSource;
 import org.beaconrelay.server.admission.Admission;
 import org.beaconrelay.server.admission.LinkBudget;
+import org.beaconrelay.server.link.LinkObserver;
 import org.beaconrelay.server.proof.ProofVerifier;
 import org.beaconrelay.server.rendezvous.KeyedHash;
 import org.beaconrelay.server.replicas.Offers;
@@ -12,7 +13,7 @@ import org.beaconrelay.server.splice.TotalRates;
 import org.beaconrelay.server.transport.CryptoThreads;
 import org.jspecify.annotations.Nullable;
 
-/// The objects that all shards of a relay share.
+/// The objects that all shards of a relay share. A shard hands each to the classes that use it.
 ///
 /// **Thread:** any.
 ///
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param sourceHash hashes source addresses for `admission`
 /// @param proofVerifier verifies what links have to prove; null if they have to prove nothing
 /// @param offers tells other replicas of waiting links; null if there are none
-public record RelayTools(
+record RelayTools(
     RelaySettings settings,
     @Nullable LinkObserver observer,
     LinkBudget budget,
@@ -31,7 +32,7 @@ public record RelayTools(
     TotalRates totalRates,
     @Nullable Offers offers) {
 
-  public static RelayTools create(RelaySettings settings, @Nullable LinkObserver observer) {
+  static RelayTools create(RelaySettings settings, @Nullable LinkObserver observer) {
     LimitSettings limits = settings.limits();
     return new RelayTools(
         settings,
