@@ -57,6 +57,7 @@ public final class Syscalls {
   private final Libc libc = new Libc();
   private final MemorySegment scratch = Arena.ofAuto().allocate(SCRATCH_BYTES, 8);
   private final MemorySegment scratchLength = Arena.ofAuto().allocate(JAVA_INT);
+  private boolean canUnlockBuffers;
 
   /// Moves up to `lengthBytes` between a socket and a pipe inside the kernel: splice(2) with
   /// SPLICE_F_MOVE and SPLICE_F_NONBLOCK. Never SPLICE_F_MORE, which holds the last segment back.
@@ -176,7 +177,8 @@ public final class Syscalls {
   /// @return 0, or `-errno`: ENOPROTOOPT before Linux 5.14, where the limit could not be lifted
   ///   again; then nothing has changed
   public int fixReceiveBuffer(int socketFd, int memoryBytes) {
-    int result = unlockBuffers(socketFd);
+    int result = canUnlockBuffers ? 0 : unlockBuffers(socketFd);
+    canUnlockBuffers = result == 0;
     // The kernel doubles the option's value, to leave room for its overhead.
     return result < 0 ? result : setOption(socketFd, SOL_SOCKET, SO_RCVBUF, memoryBytes / 2);
   }

@@ -50,6 +50,14 @@ public final class RunQueue {
     return leftBytes <= 0;
   }
 
+  /// The loop polls again, so a new round begins, unless queued pumps begin it with [#run].
+  /// Otherwise the rest of an old budget would split the next fill.
+  void onPoll() {
+    if (!requested) {
+      leftBytes = ROUND_BYTES;
+    }
+  }
+
   /// Begins a round: resumes the pumps that are queued now while the budget lasts. The others, and
   /// those that queue again, have to wait for the next round.
   ///

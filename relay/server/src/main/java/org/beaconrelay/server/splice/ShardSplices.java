@@ -48,6 +48,7 @@ public final class ShardSplices {
     EngineSettings engineSettings = settings.engine();
     boolean copy = engineSettings.dataPath() == DataPath.COPY;
     RunQueue runQueue = new RunQueue(() -> loop.execute(this::runQueue));
+    loop.beforeEachPoll(runQueue::onPoll);
     this.engine =
         new SpliceEngine(
             syscalls,

@@ -9,6 +9,10 @@ public interface EventLoop extends Executor {
   /// @param readiness bits of [org.beaconrelay.server.linux.Readiness]
   Watch watch(int fd, int readiness, ReadyListener listener);
 
+  /// Runs an action on the loop's thread before each check of its descriptors. Replaces an earlier
+  /// one.
+  void beforeEachPoll(Runnable action);
+
   /// Whether the calling thread is the loop's own.
   boolean isCurrentThread();
 }

@@ -28,6 +28,11 @@ abstract class NettyEventLoop implements EventLoop {
   }
 
   @Override
+  public void beforeEachPoll(Runnable action) {
+    ((SleepingLoops.Loop) loop).beforePoll = action;
+  }
+
+  @Override
   public boolean isCurrentThread() {
     return loop.inEventLoop();
   }

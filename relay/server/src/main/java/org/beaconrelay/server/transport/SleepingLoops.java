@@ -6,6 +6,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SingleThreadIoEventLoop;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
+import org.jspecify.annotations.Nullable;
 
 /// Netty event loops that sleep until there is something to do.
 ///
@@ -18,11 +19,28 @@ final class SleepingLoops extends MultiThreadIoEventLoopGroup {
 
   @Override
   protected IoEventLoop newChild(Executor thread, IoHandlerFactory handlers, Object... arguments) {
-    return new SingleThreadIoEventLoop(this, thread, handlers) {
-      @Override
-      protected long deadlineNanos() {
-        return nextScheduledTaskDeadlineNanos(); // Netty's own timers still work
+    return new Loop(this, thread, handlers);
+  }
+
+  static final class Loop extends SingleThreadIoEventLoop {
+    volatile @Nullable Runnable beforePoll;
+
+    private Loop(SleepingLoops group, Executor thread, IoHandlerFactory handlers) {
+      super(group, thread, handlers);
+    }
+
+    @Override
+    protected long deadlineNanos() {
+      return nextScheduledTaskDeadlineNanos(); // Netty's own timers still work
+    }
+
+    @Override
+    protected int runIo() {
+      Runnable action = beforePoll;
+      if (action != null) {
+        action.run();
       }
-    };
+      return super.runIo();
+    }
   }
 }

@@ -98,6 +98,17 @@ final class RunQueueTest {
     assertThat(runQueue.fillBytes()).isEqualTo(RunQueue.ROUND_BYTES);
   }
 
+  @Test
+  void aPollBeginsARoundUnlessPumpsWaitForOne() {
+    runQueue.taken(RunQueue.ROUND_BYTES);
+    runQueue.onPoll();
+    assertThat(runQueue.fillBytes()).isEqualTo(RunQueue.ROUND_BYTES);
+    runQueue.taken(RunQueue.ROUND_BYTES);
+    runQueue.add(pumps.pump());
+    runQueue.onPoll();
+    assertThat(runQueue.isRoundFinished()).isTrue();
+  }
+
   private Pump named(String name) {
     return pumps.pump(() -> served.add(name));
   }

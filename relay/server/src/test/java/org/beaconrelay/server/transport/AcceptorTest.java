@@ -95,6 +95,9 @@ final class AcceptorTest {
     }
 
     @Override
+    public void beforeEachPoll(Runnable action) {}
+
+    @Override
     public Watch watch(int fd, int readiness, ReadyListener listener) {
       if (fd == listenFd) {
         watchedFor = readiness;
