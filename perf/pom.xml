@@ -13,7 +13,7 @@
   <name>Beacon Relay: load and comparison</name>
 
   <dependencies>
-    <!-- The tools run beside the program, and use its libraries. Packages add only those that lib gets below. -->
+    <!-- Provided: the tools have beacon.jar and its libraries on their class path. The others are copied to lib. -->
     <dependency>
       <groupId>org.beaconrelay</groupId>
       <artifactId>beacon-app</artifactId>

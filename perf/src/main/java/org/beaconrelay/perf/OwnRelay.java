@@ -29,7 +29,16 @@ public record OwnRelay(RelayRun run) implements AutoCloseable {
     all.add("--admin=127.0.0.1:0");
     all.addAll(options);
     Program beacon = new Program(List.of(System.getProperty("perf.beacon", "beacon")));
-    return new OwnRelay(RelayRun.start(beacon, divideCores(), all));
+    List<String> launcher = new ArrayList<>(endWithThisProcess());
+    launcher.addAll(divideCores());
+    return new OwnRelay(RelayRun.start(beacon, launcher, all));
+  }
+
+  /// @return the command that kills the relay when the calling thread ends, even by SIGKILL
+  private static List<String> endWithThisProcess() throws InterruptedException {
+    return succeeds("setpriv", "--pdeathsig=KILL", "true")
+        ? List.of("setpriv", "--pdeathsig=KILL")
+        : List.of();
   }
 
   /// @return the command that lets the relay run on its cores
@@ -39,17 +48,24 @@ public record OwnRelay(RelayRun run) implements AutoCloseable {
     if (cores.size() < 2) {
       return List.of();
     }
-    try {
-      new ProcessBuilder("taskset", "-a", "-p", "-c", cores.getFirst(), String.valueOf(self.pid()))
-          .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-          .redirectError(ProcessBuilder.Redirect.INHERIT)
-          .start()
-          .waitFor();
-      return List.of("taskset", "-c", String.join(",", cores.subList(1, cores.size())));
-    } catch (IOException _) {
+    if (!succeeds("taskset", "-a", "-p", "-c", cores.getFirst(), String.valueOf(self.pid()))) {
       Progress.say(
-          "Generator and relay share their cores, because taskset (util-linux) is missing.");
+          "Generator and relay share their cores: taskset (util-linux) is missing, or has failed.");
       return List.of();
+    }
+    return List.of("taskset", "-c", String.join(",", cores.subList(1, cores.size())));
+  }
+
+  private static boolean succeeds(String... command) throws InterruptedException {
+    try {
+      return new ProcessBuilder(command)
+              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+              .redirectError(ProcessBuilder.Redirect.INHERIT)
+              .start()
+              .waitFor()
+          == 0;
+    } catch (IOException _) {
+      return false; // it is not installed
     }
   }
 

@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.beaconrelay.perf.Progress;
@@ -25,7 +26,7 @@ import picocli.CommandLine.Option;
     name = "perf/compare",
     description = {
       "Compares the CPU, throughput and latency of relays, or of chains from caller to service.",
-      "Each is started afresh for each measurement."
+      "Each is started afresh for each measurement, unless you set --preheat."
     })
 public final class CompareCommand extends ToolCommand {
   private static final Path PERF = Path.of(System.getProperty("perf.folder", "."));
@@ -64,6 +65,14 @@ public final class CompareCommand extends ToolCommand {
       description = "Replaces a value of all scenarios. Repeatable.")
   private @Nullable Map<String, String> changes;
 
+  @Option(
+      names = "--preheat",
+      paramLabel = "SECONDS",
+      description =
+          "Starts each relay only once for a scenario, and loads Beacon so long before the first"
+              + " round, until Java has compiled it.")
+  private int preheatS;
+
   /// perf/compare has built the path before this program starts.
   @Option(
       names = "--path",
@@ -75,12 +84,20 @@ public final class CompareCommand extends ToolCommand {
   @Option(names = "--out", paramLabel = "FILE", description = "Writes all figures as JSON.")
   private @Nullable Path out;
 
+  private final Map<String, Contender> running = new HashMap<>();
+
   static void main(String[] arguments) {
     System.exit(ToolCommand.run(new CompareCommand(), arguments));
   }
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (rounds < 1 || preheatS < 0) {
+      throw new IllegalArgumentException("--rounds is 1 or more, and --preheat 0 or more");
+    }
+    if (out != null) {
+      requireWritable(out);
+    }
     List<Scenario> all = new ArrayList<>();
     for (String name : scenarios) {
       all.add(Scenario.read(Path.of(name), changes == null ? Map.of() : changes));
@@ -99,13 +116,7 @@ public final class CompareCommand extends ToolCommand {
     facts.put("path", path == null ? "loopback" : path + " (round trip in ms, Mbit/s, loss in %)");
     List<MeasuredRun> runs = new ArrayList<>();
     for (Scenario scenario : all) {
-      for (int round = 1; round <= rounds; round++) {
-        for (String name : contenders) {
-          Progress.begin("%s %d/%d: %s".formatted(scenario.name(), round, rounds, name));
-          runs.add(
-              new MeasuredRun(scenario.name(), scenario.settings(), name, measure(scenario, name)));
-        }
-      }
+      runs.addAll(compare(scenario));
     }
     Progress.end();
     MeasuredRuns result = new MeasuredRuns(facts, runs);
@@ -128,6 +139,25 @@ public final class CompareCommand extends ToolCommand {
             InetAddress.ofLiteral(System.getenv("MIRROR_HOST")));
   }
 
+  private List<MeasuredRun> compare(Scenario scenario) throws IOException, InterruptedException {
+    List<MeasuredRun> runs = new ArrayList<>();
+    try {
+      for (int round = 1; round <= rounds; round++) {
+        for (String name : contenders) {
+          Progress.begin("%s %d/%d: %s".formatted(scenario.name(), round, rounds, name));
+          runs.add(
+              new MeasuredRun(scenario.name(), scenario.settings(), name, measure(scenario, name)));
+          if (preheatS == 0) {
+            stopAll();
+          }
+        }
+      }
+      return runs;
+    } finally {
+      stopAll();
+    }
+  }
+
   private Map<Figure, Double> measure(Scenario scenario, String name)
       throws IOException, InterruptedException {
     if (name.equals(MeasuredRun.DIRECT)) {
@@ -135,10 +165,26 @@ public final class CompareCommand extends ToolCommand {
         return new LoadRunner(scenario, direct, null).run();
       }
     }
-    List<String> launcher = CORE.isEmpty() ? List.of() : List.of("taskset", "-c", CORE);
-    try (Contender relay =
-        Contender.start(PERF.resolve("peers"), name, launcher, scenario.roundTrip())) {
-      return new LoadRunner(scenario, relay.pairs(), relay.process()).run();
+    Contender relay = running.get(name);
+    if (relay == null) {
+      List<String> launcher = CORE.isEmpty() ? List.of() : List.of("taskset", "-c", CORE);
+      relay = Contender.start(PERF.resolve("peers"), name, launcher, scenario.roundTrip());
+      running.put(name, relay);
+      if (preheatS > 0 && name.contains("beacon")) {
+        var _ =
+            new LoadRunner(
+                    scenario.with(Map.of("duration", preheatS + "s")),
+                    relay.pairs(),
+                    relay.process())
+                .run();
+      }
+    }
+    return new LoadRunner(scenario, relay.pairs(), relay.process()).run();
+  }
+
+  private void stopAll() throws IOException {
+    for (Contender relay : List.copyOf(running.values())) {
+      running.remove(relay.name()).close();
     }
   }
 }

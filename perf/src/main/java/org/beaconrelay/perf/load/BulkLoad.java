@@ -17,7 +17,7 @@ final class BulkLoad extends Load {
     CONFIRMED
   }
 
-  private static final double BYTES_PER_MBIT = 125_000;
+  static final long BYTES_PER_MBIT = 125_000;
 
   private final List<BulkStream> streams = new ArrayList<>();
   private final long bytesPerSecond;
@@ -43,7 +43,8 @@ final class BulkLoad extends Load {
   @Override
   String rate(double reached) {
     return "%.0f of %.0f Mbit/s"
-        .formatted(reached / BYTES_PER_MBIT, bytesPerSecond * streams.size() / BYTES_PER_MBIT);
+        .formatted(
+            reached / BYTES_PER_MBIT, (double) bytesPerSecond * streams.size() / BYTES_PER_MBIT);
   }
 
   @Override

@@ -32,7 +32,7 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
   private static final int MAX_MESSAGE_BYTES = 64 << 10;
   private static final Duration SECOND = Duration.ofSeconds(1);
   private static final int MIXED_STREAMS = 4;
-  private static final long BYTES_PER_MBIT = 125_000;
+
   private static final double BYTES_PER_GIB = 1 << 30;
 
   /// @throws IOException if not everything that was sent has arrived; the message says what is
@@ -202,7 +202,7 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
     int size = scenario.number("size", MessageStream.MIN_BYTES, MAX_MESSAGE_BYTES);
     int messages = scenario.number("messages", 0, MAX_RATE);
     int pairings = scenario.number("pairings", 0, MAX_RATE);
-    long bytesPerSecond = scenario.number("mbit", 0, MAX_RATE) * BYTES_PER_MBIT;
+    long bytesPerSecond = scenario.number("mbit", 0, MAX_RATE) * BulkLoad.BYTES_PER_MBIT;
     if (messages > 0) {
       loads.add(new MessageLoad(open(pairs), messages, size));
     }

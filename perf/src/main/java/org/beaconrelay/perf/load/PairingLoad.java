@@ -23,7 +23,8 @@ final class PairingLoad extends Load {
   private static final long MAX_PREPARATION_NS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final double FIRST_SHARE = 0.1;
 
-  /// Connect and announce of each end, and the data: each can take the time of a timeout.
+  /// A pair has five steps that can each wait until a timeout: two connects, two announces, and its
+  /// data.
   private static final int STEPS = 5;
 
   /// More overdue pairs would only compete for the processor, and reach their timeouts.

@@ -46,16 +46,6 @@ public record Scenario(String name, Kind load, Map<String, String> settings) {
       return new TreeSet<>(List.of(("load " + keys).split(" ", -1)));
     }
 
-    private static Kind of(String name) {
-      for (Kind kind : values()) {
-        if (kind.toString().equalsIgnoreCase(name)) {
-          return kind;
-        }
-      }
-      throw new IllegalArgumentException(
-          "load=%s: write one of %s".formatted(name, List.of(values())));
-    }
-
     @Override
     public String toString() {
       return name().toLowerCase(Locale.ROOT);
@@ -80,7 +70,7 @@ public record Scenario(String name, Kind load, Map<String, String> settings) {
       put(settings, entry.key(), entry.value());
     }
     changes.forEach((key, value) -> put(settings, key, value));
-    Kind kind = Kind.of(settings.getOrDefault("load", ""));
+    Kind kind = choice("load", settings.getOrDefault("load", ""), Kind.class);
     if (!settings.keySet().equals(kind.keys())) {
       throw new IllegalArgumentException(
           "%s has the keys %s, but load=%s needs %s"
@@ -96,11 +86,12 @@ public record Scenario(String name, Kind load, Map<String, String> settings) {
 
   private static Path find(Path given) throws IOException {
     Path stock = stock(given.toString());
+    // The name of a stock scenario always means that one: ./soak is also a script.
+    if (given.getParent() == null && Files.exists(stock)) {
+      return stock;
+    }
     if (Files.exists(given) && !Files.isDirectory(given)) {
       return given;
-    }
-    if (Files.exists(stock)) {
-      return stock;
     }
     try (Stream<Path> files = Files.list(STOCK)) {
       throw new IllegalArgumentException(
@@ -129,7 +120,7 @@ public record Scenario(String name, Kind load, Map<String, String> settings) {
   }
 
   /// The same with other values.
-  Scenario with(Map<String, String> changes) {
+  public Scenario with(Map<String, String> changes) {
     Map<String, String> changed = new TreeMap<>(settings);
     changed.putAll(changes);
     return new Scenario(name, load, changed);
@@ -171,15 +162,19 @@ public record Scenario(String name, Kind load, Map<String, String> settings) {
   }
 
   <E extends Enum<E>> E choice(String key, Class<E> type) {
+    return choice(key, text(key), type);
+  }
+
+  private static <E extends Enum<E>> E choice(String key, String value, Class<E> type) {
     List<E> all = List.of(type.getEnumConstants());
     return all.stream()
-        .filter(each -> each.name().equalsIgnoreCase(text(key)))
+        .filter(each -> each.name().equalsIgnoreCase(value))
         .findFirst()
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
                     "%s=%s: write one of %s"
-                        .formatted(key, text(key), all.toString().toLowerCase(Locale.ROOT))));
+                        .formatted(key, value, all.toString().toLowerCase(Locale.ROOT))));
   }
 
   String text(String key) {

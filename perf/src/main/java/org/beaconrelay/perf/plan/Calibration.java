@@ -28,24 +28,32 @@ record Calibration(List<MeasuredRun> runs, List<MeasuredRun> checks) {
   /// One in so many checks is measured twice, which shows how much this host varies.
   private static final int REPEAT_EVERY = 5;
 
+  /// Each load is measured so often, at different times, because the speed of a host varies.
+  private static final int PASSES = 3;
+
   /// The rates of a scenario with `load=mixed`.
   private record Mix(int messages, int pairings, int mbit) {
-    Scenario scenario(String warmup) throws IOException {
+    Scenario scenario(int warmupS, int durationS) throws IOException {
       return Scenario.read(
           Scenario.stock("mixed"),
           Map.of(
-              "messages", String.valueOf(messages),
-              "pairings", String.valueOf(pairings),
-              "mbit", String.valueOf(mbit),
-              "warmup", warmup,
-              "duration", "8s"));
+              "messages",
+              String.valueOf(messages),
+              "pairings",
+              String.valueOf(pairings),
+              "mbit",
+              String.valueOf(mbit),
+              "warmup",
+              warmupS + "s",
+              "duration",
+              durationS + "s"));
     }
   }
 
   /// A relay that has just started costs more, until Java has compiled its code.
   private static final Mix WARMUP = new Mix(2_000, 200, 200);
 
-  /// Each kind alone, and then mixtures for the latency.
+  /// Each kind alone, and then mixtures, for the latency and for what the kinds share.
   private static final List<Mix> MIXES =
       List.of(
           new Mix(MIN_MESSAGES, 0, 0),
@@ -55,6 +63,7 @@ record Calibration(List<MeasuredRun> runs, List<MeasuredRun> checks) {
           new Mix(0, 0, MAX_MBIT),
           new Mix(0, 0, 4_000),
           new Mix(1_000, 10, 50),
+          new Mix(1_500, 60, 700),
           new Mix(3_000, 90, 300),
           new Mix(6_000, 30, 900),
           new Mix(9_000, 80, 500),
@@ -65,20 +74,39 @@ record Calibration(List<MeasuredRun> runs, List<MeasuredRun> checks) {
   /// @param checks the number of random loads
   static Calibration measure(RelayConfiguration config, int checks)
       throws IOException, InterruptedException {
-    List<Scenario> basis = new ArrayList<>();
-    for (Mix mix : MIXES) {
-      basis.add(mix.scenario("3s"));
-    }
-    for (String name : List.of("idle-pairs", "waiting-links")) {
-      basis.add(Scenario.read(Scenario.stock(name), Map.of("links", String.valueOf(LINKS))));
-    }
+    List<Scenario> unseen = randomLoads(checks);
+    List<MeasuredRun> runs = new ArrayList<>();
+    List<MeasuredRun> checked = new ArrayList<>();
     try (OwnRelay own = OwnRelay.start(config.flags());
         LoadedRelay relay = LoadedRelay.of(own)) {
-      run(relay, "warm-up", List.of(WARMUP.scenario("60s")));
-      return new Calibration(run(relay, "load", basis), run(relay, "check", randomLoads(checks)));
+      run(relay, "warm-up", List.of(WARMUP.scenario(20, 50)));
+      for (int pass = 0; pass < PASSES; pass++) {
+        String step = "pass %d of %d, ".formatted(pass + 1, PASSES);
+        runs.addAll(run(relay, step + "load", basis()));
+        checked.addAll(
+            run(
+                relay,
+                step + "check",
+                unseen.subList(
+                    pass * unseen.size() / PASSES, (pass + 1) * unseen.size() / PASSES)));
+      }
+      runs.addAll(run(relay, "memory", List.of(links("idle-pairs"), links("waiting-links"))));
+      return new Calibration(runs, checked);
     } finally {
       Progress.end();
     }
+  }
+
+  private static List<Scenario> basis() throws IOException {
+    List<Scenario> loads = new ArrayList<>();
+    for (Mix mix : MIXES) {
+      loads.add(mix.scenario(1, 4));
+    }
+    return loads;
+  }
+
+  private static Scenario links(String name) throws IOException {
+    return Scenario.read(Scenario.stock(name), Map.of("links", String.valueOf(LINKS)));
   }
 
   private static List<Scenario> randomLoads(int count) throws IOException {
@@ -90,7 +118,7 @@ record Calibration(List<MeasuredRun> runs, List<MeasuredRun> checks) {
               random.nextInt(MIN_MESSAGES, MAX_MESSAGES),
               random.nextInt(1, MAX_PAIRINGS),
               random.nextInt(1, MAX_MBIT));
-      loads.addAll(Collections.nCopies(i % REPEAT_EVERY == 0 ? 2 : 1, mix.scenario("3s")));
+      loads.addAll(Collections.nCopies(i % REPEAT_EVERY == 0 ? 2 : 1, mix.scenario(1, 6)));
     }
     return loads;
   }

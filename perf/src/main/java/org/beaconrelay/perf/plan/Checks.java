@@ -56,7 +56,8 @@ final class Checks {
                 "error",
                 "p99, us",
                 "measured",
-                "error"));
+                "error",
+                "steal, %"));
     for (Check check : checks) {
       Map<String, String> load = check.run().settings();
       table.add(
@@ -69,7 +70,8 @@ final class Checks {
               percent(check.cpuError()),
               "%.0f".formatted(check.latencyUs()),
               "%.0f".formatted(Latency.measuredUs(check.run())),
-              percent(check.latencyError())));
+              percent(check.latencyError()),
+              Figure.STOLEN.format(check.run().figure(Figure.STOLEN))));
     }
     return new Section(
         "How well it predicts",

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.beaconrelay.perf.load.Scenario;
 import org.beaconrelay.perf.results.Figure;
 import org.beaconrelay.perf.results.MeasuredRun;
@@ -22,16 +23,17 @@ record Cost(Scenario.Kind kind, List<Point> points) {
 
   /// Measurements of one load.
   ///
-  /// @param each the highest cost of one unit: seconds of CPU, or bytes of memory
-  /// @param lowest the lowest one
-  /// @param runs the number of measurements
-  record Point(double load, double each, double lowest, int runs) {
+  /// @param all the cost of one unit in each run, sorted: seconds of CPU, or bytes of memory
+  record Point(double load, List<Double> all) {
     private Point with(Point again) {
       return new Point(
           Math.max(load, again.load),
-          Math.max(each, again.each),
-          Math.min(lowest, again.lowest),
-          runs + again.runs);
+          Stream.concat(all.stream(), again.all.stream()).sorted().toList());
+    }
+
+    /// The median; of two in the middle, the higher one.
+    double each() {
+      return all.get(all.size() / 2);
     }
   }
 
@@ -80,7 +82,7 @@ record Cost(Scenario.Kind kind, List<Point> points) {
   }
 
   private static Optional<Point> point(double load, double each) {
-    return each == 0 ? Optional.empty() : Optional.of(new Point(load, each, each, 1));
+    return each == 0 ? Optional.empty() : Optional.of(new Point(load, List.of(each)));
   }
 
   boolean isMemory() {
@@ -89,7 +91,7 @@ record Cost(Scenario.Kind kind, List<Point> points) {
 
   /// How often each load was measured, at least.
   int runs() {
-    return points.stream().mapToInt(Point::runs).min().orElse(0);
+    return points.stream().mapToInt(point -> point.all().size()).min().orElse(0);
   }
 
   double measuredUpTo() {
@@ -116,7 +118,7 @@ record Cost(Scenario.Kind kind, List<Point> points) {
   /// The highest measurement of a load divided by the lowest.
   double spread() {
     return points.stream()
-        .mapToDouble(point -> point.lowest() == point.each() ? 1 : point.each() / point.lowest())
+        .mapToDouble(point -> point.all().getLast() / point.all().getFirst())
         .max()
         .orElse(1);
   }

@@ -3,6 +3,7 @@ package org.beaconrelay.perf.plan;
 import java.util.Map;
 import java.util.Objects;
 import org.beaconrelay.app.options.BridgeOptions;
+import org.beaconrelay.endpoint.broker.plan.KnownBridges;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.perf.load.Scenario.Kind;
 
@@ -16,10 +17,7 @@ import org.beaconrelay.perf.load.Scenario.Kind;
 record Fleet(int clusters, int pods, int bridges, double requestsPerSecond, double requestBytes) {
   static final Fleet NONE = new Fleet(0, 0, 0, 0, 0);
 
-  /// A broker uses at most so many bridges.
-  private static final int MAX_USED_BRIDGES = 8;
-
-  /// To each bridge, because there are several replicas.
+  /// The tunnels from one broker to one bridge. With several replicas, it keeps two.
   private static final int TUNNELS = 2;
 
   /// Of a request on a new connection: its opening with the request, the answer, and an end and a
@@ -35,8 +33,12 @@ record Fleet(int clusters, int pods, int bridges, double requestsPerSecond, doub
     return (long) clusters * pods;
   }
 
+  private int usedBridges() {
+    return Math.min(bridges, KnownBridges.MAX_USED);
+  }
+
   private int tunnelsOfBroker() {
-    return TUNNELS * Math.min(bridges, MAX_USED_BRIDGES);
+    return TUNNELS * usedBridges();
   }
 
   double tunnels() {
@@ -46,6 +48,11 @@ record Fleet(int clusters, int pods, int bridges, double requestsPerSecond, doub
   /// The links of all bridges that wait at one replica.
   double waitingLinks() {
     return (double) bridges * POOL;
+  }
+
+  /// Those of them that belong to the bridges in use.
+  double usableWaitingLinks() {
+    return (double) usedBridges() * POOL;
   }
 
   /// The links per second with which all brokers ask one replica for the bridges. A broker asks
@@ -72,10 +79,7 @@ record Fleet(int clusters, int pods, int bridges, double requestsPerSecond, doub
 
   /// The links of the busiest address, a cluster or a bridge, at all replicas together.
   double tunnelsOfAddress() {
-    return bridges == 0
-        ? 0
-        : Math.max(
-            (double) pods * tunnelsOfBroker(), tunnels() / Math.min(bridges, MAX_USED_BRIDGES));
+    return Math.max((double) pods * tunnelsOfBroker(), tunnels() / usedBridges());
   }
 
   /// What `--max-links-per-address` has to allow.

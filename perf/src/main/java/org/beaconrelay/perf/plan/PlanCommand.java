@@ -44,7 +44,7 @@ public final class PlanCommand extends ToolCommand {
 
   @Option(
       names = "--calibrate",
-      description = "Instead of RESULT: measures a relay on this host, for five minutes.")
+      description = "Instead of RESULT: measures a relay on this host, for six minutes.")
   private boolean calibrate;
 
   @Option(names = "--config", paramLabel = "FILE", description = "The configuration of your relay.")

@@ -36,7 +36,7 @@ record Recovery(double pairs, double seconds, String cause) {
               pairs,
               lostShare * fleet.tunnelsOfAddress() / left / announceRate,
               "--announce-rate-per-address"));
-      double turns = Math.ceil(lostShare * fleet.tunnels() / left / fleet.waitingLinks());
+      double turns = Math.ceil(lostShare * fleet.tunnels() / left / fleet.usableWaitingLinks());
       limits.add(
           new Recovery(
               pairs, turns * ROUND_TRIPS * roundTrip.toNanos() / 1e9, "--pool of the bridges"));

@@ -1,6 +1,7 @@
 package org.beaconrelay.perf.results;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -51,9 +52,7 @@ record RunTables(String scenario, List<MeasuredRun> runs, List<String> targets) 
         table.add(
             row(
                 figure.label(),
-                others.stream()
-                    .map(other -> cell(ratio(figure, first, other), RunTables::format))
-                    .toList()));
+                others.stream().map(other -> ratioCell(ratio(figure, first, other))).toList()));
       }
     }
     return "\n" + table;
@@ -79,6 +78,12 @@ record RunTables(String scenario, List<MeasuredRun> runs, List<String> targets) 
 
   private static String cell(List<Double> figures, DoubleFunction<String> number) {
     return figures.isEmpty() ? "" : FigureSpread.of(figures).format(number);
+  }
+
+  private static String ratioCell(List<Double> ratios) {
+    boolean isLevel =
+        ratios.size() > 1 && Collections.min(ratios) <= 1 && Collections.max(ratios) >= 1;
+    return cell(ratios, RunTables::format) + (isLevel ? " level" : "");
   }
 
   private static String format(double ratio) {

@@ -91,6 +91,25 @@ final class CompareIT {
   }
 
   @Test
+  void aPreheatedRelayServesAllRounds(@TempDir Path folder) throws IOException {
+    Path file = folder.resolve("result.json");
+    int exitCode =
+        ToolCommand.run(
+            new CompareCommand(),
+            "--scenario=messages",
+            "--contender=beacon",
+            "--rounds=2",
+            "--preheat=1",
+            "--set=rate=100",
+            "--set=warmup=0s",
+            "--set=duration=1s",
+            "--out=" + file);
+    assertThat(exitCode).isZero();
+    assertThat(MeasuredRuns.read(file).runs()).hasSize(2);
+    assertThat(ProcessHandle.current().children()).isEmpty();
+  }
+
+  @Test
   void reportsWhyAContenderDoesNotStart(@TempDir Path folder) throws IOException {
     Path script = Files.writeString(folder.resolve("broken"), "#!/bin/sh\necho no such relay\n");
     assertThat(script.toFile().setExecutable(true)).isTrue();

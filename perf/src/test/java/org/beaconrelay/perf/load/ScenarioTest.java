@@ -43,6 +43,12 @@ final class ScenarioTest {
   }
 
   @Test
+  void aNameMeansTheStockScenarioAlthoughThereIsSuchAFile() throws IOException {
+    assertThat(Path.of("soak")).exists();
+    assertThat(Scenario.read(Path.of("soak"), Map.of()).load()).isEqualTo(Scenario.Kind.PAIRING);
+  }
+
+  @Test
   void namesTheStockScenariosIfThereIsNoSuchFile() {
     assertThatThrownBy(() -> Scenario.read(Path.of("mesages"), Map.of()))
         .hasMessageContaining("messages, mixed");

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
@@ -73,6 +74,10 @@ final class CapacityPlanTest {
 
   /// 3,000 brokers with 2 tunnels to one bridge, at a relay whose work costs next to nothing.
   private static CapacityPlan largeFleet() {
+    return largeFleet(1);
+  }
+
+  private static CapacityPlan largeFleet(int bridges) {
     List<MeasuredRun> runs =
         List.of(
             messages(1),
@@ -80,7 +85,7 @@ final class CapacityPlanTest {
             run("waiting", IDLE.figures()),
             run("pairing", Map.of(Figure.PER_SECOND, 100.0, Figure.CPU_EACH, 100.0)),
             run("bulk", Map.of(Figure.GIB_PER_SECOND, 1.0, Figure.CPU_PER_GIB, 0.945)));
-    Fleet fleet = new Fleet(30, 100, 1, 1_000, 12_500);
+    Fleet fleet = new Fleet(30, 100, bridges, 1_000, 12_500);
     return plan(new Workload(new Demand(Map.of()), fleet, OptionalDouble.empty()), Costs.of(runs));
   }
 
@@ -107,6 +112,32 @@ final class CapacityPlanTest {
     assertThat(report(largeFleet(), 1))
         .contains("4,500 pairs end", "about 23 seconds. The limit is --announce-rate-per-address");
     assertThat(report(largeFleet(), 100)).contains("The limit is --pool of the bridges");
+  }
+
+  @Test
+  void bridgesThatNoBrokerUsesDoNotSpeedUpTheReturn() {
+    Duration roundTrip = Duration.ofSeconds(1);
+    assertThat(Recovery.of(largeFleet(16), 200, roundTrip))
+        .isPresent()
+        .isEqualTo(Recovery.of(largeFleet(8), 200, roundTrip));
+  }
+
+  @Test
+  void theMixturesOfThisHostSayHowMuchLoadsShare() {
+    List<MeasuredRun> runs = new ArrayList<>(List.of(mixed(100, 0, 0.1, 1), mixed(0, 10, 0.1, 1)));
+    Demand both = new Demand(Map.of(Scenario.Kind.PAIRING, 10.0, Scenario.Kind.MESSAGES, 100.0));
+    assertThat(Costs.of(runs).busyCores(both)).isCloseTo(0.164, within(0.001));
+    runs.addAll(List.of(mixed(100, 10, 0.19, 1), mixed(100, 10, 0.19, 1), mixed(100, 10, 0.9, 1)));
+    assertThat(Costs.of(runs).busyCores(both)).isCloseTo(0.19, within(0.002));
+  }
+
+  @Test
+  void oneDisturbedRunOfThreeDoesNotCount() {
+    assertThat(
+            Cost.of(Scenario.Kind.MESSAGES, List.of(messages(90), messages(40), messages(50)))
+                .orElseThrow()
+                .of(10_000))
+        .isCloseTo(0.5, within(1e-9));
   }
 
   @Test

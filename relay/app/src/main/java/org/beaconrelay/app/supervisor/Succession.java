@@ -176,7 +176,7 @@ public final class Succession {
     try {
       Files.deleteIfExists(file);
     } catch (IOException _) {
-      // The directory belongs to the next user of the service, whose process deletes the file.
+      // If the user of the service has changed, only the new process may delete it, and does.
     }
   }
 

@@ -16,9 +16,9 @@ import org.beaconrelay.protocol.BridgeTag;
 /// lately had one, or that a relay has listed.
 ///
 /// **Thread:** the loop of the plan.
-final class KnownBridges {
+public final class KnownBridges {
   /// A broker uses at most this many bridges.
-  static final int MAX_USED = 8;
+  public static final int MAX_USED = 8;
 
   private static final int MAX_KNOWN = 64;
 
