@@ -184,7 +184,8 @@ public final class CompareCommand extends ToolCommand {
 
   private void stopAll() throws IOException {
     for (Contender relay : List.copyOf(running.values())) {
-      running.remove(relay.name()).close();
+      running.remove(relay.name());
+      relay.close();
     }
   }
 }

@@ -44,6 +44,13 @@ final class RunTablesTest {
   }
 
   @Test
+  void aRangeThatIncludesOneIsLevel() {
+    List<MeasuredRun> runs =
+        List.of(run("beacon", 1), run("haproxy", 2), run("beacon", 3), run("haproxy", 2));
+    assertThat(new MeasuredRuns(Map.of(), runs).toText()).contains("1.00 (0.50-1.50) level");
+  }
+
+  @Test
   void readsItsOwnFiles(@TempDir Path folder) throws IOException {
     Path file = folder.resolve("result.json");
     RUNS.write(file);
