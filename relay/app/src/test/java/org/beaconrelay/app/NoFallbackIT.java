@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// docs/trust-model.md, rule 8: where splice(2) is forbidden the relay does not quietly copy.
+/// docs/evidence.md, rule 8: where splice(2) is forbidden the relay does not quietly copy.
 @Timeout(120)
 @Needs("python3")
 final class NoFallbackIT {

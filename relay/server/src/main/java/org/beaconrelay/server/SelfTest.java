@@ -24,8 +24,8 @@ import org.beaconrelay.server.splice.SpliceEngine;
 import org.jspecify.annotations.Nullable;
 
 /// Checks at start, with a pair on loopback, that the kernel lets this process use splice(2). A
-/// seccomp profile or a sandbox can forbid it, and then the relay must not start
-/// (docs/trust-model.md, rule 8).
+/// seccomp profile or a sandbox can forbid it, and then the relay must not start (docs/evidence.md,
+/// rule 8).
 ///
 /// The test covers cases that fail in incomplete implementations: many small segments, which use up
 /// the slots of a pipe long before its capacity in bytes, followed by a FIN.

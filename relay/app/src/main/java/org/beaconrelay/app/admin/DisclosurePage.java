@@ -17,9 +17,8 @@ import org.beaconrelay.app.log.LinkLines;
 import org.beaconrelay.server.Relay;
 import org.beaconrelay.server.link.LinkRecord;
 
-/// `/disclose`: everything that this process knows about its links (docs/trust-model.md, rule 6),
-/// as JSON with one link per line, and the number of connection log records that are not written
-/// yet.
+/// `/disclose`: everything that this process knows about its links (docs/evidence.md, rule 6), as
+/// JSON with one link per line, and the number of connection log records that are not written yet.
 ///
 /// The response is streamed while the shards report their links.
 ///

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Locale;
 
 /// The fields of a link, in the order in which they are written. Connection log and disclosure
-/// contain these and no others (docs/trust-model.md, rules 3 and 6). docs/connection-log.md
-/// describes each.
+/// contain these and no others (docs/evidence.md, rules 3 and 6). docs/connection-log.md describes
+/// each.
 public enum LinkField {
   PAIR_ID,
   ROLE,

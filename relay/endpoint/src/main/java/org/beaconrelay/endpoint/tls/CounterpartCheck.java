@@ -15,8 +15,7 @@ import org.beaconrelay.protocol.Role;
 import org.jspecify.annotations.Nullable;
 
 /// Trusts a counterpart only if the bridge CA has issued its certificate for the expected role. A
-/// relay has no such certificate, so it cannot intercept the connection (docs/trust-model.md, rule
-/// 9).
+/// relay has no such certificate, so it cannot intercept the connection (docs/evidence.md, rule 9).
 ///
 /// **Thread:** any.
 public final class CounterpartCheck extends X509ExtendedTrustManager {

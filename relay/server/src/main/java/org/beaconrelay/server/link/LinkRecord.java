@@ -5,8 +5,8 @@ import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.Role;
 import org.jspecify.annotations.Nullable;
 
-/// Everything that the relay knows about a link (docs/trust-model.md, rules 3 and 6). It is
-/// discarded when the link closes unless a [LinkObserver] keeps it.
+/// Everything that the relay knows about a link (docs/evidence.md, rules 3 and 6). It is discarded
+/// when the link closes unless a [LinkObserver] keeps it.
 ///
 /// Times are in milliseconds since 1970.
 ///
