@@ -107,7 +107,8 @@ final class Shard implements Acceptor.Handler, LinkOwner {
             io.deadlines(),
             io.syscalls(),
             counters,
-            settings,
+            settings.engine(),
+            settings.limits(),
             relay.totalRates(),
             io.onBug());
     this.openingTools =

@@ -53,7 +53,7 @@ final class Rejection implements Phase {
       discardedBytes += result;
     } while (result > 0 && discardedBytes < DISCARD_BYTES);
     if (result > 0) {
-      io.loop().execute(this::discardMore); // no event reports what is there already
+      io.loop().executeAfterPoll(this::discardMore); // no event reports what is there already
     } else if (result != -Errno.EAGAIN) {
       link.close(recorded);
     }

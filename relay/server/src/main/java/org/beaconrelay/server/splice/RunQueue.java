@@ -19,7 +19,7 @@ public final class RunQueue {
   private long leftBytes = ROUND_BYTES;
   private boolean requested;
 
-  /// @param request makes the event loop call [#run] soon
+  /// @param request makes the event loop call [#run] after its next poll
   public RunQueue(Runnable request) {
     this.request = request;
   }

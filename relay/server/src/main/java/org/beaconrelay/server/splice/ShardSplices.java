@@ -7,7 +7,6 @@ import org.beaconrelay.server.metrics.Counters;
 import org.beaconrelay.server.settings.DataPath;
 import org.beaconrelay.server.settings.EngineSettings;
 import org.beaconrelay.server.settings.LimitSettings;
-import org.beaconrelay.server.settings.RelaySettings;
 import org.beaconrelay.server.time.Deadline;
 import org.beaconrelay.server.time.Deadlines;
 import org.beaconrelay.server.transport.Alarm;
@@ -39,15 +38,17 @@ public final class ShardSplices {
       Deadlines deadlines,
       Syscalls syscalls,
       Counters<Counter> counters,
-      RelaySettings settings,
+      EngineSettings engineSettings,
+      LimitSettings limits,
       TotalRates totalRates,
       Consumer<Throwable> onBug) {
     this.deadlines = deadlines;
     this.pauseEnd = new Alarm(loop, this::endPauses, onBug);
-    this.rateTick = isLimited(settings.limits()) ? new Alarm(loop, this::runRates, onBug) : null;
-    EngineSettings engineSettings = settings.engine();
+    this.rateTick = isLimited(limits) ? new Alarm(loop, this::runRates, onBug) : null;
+
     boolean copy = engineSettings.dataPath() == DataPath.COPY;
-    RunQueue runQueue = new RunQueue(() -> loop.execute(this::runQueue));
+    Runnable nextRound = this::runQueue;
+    RunQueue runQueue = new RunQueue(() -> loop.executeAfterPoll(nextRound));
     loop.beforeEachPoll(runQueue::onPoll);
     this.engine =
         new SpliceEngine(
@@ -55,7 +56,7 @@ public final class ShardSplices {
             newPipes(syscalls, runQueue, engineSettings, copy, engineSettings.pipeSizeBytes()),
             runQueue,
             new PauseQueue(() -> pauseEnd.set(PAUSE_NS)),
-            newRates(rateTick, settings.limits(), totalRates),
+            newRates(rateTick, limits, totalRates),
             counters);
   }
 

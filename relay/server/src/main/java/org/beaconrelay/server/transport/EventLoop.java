@@ -9,6 +9,13 @@ public interface EventLoop extends Executor {
   /// @param readiness bits of [org.beaconrelay.server.linux.Readiness]
   Watch watch(int fd, int readiness, ReadyListener listener);
 
+  /// Runs an action after the next check of the descriptors, which does not wait. Call it on the
+  /// loop's own thread.
+  ///
+  /// Use it to continue long work. With [#execute], Netty would run one step after the other for up
+  /// to a second, and serve no descriptor meanwhile.
+  void executeAfterPoll(Runnable action);
+
   /// Runs an action on the loop's thread before each check of its descriptors. Replaces an earlier
   /// one.
   void beforeEachPoll(Runnable action);

@@ -28,6 +28,12 @@ abstract class NettyEventLoop implements EventLoop {
   }
 
   @Override
+  public void executeAfterPoll(Runnable action) {
+    assert isCurrentThread();
+    ((SleepingLoops.Loop) loop).afterPoll.add(action);
+  }
+
+  @Override
   public void beforeEachPoll(Runnable action) {
     ((SleepingLoops.Loop) loop).beforePoll = action;
   }

@@ -4,6 +4,8 @@ import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SingleThreadIoEventLoop;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +24,9 @@ final class SleepingLoops extends MultiThreadIoEventLoopGroup {
     return new Loop(this, thread, handlers);
   }
 
+  /// Also tells when it polls: see [EventLoop#executeAfterPoll] and [EventLoop#beforeEachPoll].
   static final class Loop extends SingleThreadIoEventLoop {
+    final Queue<Runnable> afterPoll = new ArrayDeque<>();
     volatile @Nullable Runnable beforePoll;
 
     private Loop(SleepingLoops group, Executor thread, IoHandlerFactory handlers) {
@@ -34,13 +38,24 @@ final class SleepingLoops extends MultiThreadIoEventLoopGroup {
       return nextScheduledTaskDeadlineNanos(); // Netty's own timers still work
     }
 
+    /// While this is true, a poll does not wait.
+    @Override
+    protected boolean hasTasks() {
+      return !afterPoll.isEmpty() || super.hasTasks();
+    }
+
     @Override
     protected int runIo() {
       Runnable action = beforePoll;
       if (action != null) {
         action.run();
       }
-      return super.runIo();
+      int due = afterPoll.size();
+      int events = super.runIo();
+      for (; due > 0; due--) {
+        safeExecute(afterPoll.remove());
+      }
+      return events;
     }
   }
 }

@@ -95,6 +95,11 @@ final class AcceptorTest {
     }
 
     @Override
+    public void executeAfterPoll(Runnable action) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
     public void beforeEachPoll(Runnable action) {}
 
     @Override
