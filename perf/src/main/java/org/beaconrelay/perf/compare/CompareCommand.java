@@ -101,6 +101,10 @@ public final class CompareCommand extends ToolCommand {
     List<Scenario> all = new ArrayList<>();
     for (String name : scenarios) {
       all.add(Scenario.read(Path.of(name), changes == null ? Map.of() : changes));
+      if (preheatS > 0 && !all.getLast().settings().containsKey("duration")) {
+        throw new IllegalArgumentException(
+            "--preheat: the scenario %s has no duration".formatted(name));
+      }
     }
     for (String name : contenders) {
       if (!name.equals(MeasuredRun.DIRECT) && !Files.isExecutable(script(name))) {

@@ -71,7 +71,9 @@ final class Checks {
               "%.0f".formatted(check.latencyUs()),
               "%.0f".formatted(Latency.measuredUs(check.run())),
               percent(check.latencyError()),
-              Figure.STOLEN.format(check.run().figure(Figure.STOLEN))));
+              check.run().figures().containsKey(Figure.STOLEN)
+                  ? Figure.STOLEN.format(check.run().figure(Figure.STOLEN))
+                  : ""));
     }
     return new Section(
         "How well it predicts",

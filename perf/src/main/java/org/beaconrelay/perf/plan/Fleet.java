@@ -6,6 +6,7 @@ import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.endpoint.broker.plan.KnownBridges;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.perf.load.Scenario.Kind;
+import org.beaconrelay.protocol.BridgeList;
 
 /// Endpoints and their traffic, as a planner knows them. What each needs at a relay is in
 /// docs/capacity.md.
@@ -33,12 +34,13 @@ record Fleet(int clusters, int pods, int bridges, double requestsPerSecond, doub
     return (long) clusters * pods;
   }
 
-  private int usedBridges() {
-    return Math.min(bridges, KnownBridges.MAX_USED);
+  /// Each broker picks some at random from the list of a relay.
+  private long usedBridges() {
+    return Math.min(Math.min(bridges, BridgeList.MAX_TAGS), brokers() * KnownBridges.MAX_USED);
   }
 
   private int tunnelsOfBroker() {
-    return TUNNELS * usedBridges();
+    return TUNNELS * Math.min(bridges, KnownBridges.MAX_USED);
   }
 
   double tunnels() {

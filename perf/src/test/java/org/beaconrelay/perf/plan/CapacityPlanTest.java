@@ -115,11 +115,12 @@ final class CapacityPlanTest {
   }
 
   @Test
-  void bridgesThatNoBrokerUsesDoNotSpeedUpTheReturn() {
-    Duration roundTrip = Duration.ofSeconds(1);
-    assertThat(Recovery.of(largeFleet(16), 200, roundTrip))
-        .isPresent()
-        .isEqualTo(Recovery.of(largeFleet(8), 200, roundTrip));
+  void onlyBridgesThatARelayListsSpeedUpTheReturn() {
+    assertThat(returnSeconds(32)).isLessThan(returnSeconds(8) / 3).isEqualTo(returnSeconds(64));
+  }
+
+  private static double returnSeconds(int bridges) {
+    return Recovery.of(largeFleet(bridges), 200, Duration.ofSeconds(1)).orElseThrow().seconds();
   }
 
   @Test
