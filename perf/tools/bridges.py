@@ -20,8 +20,7 @@ import time
 
 from lib.callers import raise_descriptor_limit
 from lib.forwarder import Forwarder
-from lib.processes import Part, make_replica_certificate, replica_options, start_relay
-from lib.relay_process import LAUNCHER, make_relay_certificate
+from lib.processes import LAUNCHER, Part, make_certificate, make_relay_certificate, replica_options, start_relay
 from lib.report import table
 
 RELAYS = 3
@@ -123,7 +122,7 @@ class Site:
     def __init__(self, folder: str) -> None:
         self.folder = folder
         self.pin = make_relay_certificate(folder)
-        make_replica_certificate(folder)
+        make_certificate(folder, "replica")
         subprocess.run([LAUNCHER, "pki"], cwd=folder, check=True, stdout=subprocess.DEVNULL)
         self.relays: list[Part] = []
         self.paths = [Forwarder(RELAY_PORT + i) for i in range(RELAYS)]

@@ -13,7 +13,7 @@ import tempfile
 import time
 
 from lib.callers import Caller, Callers, EchoService, raise_descriptor_limit
-from lib.relay_process import LAUNCHER, PERF
+from lib.processes import LAUNCHER, PERF
 from lib.report import spread, table
 
 FIRST_PORT = 21000

@@ -15,7 +15,7 @@ import time
 from typing import Callable
 
 from lib import attacks
-from lib.relay_process import PERF, RelayProcess
+from lib.processes import LAUNCHER, PERF, Part, start_open_relay
 from lib.report import table
 
 MAX_DESCRIPTORS = 6000
@@ -38,15 +38,16 @@ def attack_forever(attack: Callable[[attacks.Attacker], None], relay: str) -> No
             time.sleep(attacks.PAUSE_S)  # rejected
 
 
-def measure(attack: Callable[[attacks.Attacker], None], relay: RelayProcess, seconds: int) -> list[str]:
+def measure(attack: Callable[[attacks.Attacker], None], relay: Part, seconds: int) -> list[str]:
     """One row of the report."""
-    attacker = multiprocessing.Process(target=attack_forever, args=(attack, relay.address), daemon=True)
+    address, pin = relay.ready["listen"], relay.ready.get("sha256")  # no pin without outer TLS
+    attacker = multiprocessing.Process(target=attack_forever, args=(attack, address), daemon=True)
     attacker.start()
     try:
         with tempfile.NamedTemporaryFile(suffix=".json") as result:
-            command = [str(PERF / "load"), "messages", "--relay", relay.address]
+            command = [str(PERF / "load"), "messages", "--relay", address]
             command += ["--set", "rate=1000", "--set", "warmup=3s", "--set", f"duration={seconds}s"]
-            command += ["--out", result.name] + (["--relay-pin", relay.pin] if relay.pin else [])
+            command += ["--out", result.name] + (["--relay-pin", pin] if pin else [])
             load = subprocess.run(command, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)
             if load.returncode != 0:
                 return ["FAILED: " + load.stderr.splitlines()[-1]] + ["-"] * (len(FIGURES) - 1)
@@ -69,7 +70,9 @@ def main() -> int:
         if not chosen:
             continue
         limits = ["--max-links-per-address", "2000", "--proxy-protocol-from", f"{attacks.PROXY_ADDRESS}/32"]
-        with RelayProcess("--tls", tls, *limits, max_descriptors=MAX_DESCRIPTORS) as relay:
+        launcher = ["prlimit", f"--nofile={MAX_DESCRIPTORS}", LAUNCHER]
+        with (tempfile.TemporaryDirectory() as folder,
+              start_open_relay(folder, "relay", "--tls", tls, *limits, launcher=launcher) as relay):  # fmt: skip
             for attack in [no_attack, *chosen]:
                 print(f"hostile: {attack.__name__}", file=sys.stderr)
                 rows.append([tls, attack.__name__, *measure(attack, relay, options.seconds)])

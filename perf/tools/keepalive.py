@@ -7,16 +7,15 @@ from __future__ import annotations
 import argparse
 import ctypes
 import pathlib
-import re
 import resource
 import secrets
 import socket
 import struct
+import tempfile
 import time
-import urllib.request
 
 from lib.attacks import BRIDGE, announce
-from lib.relay_process import RelayProcess, cpu_s
+from lib.processes import NO_LIMITS, Part, start_open_relay
 from lib.report import spread, table
 
 VANISHED = 100
@@ -61,15 +60,9 @@ def vanish(link: socket.socket) -> None:
     link.setsockopt(socket.SOL_SOCKET, SO_ATTACH_FILTER, struct.pack("HL", 1, ctypes.addressof(code)))
 
 
-def open_links(admin: str) -> int:
-    metrics = urllib.request.urlopen(f"http://{admin}/metrics", timeout=10).read().decode()
-    waiting = re.search(r'^beacon_links\{state="waiting"\} (\d+)', metrics, re.MULTILINE)
-    return int(waiting[1]) if waiting else 0
-
-
-def notice(admin: str, links: list[socket.socket], latest_s: int) -> list[float]:
+def notice(relay: Part, links: list[socket.socket], latest_s: int) -> list[float]:
     """Returns for each vanished peer after how many seconds the relay has closed its link."""
-    before = open_links(admin)
+    before = relay.waiting_links()
     for link in links[:VANISHED]:
         vanish(link)
     begun_s = time.monotonic()
@@ -77,7 +70,7 @@ def notice(admin: str, links: list[socket.socket], latest_s: int) -> list[float]
     while len(noticed) < min(VANISHED, len(links)):
         time.sleep(POLL_S)
         after_s = time.monotonic() - begun_s
-        noticed += [after_s] * (before - open_links(admin) - len(noticed))
+        noticed += [after_s] * (before - relay.waiting_links() - len(noticed))
         if after_s > 2 * latest_s:
             raise SystemExit("the relay does not notice that peers have vanished")
     return noticed
@@ -94,18 +87,16 @@ def main() -> None:
     resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
     if arguments.links + SPARE_DESCRIPTORS > most:
         raise SystemExit(f"--links {arguments.links}: this host allows {most} descriptors")
-    options = ["--tls", "off", "--admin", "127.0.0.1:0", "--keepalive", f"{idle_s}s,{interval_s}s,{count}",
-               "--max-links-per-address", "off", "--max-pending-per-address", "off",
-               "--announce-rate-per-address", "off"]  # fmt: skip
-    with RelayProcess(*options) as relay:
+    options = ["--tls", "off", "--admin", "127.0.0.1:0", "--keepalive", f"{idle_s}s,{interval_s}s,{count}"]
+    with tempfile.TemporaryDirectory() as folder, start_open_relay(folder, "relay", *options, *NO_LIMITS) as relay:
         before = probes()
-        links = [dial(relay.address) for _ in range(arguments.links)]
+        links = [dial(relay.ready["listen"]) for _ in range(arguments.links)]
         latest_s = time.monotonic() + 5 * (idle_s + interval_s)
         # All links have their probes at about the same time. From the middle of the first wave to that of the third:
-        begun_s, used_s = await_probes(before + 0.5 * len(links), latest_s), cpu_s(relay.process)
+        begun_s, used_s = await_probes(before + 0.5 * len(links), latest_s), relay.cpu_s()
         seconds = await_probes(before + 2.5 * len(links), latest_s) - begun_s
-        used_s = cpu_s(relay.process) - used_s
-        noticed = notice(relay.admin, links, idle_s + interval_s * count)
+        used_s = relay.cpu_s() - used_s
+        noticed = notice(relay, links, idle_s + interval_s * count)
     rows = [["figure", "measured", "by the settings"],
             ["time between probes of a link, s", f"{seconds / 2:.1f}", str(idle_s)],
             ["packets per second, with the answers",

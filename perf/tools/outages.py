@@ -11,8 +11,7 @@ import tempfile
 import time
 
 from lib.callers import EchoService, Load, raise_descriptor_limit
-from lib.processes import RELAY_FAULTS, Part, start_relay
-from lib.relay_process import LAUNCHER, make_relay_certificate
+from lib.processes import LAUNCHER, RELAY_FAULTS, Part, make_relay_certificate, start_relay
 from lib.report import table
 
 RELAY_PORTS = (8443, 8444)

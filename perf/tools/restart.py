@@ -5,70 +5,50 @@ To compare versions of Beacon, name other checkouts: they take turns.
 from __future__ import annotations
 
 import argparse
+import contextlib
 import os
 import pathlib
-import re
+import signal
 import socket
 import subprocess
 import tempfile
 import time
-import urllib.request
 
-from lib.relay_process import LAUNCHER, cpu_s, make_relay_certificate
+from lib.processes import LAUNCHER, Part, make_relay_certificate, start_relay
 from lib.report import spread, table
 
 BRIDGES = 5
 LINKS_OF_EACH = 1000
 LISTEN = "127.0.0.1:8443"
-ADMIN = "127.0.0.1:9443"
 TIMEOUT_S = 300
 
 
-def start(command: list[str], folder: str) -> subprocess.Popen:
-    return subprocess.Popen(command, cwd=folder, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-
-
-def start_relay(beacon: str, folder: str) -> subprocess.Popen:
-    limits = ["--max-links-per-address", "20000", "--max-pending-per-address", "1024",
-              "--announce-rate-per-address", "off", "--max-waiting-per-hash", "20000"]  # fmt: skip
-    return start([beacon, "relay", "--listen", LISTEN, "--admin", ADMIN, "--tls-cert", "relay.pem",
-                  "--tls-key", "relay.key", "--require-proof", "on", *limits], folder)  # fmt: skip
-
-
-def await_all_links(relay: subprocess.Popen) -> float:
-    """Returns the seconds until all bridges wait. Asks the relay only at the end, because answers cost it CPU time."""
-    begun_s = time.monotonic()
-    while time.monotonic() - begun_s < TIMEOUT_S:
+def await_all_links(relay: Part) -> None:
+    """Asks the relay only at the end, because answers cost it CPU time."""
+    latest_s = time.monotonic() + TIMEOUT_S
+    links = BRIDGES * LINKS_OF_EACH
+    while len(os.listdir(f"/proc/{relay.process.pid}/fd")) < links or relay.waiting_links() < links:
+        if time.monotonic() > latest_s:
+            raise SystemExit(f"not all links were back after {TIMEOUT_S} s")
         time.sleep(0.1)
-        if len(os.listdir(f"/proc/{relay.pid}/fd")) < BRIDGES * LINKS_OF_EACH:
-            continue
-        metrics = urllib.request.urlopen(f"http://{ADMIN}/metrics", timeout=10).read().decode()
-        waiting = re.search(r'^beacon_links\{state="waiting"\} (\d+)', metrics, re.MULTILINE)
-        if waiting and int(waiting[1]) >= BRIDGES * LINKS_OF_EACH:
-            return time.monotonic() - begun_s
-    raise SystemExit(f"not all links were back after {TIMEOUT_S} s")
 
 
-def measure(beacon: str, folder: str, certificate: str, service: str) -> tuple[float, float, float]:
+def measure(beacon: str, folder: str, pin: str, service: str) -> tuple[float, float, float]:
     """Returns the seconds of a restart, and the CPU seconds of the relay and of all bridges."""
-    processes = [start_relay(beacon, folder)]
-    try:
-        for _ in range(BRIDGES):
-            processes.append(start([beacon, "bridge", "--relay", LISTEN, "--relay-pin", certificate,
-                                    "--ca", "bridge-ca.pem", "--cert", "bridge.pem", "--key", "bridge.key",
-                                    "--service", service, "--pool", str(LINKS_OF_EACH),
-                                    "--max-connections", "2000"], folder))  # fmt: skip
-        await_all_links(processes[0])
-        processes[0].kill()
-        processes[0].wait()
-        bridges_s = sum(map(cpu_s, processes[1:]))
-        processes[0] = start_relay(beacon, folder)
-        restart_s = await_all_links(processes[0])
-        return restart_s, cpu_s(processes[0]), sum(map(cpu_s, processes[1:])) - bridges_s
-    finally:
-        for process in processes:
-            process.kill()
-            process.wait()
+    options = ["--admin", "127.0.0.1:0", "--max-waiting-per-hash", "20000", "--require-proof", "on"]
+    bridge = ["bridge", "--relay", LISTEN, "--relay-pin", pin, "--ca", "bridge-ca.pem", "--cert", "bridge.pem",
+              "--key", "bridge.key", "--service", service, "--pool", str(LINKS_OF_EACH),
+              "--max-connections", "2000"]  # fmt: skip
+    with contextlib.ExitStack() as stack:
+        relay = stack.enter_context(start_relay(folder, LISTEN, *options, launcher=[beacon]))
+        bridges = [stack.enter_context(Part(folder, f"bridge-{i}", *bridge, launcher=[beacon])) for i in range(BRIDGES)]
+        await_all_links(relay)
+        relay.end(signal.SIGKILL)
+        begun_s, used_s = time.monotonic(), sum(map(Part.cpu_s, bridges))
+        relay.start()
+        await_all_links(relay)
+        figures = time.monotonic() - begun_s, relay.cpu_s(), sum(map(Part.cpu_s, bridges)) - used_s
+    return figures
 
 
 def main() -> None:

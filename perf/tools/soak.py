@@ -19,15 +19,16 @@ import time
 from lib.callers import EchoService, Load, raise_descriptor_limit
 from lib.network import FAR, Network
 from lib.processes import (
+    LAUNCHER,
     RELAY_FAULTS,
     Part,
     kill_and_start,
-    make_replica_certificate,
+    make_certificate,
+    make_relay_certificate,
     replica_options,
     restart,
     start_relay,
 )
-from lib.relay_process import LAUNCHER, make_relay_certificate
 from lib.report import table
 from lib.transfers import Transfer, Transfers
 
@@ -68,7 +69,7 @@ class Site:
     def start(self) -> None:
         pin = make_relay_certificate(self.folder)
         addresses = [f"{FAR}:{FIRST_RELAY_PORT + i}" for i in range(self.arguments.relays)]
-        make_replica_certificate(self.folder)
+        make_certificate(self.folder, "replica")
         for i, address in enumerate(addresses):
             options = ["--drain-timeout=8s", *(replica_options(i, len(addresses)) if self.arguments.replicas else [])]
             self.relays.append(start_relay(self.folder, address, *options, launcher=self.relay_launcher()))

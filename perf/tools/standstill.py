@@ -18,8 +18,7 @@ import time
 from pathlib import Path
 
 from lib.callers import BACKLOG, PERIOD, TEXT, raise_descriptor_limit
-from lib.processes import Part
-from lib.relay_process import LAUNCHER
+from lib.processes import LAUNCHER, Part
 from lib.report import table
 
 # The first byte of a connection tells the service what to do.

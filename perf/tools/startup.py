@@ -5,20 +5,16 @@ time and memory it has used by then. To measure another option of Java, set JAVA
 from __future__ import annotations
 
 import argparse
-import pathlib
-import re
 import subprocess
+import tempfile
 
-from lib.relay_process import LAUNCHER, RelayProcess, cpu_s
+from lib.processes import LAUNCHER, start_open_relay
 from lib.report import spread, table
 
 
 def start(tls: str) -> tuple[float, float, float]:
-    with RelayProcess("--tls", tls) as relay:
-        used_s = cpu_s(relay.process)
-        status = pathlib.Path(f"/proc/{relay.process.pid}/status").read_text()
-        memory_kib = int(re.findall(r"VmRSS:\s+(\d+)", status)[0])
-        return relay.ready_after_s * 1000, used_s * 1000, memory_kib / 1024
+    with tempfile.TemporaryDirectory() as folder, start_open_relay(folder, "relay", "--tls", tls) as relay:
+        return relay.ready_after_s * 1000, relay.cpu_s() * 1000, relay.resident_mib()
 
 
 def main() -> None:

@@ -3,19 +3,28 @@
 from __future__ import annotations
 
 import contextlib
+import hashlib
 import os
 import pathlib
 import signal
+import ssl
 import subprocess
 import time
 import urllib.request
 from collections.abc import Sequence
 
-from lib.relay_process import LAUNCHER
+PERF = pathlib.Path(__file__).resolve().parents[2]
+LAUNCHER = str(PERF.parent / "beacon")
+# All links of a tool have one source address.
+NO_LIMITS = ("--max-links-per-address", "off", "--max-pending-per-address", "off",
+             "--announce-rate-per-address", "off")  # fmt: skip
+STOP_TIMEOUT_S = 5
+# clock_getcpuclockid(3): the CPU time of all threads of a process.
+CPU_CLOCK_OF_PROCESS = 2
 
 
 class Part:
-    """A relay, bridge or broker. Its output goes to NAME.log in its folder."""
+    """A relay, bridge or broker. Its output goes to NAME.log in its folder. A with statement ends it."""
 
     def __init__(self, folder: str, name: str, *arguments: str, launcher: Sequence[str] = (LAUNCHER,)) -> None:
         self.name = name
@@ -25,14 +34,26 @@ class Part:
         self.log = pathlib.Path(folder, name + ".log")
         self.start()
 
+    def __enter__(self) -> Part:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.process.terminate()
+        try:
+            self.process.wait(STOP_TIMEOUT_S)
+        except subprocess.TimeoutExpired:
+            self.end(signal.SIGKILL)  # it waits for pairs that nobody will end
+
     def start(self) -> None:
+        begun_s = time.monotonic()
         with self.log.open("a") as log:
             said = self.log.stat().st_size
             self.process = subprocess.Popen([*self.launcher, *self.arguments], cwd=self.folder, stdout=log, stderr=log)
         while not (ready := [line for line in self.said(said) if line.startswith("ready ")]):
             if self.process.poll() is not None:
                 raise SystemExit("\n".join(self.said(said)))
-            time.sleep(0.01)
+            time.sleep(0.003)
+        self.ready_after_s = time.monotonic() - begun_s
         self.ready = dict(field.split("=", 1) for field in ready[0].split() if "=" in field)
 
     def said(self, from_byte: int = 0) -> list[str]:
@@ -59,6 +80,12 @@ class Part:
         pages = int(pathlib.Path(f"/proc/{self.process.pid}/statm").read_text().split()[1])
         return pages * os.sysconf("SC_PAGE_SIZE") >> 20
 
+    def cpu_s(self) -> float:
+        return time.clock_gettime(~self.process.pid << 3 | CPU_CLOCK_OF_PROCESS)
+
+    def waiting_links(self) -> int:
+        return int(self.metrics()['beacon_links{state="waiting"}'])
+
     def metrics(self) -> dict[str, float]:
         """The samples of its admin port, by name and labels."""
         direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
@@ -68,22 +95,34 @@ class Part:
 
 
 def start_relay(folder: str, address: str, *options: str, launcher: Sequence[str] = (LAUNCHER,)) -> Part:
-    """Needs the files of make_relay_certificate."""
-    limits = ["--max-links-per-address", "off", "--max-pending-per-address", "off",
-              "--announce-rate-per-address", "off"]  # fmt: skip
-    return Part(folder, "relay-" + address.rpartition(":")[2], "relay", "--listen", address, "--admin", "off",
-                "--tls-cert", "relay.pem", "--tls-key", "relay.key", *limits, *options, launcher=launcher)  # fmt: skip
+    """A relay for real endpoints. Needs the files of make_relay_certificate."""
+    admin = [] if "--admin" in options else ["--admin", "off"]
+    return Part(folder, "relay-" + address.rpartition(":")[2], "relay", "--listen", address, *admin, *NO_LIMITS,
+                "--tls-cert", "relay.pem", "--tls-key", "relay.key", *options, launcher=launcher)  # fmt: skip
 
 
-def make_replica_certificate(folder: str) -> None:
-    """Creates replica.pem and replica.key."""
+def start_open_relay(folder: str, name: str, *options: str, launcher: Sequence[str] = (LAUNCHER,)) -> Part:
+    """A relay on a free port, for links that a script opens itself: it demands no proof."""
+    admin = [] if "--admin" in options else ["--admin", "off"]
+    return Part(folder, name, "relay", "--listen", "127.0.0.1:0", *admin, "--require-proof", "off", *options,
+                launcher=launcher)  # fmt: skip
+
+
+def make_certificate(folder: str, name: str) -> None:
+    """Creates NAME.pem, which is self-signed, and NAME.key."""
     subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-noenc",
-                    "-keyout", "replica.key", "-out", "replica.pem", "-subj", "/CN=replicas",
-                    "-addext", "subjectAltName=DNS:replicas"], cwd=folder, check=True, capture_output=True)  # fmt: skip
+                    "-keyout", f"{name}.key", "-out", f"{name}.pem", "-subj", f"/CN={name}",
+                    "-addext", f"subjectAltName=DNS:{name}"], cwd=folder, check=True, capture_output=True)  # fmt: skip
+
+
+def make_relay_certificate(folder: str) -> str:
+    """With its files, a relay can be started anew. Returns the SHA-256 for --relay-pin."""
+    make_certificate(folder, "relay")
+    return hashlib.sha256(ssl.PEM_cert_to_DER_cert(pathlib.Path(folder, "relay.pem").read_text())).hexdigest()
 
 
 def replica_options(number: int, count: int) -> list[str]:
-    """Makes relay `number` one of `count` replicas. Needs the files of make_replica_certificate."""
+    """Makes relay `number` one of `count` replicas. Needs the files of make_certificate for "replica"."""
     hosts = [f"127.0.79.{each + 1}" for each in range(count)]
     return [f"--cluster-listen={hosts[number]}:7800", "--cluster-peers=" + ",".join(hosts),
             "--cluster-cert=replica.pem", "--cluster-key=replica.key", "--cluster-ca=replica.pem"]  # fmt: skip

@@ -30,6 +30,15 @@ final class PythonToolsIT {
   }
 
   @Test
+  @Needs("openssl")
+  void measuresWhatWaitingLinksCostReplicas() throws Exception {
+    assertThat(rows("./replicas", "--links=100", "--rounds=1"))
+        .singleElement()
+        .asString()
+        .matches("\\| 300 +\\| [1-9].*");
+  }
+
+  @Test
   void measuresKeepalive() throws Exception {
     assertThat(rows("./keepalive", "--links=50", "--keepalive=2,1,2"))
         .hasSize(4)

@@ -1,0 +1,108 @@
+#!/usr/bin/env python3
+"""Measures every figure that the manual publishes, and writes the results to perf/results. All of it takes about 50
+minutes, and needs root and the programs that perf/README.md names. Nothing else should run on the machine.
+"""
+from __future__ import annotations
+
+import argparse
+import datetime
+import json
+import os
+import pathlib
+import platform
+import re
+import shlex
+import subprocess
+import sys
+
+from lib import picture
+from lib.processes import LAUNCHER, PERF
+
+RESULTS = PERF / "results"
+RELAYS = "--contender beacon,haproxy,nginx,c --rounds 7 --set duration=2s"
+ON_PATH = "--scenario transfers --rounds 2 --contender chain-beacon"
+PICTURED = ["perf/target/moving.json", "perf/target/pairing.json"]
+
+# The commands for each file. They run at the top of the checkout.
+COMMANDS = {
+    "compare": [
+        f"perf/compare --scenario one-pair,tunnel,bulk,messages {RELAYS} --preheat 15 --set warmup=0.5s"
+        f" --out {PICTURED[0]}",
+        f"perf/compare --scenario churn {RELAYS} --preheat 40 --set warmup=1s --set rate=1000 --out {PICTURED[1]}",
+        "perf/compare --scenario one-pair,churn --contender beacon,haproxy --rounds 3 --set duration=5s",
+    ],
+    "compare-chain": [
+        "perf/compare --scenario connections,bulk --contender chain-beacon,chain-stunnel --rounds 5 --preheat 30"
+        " --set warmup=1s --set duration=2s",
+        "perf/compare --scenario open-connections --contender chain-beacon --rounds 1 --set links=4000",
+    ],
+    "compare-path": [
+        *(f"perf/compare --path {ms},100,0 {ON_PATH},direct" for ms in (2, 40, 150)),
+        f"perf/compare --path 40,100,0 {ON_PATH},direct --set idle=5000",
+        f"perf/compare --path 40,100,1 {ON_PATH},direct",
+        "perf/compare --path 40,2,0 --scenario busy-line --contender chain-beacon --rounds 1",
+    ],
+    "replicas": [
+        "perf/replicas",
+        "perf/compare --scenario pairing,bulk --contender beacon-replicas,beacon --rounds 3 --preheat 15"
+        " --set warmup=1s --set duration=3s",
+    ],
+    "load": ["beacon load waiting-links", "beacon load idle-pairs"],
+    "plan": ["beacon plan --calibrate --checks 20 --clusters 200 --requests-per-second 2000"],
+    "startup": ["perf/startup"],
+    "keepalive": ["perf/keepalive"],
+    "restart": ["perf/restart"],
+    "standstill": ["perf/standstill"],
+    "burst": ["perf/burst"],
+    "outages": ["perf/outages --relays 1 kill restart"],
+    "jmh": ["bench/run -f 1 -v SILENT -rf text -rff /dev/stdout 'Rendezvous|Deadlines|Counters'"],
+}
+
+
+def heading() -> str:
+    describe = ["git", "describe", "--always", "--exclude=*"]
+    commit = subprocess.run(describe, check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
+    if subprocess.run(["git", "diff", "--quiet", "HEAD", "--", ".", ":!perf/results", ":!*.md"]).returncode != 0:
+        commit += " with changes"
+    models = re.findall(r"model name\s*: (.*)", pathlib.Path("/proc/cpuinfo").read_text()) or [platform.machine()]
+    return (f"commit   {commit}\ndate     {datetime.date.today()}\n"
+            f"machine  {os.cpu_count()} x {models[0]}, Linux {platform.release().partition('-')[0]}\n")  # fmt: skip
+
+
+def measure(name: str, launcher: str) -> bool:
+    """Replaces the file only if all its commands succeed."""
+    text = heading()
+    for command in COMMANDS[name]:
+        print(f"measure: {command}", file=sys.stderr)
+        program, *arguments = shlex.split(command)
+        run = subprocess.run([launcher if program == "beacon" else program, *arguments], stdout=subprocess.PIPE)
+        # The heading and the command say that already.
+        output = re.sub(r"(?m)^(command|commit|kernel|cpu|load|cores|path) {2,}.*\n", "", run.stdout.decode())
+        text += f"\n$ {command}\n\n{output.strip()}\n"
+        if run.returncode != 0:
+            print(f"{text}\nmeasure: exit code {run.returncode}, so {name}.txt stays as it was", file=sys.stderr)
+            return False
+    (RESULTS / f"{name}.txt").write_text(text)
+    if name == "compare":
+        runs = [run for file in PICTURED for run in json.loads(pathlib.Path(file).read_text())["runs"]]
+        (RESULTS / "compare.svg").write_text(picture.comparison(runs))
+    return True
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("names", nargs="*", metavar="NAME", help=f"only these files, of: {', '.join(COMMANDS)}")
+    parser.add_argument("--beacon", default=LAUNCHER, help="the launcher for load and plan; default: this checkout")
+    arguments = parser.parse_args()
+    if unknown := [name for name in arguments.names if name not in COMMANDS]:
+        parser.error(f"{unknown[0]}: write one of {', '.join(COMMANDS)}")
+    launcher = os.path.abspath(arguments.beacon)
+    os.chdir(PERF.parent)
+    failed = [name for name in arguments.names or COMMANDS if not measure(name, launcher)]
+    if failed:
+        print(f"measure: failed: {', '.join(failed)}", file=sys.stderr)
+    return 1 if failed else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
