@@ -22,6 +22,7 @@ import org.beaconrelay.server.link.CloseReason;
 import org.beaconrelay.server.link.LinkObserver;
 import org.beaconrelay.server.link.LinkRecord;
 import org.beaconrelay.server.link.LinkWalk;
+import org.beaconrelay.server.link.RelayTools;
 import org.beaconrelay.server.linux.Syscalls;
 import org.beaconrelay.server.linux.TcpSockets;
 import org.beaconrelay.server.metrics.Counter;

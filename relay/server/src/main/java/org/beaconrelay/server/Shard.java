@@ -32,6 +32,7 @@ import org.beaconrelay.server.link.LinkWalk;
 import org.beaconrelay.server.link.OpeningTools;
 import org.beaconrelay.server.link.Pair;
 import org.beaconrelay.server.link.PairTools;
+import org.beaconrelay.server.link.RelayTools;
 import org.beaconrelay.server.link.ShardIo;
 import org.beaconrelay.server.link.Waiting;
 import org.beaconrelay.server.linux.PackedAddress;

@@ -1,9 +1,8 @@
-package org.beaconrelay.server;
+package org.beaconrelay.server.link;
 
 import java.time.InstantSource;
 import org.beaconrelay.server.admission.Admission;
 import org.beaconrelay.server.admission.LinkBudget;
-import org.beaconrelay.server.link.LinkObserver;
 import org.beaconrelay.server.proof.ProofVerifier;
 import org.beaconrelay.server.rendezvous.KeyedHash;
 import org.beaconrelay.server.replicas.Offers;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param sourceHash hashes source addresses for `admission`
 /// @param proofVerifier verifies what links have to prove; null if they have to prove nothing
 /// @param offers tells other replicas of waiting links; null if there are none
-record RelayTools(
+public record RelayTools(
     RelaySettings settings,
     @Nullable LinkObserver observer,
     LinkBudget budget,
@@ -32,7 +31,7 @@ record RelayTools(
     TotalRates totalRates,
     @Nullable Offers offers) {
 
-  static RelayTools create(RelaySettings settings, @Nullable LinkObserver observer) {
+  public static RelayTools create(RelaySettings settings, @Nullable LinkObserver observer) {
     LimitSettings limits = settings.limits();
     return new RelayTools(
         settings,
