@@ -4,7 +4,8 @@ package org.beaconrelay.server.splice;
 /// what a shard moves before it polls its descriptors again.
 ///
 /// All pumps share the budget of a round. So however many bulk flows there are, a new message waits
-/// for about one round, plus [#MIN_FILL_BYTES] of every flow that is ready.
+/// for about one round, plus [#MIN_FILL_BYTES] of every flow that is ready. Queued pumps get about
+/// as much time as other flows have taken meanwhile, so that many messages cannot starve them.
 ///
 /// **Thread:** data plane, shard-confined.
 public final class RunQueue {
@@ -14,9 +15,13 @@ public final class RunQueue {
   /// What a pump may move even when the budget is spent: it may be a message.
   static final int MIN_FILL_BYTES = 64 << 10;
 
+  /// Moving so many bytes in bulk takes about as long as one message.
+  static final int FILL_COST_BYTES = 16 << 10;
+
   private final Runnable request;
   private final PumpQueue queue = new PumpQueue();
   private long leftBytes = ROUND_BYTES;
+  private long overtakingFills;
   private boolean requested;
 
   /// @param request makes the event loop call [#run] after its next poll
@@ -38,11 +43,14 @@ public final class RunQueue {
 
   /// The maximum size of the next fill.
   int fillBytes() {
-    return (int) Math.max(MIN_FILL_BYTES, leftBytes);
+    return Math.clamp(leftBytes, MIN_FILL_BYTES, ROUND_BYTES);
   }
 
   void taken(int bytes) {
     leftBytes -= bytes;
+    if (requested) {
+      overtakingFills++;
+    }
   }
 
   /// Whether the budget is spent. Then a pump that has moved bytes must yield.
@@ -50,8 +58,8 @@ public final class RunQueue {
     return leftBytes <= 0;
   }
 
-  /// The loop polls again, so a new round begins, unless queued pumps begin it with [#run].
-  /// Otherwise the rest of an old budget would split the next fill.
+  /// Renews the budget before a poll, because a small rest of the old one would split the next
+  /// fill. If pumps are queued, [#run] renews it instead, so that they come first.
   void onPoll() {
     if (!requested) {
       leftBytes = ROUND_BYTES;
@@ -64,7 +72,8 @@ public final class RunQueue {
   /// @param nowNs the clock
   public void run(long nowNs) {
     requested = false;
-    leftBytes = ROUND_BYTES;
+    leftBytes = ROUND_BYTES + overtakingFills * FILL_COST_BYTES;
+    overtakingFills = 0;
     for (int queued = queue.size(); queued > 0 && !isRoundFinished(); queued--) {
       Pump pump = queue.poll();
       if (pump == null) {

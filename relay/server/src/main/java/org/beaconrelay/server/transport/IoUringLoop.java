@@ -8,16 +8,20 @@ import java.util.Deque;
 /// needed.
 final class IoUringLoop extends NettyEventLoop {
   private final Deque<PollGroup> withRoom = new ArrayDeque<>();
+  private final DeferredPolls deferred;
 
   IoUringLoop(IoEventLoop loop) {
     super(loop);
+    SleepingLoops.Loop own = (SleepingLoops.Loop) loop;
+    deferred = new DeferredPolls(own::hasTasks);
+    own.endOfPoll = deferred::serve;
   }
 
   @Override
   public Watch watch(int fd, int readiness, ReadyListener listener) {
     PollGroup group = withRoom.peek();
     if (group == null) {
-      group = new PollGroup(withRoom::add);
+      group = new PollGroup(deferred, withRoom::add);
       group.register(loop);
       withRoom.add(group);
     }

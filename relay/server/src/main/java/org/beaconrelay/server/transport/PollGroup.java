@@ -25,6 +25,7 @@ final class PollGroup implements IoUringIoHandle {
   private static final int MULTISHOT = 1;
   private static final int MORE = 2;
 
+  private final DeferredPolls deferred;
   private final Consumer<PollGroup> onRoom;
   private final @Nullable IoUringWatch[] watches = new IoUringWatch[SIZE];
   private final byte[] pollNumbers = new byte[SIZE];
@@ -33,7 +34,8 @@ final class PollGroup implements IoUringIoHandle {
   private @Nullable IoRegistration registration;
 
   /// @param onRoom runs when a full group has a free slot again
-  PollGroup(Consumer<PollGroup> onRoom) {
+  PollGroup(DeferredPolls deferred, Consumer<PollGroup> onRoom) {
+    this.deferred = deferred;
     this.onRoom = onRoom;
   }
 
@@ -95,12 +97,18 @@ final class PollGroup implements IoUringIoHandle {
   @Override
   public void handle(IoRegistration ignored, IoEvent event) {
     IoUringIoEvent completion = (IoUringIoEvent) event;
-    int slot = (int) completion.userData() >> 8 & 0xFF;
+    if (completion.opcode() == POLL_ADD) {
+      boolean more = (completion.flags() & MORE) != 0;
+      deferred.add(this, (short) completion.userData(), completion.res(), more);
+    }
+  }
+
+  /// Passes a completion on, unless its poll has been replaced or its watch is gone.
+  void onPolled(short userData, int result, boolean more) {
+    int slot = userData >> 8 & 0xFF;
     IoUringWatch watch = watches[slot];
-    if (completion.opcode() == POLL_ADD
-        && watch != null
-        && (byte) completion.userData() == pollNumbers[slot]) {
-      watch.onPolled(completion.res(), (completion.flags() & MORE) != 0);
+    if (watch != null && (byte) userData == pollNumbers[slot]) {
+      watch.onPolled(result, more);
     }
   }
 

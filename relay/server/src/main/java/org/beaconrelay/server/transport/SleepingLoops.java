@@ -8,7 +8,6 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
-import org.jspecify.annotations.Nullable;
 
 /// Netty event loops that sleep until there is something to do.
 ///
@@ -27,7 +26,8 @@ final class SleepingLoops extends MultiThreadIoEventLoopGroup {
   /// Also tells when it polls: see [EventLoop#executeAfterPoll] and [EventLoop#beforeEachPoll].
   static final class Loop extends SingleThreadIoEventLoop {
     final Queue<Runnable> afterPoll = new ArrayDeque<>();
-    volatile @Nullable Runnable beforePoll;
+    volatile Runnable beforePoll = () -> {};
+    volatile Runnable endOfPoll = () -> {};
 
     private Loop(SleepingLoops group, Executor thread, IoHandlerFactory handlers) {
       super(group, thread, handlers);
@@ -46,12 +46,10 @@ final class SleepingLoops extends MultiThreadIoEventLoopGroup {
 
     @Override
     protected int runIo() {
-      Runnable action = beforePoll;
-      if (action != null) {
-        action.run();
-      }
+      beforePoll.run();
       int due = afterPoll.size();
       int events = super.runIo();
+      endOfPoll.run();
       for (; due > 0; due--) {
         safeExecute(afterPoll.remove());
       }

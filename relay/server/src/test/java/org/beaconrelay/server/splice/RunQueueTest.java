@@ -109,6 +109,23 @@ final class RunQueueTest {
     assertThat(runQueue.isRoundFinished()).isTrue();
   }
 
+  @Test
+  void eachFillThatOvertakesQueuedPumpsLengthensTheirNextRoundOnly() {
+    runQueue.taken(1);
+    runQueue.add(pumps.pump());
+    runQueue.taken(64);
+    runQueue.taken(64);
+    runQueue.run(0);
+    assertThat(runQueue.fillBytes()).isEqualTo(RunQueue.ROUND_BYTES);
+    runQueue.taken(RunQueue.ROUND_BYTES + 2 * RunQueue.FILL_COST_BYTES - 1);
+    assertThat(runQueue.isRoundFinished()).isFalse();
+    runQueue.taken(1);
+    assertThat(runQueue.isRoundFinished()).isTrue();
+    runQueue.run(0);
+    runQueue.taken(RunQueue.ROUND_BYTES);
+    assertThat(runQueue.isRoundFinished()).isTrue();
+  }
+
   private Pump named(String name) {
     return pumps.pump(() -> served.add(name));
   }

@@ -76,6 +76,47 @@ final class WatchTest {
     }
   }
 
+  /// Each event causes the next one, so every poll finds something.
+  @ParameterizedTest
+  @EnumSource(Transport.class)
+  void eventsThatNeverEndHoldNoActionBack(Transport transport) throws Exception {
+    EventLoop loop = start(transport);
+    Loopback.Connection connection = loopback.connect();
+
+    CompletableFuture<Integer> eventsUntilAction = new CompletableFuture<>();
+    ReadyListener echo =
+        new ReadyListener() {
+          private int events;
+
+          @Override
+          public void onReady(int readiness) {
+            if (++events == 1) {
+              loop.executeAfterPoll(() -> eventsUntilAction.complete(events));
+            }
+            try {
+              if (!eventsUntilAction.isDone()) {
+                connection.endpoint().write(ByteBuffer.allocate(1));
+              }
+            } catch (IOException e) {
+              onBug(e);
+            }
+          }
+
+          @Override
+          public void onBug(Throwable bug) {
+            eventsUntilAction.completeExceptionally(bug);
+          }
+        };
+    int readiness = Readiness.READABLE | Readiness.EDGE_TRIGGERED;
+    Watch watch =
+        CompletableFuture.supplyAsync(() -> loop.watch(connection.fd(), readiness, echo), loop)
+            .join();
+    connection.endpoint().write(ByteBuffer.allocate(1));
+    int events = eventsUntilAction.get();
+    on(loop, watch::release);
+    assertThat(events).isLessThan(10);
+  }
+
   @AfterEach
   void close() {
     if (loops != null) {
