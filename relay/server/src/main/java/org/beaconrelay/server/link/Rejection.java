@@ -19,6 +19,7 @@ final class Rejection implements Phase {
   private final CloseReason recorded;
   private final @Nullable Role role;
   private final @Nullable InfoHash infoHash;
+  private boolean continuesAfterPoll;
 
   /// @param recorded the close reason for the operator
   /// @param before the phase that ends with the rejection
@@ -42,7 +43,9 @@ final class Rejection implements Phase {
 
   @Override
   public void onReady(int readiness) {
-    discard();
+    if (!continuesAfterPoll) {
+      discard();
+    }
   }
 
   private void discard() {
@@ -53,6 +56,7 @@ final class Rejection implements Phase {
       discardedBytes += result;
     } while (result > 0 && discardedBytes < DISCARD_BYTES);
     if (result > 0) {
+      continuesAfterPoll = true;
       io.loop().executeAfterPoll(this::discardMore); // no event reports what is there already
     } else if (result != -Errno.EAGAIN) {
       link.close(recorded);
@@ -60,6 +64,7 @@ final class Rejection implements Phase {
   }
 
   private void discardMore() {
+    continuesAfterPoll = false;
     if (link.phase() == this) {
       discard();
     }
