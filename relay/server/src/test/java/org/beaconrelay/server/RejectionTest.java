@@ -1,0 +1,149 @@
+package org.beaconrelay.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.function.Consumer;
+import org.beaconrelay.protocol.Announce;
+import org.beaconrelay.protocol.BridgeList;
+import org.beaconrelay.protocol.BridgeTag;
+import org.beaconrelay.protocol.InfoHash;
+import org.beaconrelay.server.admission.Admission;
+import org.beaconrelay.server.link.AccessRules;
+import org.beaconrelay.server.link.CloseReason;
+import org.beaconrelay.server.link.Link;
+import org.beaconrelay.server.link.LinkList;
+import org.beaconrelay.server.link.LinkOwner;
+import org.beaconrelay.server.link.LinkTools;
+import org.beaconrelay.server.link.OpeningTools;
+import org.beaconrelay.server.linux.Loopback;
+import org.beaconrelay.server.linux.PackedAddress;
+import org.beaconrelay.server.linux.Readiness;
+import org.beaconrelay.server.linux.Syscalls;
+import org.beaconrelay.server.metrics.Counter;
+import org.beaconrelay.server.metrics.Counters;
+import org.beaconrelay.server.metrics.Timings;
+import org.beaconrelay.server.rendezvous.KeyedHash;
+import org.beaconrelay.server.rendezvous.WaitingLink;
+import org.beaconrelay.server.replicas.Offer;
+import org.beaconrelay.server.settings.RelaySettings;
+import org.beaconrelay.server.transport.CryptoThreads;
+import org.beaconrelay.server.transport.EventLoop;
+import org.beaconrelay.server.transport.ReadyListener;
+import org.beaconrelay.server.transport.Watch;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/// A rejected link whose peer has sent much, on a loop that the test drives.
+final class RejectionTest {
+  private static final int MIB = 1 << 20;
+
+  private final Queue<Runnable> afterPoll = new ArrayDeque<>();
+  private final Map<Integer, ReadyListener> listeners = new HashMap<>();
+
+  @Test
+  void discardsOnePortionBetweenTwoPolls() throws Exception {
+    RelaySettings settings = new TestSettings().toSettings();
+    LinkTools tools = LinkTools.create(new DrivenLoop(), new Owner(), null);
+    Counters<Counter> counters = new Counters<>(Counter.class);
+    AccessRules access =
+        new AccessRules(settings.access(), new Admission(9, 9, 9, 9), KeyedHash.random(), counters);
+    try (Loopback loopback = new Loopback();
+        CryptoThreads crypto = new CryptoThreads(1)) {
+      Loopback.Connection connection = loopback.connect();
+      fillReceiveBuffer(connection);
+      Link.accept(
+          tools,
+          new OpeningTools(tools.io(), settings, access, null, crypto, counters, new Timings()),
+          new LinkList(),
+          connection.fd(),
+          PackedAddress.of(InetAddress.getLoopbackAddress(), 1),
+          false);
+      assertThat(afterPoll).hasSize(1);
+
+      Objects.requireNonNull(listeners.get(connection.fd())).onReady(Readiness.READABLE);
+      assertThat(afterPoll).as("after an event").hasSize(1);
+
+      afterPoll.remove().run();
+      assertThat(afterPoll).as("after the second portion").hasSize(1);
+    } finally {
+      tools.io().deadlines().close();
+    }
+  }
+
+  /// What has still to arrive could come too late for a portion.
+  private static void fillReceiveBuffer(Loopback.Connection connection) throws Exception {
+    Syscalls syscalls = new Syscalls();
+    int _ = syscalls.fixReceiveBuffer(connection.fd(), 4 * MIB);
+    for (int i = 0; i < 1_000 && syscalls.unreadBytes(connection.fd()) < 2 * MIB; i++) {
+      connection.endpoint().write(ByteBuffer.allocate(MIB));
+      Thread.sleep(5);
+    }
+    assumeThat(syscalls.unreadBytes(connection.fd()))
+        .as("bytes that net.core.rmem_max allows")
+        .isGreaterThanOrEqualTo(2 * MIB);
+  }
+
+  private final class DrivenLoop implements EventLoop {
+    @Override
+    public Watch watch(int fd, int readiness, ReadyListener listener) {
+      listeners.put(fd, listener);
+      return new Watch() {
+        @Override
+        public void watchFor(int readiness) {}
+
+        @Override
+        public void close() {
+          new Syscalls().close(fd);
+        }
+
+        @Override
+        public void release() {}
+      };
+    }
+
+    @Override
+    public void execute(Runnable action) {
+      throw new AssertionError("would run without a poll");
+    }
+
+    @Override
+    public void executeAfterPoll(Runnable action) {
+      afterPoll.add(action);
+    }
+
+    @Override
+    public void beforeEachPoll(Runnable action) {}
+
+    @Override
+    public boolean isCurrentThread() {
+      return true;
+    }
+  }
+
+  private static final class Owner implements LinkOwner {
+    @Override
+    public void onAnnounced(Link link, Announce announce, BridgeTag tag) {}
+
+    @Override
+    public void list(InfoHash infoHash, Consumer<BridgeList> answer) {}
+
+    @Override
+    public void onWaitEnded(WaitingLink place, @Nullable Offer offer) {}
+
+    @Override
+    public void onClosed(Link link, CloseReason reason) {}
+
+    @Override
+    public void onBug(Throwable bug) {
+      throw new AssertionError(bug);
+    }
+  }
+}
