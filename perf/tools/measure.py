@@ -48,7 +48,10 @@ COMMANDS = {
         " --set warmup=1s --set duration=3s",
     ],
     "load": ["beacon load waiting-links", "beacon load idle-pairs"],
-    "plan": ["beacon plan --calibrate --checks 20 --clusters 200 --requests-per-second 2000"],
+    "plan": [
+        "beacon plan --calibrate --checks 20 --clusters 200 --requests-per-second 2000"
+        " --out perf/target/calibration.json --html perf/target/plan.html"
+    ],
     "startup": ["perf/startup"],
     "keepalive": ["perf/keepalive"],
     "restart": ["perf/restart"],

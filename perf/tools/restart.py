@@ -35,7 +35,8 @@ def await_all_links(relay: Part) -> None:
 
 def measure(beacon: str, folder: str, pin: str, service: str) -> tuple[float, float, float]:
     """Returns the seconds of a restart, and the CPU seconds of the relay and of all bridges."""
-    options = ["--admin", "127.0.0.1:0", "--max-waiting-per-hash", "20000", "--require-proof", "on"]
+    options = ["--admin", "127.0.0.1:0", "--max-waiting-per-hash", "20000", "--require-proof", "on",
+               "--max-pending-per-address", "1024"]  # fmt: skip
     bridge = ["bridge", "--relay", LISTEN, "--relay-pin", pin, "--ca", "bridge-ca.pem", "--cert", "bridge.pem",
               "--key", "bridge.key", "--service", service, "--pool", str(LINKS_OF_EACH),
               "--max-connections", "2000"]  # fmt: skip

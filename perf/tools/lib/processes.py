@@ -18,6 +18,7 @@ LAUNCHER = str(PERF.parent / "beacon")
 # All links of a tool have one source address.
 NO_LIMITS = ("--max-links-per-address", "off", "--max-pending-per-address", "off",
              "--announce-rate-per-address", "off")  # fmt: skip
+NO_ADMIN = ("--admin", "off")
 STOP_TIMEOUT_S = 5
 # clock_getcpuclockid(3): the CPU time of all threads of a process.
 CPU_CLOCK_OF_PROCESS = 2
@@ -94,18 +95,23 @@ class Part:
             return {name: float(value) for name, _, value in samples}
 
 
+def with_defaults(options: Sequence[str], *defaults: str) -> list[str]:
+    """Adds each default, a name and its value, that the options do not name."""
+    missing = (pair for pair in zip(defaults[::2], defaults[1::2]) if pair[0] not in options)
+    return [*(word for pair in missing for word in pair), *options]
+
+
 def start_relay(folder: str, address: str, *options: str, launcher: Sequence[str] = (LAUNCHER,)) -> Part:
     """A relay for real endpoints. Needs the files of make_relay_certificate."""
-    admin = [] if "--admin" in options else ["--admin", "off"]
-    return Part(folder, "relay-" + address.rpartition(":")[2], "relay", "--listen", address, *admin, *NO_LIMITS,
-                "--tls-cert", "relay.pem", "--tls-key", "relay.key", *options, launcher=launcher)  # fmt: skip
+    arguments = with_defaults(options, *NO_ADMIN, *NO_LIMITS, "--tls-cert", "relay.pem", "--tls-key", "relay.key")
+    return Part(folder, "relay-" + address.rpartition(":")[2], "relay", "--listen", address, *arguments,
+                launcher=launcher)  # fmt: skip
 
 
 def start_open_relay(folder: str, name: str, *options: str, launcher: Sequence[str] = (LAUNCHER,)) -> Part:
     """A relay on a free port, for links that a script opens itself: it demands no proof."""
-    admin = [] if "--admin" in options else ["--admin", "off"]
-    return Part(folder, name, "relay", "--listen", "127.0.0.1:0", *admin, "--require-proof", "off", *options,
-                launcher=launcher)  # fmt: skip
+    arguments = with_defaults(options, *NO_ADMIN, "--require-proof", "off")
+    return Part(folder, name, "relay", "--listen", "127.0.0.1:0", *arguments, launcher=launcher)
 
 
 def make_certificate(folder: str, name: str) -> None:

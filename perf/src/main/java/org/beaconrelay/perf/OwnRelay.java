@@ -34,7 +34,8 @@ public record OwnRelay(RelayRun run) implements AutoCloseable {
     return new OwnRelay(RelayRun.start(beacon, launcher, all));
   }
 
-  /// @return the command that kills the relay when the calling thread ends, even by SIGKILL
+  /// A prefix for the relay's command, so that it does not outlive a tool that is killed. The
+  /// kernel then ends it together with the thread that has started it.
   private static List<String> endWithThisProcess() throws InterruptedException {
     return succeeds("setpriv", "--pdeathsig=KILL", "true")
         ? List.of("setpriv", "--pdeathsig=KILL")

@@ -64,7 +64,7 @@ public record Scenario(String name, Kind load, Map<String, String> settings) {
   /// @param changes values that replace those of the file
   /// @throws IllegalArgumentException if there is no such scenario, or keys are missing or unknown
   public static Scenario read(Path given, Map<String, String> changes) throws IOException {
-    Path file = find(given);
+    Path file = find(given, Path.of(""));
     Map<String, String> settings = new TreeMap<>();
     for (PropertiesText.Entry entry : PropertiesText.read(text(file))) {
       put(settings, entry.key(), entry.value());
@@ -84,14 +84,18 @@ public record Scenario(String name, Kind load, Map<String, String> settings) {
     return STOCK.resolve(name + SUFFIX);
   }
 
-  private static Path find(Path given) throws IOException {
+  /// A file in the working folder comes before the stock scenario of its name, unless it is a
+  /// program such as perf/soak.
+  static Path find(Path given, Path workingFolder) throws IOException {
+    Path own = workingFolder.resolve(given);
     Path stock = stock(given.toString());
-    // The name of a stock scenario always means that one: ./soak is also a script.
-    if (given.getParent() == null && Files.exists(stock)) {
+    boolean isOwn = Files.exists(own) && !Files.isDirectory(own);
+    boolean isProgram = given.getParent() == null && Files.isExecutable(own);
+    if (Files.exists(stock) && (!isOwn || isProgram)) {
       return stock;
     }
-    if (Files.exists(given) && !Files.isDirectory(given)) {
-      return given;
+    if (isOwn) {
+      return own;
     }
     try (Stream<Path> files = Files.list(STOCK)) {
       throw new IllegalArgumentException(

@@ -25,8 +25,8 @@ record Calibration(List<MeasuredRun> runs, List<MeasuredRun> checks) {
   private static final int MIN_MESSAGES = 500;
   private static final int LINKS = 2_000;
 
-  /// One in so many checks is measured twice, which shows how much this host varies.
-  private static final int REPEAT_EVERY = 5;
+  /// The name of the random loads.
+  private static final String CHECK = "check";
 
   /// Each load is measured so often, at different times, because the speed of a host varies.
   private static final int PASSES = 3;
@@ -51,7 +51,7 @@ record Calibration(List<MeasuredRun> runs, List<MeasuredRun> checks) {
   }
 
   /// A relay that has just started costs more, until Java has compiled its code.
-  private static final Mix WARMUP = new Mix(2_000, 200, 200);
+  private static final Mix WARMUP = new Mix(2_000, 150, 200);
 
   /// Each kind alone, and then mixtures, for the latency and for what the kinds share.
   private static final List<Mix> MIXES =
@@ -74,35 +74,26 @@ record Calibration(List<MeasuredRun> runs, List<MeasuredRun> checks) {
   /// @param checks the number of random loads
   static Calibration measure(RelayConfiguration config, int checks)
       throws IOException, InterruptedException {
-    List<Scenario> unseen = randomLoads(checks);
+    List<Scenario> loads = new ArrayList<>();
+    for (Mix mix : MIXES) {
+      loads.add(mix.scenario(1, 3));
+    }
+    loads.addAll(randomLoads(checks));
     List<MeasuredRun> runs = new ArrayList<>();
-    List<MeasuredRun> checked = new ArrayList<>();
     try (OwnRelay own = OwnRelay.start(config.flags());
         LoadedRelay relay = LoadedRelay.of(own)) {
-      run(relay, "warm-up", List.of(WARMUP.scenario(20, 50)));
-      for (int pass = 0; pass < PASSES; pass++) {
-        String step = "pass %d of %d, ".formatted(pass + 1, PASSES);
-        runs.addAll(run(relay, step + "load", basis()));
-        checked.addAll(
-            run(
-                relay,
-                step + "check",
-                unseen.subList(
-                    pass * unseen.size() / PASSES, (pass + 1) * unseen.size() / PASSES)));
+      run(relay, "warm-up", List.of(WARMUP.scenario(20, 60)));
+      for (int pass = 1; pass <= PASSES; pass++) {
+        Collections.shuffle(loads); // so that a slow minute of the host hits no kind of load alone
+        runs.addAll(run(relay, "pass %d of %d, load".formatted(pass, PASSES), loads));
       }
       runs.addAll(run(relay, "memory", List.of(links("idle-pairs"), links("waiting-links"))));
-      return new Calibration(runs, checked);
     } finally {
       Progress.end();
     }
-  }
-
-  private static List<Scenario> basis() throws IOException {
-    List<Scenario> loads = new ArrayList<>();
-    for (Mix mix : MIXES) {
-      loads.add(mix.scenario(1, 4));
-    }
-    return loads;
+    return new Calibration(
+        runs.stream().filter(run -> !run.scenario().equals(CHECK)).toList(),
+        runs.stream().filter(run -> run.scenario().equals(CHECK)).toList());
   }
 
   private static Scenario links(String name) throws IOException {
@@ -118,7 +109,7 @@ record Calibration(List<MeasuredRun> runs, List<MeasuredRun> checks) {
               random.nextInt(MIN_MESSAGES, MAX_MESSAGES),
               random.nextInt(1, MAX_PAIRINGS),
               random.nextInt(1, MAX_MBIT));
-      loads.addAll(Collections.nCopies(i % REPEAT_EVERY == 0 ? 2 : 1, mix.scenario(1, 6)));
+      loads.add(new Scenario(CHECK, Scenario.Kind.MIXED, mix.scenario(1, 3).settings()));
     }
     return loads;
   }

@@ -1,6 +1,7 @@
 package org.beaconrelay.perf.plan;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -18,30 +19,34 @@ final class Checks {
   private static final double CPU_TOLERANCE = 0.15;
   private static final double LATENCY_TOLERANCE = 0.35;
 
-  /// What was predicted for a run, and what it measured.
-  private record Check(MeasuredRun run, double busyCores, double latencyUs) {
-    double measuredCores() {
-      return run.figure(Figure.BUSY_CORES);
+  /// What was predicted for a load, and all its runs.
+  private record Check(List<MeasuredRun> runs, double busyCores, double latencyUs) {
+    FigureSpread measured(Figure figure) {
+      return FigureSpread.of(runs.stream().map(run -> run.figure(figure)).toList());
     }
 
     double cpuError() {
-      return busyCores / measuredCores() - 1;
+      return busyCores / measured(Figure.BUSY_CORES).median() - 1;
     }
 
     double latencyError() {
-      return latencyUs / Latency.measuredUs(run) - 1;
+      return latencyUs / measured(Figure.P99_TYPICAL).median() - 1;
     }
   }
 
   private final List<Check> checks = new ArrayList<>();
 
-  /// @param runs with `load=mixed`
+  /// @param runs with `load=mixed`; those with the same settings count as one load
   Checks(List<MeasuredRun> runs, Costs costs, Latency latency) {
-    for (MeasuredRun run : runs) {
-      double cores = costs.busyCores(Demand.ofMixed(run.settings()));
-      double ofRelay = Double.parseDouble(run.settings().getOrDefault("relay-cores", "1"));
-      checks.add(new Check(run, cores, latency.atUs(cores / ofRelay)));
-    }
+    runs.stream()
+        .collect(
+            Collectors.groupingBy(MeasuredRun::settings, LinkedHashMap::new, Collectors.toList()))
+        .forEach(
+            (load, same) -> {
+              double cores = costs.busyCores(Demand.ofMixed(load));
+              double ofRelay = Double.parseDouble(load.getOrDefault("relay-cores", "1"));
+              checks.add(new Check(same, cores, latency.atUs(cores / ofRelay)));
+            });
   }
 
   Section section() {
@@ -59,28 +64,28 @@ final class Checks {
                 "error",
                 "steal, %"));
     for (Check check : checks) {
-      Map<String, String> load = check.run().settings();
+      Map<String, String> load = check.runs().getFirst().settings();
       table.add(
           List.of(
               load.getOrDefault("messages", ""),
               load.getOrDefault("pairings", ""),
               load.getOrDefault("mbit", ""),
               "%.3f".formatted(check.busyCores()),
-              "%.3f".formatted(check.measuredCores()),
+              check.measured(Figure.BUSY_CORES).format("%.3f"::formatted),
               percent(check.cpuError()),
               "%.0f".formatted(check.latencyUs()),
-              "%.0f".formatted(Latency.measuredUs(check.run())),
+              "%.0f".formatted(check.measured(Figure.P99_TYPICAL).median()),
               percent(check.latencyError()),
-              check.run().figures().containsKey(Figure.STOLEN)
-                  ? Figure.STOLEN.format(check.run().figure(Figure.STOLEN))
+              check.runs().getFirst().figures().containsKey(Figure.STOLEN)
+                  ? Figure.STOLEN.format(check.measured(Figure.STOLEN).max())
                   : ""));
     }
     return new Section(
         "How well it predicts",
         """
         Predictions beside %d loads that they are not based on: the CPU time of %d is within %.0f %%, \
-        and the latency of %d within %.0f %%. Measured again, the same loads differ by %s in CPU time \
-        and %s in latency (median):\
+        and the latency of %d within %.0f %%. A load that was measured several times counts with its \
+        median. Its runs typically differ by %s in CPU time and %s in latency:\
         """
             .formatted(
                 checks.size(),
@@ -88,8 +93,8 @@ final class Checks {
                 100 * CPU_TOLERANCE,
                 within(Check::latencyError, LATENCY_TOLERANCE),
                 100 * LATENCY_TOLERANCE,
-                noise(Check::measuredCores),
-                noise(check -> Latency.measuredUs(check.run()))),
+                noise(Figure.BUSY_CORES),
+                noise(Figure.P99_TYPICAL)),
         table);
   }
 
@@ -104,14 +109,11 @@ final class Checks {
   }
 
   /// By how much measurements of the same load differ.
-  private String noise(ToDoubleFunction<Check> figure) {
+  private String noise(Figure figure) {
     List<Double> factors =
         checks.stream()
-            .collect(Collectors.groupingBy(check -> check.run().settings()))
-            .values()
-            .stream()
-            .filter(same -> same.size() > 1)
-            .map(same -> FigureSpread.of(same.stream().map(figure::applyAsDouble).toList()))
+            .map(check -> check.measured(figure))
+            .filter(spread -> spread.count() > 1)
             .map(spread -> spread.max() / spread.min() - 1)
             .toList();
     return factors.isEmpty()

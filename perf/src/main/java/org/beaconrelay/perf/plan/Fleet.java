@@ -52,7 +52,7 @@ record Fleet(int clusters, int pods, int bridges, double requestsPerSecond, doub
     return (double) bridges * POOL;
   }
 
-  /// Those of them that belong to the bridges in use.
+  /// The links that wait at one replica for bridges which some broker uses.
   double usableWaitingLinks() {
     return (double) usedBridges() * POOL;
   }

@@ -43,7 +43,13 @@ final class ScenarioTest {
   }
 
   @Test
-  void aNameMeansTheStockScenarioAlthoughThereIsSuchAFile() throws IOException {
+  void aFileComesBeforeTheStockScenarioOfItsName(@TempDir Path folder) throws IOException {
+    Path own = Files.writeString(folder.resolve("bulk"), "load=idle");
+    assertThat(Scenario.find(Path.of("bulk"), folder)).isEqualTo(own);
+  }
+
+  @Test
+  void aProgramDoesNotHideTheStockScenarioOfItsName() throws IOException {
     assertThat(Path.of("soak")).exists();
     assertThat(Scenario.read(Path.of("soak"), Map.of()).load()).isEqualTo(Scenario.Kind.PAIRING);
   }

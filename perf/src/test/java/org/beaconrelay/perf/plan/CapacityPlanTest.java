@@ -283,7 +283,11 @@ final class CapacityPlanTest {
         COSTS.busyCores(
             new Demand(Map.of(Scenario.Kind.PAIRING, 10.0, Scenario.Kind.MESSAGES, 100.0)));
     List<MeasuredRun> others =
-        List.of(mixed(100, 10, 1.1 * cores, 110), mixed(100, 10, 2.2 * cores, 220));
+        List.of(
+            mixed(100, 10, 0.7 * cores, 80),
+            mixed(100, 11, 3 * cores, 300),
+            mixed(100, 10, 1.4 * cores, 160),
+            mixed(100, 10, 1.1 * cores, 110));
     assertThat(new Checks(others, COSTS, Latency.of(CALIBRATION).orElseThrow()).section().text())
         .contains("beside 2 loads", "CPU time of 1 is within 15 %", "latency of 1 within 35 %")
         .contains("differ by 100 % in CPU time and 100 % in latency");
