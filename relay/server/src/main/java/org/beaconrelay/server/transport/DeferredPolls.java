@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// they are only noted, the ring is soon empty.
 ///
 /// **Thread:** data plane, that of the loop.
-final class DeferredPolls {
+final class DeferredPolls implements Runnable {
   private static final int CAPACITY = 4096;
 
   private final BooleanSupplier actionsWait;
@@ -20,14 +20,16 @@ final class DeferredPolls {
   private final int[] results = new int[CAPACITY];
   private final boolean[] more = new boolean[CAPACITY];
   private int count;
+  private int served;
 
   DeferredPolls(BooleanSupplier actionsWait) {
     this.actionsWait = actionsWait;
   }
 
-  /// Calls [PollGroup#onPolled] now or in [#serve], in the order of arrival.
+  /// Calls [PollGroup#onPolled] now or in [#run]. The order does not matter: an event only says
+  /// that a descriptor was ready, and a poll that begins anew reports it again.
   void add(PollGroup group, short data, int result, boolean staysActive) {
-    if (count == 0 && !actionsWait.getAsBoolean()) {
+    if (count == CAPACITY || !actionsWait.getAsBoolean()) {
       group.onPolled(data, result, staysActive);
       return;
     }
@@ -35,16 +37,21 @@ final class DeferredPolls {
     userData[count] = data;
     results[count] = result;
     more[count] = staysActive;
-    if (++count == CAPACITY) {
-      serve();
-    }
+    count++;
   }
 
-  void serve() {
-    int held = count;
-    count = 0;
-    for (int i = 0; i < held; i++) {
+  boolean isEmpty() {
+    return count == 0;
+  }
+
+  /// Serves what was held back. After an exception, the next call continues with the rest.
+  @Override
+  public void run() {
+    while (served < count) {
+      int i = served++;
       Objects.requireNonNull(groups[i]).onPolled(userData[i], results[i], more[i]);
     }
+    served = 0;
+    count = 0;
   }
 }

@@ -14,7 +14,7 @@ final class IoUringLoop extends NettyEventLoop {
     super(loop);
     SleepingLoops.Loop own = (SleepingLoops.Loop) loop;
     deferred = new DeferredPolls(own::hasTasks);
-    own.endOfPoll = deferred::serve;
+    own.deferred = deferred;
   }
 
   @Override

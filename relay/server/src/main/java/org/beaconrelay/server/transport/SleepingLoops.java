@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
+import org.jspecify.annotations.Nullable;
 
 /// Netty event loops that sleep until there is something to do.
 ///
@@ -27,7 +28,7 @@ final class SleepingLoops extends MultiThreadIoEventLoopGroup {
   static final class Loop extends SingleThreadIoEventLoop {
     final Queue<Runnable> afterPoll = new ArrayDeque<>();
     volatile Runnable beforePoll = () -> {};
-    volatile Runnable endOfPoll = () -> {};
+    volatile @Nullable DeferredPolls deferred;
 
     private Loop(SleepingLoops group, Executor thread, IoHandlerFactory handlers) {
       super(group, thread, handlers);
@@ -49,7 +50,10 @@ final class SleepingLoops extends MultiThreadIoEventLoopGroup {
       beforePoll.run();
       int due = afterPoll.size();
       int events = super.runIo();
-      endOfPoll.run();
+      DeferredPolls held = deferred;
+      while (held != null && !held.isEmpty()) {
+        safeExecute(held);
+      }
       for (; due > 0; due--) {
         safeExecute(afterPoll.remove());
       }

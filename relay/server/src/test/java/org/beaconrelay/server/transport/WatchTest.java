@@ -16,6 +16,7 @@ import org.beaconrelay.server.linux.Loopback;
 import org.beaconrelay.server.linux.Readiness;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -74,47 +75,6 @@ final class WatchTest {
     public void onBug(Throwable bug) {
       bugs.add(bug);
     }
-  }
-
-  /// Each event causes the next one, so every poll finds something.
-  @ParameterizedTest
-  @EnumSource(Transport.class)
-  void eventsThatNeverEndHoldNoActionBack(Transport transport) throws Exception {
-    EventLoop loop = start(transport);
-    Loopback.Connection connection = loopback.connect();
-
-    CompletableFuture<Integer> eventsUntilAction = new CompletableFuture<>();
-    ReadyListener echo =
-        new ReadyListener() {
-          private int events;
-
-          @Override
-          public void onReady(int readiness) {
-            if (++events == 1) {
-              loop.executeAfterPoll(() -> eventsUntilAction.complete(events));
-            }
-            try {
-              if (!eventsUntilAction.isDone()) {
-                connection.endpoint().write(ByteBuffer.allocate(1));
-              }
-            } catch (IOException e) {
-              onBug(e);
-            }
-          }
-
-          @Override
-          public void onBug(Throwable bug) {
-            eventsUntilAction.completeExceptionally(bug);
-          }
-        };
-    int readiness = Readiness.READABLE | Readiness.EDGE_TRIGGERED;
-    Watch watch =
-        CompletableFuture.supplyAsync(() -> loop.watch(connection.fd(), readiness, echo), loop)
-            .join();
-    connection.endpoint().write(ByteBuffer.allocate(1));
-    int events = eventsUntilAction.get();
-    on(loop, watch::release);
-    assertThat(events).isLessThan(10);
   }
 
   @AfterEach
@@ -229,5 +189,82 @@ final class WatchTest {
 
     assertThat(first.events).hasValue(0);
     on(loop, () -> last.watch().release());
+  }
+
+  /// Each event causes the next one, so every poll finds something.
+  @ParameterizedTest
+  @EnumSource(Transport.class)
+  void eventsThatNeverEndHoldNoActionBack(Transport transport) throws Exception {
+    EventLoop loop = start(transport);
+    Loopback.Connection connection = loopback.connect();
+
+    CompletableFuture<Integer> eventsUntilAction = new CompletableFuture<>();
+    ReadyListener echo =
+        new ReadyListener() {
+          private int events;
+
+          @Override
+          public void onReady(int readiness) {
+            if (++events == 1) {
+              loop.executeAfterPoll(() -> eventsUntilAction.complete(events));
+            }
+            try {
+              if (!eventsUntilAction.isDone()) {
+                connection.endpoint().write(ByteBuffer.allocate(1));
+              }
+            } catch (IOException e) {
+              onBug(e);
+            }
+          }
+
+          @Override
+          public void onBug(Throwable bug) {
+            eventsUntilAction.completeExceptionally(bug);
+          }
+        };
+    int readiness = Readiness.READABLE | Readiness.EDGE_TRIGGERED;
+    Watch watch =
+        CompletableFuture.supplyAsync(() -> loop.watch(connection.fd(), readiness, echo), loop)
+            .join();
+    connection.endpoint().write(ByteBuffer.allocate(1));
+    int events = eventsUntilAction.get();
+    on(loop, watch::release);
+    assertThat(events).isLessThan(10);
+  }
+
+  @Test
+  void aHeldEventThatThrowsEndsNeitherTheLoopNorTheOthers() throws Exception {
+    EventLoop loop = start(Transport.IO_URING);
+    Loopback.Connection connection = loopback.connect();
+    connection.endpoint().write(ByteBuffer.allocate(1));
+    Watched other = new Watched();
+    other.receive();
+    ReadyListener broken =
+        new ReadyListener() {
+          @Override
+          public void onReady(int readiness) {
+            throw new IllegalStateException("a defect");
+          }
+
+          @Override
+          public void onBug(Throwable bug) {
+            throw new IllegalStateException("a second defect, on purpose");
+          }
+        };
+    Watch watch =
+        CompletableFuture.supplyAsync(
+                () -> {
+                  loop.executeAfterPoll(() -> {});
+                  Watch first =
+                      loop.watch(
+                          connection.fd(), Readiness.READABLE | Readiness.EDGE_TRIGGERED, broken);
+                  other.beginHere(loop);
+                  return first;
+                },
+                loop)
+            .join();
+    other.awaitReady();
+    on(loop, watch::release);
+    releaseAll(loop, List.of(other));
   }
 }
