@@ -58,7 +58,10 @@ COMMANDS = {
     "standstill": ["perf/standstill"],
     "burst": ["perf/burst"],
     "outages": ["perf/outages --relays 1 kill restart"],
-    "jmh": ["bench/run -f 1 -v SILENT -rf text -rff /dev/stdout 'Rendezvous|Deadlines|Counters'"],
+    "jmh": [
+        "bench/run -f 1 -v SILENT -jvmArgsPrepend --sun-misc-unsafe-memory-access=allow -rf text -rff /dev/stdout"
+        " 'Rendezvous|Deadlines|Counters'"
+    ],
 }
 
 

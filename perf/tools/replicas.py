@@ -5,6 +5,7 @@ new one knows all links.
 from __future__ import annotations
 
 import argparse
+import contextlib
 import multiprocessing
 import secrets
 import tempfile
@@ -27,7 +28,9 @@ def wait_forever(relay: str, links: int, source: str) -> None:
     """Each process needs a source address of its own, because one has only 28,000 ports."""
     bridges = attacks.Attacker(relay)
     while len(bridges.held) < links:
-        bridges.held.append(bridges.dial(attacks.announce(attacks.BRIDGE, secrets.token_bytes(32)), source))
+        # A relay that has just started accepts more slowly than this loop dials, so its backlog may be full.
+        with contextlib.suppress(TimeoutError):
+            bridges.held.append(bridges.dial(attacks.announce(attacks.BRIDGE, secrets.token_bytes(32)), source))
     time.sleep(10 * TIMEOUT_S)
 
 
