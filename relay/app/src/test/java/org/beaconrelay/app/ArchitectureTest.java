@@ -70,6 +70,7 @@ final class ArchitectureTest {
   private static final String RELAY = APP + ".relay";
   private static final String ENDPOINTS = APP + ".endpoints";
   private static final String APP_PKI = APP + ".pki";
+  private static final String STORE = APP + ".store";
   private static final String REPORT = APP + ".report";
   private static final String NETTY = "io.netty..";
   private static final String BUFFERS = "io.netty.buffer";
@@ -141,7 +142,8 @@ final class ArchitectureTest {
           entry(BRIDGE, withSharedByRoles(BRIDGE_PLAN)),
           entry(BROKER, withSharedByRoles(BROKER_PLAN)),
           entry(ENROL, List.of(BRIDGE, BROKER, TLS, NET, TUNNEL, PKI, PROTOCOL, BOUNCY_CASTLE)),
-          entry(LOG, List.of(LINK, SERVER, PROTOCOL, JACKSON, "io.netty.util")),
+          entry(STORE, List.of(OPTIONS, VALUES, TERMINAL, ENROL, TLS, PKI, JACKSON)),
+          entry(LOG, List.of(LINK, SERVER, BRIDGE, PKI, PROTOCOL, JACKSON, "io.netty.util")),
           entry(
               ADMIN,
               List.of(
@@ -191,6 +193,8 @@ final class ArchitectureTest {
               ENDPOINTS,
               List.of(
                   ADMIN,
+                  STORE,
+                  LOG,
                   OPTIONS,
                   VALUES,
                   VERSION,
@@ -203,7 +207,9 @@ final class ArchitectureTest {
                   PKI,
                   PROTOCOL,
                   PICOCLI)),
-          entry(APP_PKI, List.of(VALUES, TERMINAL, ENDPOINT, ENROL, PKI, PROTOCOL, PICOCLI)),
+          entry(
+              APP_PKI,
+              List.of(STORE, OPTIONS, VALUES, TERMINAL, ENDPOINT, ENROL, PKI, PROTOCOL, PICOCLI)),
           entry(
               REPORT,
               List.of(OPTIONS, VALUES, TERMINAL, LOG, LINK, ENDPOINT, PROTOCOL, JACKSON, PICOCLI)),

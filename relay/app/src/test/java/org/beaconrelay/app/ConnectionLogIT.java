@@ -368,7 +368,7 @@ final class ConnectionLogIT {
       relay.terminate();
       Outcome outcome = relay.awaitEnd();
       assertThat(dropped(outcome)).isEqualTo(20);
-      assertThat(outcome.err()).contains(": the relay stopped before they were written\n");
+      assertThat(outcome.err()).contains(": the process stopped before they were written\n");
     }
   }
 
@@ -512,7 +512,7 @@ final class ConnectionLogIT {
       Outcome outcome = relay.awaitEnd();
       assertThat(outcome.exitCode()).isEqualTo(ExitCode.CONFIGURATION);
       assertThat(outcome.err())
-          .contains("the relay is not allowed to create files in " + folder)
+          .contains("this user is not allowed to create files in " + folder)
           .hasLineCount(1);
     } finally {
       Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));

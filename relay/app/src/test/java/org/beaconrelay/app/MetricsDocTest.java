@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.beaconrelay.app.admin.BridgeMetrics;
 import org.beaconrelay.app.admin.EndpointMetrics;
 import org.beaconrelay.app.admin.Metric;
 import org.beaconrelay.app.admin.ProcessMetrics;
@@ -22,7 +23,8 @@ final class MetricsDocTest {
     return Stream.of(
         Arguments.of("## Every process", ProcessMetrics.ALL),
         Arguments.of("## Relay", RelayMetrics.ALL),
-        Arguments.of("## Bridge and broker", EndpointMetrics.ALL));
+        Arguments.of("## Bridge and broker", EndpointMetrics.ALL),
+        Arguments.of("## Parts of a bridge", BridgeMetrics.ALL));
   }
 
   @ParameterizedTest

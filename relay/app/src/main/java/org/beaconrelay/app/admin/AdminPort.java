@@ -6,10 +6,12 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.StandardSocketOptions;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import org.beaconrelay.app.supervisor.Succession;
+import org.jspecify.annotations.Nullable;
 
 /// HTTP server of the admin port. It binds when it is opened and accepts connections once it is
 /// started. So a relay reports a port that is in use before it accepts links, and loads the page
@@ -30,6 +32,8 @@ public final class AdminPort implements Succession.Port {
   private final ServerSocket listener;
   private final ConcurrentLinkedQueue<AdminConnection> open = new ConcurrentLinkedQueue<>();
   private final Semaphore slots = new Semaphore(MAX_CONNECTIONS);
+
+  private volatile @Nullable Function<Request, Response> pages;
 
   private AdminPort(ServerSocket listener) {
     this.listener = listener;
@@ -58,27 +62,34 @@ public final class AdminPort implements Succession.Port {
     return (InetSocketAddress) listener.getLocalSocketAddress();
   }
 
-  /// @param pages answer requests; several at once, and they may block
-  void start(Function<Request, Response> pages) {
-    Thread.ofPlatform().daemon().name("beacon-admin").start(() -> acceptAll(pages));
+  /// Starts it, or replaces its pages.
+  ///
+  /// @param next answer requests; several at once, and they may block
+  synchronized void start(Function<Request, Response> next) {
+    boolean isFirst = pages == null;
+    pages = next;
+    if (isFirst) {
+      Thread.ofPlatform().daemon().name("beacon-admin").start(this::acceptAll);
+    }
   }
 
-  private void acceptAll(Function<Request, Response> pages) {
+  private void acceptAll() {
     try {
       while (!listener.isClosed()) {
         slots.acquire();
-        accept(pages);
+        accept();
       }
     } catch (InterruptedException _) {
       // Stop accepting.
     }
   }
 
-  private void accept(Function<Request, Response> pages) throws InterruptedException {
+  private void accept() throws InterruptedException {
     try {
       Socket socket = listener.accept();
       AdminConnection connection =
-          new AdminConnection(socket, listener.getInetAddress().isLoopbackAddress(), pages);
+          new AdminConnection(
+              socket, listener.getInetAddress().isLoopbackAddress(), Objects.requireNonNull(pages));
       open.add(connection);
       Thread.ofVirtual().name("beacon-admin-connection").start(() -> run(connection));
       if (slots.availablePermits() == 0) {

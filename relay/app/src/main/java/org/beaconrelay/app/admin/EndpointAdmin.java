@@ -2,6 +2,7 @@ package org.beaconrelay.app.admin;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.beaconrelay.app.version.BuildInfo;
 import org.beaconrelay.endpoint.Endpoint;
 import org.beaconrelay.server.HostLimits;
@@ -14,11 +15,13 @@ public final class EndpointAdmin extends ServiceAdmin {
 
   private final Endpoint endpoint;
   private final BuildInfo build;
+  private final BridgeMetrics parts;
 
-  public EndpointAdmin(Endpoint endpoint, BuildInfo build) {
+  public EndpointAdmin(Endpoint endpoint, BuildInfo build, BridgeMetrics parts) {
     super(build, HostLimits.readOpenFiles());
     this.endpoint = endpoint;
     this.build = build;
+    this.parts = parts;
   }
 
   @Override
@@ -42,7 +45,11 @@ public final class EndpointAdmin extends ServiceAdmin {
 
   @Override
   Response metrics() {
-    return process().page(EndpointMetrics.ALL, endpoint.status());
+    return process()
+        .page(
+            Stream.concat(
+                Metric.read(EndpointMetrics.ALL, endpoint.status()),
+                Metric.read(BridgeMetrics.ALL, parts)));
   }
 
   @Override

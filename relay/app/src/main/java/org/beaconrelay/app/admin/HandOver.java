@@ -66,6 +66,15 @@ public final class HandOver {
     return earlier == null ? new HashMap<>() : earlier.sockets();
   }
 
+  /// Lets the admin port say that the process is alive, but cannot start yet.
+  public void tellWaiting(String why) {
+    if (port != null) {
+      port.start(
+          request ->
+              request.path().equals("/livez") ? Response.text(200, "ok") : Response.text(503, why));
+    }
+  }
+
   /// Relieves the earlier process.
   ///
   /// @return the admin port of this one; null for none

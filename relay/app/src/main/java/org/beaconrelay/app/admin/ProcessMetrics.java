@@ -3,6 +3,7 @@ package org.beaconrelay.app.admin;
 import static org.beaconrelay.app.admin.Metric.counter;
 import static org.beaconrelay.app.admin.Metric.gauge;
 
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.util.List;
 import java.util.stream.Stream;
 import org.beaconrelay.app.admin.Metric.Sample;
@@ -51,6 +52,10 @@ public record ProcessMetrics(BuildInfo build, boolean isReady, int openFiles, Pr
 
   /// Answers with these metrics, and those of the relay or endpoint.
   <S> Response page(List<Metric<S>> others, S source) {
-    return Metric.page(Stream.concat(Metric.read(ALL, this), Metric.read(others, source)));
+    return page(Metric.read(others, source));
+  }
+
+  Response page(Stream<MetricSnapshot> others) {
+    return Metric.page(Stream.concat(Metric.read(ALL, this), others));
   }
 }

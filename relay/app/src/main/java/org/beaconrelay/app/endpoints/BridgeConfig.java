@@ -6,10 +6,16 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import org.beaconrelay.app.log.AccessLog;
+import org.beaconrelay.app.log.LogSettings;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.EndpointOptions;
+import org.beaconrelay.app.options.LogOptions;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.Service;
+import org.beaconrelay.app.options.StoreOptions;
+import org.beaconrelay.app.store.KvEngine;
+import org.beaconrelay.app.store.StoreConfig;
 import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.KeyValueLine;
 import org.beaconrelay.app.terminal.Terminal;
@@ -18,6 +24,7 @@ import org.beaconrelay.endpoint.bridge.BrokerRules;
 import org.beaconrelay.endpoint.bridge.CallerProxyHeader;
 import org.beaconrelay.endpoint.bridge.NamedService;
 import org.beaconrelay.endpoint.enrol.BridgeFolder;
+import org.beaconrelay.endpoint.enrol.BridgeIdentity;
 import org.beaconrelay.endpoint.enrol.InvitedBrokers;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.status.EndpointObserver;
@@ -27,7 +34,11 @@ import org.beaconrelay.server.settings.AddressRange;
 import org.jspecify.annotations.Nullable;
 
 /// The configuration of a bridge.
-record BridgeConfig(EndpointConfig endpoint, Bridge.Settings settings) implements Service {
+///
+/// @param store null unless its identity is in a secret store
+record BridgeConfig(
+    EndpointConfig endpoint, Bridge.Settings settings, @Nullable KvEngine store, LogSettings log)
+    implements Service {
   /// @return null if there are problems
   static @Nullable BridgeConfig read(OptionValues values) {
     EndpointConfig endpoint = EndpointConfig.read(values, Role.BRIDGE);
@@ -36,6 +47,13 @@ record BridgeConfig(EndpointConfig endpoint, Bridge.Settings settings) implement
     int pool = values.get(BridgeOptions.POOL);
     int maxTunnels = values.get(BridgeOptions.MAX_TUNNELS_PER_BROKER);
     values.get(BridgeOptions.CERTIFICATE_LIFETIME);
+    KvEngine store = StoreConfig.read(values);
+    if (values.isGiven(StoreOptions.ADDRESS)) {
+      values.refuse(
+          EndpointOptions.KEPT_IDENTITY,
+          "cannot be combined with --identity-store: remove one of them");
+    }
+    LogSettings log = LogOptions.ofBridge(values);
     return endpoint == null || services == null
         ? null
         : new BridgeConfig(
@@ -51,7 +69,9 @@ record BridgeConfig(EndpointConfig endpoint, Bridge.Settings settings) implement
                 endpoint.maxConnections(),
                 maxTunnels,
                 BrokerRules.CERTIFICATE_IS_ENOUGH,
-                endpoint.requirePostQuantum()));
+                endpoint.requirePostQuantum()),
+            store,
+            log);
   }
 
   private static @Nullable CallerProxyHeader proxyHeader(OptionValues values) {
@@ -102,46 +122,65 @@ record BridgeConfig(EndpointConfig endpoint, Bridge.Settings settings) implement
             .add("relay", endpoint.relayText())
             .add("service", BridgeOptions.SERVICES.type().format(settings.services()));
     Path directory = endpoint.values().find(EndpointOptions.KEPT_IDENTITY);
-    return new EndpointProcess("bridge", endpoint, terminal)
+    StoreWatch watch = store == null ? null : new StoreWatch(store, terminal);
+    AccessLog accessLog =
+        AccessLog.of(
+            log,
+            (what, why) ->
+                terminal.warn("access log: %s: %s".formatted(what, IoProblems.text(why))));
+    return new EndpointProcess("bridge", endpoint, terminal, watch, accessLog)
         .run(
             configLine,
-            (observer, _) ->
-                directory == null
-                    ? new EndpointProcess.Running(() -> ready, start(settings, observer), null)
-                    : start(directory, observer, ready, terminal));
+            (observer, _) -> {
+              BridgeIdentity own =
+                  watch != null ? watch.identity() : directory != null ? open(directory) : null;
+              return own == null
+                  ? new EndpointProcess.Running(
+                      () -> ready, start(settings, observer, accessLog), null)
+                  : start(own, observer, accessLog, ready, terminal);
+            });
   }
 
-  private static Bridge start(Bridge.Settings settings, EndpointObserver observer)
+  private static Bridge start(
+      Bridge.Settings settings, EndpointObserver observer, @Nullable AccessLog log)
       throws IOException {
-    Bridge bridge = Bridge.prepare(settings, observer);
+    Bridge bridge = Bridge.prepare(settings, observer, log);
     bridge.checkServices();
     return bridge;
   }
 
   private EndpointProcess.Running start(
-      Path directory, EndpointObserver observer, KeyValueLine ready, Terminal terminal)
+      BridgeIdentity own,
+      EndpointObserver observer,
+      @Nullable AccessLog accessLog,
+      KeyValueLine ready,
+      Terminal terminal)
       throws IOException {
     Duration lifetime = endpoint.values().get(BridgeOptions.CERTIFICATE_LIFETIME);
-    BridgeFolder folder = open(directory);
     RelayPublisher publisher =
-        new RelayPublisher(
-            folder, endpoint, e -> warnUnsaved(e, directory, terminal), terminal::warn);
+        new RelayPublisher(own, endpoint, e -> warnUnsaved(e, terminal), terminal::warn);
     publisher.propose();
-    InvitationWarnings.start(folder, terminal);
-    EndpointIdentity identity = folder.newBridgeIdentity(lifetime);
+    InvitationWarnings.start(own, terminal);
+    EndpointIdentity identity = own.newBridgeIdentity(lifetime);
     BrokerRules brokers =
-        new InvitedBrokers(folder, lifetime, InstantSource.system(), terminal::inform);
-    Bridge bridge = start(settings.with(identity, brokers), publisher.observer(observer));
+        new InvitedBrokers(own, lifetime, InstantSource.system(), terminal::inform);
+    Bridge bridge =
+        start(settings.with(identity, brokers), publisher.observer(observer), accessLog);
     publisher.follow(bridge, observer::onReady);
     return new EndpointProcess.Running(
-        () -> ready, bridge, new InvitingBridge(bridge, folder, lifetime, identity));
+        () -> ready, bridge, new InvitingBridge(bridge, own, lifetime, identity));
   }
 
   /// A bridge does not need what it saves there, so a full disk does not keep it from starting.
-  private static void warnUnsaved(IOException e, Path directory, Terminal terminal) {
+  private void warnUnsaved(IOException e, Terminal terminal) {
     terminal.warn(
-        "--identity %s: cannot save the new relay options: %s. New invitations have the old ones, or are refused if there are none. Restart the bridge when the directory can be written"
-            .formatted(directory, IoProblems.text(e)));
+        "%s: cannot save the new relay options: %s. New invitations have the old ones, or are refused if there are none. Restart the bridge when the %s can be written"
+            .formatted(
+                store == null
+                    ? "--identity " + endpoint.values().find(EndpointOptions.KEPT_IDENTITY)
+                    : store,
+                IoProblems.text(e),
+                store == null ? "directory" : "store"));
   }
 
   private static BridgeFolder open(Path directory) throws IOException {

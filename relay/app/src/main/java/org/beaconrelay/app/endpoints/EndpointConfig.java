@@ -11,6 +11,7 @@ import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.StoreOptions;
 import org.beaconrelay.endpoint.dial.HttpProxy;
 import org.beaconrelay.endpoint.net.HostPort;
 import org.beaconrelay.endpoint.pki.CertificateFile;
@@ -70,13 +71,17 @@ record EndpointConfig(
 
   /// Whether the program creates and renews the certificates itself.
   static boolean isKept(OptionValues values) {
-    return values.isGiven(EndpointOptions.KEPT_IDENTITY) || values.isGiven(BrokerOptions.INVITE);
+    return values.isGiven(EndpointOptions.KEPT_IDENTITY)
+        || values.isGiven(StoreOptions.ADDRESS)
+        || values.isGiven(BrokerOptions.INVITE);
   }
 
   private static List<EndpointIdentity> refuseFiles(OptionValues values) {
     for (Option<?> option :
         List.of(EndpointOptions.CA, EndpointOptions.CERT, EndpointOptions.KEY)) {
-      values.refuse(option, "cannot be combined with --identity or --invite: remove one of them");
+      String other =
+          values.isGiven(StoreOptions.ADDRESS) ? "--identity-store" : "--identity or --invite";
+      values.refuse(option, "cannot be combined with %s: remove one of them".formatted(other));
     }
     return List.of();
   }

@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.beaconrelay.app.admin.AdminPort;
+import org.beaconrelay.app.admin.BridgeMetrics;
 import org.beaconrelay.app.admin.EndpointAdmin;
 import org.beaconrelay.app.admin.HandOver;
+import org.beaconrelay.app.log.AccessLog;
 import org.beaconrelay.app.supervisor.ExpiryWarnings;
 import org.beaconrelay.app.supervisor.FileWatch;
 import org.beaconrelay.app.supervisor.Notifier;
@@ -45,11 +47,16 @@ final class EndpointProcess implements EndpointObserver {
         throws IOException;
   }
 
+  /// A stopping process waits so long for the access log on a slow disk.
+  private static final Duration LOG_TIMEOUT = Duration.ofSeconds(5);
+
   private final String role;
   private final EndpointConfig config;
   private final Terminal terminal;
   private final Notifier notifier;
   private final RepeatedProblems problems;
+  private final @Nullable StoreWatch store;
+  private final @Nullable AccessLog log;
   private @Nullable AdminPort adminPort;
   private @Nullable EndpointAdmin admin;
   private @Nullable Running running;
@@ -59,6 +66,19 @@ final class EndpointProcess implements EndpointObserver {
   private volatile int exitCodeOfStop = ExitCode.OK;
 
   EndpointProcess(String role, EndpointConfig config, Terminal terminal) {
+    this(role, config, terminal, null, null);
+  }
+
+  /// @param store is opened before the start
+  /// @param log is started and stopped with the process
+  EndpointProcess(
+      String role,
+      EndpointConfig config,
+      Terminal terminal,
+      @Nullable StoreWatch store,
+      @Nullable AccessLog log) {
+    this.store = store;
+    this.log = log;
     this.role = role;
     this.config = config;
     this.terminal = terminal;
@@ -83,10 +103,16 @@ final class EndpointProcess implements EndpointObserver {
     Running started;
     try {
       handOver = HandOver.begin(role, config.admin(), terminal);
+      if (store != null) {
+        store.open(handOver);
+      }
       started = starter.start(this, handOver.sockets());
     } catch (IOException e) {
       terminal.complain(String.valueOf(e.getMessage()));
       return ExitCode.UNAVAILABLE;
+    }
+    if (log != null) {
+      log.start();
     }
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(started), "beacon-stop"));
     Signals.onSecondStop(started.endpoint()::close);
@@ -145,7 +171,9 @@ final class EndpointProcess implements EndpointObserver {
   private synchronized void serve(Running started, BuildInfo build) {
     running = started;
     if (adminPort != null) {
-      admin = new EndpointAdmin(started.endpoint(), build);
+      admin =
+          new EndpointAdmin(
+              started.endpoint(), build, new BridgeMetrics(store == null ? null : store::age, log));
       admin.start(adminPort, succession);
     }
     // Do not wait for a relay: systemd would stop a bridge whose relay is down.
@@ -186,6 +214,9 @@ final class EndpointProcess implements EndpointObserver {
       }
       endpoint.stopListening();
       notifier.leave();
+      if (log != null) {
+        log.leave();
+      }
 
       if (keeper != null && config.role() == Role.BROKER) {
         keeper.stop(); // the next process renews the certificate that both have
@@ -255,6 +286,9 @@ final class EndpointProcess implements EndpointObserver {
         started.endpoint().resetQuiet(config.drainIdleTimeout());
       }
       started.endpoint().drain(config.drainTimeout());
+      if (log != null) {
+        log.stop(LOG_TIMEOUT);
+      }
       problems.tellRest();
       terminal.announce(
           new KeyValueLine("stop")

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.Terminal;
-import org.beaconrelay.endpoint.enrol.BridgeFolder;
+import org.beaconrelay.endpoint.enrol.BridgeIdentity;
 import org.beaconrelay.endpoint.enrol.InvitedBroker;
 
 /// Warns once a day of reusable invitations that end soon: their brokers lose access then. That is
@@ -23,7 +23,7 @@ final class InvitationWarnings {
   private final Map<String, Long> given = new HashMap<>();
 
   /// Starts a thread that runs until the process ends.
-  static void start(BridgeFolder folder, Terminal terminal) {
+  static void start(BridgeIdentity identity, Terminal terminal) {
     InvitationWarnings warnings = new InvitationWarnings();
     Thread.ofVirtual()
         .name("beacon-invitations")
@@ -31,7 +31,7 @@ final class InvitationWarnings {
             () -> {
               try {
                 while (true) {
-                  warnings.warn(folder, terminal);
+                  warnings.warn(identity, terminal);
                   Thread.sleep(INTERVAL);
                 }
               } catch (InterruptedException e) {
@@ -40,9 +40,9 @@ final class InvitationWarnings {
             });
   }
 
-  private void warn(BridgeFolder folder, Terminal terminal) {
+  private void warn(BridgeIdentity identity, Terminal terminal) {
     try {
-      for (InvitedBroker broker : folder.all()) {
+      for (InvitedBroker broker : identity.all()) {
         if (isDue(broker, Instant.now())) {
           terminal.warn(
               "the invitation of broker %s ends at %s, and its access too. Create a new one"

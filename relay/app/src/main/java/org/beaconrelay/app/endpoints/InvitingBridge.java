@@ -6,20 +6,21 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import org.beaconrelay.endpoint.bridge.Bridge;
-import org.beaconrelay.endpoint.enrol.BridgeFolder;
+import org.beaconrelay.endpoint.enrol.BridgeIdentity;
 import org.beaconrelay.endpoint.pki.Validity;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 
 /// The certificate of a bridge that has its own CA. Its key is only in memory.
 final class InvitingBridge implements KeptIdentity {
   private final Bridge bridge;
-  private final BridgeFolder folder;
+  private final BridgeIdentity issuer;
   private final Duration lifetime;
   private EndpointIdentity identity;
 
-  InvitingBridge(Bridge bridge, BridgeFolder folder, Duration lifetime, EndpointIdentity identity) {
+  InvitingBridge(
+      Bridge bridge, BridgeIdentity issuer, Duration lifetime, EndpointIdentity identity) {
     this.bridge = bridge;
-    this.folder = folder;
+    this.issuer = issuer;
     this.lifetime = lifetime;
     this.identity = identity;
   }
@@ -32,7 +33,7 @@ final class InvitingBridge implements KeptIdentity {
 
   @Override
   public void renew(EndpointConfig config) {
-    identity = folder.newBridgeIdentity(lifetime);
+    identity = issuer.newBridgeIdentity(lifetime);
   }
 
   @Override

@@ -11,18 +11,18 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.endpoint.bridge.Bridge;
-import org.beaconrelay.endpoint.enrol.BridgeFolder;
+import org.beaconrelay.endpoint.enrol.BridgeIdentity;
 import org.beaconrelay.endpoint.enrol.InvitedBroker;
 import org.beaconrelay.endpoint.net.HostPort;
 import org.beaconrelay.endpoint.status.EndpointObserver;
 import org.beaconrelay.endpoint.status.PeerStatus;
 
 /// Saves the relay options of a bridge for its brokers, when they have connected. All bridges of
-/// the directory hand out what is saved there, so wrong options would reach the brokers.
+/// the identity hand out what is saved there, so wrong options would reach the brokers.
 ///
 /// **Thread:** confined to one at a time. **Owns:** a virtual thread.
 final class RelayPublisher {
-  private final BridgeFolder folder;
+  private final BridgeIdentity identity;
   private final EndpointConfig config;
   private final Consumer<IOException> onFailure;
   private final Consumer<String> onWarning;
@@ -32,20 +32,20 @@ final class RelayPublisher {
   private final Set<String> connected = new HashSet<>();
 
   RelayPublisher(
-      BridgeFolder folder,
+      BridgeIdentity identity,
       EndpointConfig config,
       Consumer<IOException> onFailure,
       Consumer<String> onWarning) {
-    this.folder = folder;
+    this.identity = identity;
     this.config = config;
     this.onFailure = onFailure;
     this.onWarning = onWarning;
   }
 
-  /// See [BridgeFolder#proposeRelay].
+  /// See [BridgeIdentity#proposeRelay].
   void propose() {
     try {
-      folder.proposeRelay(RelayDefaults.of(config));
+      identity.proposeRelay(RelayDefaults.of(config));
     } catch (IOException e) {
       onFailure.accept(e);
     }
@@ -107,9 +107,9 @@ final class RelayPublisher {
     Map<String, String> options = RelayDefaults.of(config, working);
     try {
       boolean isComplete = working.equals(config.relays());
-      Map<String, String> before = folder.relay();
+      Map<String, String> before = identity.relay();
       Map<String, String> saved = isComplete ? options : RelayDefaults.merge(options, before);
-      folder.setRelay(saved);
+      identity.setRelay(saved);
       if (!before.isEmpty() && !before.equals(saved)) {
         warnOfInvitations();
       }
@@ -127,7 +127,7 @@ final class RelayPublisher {
   }
 
   private void warnOfInvitations() throws IOException {
-    for (InvitedBroker broker : folder.all()) {
+    for (InvitedBroker broker : identity.all()) {
       if (broker.reusable() && broker.isActive(Instant.now())) {
         onWarning.accept(
             "the relay options have changed, but the invitation %s has the earlier ones, and its brokers start with those. Replace it: beacon invite %1$s --again"

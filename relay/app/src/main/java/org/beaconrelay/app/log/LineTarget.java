@@ -2,7 +2,7 @@ package org.beaconrelay.app.log;
 
 import java.io.IOException;
 
-/// The output of the connection log.
+/// The output of a log.
 ///
 /// **Thread:** one at a time; it may block. It stays usable after an exception: the next call opens
 /// the output again.

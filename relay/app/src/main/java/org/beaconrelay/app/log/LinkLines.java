@@ -117,7 +117,7 @@ public final class LinkLines {
     return HexFormat.of().toHexDigits(link.pairId());
   }
 
-  private static String time(long ms) {
+  static String time(long ms) {
     return TIME.format(Instant.ofEpochMilli(ms));
   }
 

@@ -15,7 +15,7 @@ final class LogProblems {
 
   private record Problem(String what, IOException why) {}
 
-  private final IOException tooFast = new IOException("links end faster than they can be logged");
+  private final IOException tooFast = new IOException("they come faster than they can be logged");
   private final BiConsumer<String, IOException> listener;
   private final LongSupplier clockNs;
   private final AtomicLong dropped = new AtomicLong();

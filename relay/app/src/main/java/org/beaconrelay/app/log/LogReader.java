@@ -50,6 +50,26 @@ public final class LogReader {
     }
   }
 
+  /// Checks that a file is empty or a connection log.
+  public static void requireConnectionLog(Path file) throws IOException {
+    requireLog(file);
+    try (FileChannel channel = FileChannel.open(file)) {
+      if (WrittenRecord.isOfAccessLog(channel)) {
+        throw new IOException("is the access log of a bridge");
+      }
+    }
+  }
+
+  /// Checks that a file is empty or an access log.
+  public static void requireAccessLog(Path file) throws IOException {
+    try (FileChannel channel = FileChannel.open(file)) {
+      if (channel.size() > 0 && !WrittenRecord.isOfAccessLog(channel)) {
+        throw new IOException("is not an access log: its first line is not a record");
+      }
+    }
+    requireLog(file);
+  }
+
   /// Reads FILE and its rotated files.
   ///
   /// @param file absolute

@@ -7,23 +7,21 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import org.beaconrelay.server.link.LinkRecord;
 import org.jspecify.annotations.Nullable;
 
-/// Takes the records of the [ConnectionLog] from its queue, and writes their lines.
+/// Takes the records of a [RecordLog] from its queue, and writes their lines.
 ///
 /// **Thread:** that of [#run]; [#written] and [#stop] on any. **Owns:** the target.
-final class LogWriter implements Runnable {
+final class LogWriter<R> implements Runnable {
   /// PIPE_BUF, see pipe(7): writes up to this size to a pipe are atomic.
   static final int BATCH_BYTES = 4096;
 
   private static final Duration MAX_WAIT = Duration.ofSeconds(10);
   private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
 
-  private final RecordQueue queue;
+  private final RecordQueue<R> queue;
   private final LineTarget target;
-  private final LinkLines lines;
-  private final PortChecks checks;
+  private final LineFormat<R> lines;
   private final InstantSource clock;
   private final LogProblems problems;
   private final StringBuilder batch = new StringBuilder(BATCH_BYTES);
@@ -31,16 +29,14 @@ final class LogWriter implements Runnable {
   private volatile boolean stopping;
 
   LogWriter(
-      RecordQueue queue,
+      RecordQueue<R> queue,
       LineTarget target,
-      LinkLines lines,
-      PortChecks checks,
+      LineFormat<R> lines,
       InstantSource clock,
       LogProblems problems) {
     this.queue = queue;
     this.target = target;
     this.lines = lines;
-    this.checks = checks;
     this.clock = clock;
     this.problems = problems;
   }
@@ -61,12 +57,11 @@ final class LogWriter implements Runnable {
     boolean last;
     do {
       last = stopping;
-      lines.rotateKeyDaily();
       try {
-        writeSummaries(checks.takeDue(clock.millis()));
+        writeSummaries(lines.takeDue(clock.millis()));
         writeQueued();
         if (last) {
-          writeSummaries(checks.takeDue(Long.MAX_VALUE));
+          writeSummaries(lines.takeDue(Long.MAX_VALUE));
         }
         long dueMs = maintain();
         if (!last) {
@@ -83,18 +78,20 @@ final class LogWriter implements Runnable {
     close();
   }
 
-  private void writeSummaries(List<PortChecks.Summary> summaries) throws IOException {
-    for (int i = 0; i < summaries.size(); i++) {
-      LinkRecord link = summaries.get(i).link();
+  private void writeSummaries(List<LineFormat.Summary> summaries) throws IOException {
+    int left = summaries.stream().mapToInt(LineFormat.Summary::records).sum();
+    for (LineFormat.Summary summary : summaries) {
       batch.setLength(0);
-      lines.append(batch, link, summaries.get(i).links());
-      writeBatch(target.startOfSpan(link.closedMs()), 1, summaries.size() - i);
+      batch.append(summary.line());
+      writeBatch(target.startOfSpan(summary.timeMs()), 1, left);
+      left -= summary.records();
+      summary.onWritten().run();
     }
   }
 
   private void writeQueued() throws IOException {
-    for (LinkRecord first = peek(); first != null; first = peek()) {
-      long spanStartMs = target.startOfSpan(first.closedMs());
+    for (R first = peek(); first != null; first = peek()) {
+      long spanStartMs = target.startOfSpan(lines.timeMs(first));
       int count = takeBatch(first, spanStartMs);
       try {
         writeBatch(spanStartMs, count, count);
@@ -117,9 +114,9 @@ final class LogWriter implements Runnable {
 
   /// Returns the next record that needs a line of its own, without removing it; null if there is
   /// none.
-  private @Nullable LinkRecord peek() {
-    LinkRecord next = queue.peek();
-    while (next != null && checks.add(next)) {
+  private @Nullable R peek() {
+    R next = queue.peek();
+    while (next != null && lines.summarizes(next)) {
       queue.remove();
       queue.release(1);
       next = queue.peek();
@@ -130,17 +127,17 @@ final class LogWriter implements Runnable {
   /// Fills the batch with records of one time span.
   ///
   /// @return the number of records
-  private int takeBatch(LinkRecord first, long spanStartMs) {
+  private int takeBatch(R first, long spanStartMs) {
     batch.setLength(0);
     int count = 0;
-    @Nullable LinkRecord link = first;
-    while (link != null
+    @Nullable R next = first;
+    while (next != null
         && batch.length() + LinkLines.MAX_BYTES <= BATCH_BYTES
-        && target.startOfSpan(link.closedMs()) == spanStartMs) {
-      lines.append(batch, link);
+        && target.startOfSpan(lines.timeMs(next)) == spanStartMs) {
+      lines.append(batch, next);
       queue.remove();
       count++;
-      link = peek();
+      next = peek();
     }
     return count;
   }

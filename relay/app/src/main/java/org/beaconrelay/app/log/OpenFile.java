@@ -51,13 +51,17 @@ final class OpenFile implements AutoCloseable {
   ///
   /// @throws IOException if it contains anything else, which stays unchanged
   static OpenFile of(Path path) throws IOException {
-    FileChannel channel = FileChannel.open(path, OPTIONS, OWNER_ONLY);
+    FileChannel channel = openChannel(path);
     try {
       return new OpenFile(path, channel);
     } catch (IOException e) {
       channel.close();
       throw e;
     }
+  }
+
+  static FileChannel openChannel(Path path) throws IOException {
+    return FileChannel.open(path, OPTIONS, OWNER_ONLY);
   }
 
   /// Two relays with the same file would rename and remove each other's records.

@@ -3,15 +3,14 @@ package org.beaconrelay.app.log;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import org.beaconrelay.server.link.LinkRecord;
 import org.jspecify.annotations.Nullable;
 
-/// Queue of records from the shards to the writer thread.
+/// Queue of records from event loops to the writer thread.
 ///
-/// **Thread:** [#offer] any, lock-free, so that a shard never waits. The rest, including the
+/// **Thread:** [#offer] any, lock-free, so that a loop never waits. The rest, including the
 /// constructor, only the writer.
-final class RecordQueue {
-  private final ConcurrentLinkedQueue<LinkRecord> records = new ConcurrentLinkedQueue<>();
+final class RecordQueue<R> {
+  private final ConcurrentLinkedQueue<R> records = new ConcurrentLinkedQueue<>();
   private final AtomicInteger held = new AtomicInteger();
   private final int capacity;
   private volatile @Nullable Thread parked;
@@ -23,12 +22,12 @@ final class RecordQueue {
   /// Appends a record.
   ///
   /// @return false if the queue is full
-  boolean offer(LinkRecord link) {
+  boolean offer(R record) {
     if (held.incrementAndGet() > capacity) {
       held.decrementAndGet();
       return false;
     }
-    records.add(link);
+    records.add(record);
     Thread writer = parked;
     if (writer != null) {
       LockSupport.unpark(writer);
@@ -37,7 +36,7 @@ final class RecordQueue {
   }
 
   /// Returns the first record without removing it; null if the queue is empty.
-  @Nullable LinkRecord peek() {
+  @Nullable R peek() {
     return records.peek();
   }
 

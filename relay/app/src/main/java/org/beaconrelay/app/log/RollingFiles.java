@@ -36,6 +36,7 @@ final class RollingFiles implements LineTarget {
   private long currentStartMs;
   private long lastRunMs;
   private long nextRunMs;
+  private volatile boolean removes = true;
 
   RollingFiles(Path file, Retention retention, InstantSource clock, LogProblems problems) {
     this.files = new LogFiles(file);
@@ -83,6 +84,11 @@ final class RollingFiles implements LineTarget {
       nextRunMs = Math.min(retryMs, currentStartMs + spanMs);
     }
     return nextRunMs;
+  }
+
+  /// Leaves old files to another process, which may have a longer retention. Any thread.
+  void stopRemoving() {
+    removes = false;
   }
 
   /// Whether a span starts in the future. Irrelevant if records are kept forever.
@@ -154,6 +160,9 @@ final class RollingFiles implements LineTarget {
   /// @return when to try again
   private long removeDue(long nowMs) throws IOException {
     long retryMs = Long.MAX_VALUE;
+    if (!removes) {
+      return retryMs;
+    }
     for (LogFiles.Rotated file : files.listRotated()) {
       long dueMs = retention.dueMs(file.spanStartMs());
       if (dueMs > nowMs) {

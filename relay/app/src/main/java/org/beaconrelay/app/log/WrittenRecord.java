@@ -7,11 +7,14 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Recognizes records in existing log files and reads their time.
 final class WrittenRecord {
   private static final String BEGINNING = "{\"" + LinkField.PAIR_ID.key() + "\":";
+
+  private static final String BEGINNING_OF_ACCESS = "{\"" + AccessLines.TIME + "\":";
 
   private WrittenRecord() {}
 
@@ -22,11 +25,14 @@ final class WrittenRecord {
 
   /// Returns the time of a record; null if the fields are not those of a record.
   static @Nullable Instant closed(Map<String, String> fields) {
-    if (!fields.containsKey(LinkField.PAIR_ID.key())) {
+    boolean isAccess =
+        fields.containsKey(AccessLines.EVENT) && fields.containsKey(AccessLines.BRIDGE);
+    if (!isAccess && !fields.containsKey(LinkField.PAIR_ID.key())) {
       return null;
     }
     try {
-      return Instant.parse(fields.getOrDefault(LinkField.CLOSED.key(), ""));
+      return Instant.parse(
+          fields.getOrDefault(isAccess ? AccessLines.TIME : LinkField.CLOSED.key(), ""));
     } catch (DateTimeParseException _) {
       return null;
     }
@@ -48,7 +54,14 @@ final class WrittenRecord {
 
   /// Whether an incomplete line can be the beginning of a record.
   private static boolean isBeginning(String line) {
-    return line.startsWith(BEGINNING) || BEGINNING.startsWith(line);
+    return Stream.of(BEGINNING, BEGINNING_OF_ACCESS)
+        .anyMatch(each -> line.startsWith(each) || each.startsWith(line));
+  }
+
+  /// Whether a file begins like an access log, and not like a connection log.
+  static boolean isOfAccessLog(FileChannel file) throws IOException {
+    String head = read(file, 0, BEGINNING_OF_ACCESS.length());
+    return BEGINNING_OF_ACCESS.startsWith(head) && !BEGINNING.startsWith(head);
   }
 
   /// Number of bytes after the last complete line.

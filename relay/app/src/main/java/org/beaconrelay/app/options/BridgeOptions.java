@@ -7,6 +7,9 @@ import static org.beaconrelay.app.options.OptionGroup.LIMITS;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.beaconrelay.app.log.Destination;
+import org.beaconrelay.app.log.Privacy;
+import org.beaconrelay.app.log.Retention;
 import org.beaconrelay.app.values.AddressRanges;
 import org.beaconrelay.app.values.ServiceAddresses;
 import org.beaconrelay.app.values.ValueType;
@@ -16,7 +19,7 @@ import org.beaconrelay.server.settings.AddressRange;
 
 /// The options of `beacon bridge`.
 public final class BridgeOptions {
-  public static final OptionSet ALL = new OptionSet(EndpointOptions.ALL);
+  public static final OptionSet ALL = new OptionSet(EndpointOptions.ALL, StoreOptions.ALL);
 
   public static final Option<List<NamedService>> SERVICES =
       ALL.addRequired(CONNECTIONS, "service", ServiceAddresses.SERVICE.list())
@@ -69,6 +72,26 @@ public final class BridgeOptions {
           .help(
               "Tunnels of one broker. All processes with the same invitation, or the same subject"
                   + " in their certificates, count as one broker.");
+
+  public static final Option<Destination> ACCESS_LOG =
+      ALL.add(
+              OptionGroup.ACCESS_LOG,
+              "access-log",
+              LogDestinations.OF_BRIDGE,
+              new Destination.Off())
+          .help(
+              "Write JSON lines about which broker reaches which service, and which is refused: to"
+                  + " standard output or to a file. The bridge creates the file and rotates it.");
+
+  public static final Option<Privacy> LOG_ADDRESS =
+      ALL.add(OptionGroup.ACCESS_LOG, "log-address", LogOptions.PRIVACY, Privacy.FULL)
+          .help(
+              "How to log the addresses of callers: `truncated` to the network, as a `pseudonym`"
+                  + " that changes every day, or not at all.");
+
+  public static final Option<Duration> RETENTION =
+      ALL.add(OptionGroup.ACCESS_LOG, "retention", LogOptions.RETENTION, Retention.DEFAULT.atMost())
+          .help("Maximum age of a line in a log file. `0` or `off` keeps lines forever.");
 
   private BridgeOptions() {}
 }

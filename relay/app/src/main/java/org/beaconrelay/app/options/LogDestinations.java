@@ -11,28 +11,38 @@ import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.app.values.ValueType;
 
-/// Reads the value of `--connection-log`. Checks that the log can be written, and changes nothing.
+/// Reads the value of `--connection-log` or `--access-log`. Checks that the log can be written, and
+/// changes nothing.
 public final class LogDestinations {
   public static final String OFF = "off";
   public static final String STANDARD_OUTPUT = "stdout";
 
-  static final ValueType<Destination> TYPE =
-      ValueType.of("stdout|FILE", LogDestinations::parse, LogDestinations::label);
+  static final ValueType<Destination> OF_RELAY = type(LogReader::requireConnectionLog);
+  static final ValueType<Destination> OF_BRIDGE = type(LogReader::requireAccessLog);
+
+  /// Checks the content of a file that exists.
+  private interface Kind {
+    void require(Path file) throws IOException;
+  }
 
   private LogDestinations() {}
 
-  private static Destination parse(String text) throws BadValueException {
+  private static ValueType<Destination> type(Kind kind) {
+    return ValueType.of("stdout|FILE", text -> parse(text, kind), LogDestinations::label);
+  }
+
+  private static Destination parse(String text, Kind kind) throws BadValueException {
     return switch (text.toLowerCase(Locale.ROOT)) {
       case OFF -> new Destination.Off();
       case STANDARD_OUTPUT -> new Destination.StandardOutput();
-      default -> ofFile(resolve(text));
+      default -> ofFile(resolve(text), kind);
     };
   }
 
-  private static Destination ofFile(Path path) throws BadValueException {
+  private static Destination ofFile(Path path, Kind kind) throws BadValueException {
     boolean exists = Files.exists(path);
     if (exists && !Files.isWritable(path)) {
-      throw new BadValueException("the relay is not allowed to write to it: check its permissions");
+      throw new BadValueException("this user is not allowed to write to it: check its permissions");
     }
     if (exists && !Files.isRegularFile(path)) {
       return new Destination.Stream(path);
@@ -40,17 +50,17 @@ public final class LogDestinations {
     Path folder = Objects.requireNonNull(path.getParent(), "an absolute file has a parent");
     if (!Files.isWritable(folder)) {
       throw new BadValueException(
-          "the relay is not allowed to create files in %s, which it needs to rotate the log"
+          "this user is not allowed to create files in %s, which is needed to rotate the log"
               .formatted(folder));
     }
     if (exists) {
-      requireLog(path);
+      requireLog(path, kind);
     }
     return new Destination.Files(path);
   }
 
-  /// The absolute path of a file. Follows symbolic links, because the relay renames and removes
-  /// their target.
+  /// The absolute path of a file. Follows symbolic links, because a log renames and removes their
+  /// target.
   public static Path resolve(String text) throws BadValueException {
     Path named = ValueType.FILE.parse(text).toAbsolutePath().normalize();
     Path folder = named.getParent();
@@ -63,7 +73,7 @@ public final class LogDestinations {
     }
     if (!Files.isDirectory(folder)) {
       throw new BadValueException(
-          "no such directory. Create one that only the relay can read: mkdir -m 700 " + folder);
+          "no such directory. Create one that only this user can read: mkdir -m 700 " + folder);
     }
     if (Files.exists(named) && !Files.isRegularFile(named)) {
       return named; // the target of /dev/stderr may have no path
@@ -79,9 +89,9 @@ public final class LogDestinations {
     }
   }
 
-  private static void requireLog(Path path) throws BadValueException {
+  private static void requireLog(Path path, Kind kind) throws BadValueException {
     try {
-      LogReader.requireLog(path);
+      kind.require(path);
     } catch (IOException e) {
       throw new BadValueException(IoProblems.text(e) + ". Give another file");
     }

@@ -4,6 +4,7 @@ package org.beaconrelay.app.options;
 enum OptionGroup {
   RELAY("The relay"),
   IDENTITY("Identity"),
+  STORE("Identity in OpenBao or Vault"),
   CONNECTIONS("Connections"),
   LINKS("Links"),
   OUTER_TLS("Outer TLS"),
@@ -14,6 +15,7 @@ enum OptionGroup {
   REPLICAS("Replicas"),
   ADMIN_PORT("Admin port"),
   LOG("Connection log"),
+  ACCESS_LOG("Access log"),
   CONFIGURATION("Configuration");
 
   final String heading;

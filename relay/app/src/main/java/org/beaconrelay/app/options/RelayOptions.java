@@ -58,8 +58,6 @@ public final class RelayOptions {
   private static final ValueType<List<AddressRange>> NETWORKS =
       AddressRanges.TYPE.list().orOff(List.of());
 
-  private static final ValueType<Privacy> PRIVACY = ValueType.oneOf(List.of(Privacy.values()));
-
   public static final Option<List<InetSocketAddress>> LISTEN =
       ALL.addDerived(
               LINKS,
@@ -268,29 +266,25 @@ public final class RelayOptions {
                   + " firewall. Port 0 picks a free port; the `ready` line shows it.");
 
   public static final Option<Destination> CONNECTION_LOG =
-      ALL.add(LOG, "connection-log", LogDestinations.TYPE, new Destination.Off())
+      ALL.add(LOG, "connection-log", LogDestinations.OF_RELAY, new Destination.Off())
           .help(
               "Write one JSON line for each closed link, to standard output or to a file. The relay"
                   + " creates the file and rotates it.");
 
   public static final Option<Privacy> LOG_ADDRESS =
-      ALL.add(LOG, "log-address", PRIVACY, Privacy.FULL)
+      ALL.add(LOG, "log-address", LogOptions.PRIVACY, Privacy.FULL)
           .help(
               "How to log addresses: `truncated` to the network (IPv4 /24, IPv6 /48) without the"
                   + " port, as a `pseudonym` that changes every day, or not at all.");
 
   public static final Option<Privacy> LOG_HASH =
-      ALL.add(LOG, "log-hash", PRIVACY, Privacy.FULL)
+      ALL.add(LOG, "log-hash", LogOptions.PRIVACY, Privacy.FULL)
           .help(
               "How to log info_hashes: `truncated` to 8 hex digits, as a `pseudonym` that changes"
                   + " every day, or not at all.");
 
   public static final Option<Duration> RETENTION =
-      ALL.add(
-              LOG,
-              "retention",
-              ValueType.time(Retention.MIN, Durations.MAX).orOff(Duration.ZERO),
-              Retention.DEFAULT.atMost())
+      ALL.add(LOG, "retention", LogOptions.RETENTION, Retention.DEFAULT.atMost())
           .help("Maximum age of a record in a log file. `0` or `off` keeps records forever.");
 
   private RelayOptions() {}

@@ -6,7 +6,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.Terminal;
-import org.beaconrelay.endpoint.enrol.BridgeFolder;
+import org.beaconrelay.endpoint.enrol.BridgeIdentity;
 import org.beaconrelay.endpoint.enrol.InvitedBroker;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -22,8 +22,8 @@ public final class BrokersCommand extends IdentityCommand {
   private static final String LINE = "%-20s %-9s %-20s %-20s %s";
 
   @Override
-  int run(BridgeFolder folder, Terminal terminal) throws IOException {
-    List<InvitedBroker> brokers = folder.all();
+  int run(BridgeIdentity identity, Terminal terminal) throws IOException {
+    List<InvitedBroker> brokers = identity.all();
     if (brokers.isEmpty()) {
       terminal.inform("no broker was invited yet: beacon invite NAME");
       return ExitCode.OK;

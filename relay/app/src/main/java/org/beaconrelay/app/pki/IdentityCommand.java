@@ -4,17 +4,25 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import org.beaconrelay.app.options.EndpointOptions;
+import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.StoreOptions;
+import org.beaconrelay.app.store.KvEngine;
+import org.beaconrelay.app.store.StoreConfig;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.Subcommand;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.endpoint.enrol.BridgeFolder;
+import org.beaconrelay.endpoint.enrol.BridgeIdentity;
+import org.beaconrelay.endpoint.enrol.StoredIdentity;
 import org.beaconrelay.endpoint.pki.PkiException;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
-/// A command that works on the directory of a bridge's identity, also while the bridge runs.
+/// A command that works on a bridge's identity, also while the bridge runs.
 abstract class IdentityCommand implements Subcommand {
   private static final String PACKAGED = "/var/lib/beacon-bridge";
 
@@ -26,32 +34,74 @@ abstract class IdentityCommand implements Subcommand {
       description =
           "Identity of the bridge: the value of its own `--identity`. `BEACON_IDENTITY` changes the"
               + " default, which is that of the packages.")
-  private Path identity;
+  private Path directory;
 
   /// @return an [ExitCode]
-  abstract int run(BridgeFolder folder, Terminal terminal) throws IOException, PkiException;
+  abstract int run(BridgeIdentity identity, Terminal terminal) throws IOException, PkiException;
+
+  private interface Opener {
+    BridgeIdentity open() throws IOException, PkiException;
+  }
+
+  @Override
+  public CommandSpec spec() {
+    return StoreFlags.addTo(Subcommand.super.spec());
+  }
 
   @Override
   public int run(ParseResult arguments, Terminal terminal) {
-    if (identity.equals(Path.of(PACKAGED)) && Files.notExists(identity)) {
+    OptionValues values = StoreFlags.read(arguments, terminal);
+    boolean hasDirectory = arguments.hasMatchedOption("--identity");
+    if (!StoreFlags.isAnyGiven(arguments)
+        && (hasDirectory || !values.isGiven(StoreOptions.ADDRESS))) {
+      return runIn(directory, arguments, terminal);
+    }
+    KvEngine store = StoreConfig.read(values);
+    Path configured = values.find(EndpointOptions.KEPT_IDENTITY);
+    if (hasDirectory || configured != null) {
+      values.refuse(StoreOptions.ADDRESS, "cannot be combined with --identity: remove one of them");
+    }
+    if (StoreFlags.complain(values, terminal)) {
+      return ExitCode.USAGE;
+    }
+    return store == null
+        ? runIn(hasDirectory || configured == null ? directory : configured, arguments, terminal)
+        : runOn(store, () -> StoredIdentity.open(store, InstantSource.system()), terminal);
+  }
+
+  private int runIn(Path folder, ParseResult arguments, Terminal terminal) {
+    if (folder.equals(Path.of(PACKAGED)) && Files.notExists(folder)) {
       throw new ParameterException(
           arguments.commandSpec().commandLine(),
           "--identity is missing: give the directory of the bridge's own --identity");
     }
-    BridgeFolder folder;
+    return runOn(folder, () -> BridgeFolder.open(folder, InstantSource.system()), terminal);
+  }
+
+  /// @param place what messages call the identity
+  private int runOn(Object place, Opener opener, Terminal terminal) {
+    BridgeIdentity identity;
     try {
-      folder = BridgeFolder.open(identity, InstantSource.system());
+      identity = opener.open();
     } catch (PkiException e) {
-      terminal.complain("%s: %s".formatted(identity, e.problem()));
+      terminal.complain("%s: %s".formatted(place, e.problem()));
+      return ExitCode.FAILURE;
+    } catch (IOException e) {
+      terminal.complain("%s: %s%s".formatted(place, IoProblems.text(e), consequence()));
       return ExitCode.FAILURE;
     }
     try {
-      return run(folder, terminal);
+      return run(identity, terminal);
     } catch (IOException e) {
-      terminal.complain("%s: %s".formatted(identity, IoProblems.text(e)));
+      terminal.complain("%s: %s".formatted(place, IoProblems.text(e)));
     } catch (PkiException e) {
       terminal.complain(e.problem());
     }
     return ExitCode.FAILURE;
+  }
+
+  /// What to add to the message if the identity cannot be read.
+  String consequence() {
+    return "";
   }
 }

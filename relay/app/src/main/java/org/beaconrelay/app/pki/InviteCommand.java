@@ -9,7 +9,7 @@ import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.app.values.Durations;
 import org.beaconrelay.endpoint.bridge.NamedService;
-import org.beaconrelay.endpoint.enrol.BridgeFolder;
+import org.beaconrelay.endpoint.enrol.BridgeIdentity;
 import org.beaconrelay.endpoint.enrol.Invitation;
 import org.beaconrelay.endpoint.pki.PkiException;
 import picocli.CommandLine.Command;
@@ -88,7 +88,7 @@ public final class InviteCommand extends IdentityCommand {
   }
 
   @Override
-  int run(BridgeFolder folder, Terminal terminal) throws IOException, PkiException {
+  int run(BridgeIdentity identity, Terminal terminal) throws IOException, PkiException {
     for (String service : services) {
       if (service.isEmpty() || !NamedService.isName(service)) {
         throw new PkiException(
@@ -97,8 +97,8 @@ public final class InviteCommand extends IdentityCommand {
     }
     Invitation invitation =
         again
-            ? folder.inviteAgain(name)
-            : folder.invite(name, new TreeSet<>(services), reusable, valid);
+            ? identity.inviteAgain(name)
+            : identity.invite(name, new TreeSet<>(services), reusable, valid);
     terminal.out().println(invitation.toText());
     terminal.inform(
         "broker %s can enrol until %s"

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.beaconrelay.app.doctor.Host;
+import org.beaconrelay.app.options.LogOptions;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.RelayOptions;
 import org.beaconrelay.app.values.ListenAddresses;
@@ -60,7 +61,7 @@ final class RelayConfigReader {
         tls,
         hashes,
         admin(),
-        LogConfig.read(values),
+        LogOptions.ofRelay(values),
         cluster,
         choice.reason(),
         host,

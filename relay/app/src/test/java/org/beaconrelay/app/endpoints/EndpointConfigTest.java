@@ -184,9 +184,12 @@ final class EndpointConfigTest {
                  + " relay-tls=on proxy=off identity=none ca=%s(flag) cert=%s(flag) key=%s(flag)"
                  + " show-names=off require-post-quantum=off max-connections=10000"
                  + " buffer-memory=192MiB(derived) drain-timeout=30s drain-idle-timeout=off"
-                 + " finish-timeout=1d admin=off service=127.0.0.1:8200(flag) pool=4 send-proxy=off"
+                 + " finish-timeout=1d admin=off identity-store=none store-mount=beacon"
+                 + " store-path=identity store-token-file=none store-role=none store-jwt-file=none"
+                 + " store-login=kubernetes store-ca=host store-server-name=none"
+                 + " store-namespace=none service=127.0.0.1:8200(flag) pool=4 send-proxy=off"
                  + " caller-addresses=off certificate-lifetime=7d max-tunnels-per-broker=1024"
-                 + " log-level=info")
+                 + " access-log=off log-address=full retention=7d log-level=info")
                 .formatted(PIN, file("ca.pem"), file("bridge.pem"), file("bridge.key")));
     OptionValues broker = broker();
     BrokerConfig.read(broker);

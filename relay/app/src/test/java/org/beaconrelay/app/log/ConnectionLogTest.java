@@ -18,7 +18,7 @@ final class ConnectionLogTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final int CAPACITY = 100;
   private static final String TOO_FAST =
-      "23 records dropped: links end faster than they can be logged";
+      "23 records dropped: they come faster than they can be logged";
   private static final long SPAN_MS = 3_600_000;
 
   private final ManualClock clock = new ManualClock("2026-11-26T10:00:00Z");

@@ -42,7 +42,7 @@ final class LogProblemsTest {
     problems.addOverflow();
     assertThat(reportAfter(Duration.ofSeconds(59))).isEmpty();
     assertThat(reportAfter(Duration.ofSeconds(1)))
-        .containsExactly("2 records dropped: links end faster than they can be logged");
+        .containsExactly("2 records dropped: they come faster than they can be logged");
     assertThat(reportAfter(Duration.ofHours(1))).isEmpty();
     assertThat(problems.dropped()).isEqualTo(5);
   }

@@ -12,7 +12,7 @@ final class RecordQueueTest {
 
   @Test
   void hasALimitedCapacity() {
-    RecordQueue queue = new RecordQueue(2);
+    RecordQueue<LinkRecord> queue = new RecordQueue<>(2);
     assertThat(queue.offer(LINK)).isTrue();
     assertThat(queue.offer(LINK)).isTrue();
     assertThat(queue.offer(LINK)).isFalse();
@@ -25,7 +25,7 @@ final class RecordQueueTest {
 
   @Test
   void keepsTheOrder() {
-    RecordQueue queue = new RecordQueue(10);
+    RecordQueue<LinkRecord> queue = new RecordQueue<>(10);
     for (int i = 0; i < 10; i++) {
       queue.offer(Links.closed(Instant.ofEpochMilli(i)));
     }
@@ -38,7 +38,7 @@ final class RecordQueueTest {
 
   @Test
   void wakesTheWriter() throws InterruptedException {
-    RecordQueue queue = new RecordQueue(1);
+    RecordQueue<LinkRecord> queue = new RecordQueue<>(1);
     int rounds = 1_000;
     Thread writer =
         Thread.ofPlatform()
@@ -66,7 +66,7 @@ final class RecordQueueTest {
   void losesNothingWithManyThreads() throws InterruptedException {
     int threads = 4;
     int each = 10_000;
-    RecordQueue queue = new RecordQueue(threads * each);
+    RecordQueue<LinkRecord> queue = new RecordQueue<>(threads * each);
     CountDownLatch go = new CountDownLatch(1);
     Thread[] shards = new Thread[threads];
     for (int i = 0; i < threads; i++) {

@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.beaconrelay.endpoint.Endpoint;
+import org.beaconrelay.endpoint.bridge.plan.Accesses;
 import org.beaconrelay.endpoint.bridge.plan.BridgeCommands;
 import org.beaconrelay.endpoint.bridge.plan.BridgeLimits;
 import org.beaconrelay.endpoint.bridge.plan.BridgePlan;
@@ -123,14 +124,18 @@ public final class Bridge implements Endpoint {
   private final List<Thread> tasks = new CopyOnWriteArrayList<>();
   private final AtomicBoolean isListening = new AtomicBoolean();
 
-  private Bridge(Settings settings, EndpointObserver observer, TunnelVersion newest)
+  private Bridge(
+      Settings settings,
+      EndpointObserver observer,
+      TunnelVersion newest,
+      @Nullable Consumer<AccessEvent> accessLog)
       throws IOException {
     this.settings = settings;
     this.events = new EventRecord(observer);
     this.relays = new Relays(events, HostNames::resolve);
     relays.use(settings.relays(), settings.proxies());
     this.services = new ServiceConnector(settings.services(), settings.proxyHeader(), events);
-    this.rules = new RuleChecks(settings.brokers(), events);
+
     for (EndpointIdentity identity : settings.identities()) {
       authorities.add(BridgeCa.of(identity, settings, loops, newest));
     }
@@ -141,6 +146,9 @@ public final class Bridge implements Endpoint {
         newest == TunnelVersion.NEWEST
             ? (int) random.nextLong(1, 1L << Integer.SIZE)
             : BridgeTag.UNTAGGED;
+    Accesses accesses =
+        accessLog == null ? Accesses.IGNORED : new AccessEvents(BridgeTag.format(tag), accessLog);
+    this.rules = new RuleChecks(settings.brokers(), events, accesses);
     this.plan =
         new BridgePlan(
             all,
@@ -155,6 +163,7 @@ public final class Bridge implements Endpoint {
             services.offer(),
             new Commands(),
             events,
+            accesses,
             memory,
             random);
     services.reportTo(plan::onService);
@@ -193,14 +202,18 @@ public final class Bridge implements Endpoint {
   /// @param newest the newest protocol to offer. Tests lower it, to act as an earlier version.
   public static Bridge start(Settings settings, EndpointObserver observer, TunnelVersion newest)
       throws IOException {
-    Bridge bridge = new Bridge(settings, observer, newest);
+    Bridge bridge = new Bridge(settings, observer, newest, null);
     bridge.startListening();
     return bridge;
   }
 
   /// Like [#start(Settings, EndpointObserver)], but brokers find it only after [#startListening].
-  public static Bridge prepare(Settings settings, EndpointObserver observer) throws IOException {
-    return new Bridge(settings, observer, TunnelVersion.NEWEST);
+  ///
+  /// @param accessLog must not block; null for none
+  public static Bridge prepare(
+      Settings settings, EndpointObserver observer, @Nullable Consumer<AccessEvent> accessLog)
+      throws IOException {
+    return new Bridge(settings, observer, TunnelVersion.NEWEST, accessLog);
   }
 
   /// Checks from now on whether the services can be reached, also while there are no callers: see

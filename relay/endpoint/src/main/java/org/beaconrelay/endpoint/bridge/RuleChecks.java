@@ -8,6 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import org.beaconrelay.endpoint.bridge.plan.Accesses;
 import org.beaconrelay.endpoint.bridge.plan.Guest;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.net.ErrorText;
@@ -24,11 +25,13 @@ import org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel;
 final class RuleChecks {
   private final BrokerRules rules;
   private final EventRecord events;
+  private final Accesses accesses;
 
   /// The open tunnels of admitted brokers, each with its broker's name.
   private final Map<Channel, String> names = new ConcurrentHashMap<>();
 
-  RuleChecks(BrokerRules rules, EventRecord events) {
+  RuleChecks(BrokerRules rules, EventRecord events, Accesses accesses) {
+    this.accesses = accesses;
     this.rules = rules;
     this.events = events;
   }
@@ -85,12 +88,16 @@ final class RuleChecks {
       throw new DeniedException("a broker", DenyReason.BAD_REQUEST);
     }
     try {
-      return rules.certify(((ShownCertificate) guest.credentials()).certificate(), request);
+      byte[] issued =
+          rules.certify(((ShownCertificate) guest.credentials()).certificate(), request);
+      accesses.onCertified(guest);
+      return issued;
+    } catch (DeniedException e) {
+      events.onProblem(String.valueOf(e.getMessage()));
+      accesses.onDenied(guest, e);
+      throw e;
     } catch (IOException e) {
-      events.onProblem(
-          e instanceof DeniedException
-              ? String.valueOf(e.getMessage())
-              : "cannot issue a certificate: " + ErrorText.of(e));
+      events.onProblem("cannot issue a certificate: " + ErrorText.of(e));
       throw e;
     }
   }

@@ -37,7 +37,7 @@ public final class InvitedBrokers implements BrokerRules {
 
   private record Known(InvitedBroker broker, long sinceNs) {}
 
-  private final BridgeFolder folder;
+  private final BridgeIdentity identity;
   private final Duration lifetime;
   private final InstantSource clock;
   private final Consumer<String> log;
@@ -52,9 +52,9 @@ public final class InvitedBrokers implements BrokerRules {
   /// @param lifetime of the certificates that it issues
   /// @param log gets a line for each
   public InvitedBrokers(
-      BridgeFolder folder, Duration lifetime, InstantSource clock, Consumer<String> log) {
+      BridgeIdentity identity, Duration lifetime, InstantSource clock, Consumer<String> log) {
     this(
-        folder,
+        identity,
         lifetime,
         clock,
         log,
@@ -63,13 +63,13 @@ public final class InvitedBrokers implements BrokerRules {
 
   /// @param background writes when a broker was seen. A slow disk must not delay a revocation.
   InvitedBrokers(
-      BridgeFolder folder,
+      BridgeIdentity identity,
       Duration lifetime,
       InstantSource clock,
       Consumer<String> log,
       Executor background) {
     this.log = log;
-    this.folder = folder;
+    this.identity = identity;
     this.lifetime = lifetime;
     this.clock = clock;
     this.background = background;
@@ -84,13 +84,13 @@ public final class InvitedBrokers implements BrokerRules {
 
   @Override
   public Guest admit(X509Certificate certificate) throws IOException {
-    InvitedBroker broker = lookUp(BridgeFolder.idOf(certificate));
+    InvitedBroker broker = lookUp(BridgeIdentity.idOf(certificate));
     DenyReason reason = broker.denied();
     if (reason == null && isExpired(broker, certificate)) {
       reason = DenyReason.EXPIRED;
     }
     if (reason != null) {
-      throw new DeniedException("broker " + broker.name(), reason);
+      throw DeniedException.of(broker.name(), reason);
     }
     if (!EnrolmentMark.isOn(certificate)) {
       recordSeen(broker.id());
@@ -101,7 +101,7 @@ public final class InvitedBrokers implements BrokerRules {
   private InvitedBroker lookUp(String id) throws IOException {
     Known last = known.get(id);
     if (last == null || System.nanoTime() - last.sinceNs() > REMEMBERED_NS) {
-      InvitedBroker broker = folder.find(id);
+      InvitedBroker broker = identity.find(id);
       if (broker == null) {
         known.remove(id);
         throw new DeniedException("a broker", DenyReason.UNKNOWN);
@@ -129,13 +129,14 @@ public final class InvitedBrokers implements BrokerRules {
     background.execute(
         () -> {
           try {
-            change(id, broker -> broker.withSeen(minute));
+            identity.recordSeen(id, minute);
             if (isReadOnly.getAndSet(false)) {
               log.accept("the list of brokers can be written again");
             }
           } catch (IOException e) {
             if (!isReadOnly.getAndSet(true)) {
-              log.accept(e.getMessage() + ". Until then, no broker gets a new certificate");
+              log.accept(
+                  unwritable(e).getMessage() + ". Until then, no broker gets a new certificate");
             }
           }
         });
@@ -144,11 +145,15 @@ public final class InvitedBrokers implements BrokerRules {
   private @Nullable InvitedBroker change(String id, UnaryOperator<InvitedBroker> change)
       throws IOException {
     try {
-      return folder.change(id, change);
+      return identity.change(id, change);
     } catch (IOException e) {
-      String reason = e instanceof AccessDeniedException ? "permission denied: " : "";
-      throw new IOException("cannot write to the list of brokers: " + reason + e.getMessage(), e);
+      throw unwritable(e);
     }
+  }
+
+  private static IOException unwritable(IOException e) {
+    String reason = e instanceof AccessDeniedException ? "permission denied: " : "";
+    return new IOException("cannot write to the list of brokers: " + reason + e.getMessage(), e);
   }
 
   // ---- certificates
@@ -159,14 +164,14 @@ public final class InvitedBrokers implements BrokerRules {
     // Any other certificate gets none, so that a stolen one cannot outlive itself.
     PublicKey key = EnrolmentMark.isOn(shown) ? CertificateRequest.keyOf(request) : null;
     if (key == null) {
-      throw new DeniedException("broker " + guest.name(), DenyReason.BAD_REQUEST);
+      throw DeniedException.of(guest.name(), DenyReason.BAD_REQUEST);
     }
-    String id = BridgeFolder.idOf(shown);
+    String id = BridgeIdentity.idOf(shown);
     InvitedBroker broker = change(id, each -> use(each, shown, key));
     if (broker == null || broker.denied() != null) {
       known.remove(id);
-      throw new DeniedException(
-          "broker " + guest.name(),
+      throw DeniedException.of(
+          guest.name(),
           broker == null || broker.denied() == null ? DenyReason.UNKNOWN : broker.denied());
     }
     return issue(broker, key);
@@ -210,7 +215,7 @@ public final class InvitedBrokers implements BrokerRules {
   }
 
   private byte[] issue(InvitedBroker broker, PublicKey key) throws IOException {
-    CertificateAuthority authority = folder.authority();
+    CertificateAuthority authority = identity.authority();
     Instant until = Objects.requireNonNull(broker.certifiedUntil());
     Duration valid = Duration.between(clock.instant(), until);
     X509Certificate certificate = authority.issueBroker(broker.id(), key, valid);
@@ -219,6 +224,6 @@ public final class InvitedBrokers implements BrokerRules {
             ? null
             : authority.issueEnrolment(broker.id(), key, valid.plus(InvitedBroker.MAX_ABSENCE));
     log.accept("broker %s has a certificate until %s".formatted(broker.name(), until));
-    return new IssuedCertificates(folder.relay(), certificate, enrolment).toBytes();
+    return new IssuedCertificates(identity.relay(), certificate, enrolment).toBytes();
   }
 }

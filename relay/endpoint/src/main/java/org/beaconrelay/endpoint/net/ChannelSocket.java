@@ -13,6 +13,7 @@ import io.netty.channel.socket.DuplexChannel;
 import io.netty.channel.unix.DomainSocketChannel;
 import io.netty.channel.unix.RawUnixChannelOption;
 import io.netty.channel.unix.UnixChannel;
+import java.net.SocketAddress;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -47,6 +48,11 @@ public final class ChannelSocket implements Socket {
     this.channel = channel;
     this.buffers = buffers;
     this.loop = new ChannelLoop(loop);
+  }
+
+  /// Null if it has none.
+  public @Nullable SocketAddress localAddress() {
+    return channel.localAddress();
   }
 
   // ---- its event loop

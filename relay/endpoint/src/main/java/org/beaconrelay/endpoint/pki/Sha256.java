@@ -2,6 +2,8 @@ package org.beaconrelay.endpoint.pki;
 
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.X509Certificate;
 import java.util.HexFormat;
 
 /// Fingerprints of certificates and keys.
@@ -14,6 +16,15 @@ public final class Sha256 {
       return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
     } catch (NoSuchAlgorithmException e) {
       throw new AssertionError("every Java platform has SHA-256", e);
+    }
+  }
+
+  /// The fingerprint of a certificate.
+  public static String of(X509Certificate certificate) {
+    try {
+      return hex(certificate.getEncoded());
+    } catch (CertificateEncodingException e) {
+      throw new IllegalStateException("the certificate has no DER form", e);
     }
   }
 }

@@ -73,6 +73,10 @@ public final class LocalSocket {
   private boolean expectsReset;
   private long reads;
   private long writes;
+  private long readBytes;
+  private long writtenBytes;
+  private boolean isCut;
+  private @Nullable ResetReason resetReason;
 
   /// The socket is not read until [#attach].
   public LocalSocket(Socket socket, Events events) {
@@ -84,6 +88,26 @@ public final class LocalSocket {
 
   public Socket socket() {
     return socket;
+  }
+
+  /// The bytes that were read from the socket.
+  public long readBytes() {
+    return readBytes;
+  }
+
+  /// The bytes that were written to the socket. A reset can discard the last of them.
+  public long writtenBytes() {
+    return writtenBytes;
+  }
+
+  /// Whether both directions have ended with a FIN, behind all their data.
+  public boolean hasCompleted() {
+    return inputEnded && output == Output.SHUT && !isCut && !wasReset && !outputBroken;
+  }
+
+  /// Why this endpoint has reset the socket; null if it has not decided that.
+  public @Nullable ResetReason resetReason() {
+    return resetReason;
   }
 
   /// Connects it to a connection, and starts reading.
@@ -149,6 +173,7 @@ public final class LocalSocket {
 
   /// @param data see [Peer#sendData]
   public void onData(ByteBuf data) {
+    readBytes += data.readableBytes();
     if (inputEnded) {
       data.release();
     } else if (peer == null) {
@@ -250,6 +275,7 @@ public final class LocalSocket {
     if (outputBroken) {
       data.release();
     } else {
+      writtenBytes += data.readableBytes();
       socket.write(data);
     }
   }
@@ -281,6 +307,7 @@ public final class LocalSocket {
   /// The peer aborts the connection. If it had already sent everything, the socket gets time to
   /// read that, because a reset would destroy it.
   public void abort() {
+    isCut = true;
     inputEnded = true; // what the socket still sends is discarded
     if (output != Output.OPEN) {
       setCredit(UNLIMITED);
@@ -360,6 +387,7 @@ public final class LocalSocket {
 
   private void count(ResetReason reason) {
     if (socket.isOpen()) {
+      resetReason = resetReason == null ? reason : resetReason;
       events.onReset(reason);
     }
   }

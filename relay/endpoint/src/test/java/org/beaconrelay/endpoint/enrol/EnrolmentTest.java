@@ -1,20 +1,16 @@
 package org.beaconrelay.endpoint.enrol;
 
-import static org.assertj.core.api.Assertions.as;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.beaconrelay.endpoint.pki.CertificateAuthority;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
@@ -36,14 +32,22 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// What an invitation allows, to which broker, and for how long.
+@ParameterizedClass
+@EnumSource(Enrolments.Form.class)
 final class EnrolmentTest {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final Duration DAY = Duration.ofDays(1);
 
-  @RegisterExtension private final Enrolments site = new Enrolments();
+  @RegisterExtension private final Enrolments site;
   @TempDir private Path directory;
+
+  EnrolmentTest(Enrolments.Form form) {
+    site = new Enrolments(form);
+  }
 
   private BrokerMembership join(Invitation invitation) throws PkiException {
     return BrokerMembership.open(null, invitation, site.now);
@@ -141,12 +145,11 @@ final class EnrolmentTest {
   @Test
   void aListFromABackupLocksNobodyOut() throws Exception {
     BrokerMembership broker = enrol("broker");
-    Path record = site.directory().resolve("brokers").resolve(site.folder().all().getFirst().id());
-    String backup = Files.readString(record);
+    InvitedBroker backup = site.folder().all().getFirst();
     site.pass(DAY.multipliedBy(5));
     site.renew(broker);
     site.pass(DAY.multipliedBy(5));
-    Files.writeString(record, backup);
+    site.restore(backup);
     assertThat(site.bridge().admit(certificateOf(broker, site.now)).name()).isEqualTo("broker");
     site.renew(broker);
   }
@@ -198,32 +201,6 @@ final class EnrolmentTest {
     site.invite("broker"); // the first one has expired unused
     assertThatThrownBy(() -> site.invite("../broker")).hasMessageStartingWith("a name has");
     assertThat(site.folder().all()).hasSize(1);
-  }
-
-  @Test
-  void decidesAlsoWhileTheDirectoryCannotBeWritten() throws Exception {
-    BrokerMembership one = enrol("one");
-    BrokerMembership two = enrol("two");
-    BrokerMembership revoked = enrol("revoked");
-    site.folder().revoke("revoked");
-    site.log.clear();
-    site.setWritable(false);
-
-    InvitedBrokers bridge = site.bridge();
-    assertDenied(DenyReason.REVOKED, () -> bridge.admit(certificateOf(revoked, site.now)));
-    assertThat(bridge.admit(certificateOf(one, site.now)).name()).isEqualTo("one");
-    assertThat(bridge.admit(certificateOf(two, site.now)).name()).isEqualTo("two");
-    assertThat(site.log)
-        .singleElement(as(STRING))
-        .startsWith("cannot write to the list of brokers: ");
-    assertThatThrownBy(() -> site.ask(one))
-        .hasMessageStartingWith("cannot write to the list of brokers: ");
-
-    site.setWritable(true);
-    site.pass(Duration.ofMinutes(1));
-    bridge.admit(certificateOf(one, site.now));
-    assertThat(site.log).last(as(STRING)).isEqualTo("the list of brokers can be written again");
-    assertThat(site.folder().all().getFirst().seen()).isEqualTo(site.now);
   }
 
   // ---- requests for more
@@ -322,21 +299,5 @@ final class EnrolmentTest {
     restart(site.invite("broker")).keep();
     Files.writeString(directory.resolve("broker"), "origin=1");
     assertThatThrownBy(() -> restart(null)).hasMessageStartingWith("has a damaged file `broker`");
-  }
-
-  @Test
-  void onlyTheOwnerCanReadTheFiles() throws Exception {
-    Path own = directory.resolve("new");
-    BrokerMembership.open(own, site.invite("broker"), site.now).keep();
-    for (Path root : List.of(own, site.directory())) {
-      try (Stream<Path> files = Files.walk(root)) {
-        assertThat(files.filter(file -> !file.endsWith(".gitignore")))
-            .isNotEmpty()
-            .allSatisfy(
-                file ->
-                    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
-                        .endsWith("------"));
-      }
-    }
   }
 }

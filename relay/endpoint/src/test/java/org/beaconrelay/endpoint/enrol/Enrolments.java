@@ -30,12 +30,33 @@ final class Enrolments implements BeforeEachCallback, AfterEachCallback {
   Instant now = Instant.parse("2030-01-01T00:00:00Z");
   final List<String> log = new ArrayList<>();
   private Path directory = Path.of("");
-  private @Nullable BridgeFolder folder;
+  private @Nullable BridgeIdentity folder;
+  private final Form form;
+  final MemoryEntries store = new MemoryEntries();
+
+  /// Where the identity is.
+  enum Form {
+    DIRECTORY,
+    STORE
+  }
+
+  Enrolments() {
+    this(Form.DIRECTORY);
+  }
+
+  Enrolments(Form form) {
+    this.form = form;
+  }
 
   @Override
   public void beforeEach(ExtensionContext context) throws Exception {
     directory = Files.createTempDirectory("bridge");
-    folder = BridgeFolder.openOrCreate(directory, () -> now);
+    if (form == Form.STORE) {
+      StoreSetup.create(store, () -> now);
+      folder = StoredIdentity.open(store, () -> now);
+    } else {
+      folder = BridgeFolder.openOrCreate(directory, () -> now);
+    }
     folder().setRelay(RELAY);
   }
 
@@ -52,7 +73,7 @@ final class Enrolments implements BeforeEachCallback, AfterEachCallback {
     return directory;
   }
 
-  BridgeFolder folder() {
+  BridgeIdentity folder() {
     return Objects.requireNonNull(folder);
   }
 
@@ -77,6 +98,11 @@ final class Enrolments implements BeforeEachCallback, AfterEachCallback {
   /// Asks for a certificate. The answer is lost.
   void ask(BrokerMembership broker) throws IOException {
     certify(broker.enrolmentIdentity(), broker::request);
+  }
+
+  /// Puts back an earlier record of a broker, as a backup would.
+  void restore(InvitedBroker earlier) throws IOException {
+    folder().change(earlier.id(), _ -> earlier);
   }
 
   void pass(Duration time) {

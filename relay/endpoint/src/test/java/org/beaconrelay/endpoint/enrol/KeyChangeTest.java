@@ -27,19 +27,27 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// A broker changes its key at each renewal, so that the bridge notices a copy. Some bridges are of
 /// an earlier version, which locks out every second key.
 ///
 /// `-Dbeacon.rounds=1000` tries more histories.
 @ExtendWith(Seeded.class)
+@ParameterizedClass
+@EnumSource(Enrolments.Form.class)
 final class KeyChangeTest {
   private static final int ROUNDS = Integer.getInteger("beacon.rounds", Seeded.cases(10));
   private static final int RENEWALS = 10;
   private static final Duration DAY = Duration.ofDays(1);
 
-  @RegisterExtension private final Enrolments site = new Enrolments();
+  @RegisterExtension private final Enrolments site;
   @TempDir private Path directory;
+
+  KeyChangeTest(Enrolments.Form form) {
+    site = new Enrolments(form);
+  }
 
   /// What happens to a request and its answer.
   private enum Fate {
@@ -114,9 +122,9 @@ final class KeyChangeTest {
     for (int round = 0; round < ROUNDS; round++) {
       Path folder = directory.resolve("broker" + round);
       Invitation invitation = site.invite("broker" + round);
-      Path record =
-          site.directory().resolve("brokers").resolve(BridgeFolder.idOf(invitation.certificate()));
-      List<String> backups = new ArrayList<>(List.of(Files.readString(record)));
+      String id = BridgeIdentity.idOf(invitation.certificate());
+      List<InvitedBroker> backups =
+          new ArrayList<>(List.of(Objects.requireNonNull(site.folder().find(id))));
       // An earlier version cannot tell that the list is from a backup.
       boolean hasOldBridges = random.nextBoolean();
       BrokerMembership broker = open(folder, invitation);
@@ -128,9 +136,9 @@ final class KeyChangeTest {
         } catch (IOException e) {
           // Lost, or the bridge is too old to continue: it tries again.
         }
-        backups.add(Files.readString(record));
+        backups.add(site.folder().find(id));
         if (!hasOldBridges && random.nextInt(3) == 0) {
-          Files.writeString(record, backups.get(random.nextInt(backups.size())));
+          site.restore(backups.get(random.nextInt(backups.size())));
         }
         if (random.nextBoolean()) {
           broker = open(folder, invitation); // it crashed

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.beaconrelay.endpoint.bridge.plan.Accesses;
 import org.beaconrelay.endpoint.bridge.plan.BridgeCommands;
 import org.beaconrelay.endpoint.bridge.plan.BridgeLimits;
 import org.beaconrelay.endpoint.bridge.plan.BridgePlan;
@@ -67,7 +68,9 @@ final class SimBridge extends SimProcess implements BridgeCommands {
             settings.revokes,
             settings.counters);
     ServiceOffer offer = new ServiceOffer(List.of(service));
-    this.plan = new BridgePlan(loops, limits, offer, this, this, memory, time.random.split());
+    this.plan =
+        new BridgePlan(
+            loops, limits, offer, this, this, Accesses.IGNORED, memory, time.random.split());
     plan.onRoutes(List.copyOf(world.relays));
   }
 

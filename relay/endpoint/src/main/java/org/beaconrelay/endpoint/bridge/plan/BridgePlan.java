@@ -14,7 +14,6 @@ import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.Route;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.session.MemoryBudget;
-import org.beaconrelay.endpoint.session.RefuseReason;
 import org.beaconrelay.endpoint.tunnel.Answer;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
@@ -38,10 +37,12 @@ public final class BridgePlan {
   final BridgeLimits limits;
   final BridgeCommands commands;
   final Events events;
+  final Accesses accesses;
   final Guests guests;
   final Sessions sessions;
   final Rooms rooms;
   final Notices notices;
+  private final ServiceOffer offer;
   private final MemoryBudget memory;
   private final RandomGenerator random;
   private final Alarm alarm;
@@ -66,12 +67,15 @@ public final class BridgePlan {
       ServiceOffer offer,
       BridgeCommands commands,
       Events events,
+      Accesses accesses,
       MemoryBudget memory,
       RandomGenerator random) {
     this.loop = loops.getFirst();
     this.limits = limits;
     this.commands = commands;
     this.events = events;
+    this.accesses = accesses;
+    this.offer = offer;
     this.memory = memory;
     this.random = random;
     this.alarm = new Alarm(loop, this::reconcile);
@@ -182,12 +186,16 @@ public final class BridgePlan {
   void onOpen(Guest guest, OpenRequest open, boolean isAfterStop, Loop on, Answer answer) {
     String fault = isAfterStop ? "this process takes no new connections" : accessFault(guest);
     if (fault != null) {
-      refuseAccess(guest, fault, on, answer);
+      report(guest, fault);
+      refuse(guest, open, on, answer, isAfterStop ? Refusal.STOPPING : Refusal.NO_ACCESS);
+    } else if (!guest.services.has(open.service()) && offer.has(open.service())) {
+      report(guest, "it may not use the service \"%s\"".formatted(open.service()));
+      refuse(guest, open, on, answer, Refusal.NOT_ALLOWED);
     } else if (!guest.services.has(open.service())) {
       events.onProblem(
-          "a broker asked for the service \"%s\", but this bridge offers %s"
-              .formatted(open.service(), guest.services));
-      refuse(on, answer, RefuseReason.UNKNOWN_SERVICE);
+          "%s asked for the service \"%s\", but this bridge offers %s"
+              .formatted(guest, open.service(), guest.services));
+      refuse(guest, open, on, answer, Refusal.NO_SUCH_SERVICE);
     } else if (phase != Phase.CLOSED) { // after close, the tunnel ends without an answer
       String service = guest.services.resolve(open.service());
       rooms.add(new Rooms.Request(guest, service, open, on, answer), loop.nowMs());
@@ -198,7 +206,8 @@ public final class BridgePlan {
   boolean hasAccess(Rooms.Request request) {
     String fault = accessFault(request.guest);
     if (fault != null) {
-      refuseAccess(request.guest, fault, request.loop, request.answer);
+      report(request.guest, fault);
+      refuse(request, Refusal.NO_ACCESS);
     }
     return fault == null;
   }
@@ -214,15 +223,19 @@ public final class BridgePlan {
     return guest.link.isCertified() ? null : "a certificate of its tunnel has expired";
   }
 
-  private void refuseAccess(Guest guest, String why, Loop on, Answer answer) {
-    events.onProblem("refused a connection of %s: %s".formatted(guest, why));
-    refuse(on, answer, RefuseReason.NOT_ALLOWED);
+  private void report(Guest guest, String whyRefused) {
+    events.onProblem("refused a connection of %s: %s".formatted(guest, whyRefused));
+  }
+
+  void refuse(Rooms.Request request, Refusal reason) {
+    refuse(request.guest, request.open, request.loop, request.answer, reason);
   }
 
   /// Any thread.
-  void refuse(Loop on, Answer answer, RefuseReason reason) {
-    events.onRefused(reason.countedAs());
-    on.execute(() -> answer.onRefused(reason));
+  void refuse(Guest guest, OpenRequest open, Loop on, Answer answer, Refusal reason) {
+    events.onRefused(reason.told.countedAs());
+    accesses.onRefused(guest, open, reason);
+    on.execute(() -> answer.onRefused(reason.told));
   }
 
   // ---- reconciling the waiting links

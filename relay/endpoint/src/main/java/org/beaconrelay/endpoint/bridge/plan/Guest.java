@@ -6,7 +6,6 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.beaconrelay.endpoint.machine.Loop;
-import org.beaconrelay.endpoint.session.RefuseReason;
 import org.beaconrelay.endpoint.tunnel.AcceptedTunnel;
 import org.beaconrelay.endpoint.tunnel.Answer;
 import org.beaconrelay.endpoint.tunnel.BridgeNotice;
@@ -41,7 +40,7 @@ public final class Guest {
   volatile State state = State.UNCHECKED;
 
   /// The broker's name; empty if it has none.
-  String name = "";
+  volatile String name = "";
 
   /// The services that the broker may use.
   ServiceOffer services = ServiceOffer.NONE;
@@ -80,6 +79,11 @@ public final class Guest {
     return credentials;
   }
 
+  /// Empty if the broker has no name, or was never admitted.
+  public String name() {
+    return name;
+  }
+
   public boolean isAdmitted() {
     return state == State.ADMITTED;
   }
@@ -113,7 +117,7 @@ public final class Guest {
   public void connect(OpenRequest request, boolean isAfterStop, Loop loop, Answer answer) {
     if (undecided.incrementAndGet() > plan.limits.maxConnections() + BrokerQuota.MAX_UNFINISHED) {
       undecided.decrementAndGet();
-      plan.refuse(loop, answer, RefuseReason.TOO_MANY_CONNECTIONS);
+      plan.refuse(this, request, loop, answer, Refusal.TOO_MANY);
       return;
     }
     plan.loop.execute(

@@ -208,6 +208,7 @@ final class Guests {
       return;
     }
     plan.events.onProblem(String.valueOf(denial.getMessage()));
+    plan.accesses.onDenied(guest, denial);
     guest.tunnel().deny(denial.reason());
     plan.sessions.endAllOf(guest);
   }

@@ -100,7 +100,7 @@ final class Rooms {
       dial(request);
     } else if (!request.answer.mayWait()) {
       reportFull("brokers use other bridges");
-      plan.refuse(request.loop, request.answer, RefuseReason.TOO_MANY_CONNECTIONS);
+      plan.refuse(request, Refusal.TOO_MANY);
     } else if (quota.waiting.size() >= MAX_WAITING) {
       refuse(request);
     } else {
@@ -205,7 +205,7 @@ final class Rooms {
     events.onProblem(
         "refused a connection: %d are open, and it has waited %d s, or %d others wait. %s"
             .formatted(open.get(), Timeouts.ROOM_MS / 1_000, MAX_WAITING, ADVICE));
-    plan.refuse(request.loop, request.answer, RefuseReason.TOO_MANY_CONNECTIONS);
+    plan.refuse(request, Refusal.TOO_MANY);
   }
 
   /// Refuses the connections of a guest's session that wait for one of these services, because its
@@ -216,7 +216,7 @@ final class Rooms {
       Request request = all.next();
       if (request.guest.session == guest.session && services.has(request.service)) {
         all.remove();
-        plan.refuse(request.loop, request.answer, RefuseReason.TOO_MANY_CONNECTIONS);
+        plan.refuse(request, Refusal.TOO_MANY);
       }
     }
     if (quota.waiting.isEmpty()) {
@@ -270,10 +270,12 @@ final class Rooms {
     if (socket == null) {
       plan.loop.execute(() -> leave(request));
       events.onRefused(CallerRefusal.SERVICE_UNREACHABLE);
+      plan.accesses.onRefused(request.guest, request.open, Refusal.UNREACHABLE);
       request.answer.onRefused(RefuseReason.SERVICE_UNREACHABLE);
       return;
     }
     events.onOpened();
+    plan.accesses.onOpened(request.guest, request.service, request.open, socket);
     plan.loop.execute(() -> request.socket = socket);
     socket.socket().whenClosed(() -> plan.loop.execute(() -> leave(request)));
     request.answer.onConnected(socket);

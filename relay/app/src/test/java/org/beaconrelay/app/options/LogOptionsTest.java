@@ -1,4 +1,4 @@
-package org.beaconrelay.app.relay;
+package org.beaconrelay.app.options;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,15 +11,11 @@ import org.beaconrelay.app.log.Destination;
 import org.beaconrelay.app.log.LogSettings;
 import org.beaconrelay.app.log.Privacy;
 import org.beaconrelay.app.log.Retention;
-import org.beaconrelay.app.options.Flags;
-import org.beaconrelay.app.options.OptionValues;
-import org.beaconrelay.app.options.Problems;
-import org.beaconrelay.app.options.RelayOptions;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class LogConfigTest {
+final class LogOptionsTest {
   @TempDir private Path folder;
 
   private Problems problems = new Problems();
@@ -27,7 +23,7 @@ final class LogConfigTest {
 
   private LogSettings parse(String... flags) {
     OptionValues values = Flags.values(RelayOptions.ALL, flags);
-    LogSettings settings = LogConfig.read(values);
+    LogSettings settings = LogOptions.ofRelay(values);
     problems = values.problems();
     warnings = values.warnings();
     return settings;
@@ -125,7 +121,7 @@ final class LogConfigTest {
   void refusesAFileInAFolderThatIsNotThere() {
     assertThat(problemOf(folder.resolve("none/log")))
         .isEqualTo(
-            "no such directory. Create one that only the relay can read: mkdir -m 700 "
+            "no such directory. Create one that only this user can read: mkdir -m 700 "
                 + folder.resolve("none"));
   }
 

@@ -1,0 +1,156 @@
+package org.beaconrelay.app.log;
+
+import java.net.InetSocketAddress;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.beaconrelay.endpoint.bridge.AccessEvent;
+import org.beaconrelay.endpoint.pki.Sha256;
+import org.jspecify.annotations.Nullable;
+
+/// Formats the events of an [AccessLog] as JSON, and the lines that say what is missing.
+final class AccessLines implements LineFormat<AccessEvent> {
+  static final String TIME = "time";
+  static final String EVENT = "event";
+  static final String BRIDGE = "bridge";
+
+  /// Keeps a line within [LinkLines#MAX_BYTES]. Only the subject of a certificate can be longer.
+  private static final int MAX_TEXT_BYTES = 100;
+
+  private final LinkLines addresses;
+  private final RefusalLimit refusals;
+  private final LongSupplier dropped;
+  private final InstantSource clock;
+  private String bridge = "";
+  private long toldDropped;
+
+  /// @param dropped how many records were dropped since the start
+  AccessLines(Privacy address, RefusalLimit refusals, LongSupplier dropped, InstantSource clock) {
+    this.addresses = new LinkLines(address, Privacy.NONE, new Pseudonyms(clock));
+    this.refusals = refusals;
+    this.dropped = dropped;
+    this.clock = clock;
+  }
+
+  @Override
+  public long timeMs(AccessEvent event) {
+    return event.timeMs();
+  }
+
+  @Override
+  public void append(StringBuilder line, AccessEvent event) {
+    bridge = event.bridge();
+    switch (event.what()) {
+      case AccessEvent.Opened opened -> connection(begin(line, "opened", event), opened);
+      case AccessEvent.Closed closed -> {
+        connection(begin(line, "closed", event), closed.opened());
+        number(line, "duration_ms", closed.durationMs());
+        number(line, "bytes_to_service", closed.bytesToService());
+        number(line, "bytes_from_service", closed.bytesFromService());
+        text(line, "ending", closed.ending());
+      }
+      case AccessEvent.Refused refused -> {
+        request(begin(line, "refused", event), refused.service(), refused.caller());
+        text(line, "reason", refused.reason());
+      }
+      case AccessEvent.Certified _ -> begin(line, "certified", event);
+      case AccessEvent.Denied denied ->
+          text(begin(line, "denied", event), "reason", denied.reason());
+    }
+    line.append("}\n");
+  }
+
+  private StringBuilder begin(StringBuilder line, String kind, AccessEvent event) {
+    begin(line, kind, event.timeMs());
+    text(line, "broker", event.broker());
+    text(line, "certificate", Sha256.of(event.certificate()));
+    return line;
+  }
+
+  private StringBuilder begin(StringBuilder line, String kind, long timeMs) {
+    line.append("{\"").append(TIME).append("\":\"").append(LinkLines.time(timeMs)).append('"');
+    text(line, EVENT, kind);
+    text(line, BRIDGE, bridge);
+    return line;
+  }
+
+  private void connection(StringBuilder line, AccessEvent.Opened opened) {
+    text(line, "id", HexFormat.of().toHexDigits(opened.id()));
+    request(line, opened.service(), opened.caller());
+    field(line, "port").append(opened.port() == 0 ? null : Integer.valueOf(opened.port()));
+  }
+
+  private void request(StringBuilder line, String service, @Nullable InetSocketAddress caller) {
+    text(line, "service", service);
+    text(line, "claimed_caller", caller == null ? null : addresses.address(caller));
+  }
+
+  // ---- what is missing
+
+  @Override
+  public boolean summarizes(AccessEvent event) {
+    return false; // done before the queue, which refusals must not fill
+  }
+
+  @Override
+  public List<Summary> takeDue(long nowMs) {
+    addresses.rotateKeyDaily();
+    long timeMs = clock.millis();
+    List<Summary> summaries = new ArrayList<>();
+    refusals
+        .takeDue(nowMs)
+        .forEach(
+            (broker, count) -> {
+              StringBuilder line = begin(new StringBuilder(), "omitted", timeMs);
+              text(line, "broker", broker);
+              number(line, "lines", count);
+              summaries.add(new Summary(timeMs, line + "}\n", 1, () -> {}));
+            });
+    long total = dropped.getAsLong();
+    if (total > toldDropped) {
+      StringBuilder line = begin(new StringBuilder(), "lost", timeMs);
+      number(line, "lines", total - toldDropped);
+      summaries.add(new Summary(timeMs, line + "}\n", 0, () -> toldDropped = total));
+    }
+    return summaries;
+  }
+
+  @Override
+  public int held() {
+    return refusals.held();
+  }
+
+  // ---- JSON
+
+  private static StringBuilder field(StringBuilder line, String name) {
+    return line.append(",\"").append(name).append("\":");
+  }
+
+  private static void number(StringBuilder line, String name, long value) {
+    field(line, name).append(value);
+  }
+
+  /// Escapes all but printable ASCII, so that no name controls a terminal.
+  private static void text(StringBuilder line, String name, @Nullable String value) {
+    if (value == null) {
+      field(line, name).append("null");
+      return;
+    }
+    int end = field(line, name).append('"').length() + MAX_TEXT_BYTES;
+    for (int i = 0; i < value.length(); i++) {
+      char c = value.charAt(i);
+      if (line.length() >= end && !Character.isLowSurrogate(c)) {
+        line.append("...");
+        break;
+      }
+      if (c >= ' ' && c <= '~' && c != '"' && c != '\\') {
+        line.append(c);
+      } else {
+        line.append("\\u").append(HexFormat.of().toHexDigits(c));
+      }
+    }
+    line.append('"');
+  }
+}

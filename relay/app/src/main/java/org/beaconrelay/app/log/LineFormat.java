@@ -1,0 +1,30 @@
+package org.beaconrelay.app.log;
+
+import java.util.List;
+
+/// How the records of a log become lines of ASCII, each of at most [LinkLines#MAX_BYTES].
+///
+/// **Thread:** that of the [LogWriter], except for [#held].
+interface LineFormat<R> {
+  /// A line about several records.
+  ///
+  /// @param records how many count as dropped if it cannot be written
+  /// @param onWritten runs after it was written
+  record Summary(long timeMs, String line, int records, Runnable onWritten) {}
+
+  /// From when the retention counts, in milliseconds since 1970.
+  long timeMs(R record);
+
+  void append(StringBuilder lines, R record);
+
+  /// Whether a later summary covers this record, so that it needs no line of its own.
+  boolean summarizes(R record);
+
+  /// Is called regularly, also without records.
+  ///
+  /// @param nowMs [Long#MAX_VALUE] for all of them, at the end
+  List<Summary> takeDue(long nowMs);
+
+  /// The number of summaries that wait.
+  int held();
+}

@@ -1,0 +1,64 @@
+package org.beaconrelay.app.options;
+
+import static org.beaconrelay.app.options.OptionGroup.STORE;
+
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import org.beaconrelay.app.values.StoreAddresses;
+import org.beaconrelay.app.values.ValueType;
+
+/// Where a bridge's identity is in OpenBao or Vault, and how to log in there.
+public final class StoreOptions {
+  public static final OptionSet ALL = new OptionSet();
+
+  public static final Option<URI> ADDRESS =
+      ALL.add(STORE, "identity-store", StoreAddresses.URL)
+          .help(
+              "Instead of `--identity`: address of the OpenBao or Vault that keeps the bridge CA"
+                  + " and the list of brokers. `beacon store` puts them there.");
+
+  public static final Option<String> MOUNT =
+      ALL.add(STORE, "store-mount", StoreAddresses.PATH, "beacon")
+          .help("Mount of the KV engine, version 2. Use one that no application can read.");
+
+  public static final Option<String> PATH =
+      ALL.add(STORE, "store-path", StoreAddresses.PATH, "identity")
+          .help("Folder of the identity in that mount.");
+
+  public static final Option<Path> TOKEN_FILE =
+      ALL.add(STORE, "store-token-file", ValueType.FILE)
+          .help(
+              "File with a token for the store. It is read for each request, so an agent can"
+                  + " replace it.");
+
+  public static final Option<String> ROLE =
+      ALL.add(STORE, "store-role", StoreAddresses.PATH.labelled("NAME"))
+          .help("Instead of a token: role with which to log in. Needs `--store-jwt-file`.");
+
+  public static final Option<Path> JWT_FILE =
+      ALL.add(STORE, "store-jwt-file", ValueType.FILE)
+          .help("File with a JWT for that role, such as the token of a pod.");
+
+  public static final Option<String> LOGIN =
+      ALL.add(STORE, "store-login", StoreAddresses.PATH, "kubernetes")
+          .help("Mount of the auth method for that role: Kubernetes or JWT.");
+
+  public static final Option<Path> CA =
+      ALL.addDerived(STORE, "store-ca", ValueType.FILE, "CA certificates of the host")
+          .help("CA certificates (PEM) for the store's certificate.");
+
+  public static final Option<String> SERVER_NAME =
+      ALL.add(STORE, "store-server-name", StoreAddresses.PATH.labelled("NAME"))
+          .help("Name in the store's certificate, if that is not the host in `--identity-store`.");
+
+  public static final Option<String> NAMESPACE =
+      ALL.add(STORE, "store-namespace", StoreAddresses.PATH).help("Namespace in the store.");
+
+  private StoreOptions() {}
+
+  /// Only the options of this class.
+  public static List<Option<?>> options() {
+    return ALL.own().stream().filter(option -> option.group() == STORE).toList();
+  }
+}

@@ -1,0 +1,97 @@
+package org.beaconrelay.app.pki;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.StoreOptions;
+import org.beaconrelay.app.store.KvEngine;
+import org.beaconrelay.app.store.StoreConfig;
+import org.beaconrelay.app.terminal.ExitCode;
+import org.beaconrelay.app.terminal.IoProblems;
+import org.beaconrelay.app.terminal.Subcommand;
+import org.beaconrelay.app.terminal.Terminal;
+import org.beaconrelay.endpoint.enrol.BridgeFolder;
+import org.beaconrelay.endpoint.enrol.StoreSetup;
+import org.beaconrelay.endpoint.enrol.StoredIdentity;
+import org.beaconrelay.endpoint.pki.PkiException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
+
+/// `beacon store create` and `beacon store import DIR`: put a bridge's identity into a secret
+/// store.
+@Command(
+    name = "store",
+    header = "Put the identity of a bridge into OpenBao or Vault.",
+    description = "Prints its info_hash. It never replaces an identity that is there.",
+    exitCodeList = {"0:it is there", "64:wrong command line", "1:it was not stored"},
+    footer = {
+      "  beacon store create --config /etc/beacon/bridge.conf",
+      "  beacon store import /var/lib/beacon-bridge \\",
+      "    --identity-store https://bao.example.com:8200 --store-token-file token"
+    })
+public final class StoreCommand implements Subcommand {
+  @Parameters(
+      index = "0",
+      paramLabel = "create|import",
+      description = "Create a new bridge CA, or copy the identity in DIR.")
+  private String action;
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "DIR",
+      converter = PkiCommand.Directory.class,
+      description = "The `--identity` of a bridge. It stays as it is.")
+  private @Nullable Path directory;
+
+  @Override
+  public CommandSpec spec() {
+    return StoreFlags.addTo(Subcommand.super.spec());
+  }
+
+  @Override
+  public int run(ParseResult arguments, Terminal terminal) {
+    if (!action.equals(directory == null ? "create" : "import")) {
+      throw new ParameterException(
+          arguments.commandSpec().commandLine(),
+          "write `beacon store create`, or `beacon store import DIR`");
+    }
+    OptionValues values = StoreFlags.read(arguments, terminal);
+    KvEngine store = StoreConfig.read(values);
+    if (!values.isGiven(StoreOptions.ADDRESS)) {
+      values.problems().add("--identity-store is missing", "add " + StoreOptions.ADDRESS.usage());
+    }
+    if (StoreFlags.complain(values, terminal) || store == null) {
+      return ExitCode.USAGE;
+    }
+    try {
+      store.requireVersion2();
+      String result = directory == null ? create(store) : copy(directory, store);
+      terminal.print(StoredIdentity.open(store, InstantSource.system()).infoHash());
+      terminal.inform(result);
+      return ExitCode.OK;
+    } catch (IOException e) {
+      terminal.complain("%s: %s".formatted(store, IoProblems.text(e)));
+    } catch (PkiException e) {
+      terminal.complain("%s: %s".formatted(directory == null ? store : directory, e.problem()));
+    }
+    return ExitCode.FAILURE;
+  }
+
+  private static String create(KvEngine store) throws IOException, PkiException {
+    return StoreSetup.create(store, InstantSource.system())
+        ? "created a bridge CA"
+        : "there is a bridge CA already, which stays";
+  }
+
+  private static String copy(Path from, KvEngine store) throws IOException, PkiException {
+    StoreSetup.copy(BridgeFolder.open(from, InstantSource.system()), store);
+    return "copied. Restart the bridges with --identity-store, and then delete the directory: it"
+        + " still has the key";
+  }
+}

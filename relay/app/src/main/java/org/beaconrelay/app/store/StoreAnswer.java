@@ -1,0 +1,101 @@
+package org.beaconrelay.app.store;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import org.beaconrelay.app.terminal.Quoted;
+
+/// An answer of a secret store.
+///
+/// **Thread:** immutable.
+final class StoreAnswer {
+  static final int OK = 200;
+  static final int BAD_REQUEST = 400;
+  static final int FORBIDDEN = 403;
+  static final int NOT_FOUND = 404;
+  private static final int MAX_ERROR_CHARS = 200;
+  private static final JsonFactory JSON = new JsonFactory();
+
+  final int status;
+
+  /// All values but null, by their JSON pointers (RFC 6901).
+  private final Map<String, String> values;
+
+  private final String error;
+
+  /// @param secret the token or JWT of the request, which no message may repeat
+  StoreAnswer(int status, byte[] body, String secret) {
+    this.status = status;
+    this.values = parse(body);
+    String text = text("/errors/0").replace(secret, "(hidden)").replaceAll("\\s+", " ").strip();
+    this.error = Quoted.plain(text.substring(0, Math.min(text.length(), MAX_ERROR_CHARS)));
+  }
+
+  /// A proxy may answer with HTML. The message of the parser is dropped, because it can quote a
+  /// key.
+  private static Map<String, String> parse(byte[] body) {
+    Map<String, String> values = new HashMap<>();
+    try (JsonParser json = JSON.createParser(body)) {
+      for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
+        if (token.isScalarValue() && token != JsonToken.VALUE_NULL) {
+          values.put(json.getParsingContext().pathAsPointer().toString(), json.getText());
+        }
+      }
+      return values;
+    } catch (IOException _) {
+      return Map.of();
+    }
+  }
+
+  /// @return empty if it is missing
+  String text(String pointer) {
+    return values.getOrDefault(pointer, "");
+  }
+
+  long number(String pointer) throws IOException {
+    try {
+      return Long.parseLong(text(pointer));
+    } catch (NumberFormatException _) {
+      throw unexpected();
+    }
+  }
+
+  /// The fields of an object.
+  Map<String, String> fields(String pointer) {
+    Map<String, String> fields = new HashMap<>();
+    values.forEach(
+        (key, value) -> {
+          if (key.startsWith(pointer + "/")) {
+            fields.put(key.substring(pointer.length() + 1), value);
+          }
+        });
+    return fields;
+  }
+
+  boolean isConflict() {
+    return status == BAD_REQUEST && error.contains("check-and-set");
+  }
+
+  /// @throws IOException unless the request has succeeded
+  StoreAnswer requireOk() throws IOException {
+    if (status == OK) {
+      return this;
+    }
+    String said =
+        "the store answers %d%s".formatted(status, error.isEmpty() ? "" : " (" + error + ")");
+    throw new IOException(
+        switch (status / 100) {
+          case 2 -> said + ", unlike a KV engine of version 2";
+          case 3 -> said + ", and no token follows a redirect. Give the address of its active node";
+          default -> status == FORBIDDEN ? said + ". Check the token and its policy" : said;
+        });
+  }
+
+  static IOException unexpected() {
+    return new IOException(
+        "the answer is not one of OpenBao or Vault. Check --identity-store and --store-mount");
+  }
+}

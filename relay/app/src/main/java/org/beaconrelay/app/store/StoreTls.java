@@ -1,0 +1,93 @@
+package org.beaconrelay.app.store;
+
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLContextSpi;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLServerSocketFactory;
+import javax.net.ssl.SSLSessionContext;
+import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+
+/// TLS to a secret store. The JDK's HTTP client has no setting for the name in a certificate, so
+/// this gives its engines another peer.
+final class StoreTls extends SSLContextSpi {
+  private final SSLContext java;
+  private final String serverName;
+
+  private StoreTls(SSLContext java, String serverName) {
+    this.java = java;
+    this.serverName = serverName;
+  }
+
+  /// @param serverName a name that the certificate may have instead of the host that is dialled
+  static SSLContext context(List<X509Certificate> authorities, @Nullable String serverName)
+      throws GeneralSecurityException, IOException {
+    KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
+    trusted.load(null, null);
+    for (int i = 0; i < authorities.size(); i++) {
+      trusted.setCertificateEntry("authority " + i, authorities.get(i));
+    }
+    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+    trust.init(trusted);
+    SSLContext java = SSLContext.getInstance("TLS");
+    java.init(null, trust.getTrustManagers(), null);
+    return serverName == null
+        ? java
+        : new SSLContext(new StoreTls(java, serverName), java.getProvider(), java.getProtocol()) {};
+  }
+
+  @Override
+  protected SSLEngine engineCreateSSLEngine(String host, int port) {
+    return java.createSSLEngine(serverName, port);
+  }
+
+  @Override
+  protected SSLEngine engineCreateSSLEngine() {
+    return java.createSSLEngine();
+  }
+
+  @Override
+  protected SSLParameters engineGetDefaultSSLParameters() {
+    return java.getDefaultSSLParameters();
+  }
+
+  @Override
+  protected SSLParameters engineGetSupportedSSLParameters() {
+    return java.getSupportedSSLParameters();
+  }
+
+  @Override
+  protected SSLSessionContext engineGetClientSessionContext() {
+    return java.getClientSessionContext();
+  }
+
+  @Override
+  protected SSLSessionContext engineGetServerSessionContext() {
+    return java.getServerSessionContext();
+  }
+
+  @Override
+  protected SSLSocketFactory engineGetSocketFactory() {
+    return java.getSocketFactory();
+  }
+
+  @Override
+  protected SSLServerSocketFactory engineGetServerSocketFactory() {
+    return java.getServerSocketFactory();
+  }
+
+  @Override
+  protected void engineInit(KeyManager[] keys, TrustManager[] trust, SecureRandom random) {
+    throw new IllegalStateException("it is initialized already");
+  }
+}

@@ -1,0 +1,221 @@
+package org.beaconrelay.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.beaconrelay.app.log.LogReader;
+import org.beaconrelay.testing.Patience;
+import org.beaconrelay.testing.StablePorts;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The access log of a bridge, beside what its service has counted.
+@Tag("slow")
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
+final class AccessLogIT {
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final int CONNECTIONS = 10_000;
+  private static final int KILLS = 3;
+
+  @TempDir private Path folder;
+  private final List<BeaconProcess> started = new CopyOnWriteArrayList<>();
+  private CountingService service;
+
+  private BeaconProcess start(List<String> first, String... more) throws IOException {
+    BeaconProcess process =
+        BeaconProcess.start(
+            List.of(), folder, Stream.concat(first.stream(), Stream.of(more)).toList());
+    started.add(process);
+    return process;
+  }
+
+  private final int relayPort = StablePorts.next();
+
+  @BeforeEach
+  void startService() throws IOException {
+    service = new CountingService();
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    started.forEach(BeaconProcess::close);
+    service.close();
+  }
+
+  private BeaconProcess startRelay() throws IOException {
+    BeaconProcess relay = start(List.of("relay", "--tls=off", "--listen=127.0.0.1:" + relayPort));
+    relay.awaitReady();
+    return relay;
+  }
+
+  private BeaconProcess startBridge(String... options) throws IOException {
+    BeaconProcess bridge =
+        start(
+            List.of(
+                "bridge",
+                "--relay=127.0.0.1:" + relayPort,
+                "--relay-tls=off",
+                identity(),
+                "--service=app=" + service.address(),
+                "--access-log=" + folder.resolve("access.log"),
+                "--drain-timeout=1s"),
+            options);
+    bridge.awaitReady();
+    return bridge;
+  }
+
+  private String identity() {
+    return "--identity=" + folder.resolve("bridge");
+  }
+
+  private InetSocketAddress startBroker(String name, String wanted) throws IOException {
+    String invitation = Outcome.of("invite", name, "--services=app,down", identity()).out();
+    int port = StablePorts.next();
+    start(
+            List.of(
+                "broker",
+                "--invite=" + invitation,
+                "--listen=127.0.0.1:%d=%s".formatted(port, wanted)))
+        .awaitReady();
+    return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+  }
+
+  private List<Map<String, String>> lines(String event) {
+    List<Map<String, String>> lines = new ArrayList<>();
+    try {
+      new LogReader((_, fields) -> !event.equals(fields.get("event")) || lines.add(fields))
+          .read(folder.resolve("access.log"), _ -> {});
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return lines;
+  }
+
+  private void awaitLine(String event, String field, String value) {
+    Patience.until(
+        PATIENCE,
+        "%s with %s".formatted(event, value),
+        () -> lines(event).stream().anyMatch(line -> value.equals(line.get(field))));
+  }
+
+  private static void call(InetSocketAddress broker, int bytes) throws IOException {
+    try (Socket caller = CountingService.connect(broker)) {
+      assertThat(CountingService.answers(caller, bytes)).isTrue();
+      caller.shutdownOutput();
+      assertThat(caller.getInputStream().read()).isEqualTo(-1);
+    }
+  }
+
+  @Test
+  void hasEveryConnectionAndByteWhileRelaysAreKilled() throws Exception {
+    BeaconProcess relay = startRelay();
+    BeaconProcess bridge = startBridge();
+    InetSocketAddress broker = startBroker("cluster", "app");
+    try (ExecutorService callers = Executors.newFixedThreadPool(32)) {
+      List<Future<?>> calls = new ArrayList<>();
+      for (int i = 0; i < CONNECTIONS; i++) {
+        int bytes = 1 + i % 5_000;
+        calls.add(
+            callers.submit(
+                () -> {
+                  call(broker, bytes);
+                  return null;
+                }));
+      }
+      for (int kill = 1; kill <= KILLS; kill++) {
+        calls.get(kill * CONNECTIONS / (KILLS + 1)).get();
+        relay.kill();
+        relay = startRelay();
+      }
+      for (Future<?> call : calls) {
+        call.get();
+      }
+    }
+    bridge.terminate();
+    assertThat(bridge.awaitExitCode()).isZero();
+
+    List<Map<String, String>> closed = lines("closed");
+    assertThat(closed)
+        .hasSize(CONNECTIONS)
+        .allSatisfy(
+            line ->
+                assertThat(line)
+                    .containsEntry("broker", "cluster")
+                    .containsEntry("service", "app")
+                    .containsEntry("ending", "completed")
+                    .containsEntry(
+                        "bytes_from_service",
+                        String.valueOf(2 * Long.parseLong(line.get("bytes_to_service")))));
+    assertThat(
+            closed.stream()
+                .map(line -> line.get("port") + ":" + line.get("bytes_to_service"))
+                .sorted()
+                .toList())
+        .isEqualTo(service.ended.stream().sorted().toList());
+    assertThat(lines("opened").stream().map(line -> line.get("id")).sorted().toList())
+        .isEqualTo(closed.stream().map(line -> line.get("id")).distinct().sorted().toList());
+  }
+
+  @Test
+  void saysWhoWasRefusedAndHowConnectionsEnded() throws Exception {
+    startRelay();
+    BeaconProcess bridge =
+        startBridge(
+            "--service=db=" + service.address(), "--service=down=127.0.0.1:" + StablePorts.next());
+    for (String wanted : List.of("db", "typo", "down")) {
+      try (Socket caller = CountingService.connect(startBroker("for-" + wanted, wanted))) {
+        assertThat(CountingService.answers(caller, 1)).isFalse();
+      }
+      awaitLine("refused", "service", wanted);
+    }
+    assertThat(
+            lines("refused").stream()
+                .map(line -> line.get("broker") + " " + line.get("reason"))
+                .distinct())
+        .containsExactly("for-db not_allowed", "for-typo no_such_service", "for-down unreachable");
+    assertThat(bridge.err()).contains("broker for-db: it may not use the service \"db\"");
+
+    InetSocketAddress broker = startBroker("revoked", "app");
+    try (Socket reset = CountingService.connect(broker)) {
+      assertThat(CountingService.answers(reset, 1)).isTrue();
+      reset.setSoLinger(true, 0);
+    }
+    awaitLine("closed", "ending", "reset");
+    try (Socket denied = CountingService.connect(broker);
+        Socket stopped = CountingService.connect(startBroker("last", "app"))) {
+      assertThat(CountingService.answers(denied, 1) && CountingService.answers(stopped, 1))
+          .isTrue();
+      Outcome.of("revoke", "revoked", identity());
+      awaitLine("denied", "broker", "revoked");
+      awaitLine("closed", "ending", "denied");
+      bridge.terminate();
+      bridge.awaitExitCode();
+    }
+    assertThat(lines("closed"))
+        .hasSize(3)
+        .last()
+        .satisfies(line -> assertThat(line).containsEntry("ending", "stopped"));
+    assertThat(lines("certified")).hasSize(5);
+    assertThat(Outcome.of("retention", "--connection-log=" + folder.resolve("access.log")).out())
+        .contains("records in");
+  }
+}

@@ -1,0 +1,260 @@
+package org.beaconrelay.app;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
+
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.beaconrelay.testing.Needs;
+import org.beaconrelay.testing.Patience;
+import org.beaconrelay.testing.StablePorts;
+import org.beaconrelay.testing.Tools;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Bridges whose identity is in a real Vault, with the policy of the manual.
+///
+/// `-Dbeacon.seconds=120` seals it for two minutes.
+@Needs("vault")
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+final class IdentityStoreIT {
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final int SEALED_S = Integer.getInteger("beacon.seconds", 0);
+  private static final int CHANGES = 20;
+
+  @TempDir private Path folder;
+  private final List<BeaconProcess> started = new CopyOnWriteArrayList<>();
+  private CountingService service;
+
+  private BeaconProcess start(List<String> first, String... more) throws IOException {
+    BeaconProcess process =
+        BeaconProcess.start(
+            List.of(), folder, Stream.concat(first.stream(), Stream.of(more)).toList());
+    started.add(process);
+    return process;
+  }
+
+  private final List<String> said = new CopyOnWriteArrayList<>();
+  private final int port = StablePorts.next();
+  private Process vault;
+  private RelayJar relay;
+  private String token;
+  private String unsealKey;
+
+  @BeforeEach
+  void startAll() throws Exception {
+    service = new CountingService();
+    relay = RelayJar.readyWithTls(folder);
+    Path log = folder.resolve("vault.log");
+    vault =
+        new ProcessBuilder(
+                Tools.find("vault"),
+                "server",
+                "-dev",
+                "-dev-no-store-token",
+                "-dev-root-token-id=root",
+                "-dev-listen-address=127.0.0.1:" + port)
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile())
+            .start();
+    Patience.until(
+        PATIENCE, "Vault is ready", () -> contentOf(log.toFile()).contains("Root Token"));
+    unsealKey = find("Unseal Key: (\\S+)", Files.readString(log));
+    Files.writeString(
+        folder.resolve("policy"),
+        find("(?s)<<'END'\n(.*?)END", Files.readString(Path.of("../../docs/identity-store.md"))));
+    vault("secrets enable -path=beacon kv-v2");
+    vault("policy write beacon policy");
+    token = vault("token create -policy=beacon -field=token").strip();
+    Files.writeString(folder.resolve("token"), token);
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    started.forEach(BeaconProcess::close);
+    vault.destroyForcibly();
+    relay.close();
+    service.close();
+    started.forEach(process -> said.add(process.allErr()));
+    assertThat(String.join("", said)).doesNotContain(token, "PRIVATE KEY");
+  }
+
+  private static String find(String pattern, String text) {
+    Matcher match = Pattern.compile(pattern).matcher(text);
+    assertThat(match.find()).as(pattern).isTrue();
+    return match.group(1);
+  }
+
+  private String vault(String command) throws Exception {
+    return Programs.run(
+        folder,
+        "sh",
+        "-c",
+        "VAULT_ADDR=http://127.0.0.1:%d VAULT_TOKEN=root %s %s"
+            .formatted(port, Tools.find("vault"), command));
+  }
+
+  private List<String> withStore(String... arguments) {
+    return Stream.concat(
+            Stream.of(arguments),
+            Stream.of(
+                "--identity-store=http://127.0.0.1:" + port,
+                "--store-token-file=" + folder.resolve("token")))
+        .toList();
+  }
+
+  private Outcome run(String... arguments) {
+    Outcome outcome = Outcome.of(withStore(arguments).toArray(String[]::new));
+    said.add(outcome.out() + outcome.err());
+    return outcome;
+  }
+
+  private String succeed(String... arguments) {
+    Outcome outcome = run(arguments);
+    assertThat(outcome.exitCode()).as(outcome.err()).isZero();
+    return outcome.out();
+  }
+
+  private BeaconProcess startBridge(List<String> command, String... more) throws IOException {
+    List<String> all = new ArrayList<>(command);
+    all.addAll(
+        List.of(
+            "--relay=127.0.0.1:" + relay.address().getPort(),
+            "--relay-pin=" + relay.readyLine().certificateSha256(),
+            "--service=" + service.address(),
+            "--drain-timeout=1s"));
+    return start(all, more);
+  }
+
+  private BeaconProcess startBroker(String invitation) throws IOException {
+    return start(List.of("broker", "--invite=" + invitation, "--listen=127.0.0.1:0"));
+  }
+
+  private static void atOnce(List<Runnable> tasks) throws Exception {
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (Future<?> result : tasks.stream().map(threads::submit).toList()) {
+        result.get();
+      }
+    }
+  }
+
+  private static int probe(int admin, String path) {
+    try {
+      return ((HttpURLConnection)
+              URI.create("http://127.0.0.1:" + admin + path).toURL().openConnection())
+          .getResponseCode();
+    } catch (IOException e) {
+      return 0;
+    }
+  }
+
+  @Test
+  void bridgesShareItAndOutliveASeal() throws Exception {
+    int admin = StablePorts.next();
+    List<BeaconProcess> bridges =
+        List.of(
+            startBridge(withStore("bridge"), "--admin=127.0.0.1:" + admin),
+            startBridge(withStore("bridge")),
+            startBridge(withStore("bridge")));
+    bridges.getFirst().awaitErr("there is no bridge CA");
+    assertThat(List.of(probe(admin, "/livez"), probe(admin, "/readyz"))).containsExactly(200, 503);
+    Set<String> hashes = ConcurrentHashMap.newKeySet();
+    atOnce(Collections.nCopies(8, () -> hashes.add(succeed("store", "create"))));
+    String ca = vault("kv get -mount=beacon -field=ca identity/bridge");
+    assertThat(hashes)
+        .containsExactly(Outcome.of(Map.of(), ca.getBytes(UTF_8), "info-hash", "-").out());
+    assertThat(succeed("ca").strip()).isEqualTo(ca.strip());
+    for (BeaconProcess bridge : bridges) {
+      bridge.awaitReady();
+    }
+
+    atOnce(
+        IntStream.range(0, CHANGES)
+            .<Runnable>mapToObj(i -> () -> succeed("invite", "a" + i))
+            .toList());
+    atOnce(
+        IntStream.range(0, 2 * CHANGES)
+            .<Runnable>mapToObj(i -> () -> succeed(i < CHANGES ? "revoke" : "invite", "a" + i))
+            .toList());
+    List<String> list = succeed("brokers").lines().toList();
+    assertThat(list).filteredOn(line -> line.contains(" revoked ")).hasSize(CHANGES);
+    assertThat(list).filteredOn(line -> line.contains(" invited ")).hasSize(CHANGES);
+
+    BeaconProcess broker = startBroker(succeed("invite", "cluster"));
+    try (Socket open = CountingService.connect(broker.awaitReady().address())) {
+      assertThat(CountingService.answers(open, 1)).isTrue();
+      vault("operator seal");
+      bridges.forEach(bridge -> bridge.awaitErr("Vault is sealed"));
+      assertThat(run("revoke", "cluster").err()).contains("sealed", "still has access");
+      Thread.sleep(Duration.ofSeconds(SEALED_S));
+      try (Socket later = CountingService.connect(broker.awaitReady().address())) {
+        assertThat(CountingService.answers(open, 1) && CountingService.answers(later, 1)).isTrue();
+      }
+      assertThat(probe(admin, "/readyz")).isEqualTo(200);
+      assertThat(contentOf(URI.create("http://127.0.0.1:%d/metrics".formatted(admin)).toURL()))
+          .contains("\nbeacon_bridge_broker_list_age_seconds ");
+
+      vault("operator unseal " + unsealKey);
+      Patience.until(PATIENCE, "Vault is active", () -> run("revoke", "cluster").exitCode() == 0);
+      bridges.forEach(bridge -> bridge.awaitErr("denies access to broker cluster: it was revoked"));
+      Patience.until(PATIENCE, "the connection ends", () -> !CountingService.answers(open, 1));
+    }
+  }
+
+  @Test
+  void aDirectoryMovesThereAndNoOtherMountGetsItsKey() throws Exception {
+    String directory = folder.resolve("bridge").toString();
+    BeaconProcess before = startBridge(List.of("bridge", "--identity=" + directory));
+    before.awaitReady();
+    InetSocketAddress broker =
+        startBroker(Outcome.of("invite", "cluster", "--identity=" + directory).out())
+            .awaitReady()
+            .address();
+    succeed("store", "import", directory);
+    assertThat(succeed("ca")).isEqualTo(Outcome.of("ca", "--identity=" + directory).out());
+    startBridge(withStore("bridge")).awaitReady();
+    before.terminate();
+    before.awaitExitCode();
+    try (Socket caller = CountingService.connect(broker)) {
+      assertThat(CountingService.answers(caller, 1)).isTrue();
+    }
+
+    vault("kv delete -mount=beacon identity/key");
+    assertThat(run("store", "create").err()).contains("Restore it");
+    Files.writeString(folder.resolve("token"), "root");
+    vault("secrets enable -path=old -version=1 kv");
+    assertThat(run("store", "import", directory, "--store-mount=old").err()).contains("version 2");
+    assertThat(run("store", "create", "--store-mount=typo").err()).contains("no such mount");
+    vault("write secret/config delete_version_after=1h");
+    assertThat(run("store", "create", "--store-mount=secret").err())
+        .contains("-versions=1 identity/key");
+    vault("write secret/config delete_version_after=0s");
+    vault("kv undelete -mount=secret -versions=1 identity/key");
+    succeed("store", "create", "--store-mount=secret");
+  }
+}

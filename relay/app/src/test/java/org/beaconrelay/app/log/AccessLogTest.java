@@ -1,0 +1,169 @@
+package org.beaconrelay.app.log;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.beaconrelay.endpoint.bridge.AccessEvent;
+import org.beaconrelay.endpoint.pki.CertificateAuthority;
+import org.beaconrelay.endpoint.pki.PkiException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class AccessLogTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final X509Certificate CERTIFICATE = certificate();
+
+  @TempDir private Path folder;
+  private final ManualClock clock = new ManualClock("2026-11-26T10:00:00Z");
+  private final LogProblems problems = new LogProblems((_, _) -> {}, () -> 0);
+
+  private static X509Certificate certificate() {
+    try {
+      return CertificateAuthority.create("CA", InstantSource.system()).own().certificate();
+    } catch (PkiException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private SharedFiles files() {
+    Path file = folder.resolve("log");
+    return new SharedFiles(file, new RollingFiles(file, Retention.DEFAULT, clock, problems), clock);
+  }
+
+  private AccessLog log(int capacity, Privacy address) {
+    return new AccessLog(capacity, files(), address, new RefusalLimit(), clock, problems);
+  }
+
+  private AccessEvent event(String broker, AccessEvent.What what) {
+    return new AccessEvent(clock.millis(), "0000000a", broker, CERTIFICATE, what);
+  }
+
+  private List<Map<String, String>> finish(AccessLog log) throws Exception {
+    log.start();
+    log.stop(PATIENCE);
+    return Files.readAllLines(folder.resolve("log")).stream().map(JsonLine::parse).toList();
+  }
+
+  @Test
+  void namesStayText() throws Exception {
+    String name = "CN=\"},\\\n\033[2J\177\u202e\u00e4\ud83d\ude00";
+    AccessLog log = log(10, Privacy.FULL);
+    log.accept(event(name, new AccessEvent.Certified()));
+    assertThat(finish(log))
+        .singleElement()
+        .satisfies(line -> assertThat(line).containsEntry("broker", name));
+    assertThat(Files.readString(folder.resolve("log"))).matches("[ -~]+\n");
+  }
+
+  @Test
+  void theLongestLineFits() throws Exception {
+    InetSocketAddress caller =
+        new InetSocketAddress(
+            InetAddress.ofLiteral("1111:2222:3333:4444:5555:6666:7777:8888"), 65_535);
+    AccessLog log = log(10, Privacy.FULL);
+    long most = Long.MAX_VALUE;
+    log.accept(
+        event(
+            "x".repeat(99) + "\ud83d\ude00".repeat(500),
+            new AccessEvent.Closed(
+                new AccessEvent.Opened(1, "s".repeat(64), caller, 65_535),
+                most,
+                most,
+                most,
+                "out_of_memory")));
+    assertThat(finish(log).getFirst().get("broker")).endsWith("\ud83d\ude00...");
+    assertThat(Files.size(folder.resolve("log"))).isLessThanOrEqualTo(LinkLines.MAX_BYTES);
+    LogReader.requireAccessLog(folder.resolve("log"));
+    assertThatThrownBy(() -> LogReader.requireConnectionLog(folder.resolve("log")))
+        .hasMessageContaining("access log");
+  }
+
+  @Test
+  void takesNoOtherFile() throws Exception {
+    for (String text :
+        List.of(
+            "notes\n",
+            "{\"pair_id\":null,\"closed\":\"2026-11-26T10:00:00Z\"}\n",
+            "{\"time\":1}\n")) {
+      Path file = Files.writeString(folder.resolve("other"), text);
+      assertThatThrownBy(() -> LogReader.requireAccessLog(file)).isInstanceOf(IOException.class);
+    }
+  }
+
+  @Test
+  void refusalsOfOneBrokerDisplaceNothing() throws Exception {
+    AccessLog log = log(RefusalLimit.PER_INTERVAL + 1, Privacy.TRUNCATED);
+    AccessEvent.Refused refused =
+        new AccessEvent.Refused(
+            "db", new InetSocketAddress(InetAddress.ofLiteral("192.0.2.77"), 5), "not_allowed");
+    for (int i = 0; i < 1_000; i++) {
+      log.accept(event("noisy", refused));
+    }
+    log.accept(event("quiet", refused));
+    List<Map<String, String>> lines = finish(log);
+    assertThat(lines)
+        .hasSize(RefusalLimit.PER_INTERVAL + 2)
+        .anySatisfy(
+            line ->
+                assertThat(line)
+                    .containsEntry("broker", "quiet")
+                    .containsEntry("claimed_caller", "192.0.2.0/24"))
+        .anySatisfy(
+            line ->
+                assertThat(line).containsEntry("event", "omitted").containsEntry("lines", "900"));
+  }
+
+  @Test
+  void saysHowManyLinesWereLost() throws Exception {
+    AccessLog log = log(2, Privacy.FULL);
+    for (int i = 0; i < 5; i++) {
+      log.accept(event("broker", new AccessEvent.Certified()));
+    }
+    assertThat(finish(log))
+        .hasSize(3)
+        .anySatisfy(
+            line -> assertThat(line).containsEntry("event", "lost").containsEntry("lines", "3"));
+  }
+
+  private void write(SharedFiles files) throws IOException {
+    StringBuilder line = new StringBuilder();
+    new AccessLines(Privacy.FULL, new RefusalLimit(), () -> 0, clock)
+        .append(line, event("broker", new AccessEvent.Certified()));
+    files.write(files.startOfSpan(clock.millis()), line.toString().getBytes(UTF_8));
+  }
+
+  private long lines() throws IOException {
+    List<LogReader.Part> parts = new ArrayList<>();
+    new LogReader((_, _) -> true).read(folder.resolve("log"), parts::add);
+    return parts.stream().mapToLong(LogReader.Part::records).sum();
+  }
+
+  @Test
+  void twoWritersShareTheFilesAndOnlyTheLaterOneRemovesThem() throws Exception {
+    SharedFiles earlier = files();
+    SharedFiles later = files();
+    earlier.stopRemoving();
+    for (int i = 0; i < 10; i++) {
+      write(earlier);
+      write(later);
+      clock.advance(Duration.ofMinutes(25));
+    }
+    clock.advance(Duration.ofDays(8));
+    earlier.maintain();
+    assertThat(lines()).isEqualTo(20);
+    later.maintain();
+    assertThat(lines()).isZero();
+  }
+}

@@ -1,0 +1,93 @@
+package org.beaconrelay.endpoint.bridge;
+
+import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
+import java.util.Locale;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.beaconrelay.endpoint.bridge.plan.Accesses;
+import org.beaconrelay.endpoint.bridge.plan.Guest;
+import org.beaconrelay.endpoint.bridge.plan.Refusal;
+import org.beaconrelay.endpoint.machine.ResetReason;
+import org.beaconrelay.endpoint.net.ChannelSocket;
+import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.tunnel.DeniedException;
+import org.beaconrelay.endpoint.tunnel.OpenRequest;
+
+/// Creates an [AccessEvent] for each decision of a bridge, and for the end of each connection.
+///
+/// **Thread:** any.
+final class AccessEvents implements Accesses {
+  private final String tag;
+  private final Consumer<AccessEvent> log;
+
+  /// @param log must not block
+  AccessEvents(String tag, Consumer<AccessEvent> log) {
+    this.tag = tag;
+    this.log = log;
+  }
+
+  @Override
+  public void onOpened(Guest guest, String service, OpenRequest request, LocalSocket socket) {
+    int port =
+        ((ChannelSocket) socket.socket()).localAddress() instanceof InetSocketAddress own
+            ? own.getPort()
+            : 0;
+    AccessEvent.Opened opened =
+        new AccessEvent.Opened(
+            ThreadLocalRandom.current().nextLong(), service, request.caller(), port);
+    String name = guest.name();
+    X509Certificate certificate =
+        certificateOf(guest); // not the guest, which keeps its tunnel in memory
+    long openedNs = System.nanoTime();
+    add(name, certificate, opened);
+    socket.socket().whenClosed(() -> add(name, certificate, closed(opened, openedNs, socket)));
+  }
+
+  private static AccessEvent.Closed closed(
+      AccessEvent.Opened opened, long openedNs, LocalSocket socket) {
+    ResetReason reason = socket.resetReason();
+    String ending = socket.hasCompleted() ? "completed" : reason == null ? "reset" : word(reason);
+    return new AccessEvent.Closed(
+        opened,
+        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - openedNs),
+        socket.writtenBytes(),
+        socket.readBytes(),
+        ending);
+  }
+
+  @Override
+  public void onRefused(Guest guest, OpenRequest request, Refusal reason) {
+    add(
+        guest.name(),
+        certificateOf(guest),
+        new AccessEvent.Refused(request.service(), request.caller(), word(reason)));
+  }
+
+  @Override
+  public void onCertified(Guest guest) {
+    add(guest.name(), certificateOf(guest), new AccessEvent.Certified());
+  }
+
+  @Override
+  public void onDenied(Guest guest, DeniedException denial) {
+    add(
+        denial.name().isEmpty() ? guest.name() : denial.name(),
+        certificateOf(guest),
+        new AccessEvent.Denied(word(denial.reason())));
+  }
+
+  private void add(String name, X509Certificate certificate, AccessEvent.What what) {
+    String broker = name.isEmpty() ? certificate.getSubjectX500Principal().getName() : name;
+    log.accept(new AccessEvent(System.currentTimeMillis(), tag, broker, certificate, what));
+  }
+
+  private static X509Certificate certificateOf(Guest guest) {
+    return ((ShownCertificate) guest.credentials()).certificate();
+  }
+
+  private static String word(Enum<?> value) {
+    return value.name().toLowerCase(Locale.ROOT);
+  }
+}

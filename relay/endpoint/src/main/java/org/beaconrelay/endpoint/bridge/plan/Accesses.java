@@ -1,0 +1,22 @@
+package org.beaconrelay.endpoint.bridge.plan;
+
+import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.tunnel.DeniedException;
+import org.beaconrelay.endpoint.tunnel.OpenRequest;
+
+/// Learns what brokers get, and what they do not. No method may block.
+///
+/// **Thread:** any.
+public interface Accesses {
+  Accesses IGNORED = new Accesses() {};
+
+  /// @param service a name in the bridge's offer
+  /// @param socket has carried no data yet; this is its loop
+  default void onOpened(Guest guest, String service, OpenRequest request, LocalSocket socket) {}
+
+  default void onRefused(Guest guest, OpenRequest request, Refusal reason) {}
+
+  default void onCertified(Guest guest) {}
+
+  default void onDenied(Guest guest, DeniedException denial) {}
+}

@@ -1,0 +1,213 @@
+package org.beaconrelay.endpoint.enrol;
+
+import java.io.IOException;
+import java.io.StringReader;
+import java.security.KeyPair;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.SequencedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.beaconrelay.endpoint.pki.CertificateAuthority;
+import org.beaconrelay.endpoint.pki.KeyedCertificate;
+import org.beaconrelay.endpoint.pki.PkiException;
+import org.beaconrelay.endpoint.pki.Sha256;
+import org.beaconrelay.endpoint.tls.EndpointIdentity;
+import org.jspecify.annotations.Nullable;
+
+/// The identity of a bridge: the bridge CA with its key, the invited brokers, and how they reach
+/// the relay. Subclasses keep it somewhere. Several bridges and commands can use it at the same
+/// time.
+///
+/// **Thread:** any; blocks.
+public abstract sealed class BridgeIdentity permits BridgeFolder, StoredIdentity {
+  static final String CA_NAME = "Beacon bridge CA";
+  static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
+  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
+
+  /// Begins the relay options until a bridge has connected. Earlier versions skip it as a comment.
+  private static final String UNTRIED = "# no bridge has connected yet\n";
+
+  final InstantSource clock;
+  private final CertificateAuthority authority;
+
+  BridgeIdentity(KeyedCertificate ca, InstantSource clock) throws PkiException {
+    this.authority = new CertificateAuthority(ca, clock);
+    this.clock = clock;
+  }
+
+  // ---- what subclasses keep
+
+  /// @return empty if none were saved
+  abstract String readRelay() throws IOException;
+
+  /// @param replaces decides by the saved text
+  abstract void writeRelay(String text, Predicate<String> replaces) throws IOException;
+
+  /// @return null if this identity has not invited it, or does not know it any more
+  abstract @Nullable InvitedBroker find(String id) throws IOException;
+
+  /// All brokers that have been invited, sorted by name.
+  public abstract List<InvitedBroker> all() throws IOException;
+
+  /// Adds a broker, in place of one of the same name that is not active.
+  ///
+  /// @return false if an active one has the name
+  abstract boolean add(InvitedBroker broker) throws IOException;
+
+  /// Changes what is known of a broker.
+  ///
+  /// @param change can be called several times, also with its own result
+  /// @return the changed broker; null if it is unknown
+  abstract @Nullable InvitedBroker change(String id, UnaryOperator<InvitedBroker> change)
+      throws IOException;
+
+  /// See [InvitedBroker#seen].
+  abstract void recordSeen(String id, Instant minute) throws IOException;
+
+  /// Locks a broker out permanently. Bridges end its tunnels within [#revocationTime].
+  ///
+  /// @return whether there is such a broker
+  /// @throws IOException if that cannot be saved; the broker may still have access then
+  public abstract boolean revoke(String name) throws IOException;
+
+  public abstract Duration revocationTime();
+
+  // ---- the bridge
+
+  /// The certificate of the bridge CA in PEM form, without its key.
+  public String caPem() {
+    return authority.own().certificatePem();
+  }
+
+  public String infoHash() {
+    return infoHashOf(authority.own());
+  }
+
+  static String infoHashOf(KeyedCertificate ca) {
+    return Sha256.of(ca.certificate());
+  }
+
+  /// Issues a certificate for a bridge, with a new key that exists only in memory.
+  public EndpointIdentity newBridgeIdentity(Duration lifetime) {
+    KeyedCertificate own = authority.issueBridge(lifetime);
+    return new EndpointIdentity(authority.own().certificate(), own.chain(), own.key());
+  }
+
+  CertificateAuthority authority() {
+    return authority;
+  }
+
+  /// Saves how brokers reach the relay: see [Invitation#relay]. Writes nothing if that is known.
+  ///
+  /// @param settings with which a bridge has connected
+  public void setRelay(Map<String, String> settings) throws IOException {
+    String text = textOf(settings);
+    writeRelay(text, saved -> !saved.equals(text));
+  }
+
+  /// Saves untried settings, unless a bridge of this identity has ever connected. So brokers can be
+  /// invited before the relay runs.
+  public void proposeRelay(Map<String, String> settings) throws IOException {
+    String text = UNTRIED + textOf(settings);
+    writeRelay(
+        text, saved -> saved.isEmpty() || (saved.startsWith(UNTRIED) && !saved.equals(text)));
+  }
+
+  private static String textOf(Map<String, String> settings) {
+    return settings.entrySet().stream()
+        .map(setting -> setting + "\n")
+        .sorted()
+        .collect(Collectors.joining());
+  }
+
+  /// How brokers reach the relay; empty if no bridge has started yet.
+  public SequencedMap<String, String> relay() throws IOException {
+    Properties settings = new Properties();
+    settings.load(new StringReader(readRelay()));
+    SequencedMap<String, String> sorted = new TreeMap<>();
+    settings.forEach((key, value) -> sorted.put((String) key, (String) value));
+    return sorted;
+  }
+
+  // ---- the brokers
+
+  /// Invites a broker.
+  ///
+  /// @param name up to 64 letters, digits, dots, hyphens and underscores
+  /// @param services see [InvitedBroker#services]
+  /// @param reusable see [InvitedBroker#reusable]
+  /// @param valid how long the invitation can be used
+  /// @throws PkiException if the name is invalid, or a broker has it
+  public Invitation invite(
+      String name, SortedSet<String> services, boolean reusable, Duration valid)
+      throws IOException, PkiException {
+    if (!NAME.matcher(name).matches()) {
+      throw new PkiException(
+          "a name has 1 to 64 letters, digits, dots, hyphens and underscores, and begins with a"
+              + " letter or digit");
+    }
+    SequencedMap<String, String> relay = relay();
+    if (relay.isEmpty()) {
+      throw new PkiException("no bridge has used this identity yet. Start the bridge first");
+    }
+    KeyPair keys = CertificateAuthority.newKeys();
+    X509Certificate certificate = authority.issueEnrolment(newId(), keys.getPublic(), valid);
+    InvitedBroker broker =
+        new InvitedBroker(
+            idOf(certificate),
+            name,
+            services,
+            reusable,
+            clock.instant(),
+            certificate.getNotAfter().toInstant(),
+            "",
+            null,
+            null,
+            null);
+    if (!add(broker)) {
+      throw new PkiException(
+          "there is a broker %s already. To invite it again, revoke it first: beacon revoke %1$s"
+              .formatted(name));
+    }
+    return new Invitation(
+        relay, authority.own().certificate(), certificate, keys.getPrivate(), reusable);
+  }
+
+  /// Issues a reusable invitation again, with the present relay options. The earlier one stays
+  /// valid, and both end together.
+  public Invitation inviteAgain(String name) throws IOException, PkiException {
+    Instant now = clock.instant();
+    for (InvitedBroker broker : all()) {
+      if (broker.name().equals(name) && broker.reusable() && broker.isActive(now)) {
+        KeyPair keys = CertificateAuthority.newKeys();
+        X509Certificate certificate =
+            authority.issueEnrolment(
+                broker.id(), keys.getPublic(), Duration.between(now, broker.invitedUntil()));
+        return new Invitation(
+            relay(), authority.own().certificate(), certificate, keys.getPrivate(), true);
+      }
+    }
+    throw new PkiException(
+        "there is no valid reusable invitation of this name: see beacon brokers");
+  }
+
+  private static String newId() {
+    return UUID.randomUUID().toString().replace("-", "");
+  }
+
+  /// The id in a certificate that this identity has issued to a broker.
+  static String idOf(X509Certificate certificate) {
+    return certificate.getSubjectX500Principal().getName().replaceFirst("^CN=", "");
+  }
+}

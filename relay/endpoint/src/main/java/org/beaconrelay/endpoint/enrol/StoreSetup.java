@@ -1,0 +1,120 @@
+package org.beaconrelay.endpoint.enrol;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.beaconrelay.endpoint.pki.CertificateAuthority;
+import org.beaconrelay.endpoint.pki.CertificateFile;
+import org.beaconrelay.endpoint.pki.KeyedCertificate;
+import org.beaconrelay.endpoint.pki.PkiException;
+import org.beaconrelay.endpoint.pki.PrivateKeyFile;
+
+/// Puts a bridge's identity into a secret store. It never replaces an entry, and continues where an
+/// earlier attempt has stopped.
+///
+/// | entry | fields |
+/// |---|---|
+/// | `key` | `ca` and `key`: certificate and key of the bridge CA; `origin`: `created` or `imported` |
+/// | `bridge` | `ca` and `info_hash`, for reviewers |
+/// | `brokers` | a [BrokerList] |
+public final class StoreSetup {
+  static final String BROKERS = "brokers";
+  private static final String KEY = "key";
+  private static final String BRIDGE = "bridge";
+  private static final String CA = "ca";
+  private static final String ORIGIN = "origin";
+  private static final String CREATED = "created";
+
+  private StoreSetup() {}
+
+  /// Creates a bridge CA, unless there is one.
+  ///
+  /// @return whether it is new
+  public static boolean create(VersionedEntries store, InstantSource clock)
+      throws IOException, PkiException {
+    boolean isNew =
+        addKey(store, CertificateAuthority.create(BridgeIdentity.CA_NAME, clock).own(), CREATED);
+    VersionedEntries.Entry key = requireKey(store);
+    KeyedCertificate ca = parseKey(key);
+    addPublic(store, ca);
+    if (CREATED.equals(key.fields().get(ORIGIN))) { // else the list comes from the directory
+      store.write(
+          BROKERS, new BrokerList(BridgeIdentity.infoHashOf(ca), "", Map.of()).toFields(), 0);
+    }
+    return isNew;
+  }
+
+  /// Copies the identity of a directory, which stays as it is.
+  ///
+  /// @throws IOException if the store has an identity already, even the same one
+  public static void copy(BridgeFolder folder, VersionedEntries store) throws IOException {
+    KeyedCertificate ca = folder.authority().own();
+    BrokerList list =
+        new BrokerList(
+                folder.infoHash(),
+                folder.readRelay(),
+                folder.all().stream()
+                    .collect(Collectors.toMap(InvitedBroker::id, broker -> broker)))
+            .withinLimit(folder.clock.instant());
+    addKey(store, ca, "imported");
+    if (!readKey(store).certificate().equals(ca.certificate())) {
+      throw new IOException("there is another bridge CA already. Choose another --store-path");
+    }
+    addPublic(store, ca);
+    if (!store.write(BROKERS, list.toFields(), 0)) {
+      throw new IOException(
+          "this identity is there already, and stays as it is: a second import could undo"
+              + " revocations");
+    }
+  }
+
+  private static boolean addKey(VersionedEntries store, KeyedCertificate ca, String origin)
+      throws IOException {
+    // In this order, because another command may be writing both.
+    boolean hasList = store.read(BROKERS) != null;
+    if (store.read(KEY) != null) {
+      return false;
+    }
+    if (hasList) {
+      throw new IOException(
+          "there are brokers, but the entry `key` is gone. Restore it, or choose another"
+              + " --store-path");
+    }
+    return store.write(KEY, Map.of(CA, ca.certificatePem(), KEY, ca.keyPem(), ORIGIN, origin), 0);
+  }
+
+  private static void addPublic(VersionedEntries store, KeyedCertificate ca) throws IOException {
+    store.write(
+        BRIDGE, Map.of(CA, ca.certificatePem(), "info_hash", BridgeIdentity.infoHashOf(ca)), 0);
+  }
+
+  static KeyedCertificate readKey(VersionedEntries store) throws IOException {
+    return parseKey(requireKey(store));
+  }
+
+  private static VersionedEntries.Entry requireKey(VersionedEntries store) throws IOException {
+    VersionedEntries.Entry key = store.read(KEY);
+    if (key == null) {
+      throw new IOException(
+          "there is no bridge CA. Check --store-mount and --store-path, and restore the entry `key`"
+              + " if it was deleted. For a new identity, run `beacon store create`");
+    }
+    return key;
+  }
+
+  private static KeyedCertificate parseKey(VersionedEntries.Entry entry) throws IOException {
+    try {
+      return KeyedCertificate.of(
+          PrivateKeyFile.parse(bytesOf(entry, KEY)),
+          CertificateFile.parseChain(bytesOf(entry, CA)));
+    } catch (PkiException e) {
+      throw new IOException("the entry `key` is damaged. Restore an earlier version of it", e);
+    }
+  }
+
+  private static byte[] bytesOf(VersionedEntries.Entry entry, String field) {
+    return entry.fields().getOrDefault(field, "").getBytes(StandardCharsets.UTF_8);
+  }
+}

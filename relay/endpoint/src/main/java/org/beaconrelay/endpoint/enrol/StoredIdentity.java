@@ -1,0 +1,279 @@
+package org.beaconrelay.endpoint.enrol;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import org.beaconrelay.endpoint.net.Waits;
+import org.beaconrelay.endpoint.pki.PkiException;
+import org.beaconrelay.endpoint.tunnel.DenyReason;
+import org.jspecify.annotations.Nullable;
+
+/// The identity of a bridge in a secret store: see [StoreSetup].
+///
+/// It decides from the list of brokers that it has read last, so a store that is sealed or gone
+/// ends no connection. Each change reads the list again, and is written only if nobody else came
+/// first.
+///
+/// **Thread:** any; blocks, but not to look up a broker that it has known before.
+public final class StoredIdentity extends BridgeIdentity {
+  /// How often a bridge has to call [#refresh]. With its own checks, that gives [#revocationTime].
+  public static final Duration REFRESH_INTERVAL = Duration.ofSeconds(4);
+
+  /// The store audits each request, so a broker that was seen is not written more often.
+  private static final Duration SEEN_INTERVAL = Duration.ofHours(1);
+
+  /// Limits the reads that unknown brokers can cause.
+  private static final long LOOKUP_INTERVAL_NS = 250_000_000;
+
+  private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(20);
+  private static final int MAX_PAUSE_MS = 500;
+
+  private interface Change {
+    BrokerList apply(BrokerList list) throws IOException;
+  }
+
+  private record Version(BrokerList list, long number) {}
+
+  private final VersionedEntries store;
+
+  /// Held for each request, so that an old answer never replaces a newer one.
+  private final ReentrantLock turn = new ReentrantLock(true);
+
+  private final Map<String, Instant> unwrittenSeen = new ConcurrentHashMap<>();
+  private final Set<String> knownIds = ConcurrentHashMap.newKeySet();
+  private Version highest;
+  private volatile BrokerList current;
+
+  /// When the latest read that has succeeded began.
+  private volatile long readNs;
+
+  private volatile long lookupNs = System.nanoTime() - LOOKUP_INTERVAL_NS;
+
+  private StoredIdentity(VersionedEntries store, InstantSource clock)
+      throws IOException, PkiException {
+    super(StoreSetup.readKey(store), clock);
+    this.store = store;
+    this.current = new BrokerList(infoHash(), "", Map.of());
+    this.highest = new Version(current, 0);
+  }
+
+  /// Reads the identity. It never creates one: a wrong mount looks like an empty store.
+  public static StoredIdentity open(VersionedEntries store, InstantSource clock)
+      throws IOException {
+    try {
+      StoredIdentity identity = new StoredIdentity(store, clock);
+      identity.refresh();
+      return identity;
+    } catch (PkiException e) {
+      throw new IOException("the entry `key` " + e.problem(), e);
+    }
+  }
+
+  /// Reads the list again, and writes which brokers were seen.
+  public void refresh() throws IOException {
+    Map<String, Instant> seen = Map.copyOf(unwrittenSeen);
+    update(
+        list ->
+            list.map(
+                broker -> {
+                  Instant minute = seen.get(broker.id());
+                  return minute != null && isSeenDue(broker, minute)
+                      ? broker.withSeen(minute)
+                      : broker;
+                }));
+    seen.forEach(unwrittenSeen::remove);
+  }
+
+  /// The time since the list was read.
+  public Duration age() {
+    return Duration.ofNanos(System.nanoTime() - readNs);
+  }
+
+  @Override
+  public Duration revocationTime() {
+    return Duration.ofSeconds(6);
+  }
+
+  // ---- reading
+
+  @Override
+  String readRelay() {
+    return current.relay();
+  }
+
+  @Override
+  public List<InvitedBroker> all() {
+    return current.brokers().values().stream()
+        .sorted(Comparator.comparing(InvitedBroker::name))
+        .toList();
+  }
+
+  /// A broker that is unknown may have been invited since the last read.
+  @Override
+  @Nullable InvitedBroker find(String id) throws IOException {
+    if (ID.matcher(id).matches() && !knownIds.contains(id)) {
+      long askedNs = System.nanoTime();
+      pause(Duration.ofNanos(lookupNs + LOOKUP_INTERVAL_NS - askedNs));
+      takeTurn();
+      try {
+        if (readNs - askedNs < 0) {
+          lookupNs = System.nanoTime();
+          read();
+        }
+      } finally {
+        turn.unlock();
+      }
+    }
+    return current.brokers().get(id);
+  }
+
+  private Version read() throws IOException {
+    long begunNs = System.nanoTime();
+    VersionedEntries.Entry entry = store.read(StoreSetup.BROKERS);
+    if (entry == null) {
+      throw new IOException(
+          "the entry `brokers` is missing. Restore it if it was deleted, or repeat the `beacon"
+              + " store` command that has failed");
+    }
+    Version version = new Version(BrokerList.parse(entry.fields()), entry.version());
+    if (!version.list().infoHash().equals(infoHash())) {
+      throw new IOException("the entry `brokers` belongs to another bridge CA");
+    }
+    use(version);
+    readNs = begunNs;
+    return version;
+  }
+
+  /// A lower version comes from a standby node that lags, or from a store that was restored.
+  private void use(Version version) {
+    if (version.number() >= highest.number()) {
+      highest = version;
+      current = version.list();
+    } else {
+      current = version.list().withDenialsOf(highest.list());
+    }
+    knownIds.addAll(current.brokers().keySet());
+  }
+
+  // ---- changing
+
+  @Override
+  void writeRelay(String text, Predicate<String> replaces) throws IOException {
+    update(list -> replaces.test(list.relay()) ? list.withRelay(text) : list);
+  }
+
+  @Override
+  boolean add(InvitedBroker broker) throws IOException {
+    Instant now = clock.instant();
+    return update(
+            list -> {
+              BrokerList others =
+                  list.without(other -> other.name().equals(broker.name()) && !other.isActive(now));
+              return others.has(broker.name()) ? list : others.with(broker).withinLimit(now);
+            })
+        .brokers()
+        .containsKey(broker.id());
+  }
+
+  @Override
+  @Nullable InvitedBroker change(String id, UnaryOperator<InvitedBroker> change)
+      throws IOException {
+    return update(
+            list -> list.map(broker -> broker.id().equals(id) ? change.apply(broker) : broker))
+        .brokers()
+        .get(id);
+  }
+
+  @Override
+  void recordSeen(String id, Instant minute) {
+    InvitedBroker broker = current.brokers().get(id);
+    if (broker != null && isSeenDue(broker, minute)) {
+      unwrittenSeen.put(id, minute);
+    }
+  }
+
+  private static boolean isSeenDue(InvitedBroker broker, Instant minute) {
+    return broker.seen() == null || !minute.isBefore(broker.seen().plus(SEEN_INTERVAL));
+  }
+
+  @Override
+  public boolean revoke(String name) throws IOException {
+    return update(
+            list ->
+                list.map(
+                    broker ->
+                        broker.name().equals(name)
+                            ? broker.withDenied(DenyReason.REVOKED)
+                            : broker))
+        .has(name);
+  }
+
+  /// Reads, changes and writes, until nobody else has come between. A write without an answer may
+  /// have happened, so that is tried once more too.
+  ///
+  /// @return the list that the store has then
+  private BrokerList update(Change change) throws IOException {
+    long endNs = System.nanoTime() + CHANGE_TIMEOUT.toNanos();
+    boolean hasFailed = false;
+    for (int pauseMs = 10; ; pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS)) {
+      takeTurn();
+      try {
+        Version before = read();
+        BrokerList after = change.apply(before.list());
+        try {
+          if (after.equals(before.list()) || write(after, before.number())) {
+            return after;
+          }
+        } catch (IOException e) {
+          if (hasFailed) {
+            throw e;
+          }
+          hasFailed = true;
+        }
+      } finally {
+        turn.unlock();
+      }
+      if (System.nanoTime() - endNs > 0) {
+        throw new IOException("others keep changing the list of brokers. Try again");
+      }
+      pause(Duration.ofMillis(ThreadLocalRandom.current().nextInt(pauseMs)));
+    }
+  }
+
+  private boolean write(BrokerList list, long replaced) throws IOException {
+    boolean isWritten = store.write(StoreSetup.BROKERS, list.toFields(), replaced);
+    if (isWritten) {
+      use(new Version(list, replaced + 1));
+    }
+    return isWritten;
+  }
+
+  private void takeTurn() throws IOException {
+    try {
+      if (!turn.tryLock(CHANGE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
+        throw new IOException("the store answers too slowly");
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException();
+    }
+  }
+
+  private static void pause(Duration time) throws InterruptedIOException {
+    if (time.isPositive() && !Waits.sleep(time)) {
+      throw new InterruptedIOException();
+    }
+  }
+}

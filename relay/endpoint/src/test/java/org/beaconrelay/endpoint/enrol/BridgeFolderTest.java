@@ -1,0 +1,93 @@
+package org.beaconrelay.endpoint.enrol;
+
+import static org.assertj.core.api.Assertions.as;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+import org.beaconrelay.endpoint.pki.PkiException;
+import org.beaconrelay.endpoint.tunnel.DeniedException;
+import org.beaconrelay.endpoint.tunnel.DenyReason;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What holds only for an identity in a directory.
+final class BridgeFolderTest {
+  @RegisterExtension private final Enrolments site = new Enrolments();
+  @TempDir private Path directory;
+
+  private BrokerMembership join(Invitation invitation) throws PkiException {
+    return BrokerMembership.open(null, invitation, site.now);
+  }
+
+  private BrokerMembership enrol(String name) throws Exception {
+    BrokerMembership broker = join(site.invite(name));
+    site.renew(broker);
+    return broker;
+  }
+
+  private static void assertDenied(DenyReason reason, ThrowingCall call) {
+    assertThatThrownBy(call::run)
+        .isInstanceOfSatisfying(
+            DeniedException.class, e -> assertThat(e.reason()).isEqualTo(reason));
+  }
+
+  private interface ThrowingCall {
+    void run() throws Exception;
+  }
+
+  private static X509Certificate certificateOf(BrokerMembership broker, Instant now) {
+    return broker.identity(now).chain().getFirst();
+  }
+
+  @Test
+  void decidesAlsoWhileTheDirectoryCannotBeWritten() throws Exception {
+    BrokerMembership one = enrol("one");
+    BrokerMembership two = enrol("two");
+    BrokerMembership revoked = enrol("revoked");
+    site.folder().revoke("revoked");
+    site.log.clear();
+    site.setWritable(false);
+
+    InvitedBrokers bridge = site.bridge();
+    assertDenied(DenyReason.REVOKED, () -> bridge.admit(certificateOf(revoked, site.now)));
+    assertThat(bridge.admit(certificateOf(one, site.now)).name()).isEqualTo("one");
+    assertThat(bridge.admit(certificateOf(two, site.now)).name()).isEqualTo("two");
+    assertThat(site.log)
+        .singleElement(as(STRING))
+        .startsWith("cannot write to the list of brokers: ");
+    assertThatThrownBy(() -> site.ask(one))
+        .hasMessageStartingWith("cannot write to the list of brokers: ");
+
+    site.setWritable(true);
+    site.pass(Duration.ofMinutes(1));
+    bridge.admit(certificateOf(one, site.now));
+    assertThat(site.log).last(as(STRING)).isEqualTo("the list of brokers can be written again");
+    assertThat(site.folder().all().getFirst().seen()).isEqualTo(site.now);
+  }
+
+  @Test
+  void onlyTheOwnerCanReadTheFiles() throws Exception {
+    Path own = directory.resolve("new");
+    BrokerMembership.open(own, site.invite("broker"), site.now).keep();
+    for (Path root : List.of(own, site.directory())) {
+      try (Stream<Path> files = Files.walk(root)) {
+        assertThat(files.filter(file -> !file.endsWith(".gitignore")))
+            .isNotEmpty()
+            .allSatisfy(
+                file ->
+                    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                        .endsWith("------"));
+      }
+    }
+  }
+}
