@@ -39,6 +39,7 @@ import org.beaconrelay.protocol.BridgeList;
 import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.Proof;
 import org.beaconrelay.protocol.Role;
+import org.jspecify.annotations.Nullable;
 
 /// A link that this endpoint has dialled, until it carries a tunnel. Every step has a time limit.
 ///
@@ -53,6 +54,7 @@ public final class DialledLink implements AutoCloseable {
   private final Replica replica;
   private final ChannelFuture connecting;
   private final RelayHandshake handshake = new RelayHandshake();
+  private volatile boolean isChallenged;
 
   private DialledLink(LinkDialler dialler, Replica replica, EventLoop loop) {
     this.dialler = dialler;
@@ -137,6 +139,13 @@ public final class DialledLink implements AutoCloseable {
     }
   }
 
+  /// Waits until a proxy has connected the link. [#awaitReady] includes that.
+  ///
+  /// @throws BeyondProxyException if the proxy works, but cannot reach the relay
+  public void awaitProxy() throws IOException {
+    Waits.await(handshake.connected(), ANSWER_TIMEOUT);
+  }
+
   /// Waits until the link can announce: a proxy has connected it, and the handshake of the outer
   /// TLS is done.
   public void awaitReady() throws IOException {
@@ -153,6 +162,17 @@ public final class DialledLink implements AutoCloseable {
               + " --tls off",
           e);
     }
+  }
+
+  /// The outer TLS, after [#awaitReady]; null if there is none.
+  public @Nullable OuterTls outerTls() {
+    return handshake.outerTls();
+  }
+
+  /// Whether the relay has asked for a proof so far, in the outer TLS or by a challenge.
+  public boolean isAskedForProof() {
+    OuterTls tls = outerTls();
+    return isChallenged || (tls != null && tls.hasProof());
   }
 
   public Replica replica() {
@@ -175,7 +195,10 @@ public final class DialledLink implements AutoCloseable {
             channel(),
             new Announce(role, true, identity.infoHash(), waitMs),
             tag,
-            (nonce, bound) -> identity.proofSigner().prove(role, nonce, bound),
+            (nonce, bound) -> {
+              isChallenged = true;
+              return identity.proofSigner().prove(role, nonce, bound);
+            },
             binding,
             () -> {
               onWaiting.run();

@@ -6,6 +6,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import org.beaconrelay.client.RelayLink;
@@ -22,11 +23,13 @@ import org.jspecify.annotations.Nullable;
 public final class LinkDialler {
   private final EventLoopGroup loops;
   private final Role role;
-  private volatile EndpointIdentity identity;
+  private volatile @Nullable EndpointIdentity identity;
   private volatile @Nullable SslContext outerTls;
 
+  /// @param identity null for links that show no certificate, and never announce
   /// @throws IOException if the authorities for the relay cannot be loaded
-  public LinkDialler(EventLoopGroup loops, RelayTrust trust, Role role, EndpointIdentity identity)
+  public LinkDialler(
+      EventLoopGroup loops, RelayTrust trust, Role role, @Nullable EndpointIdentity identity)
       throws IOException {
     this.loops = loops;
     this.role = role;
@@ -47,7 +50,7 @@ public final class LinkDialler {
   }
 
   EndpointIdentity identity() {
-    return identity;
+    return Objects.requireNonNull(identity, "an announce needs an identity");
   }
 
   /// Opens a link that can announce.

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.beaconrelay.endpoint.net.HostPort;
@@ -25,6 +26,7 @@ final class ProxyConnect extends ByteToMessageDecoder {
   private static final ByteBuf END_OF_HEAD =
       Unpooled.unreleasableBuffer(Unpooled.copiedBuffer("\r\n\r\n", StandardCharsets.US_ASCII));
   private static final int SWITCHING_PROTOCOLS = 101; // final, and nobody has asked for it
+  private static final Set<Integer> NO_CONNECTION = Set.of(502, 503, 504);
   private static final Pattern STATUS = Pattern.compile("HTTP/1\\.[01] ([1-9][0-9]{2})\\b");
   private static final Pattern BASIC =
       Pattern.compile("(?im)^proxy-authenticate:(.*,)?\\s*basic\\b");
@@ -73,7 +75,10 @@ final class ProxyConnect extends ByteToMessageDecoder {
     }
     if (code / 100 != 2) {
       in.skipBytes(in.readableBytes());
-      throw new IOException("the proxy %s %s".formatted(proxy, refusal(code, head)));
+      String problem = "the proxy %s %s".formatted(proxy, refusal(code, head));
+      throw NO_CONNECTION.contains(code)
+          ? new BeyondProxyException(problem)
+          : new IOException(problem);
     }
     in.skipBytes(length + END_OF_HEAD.readableBytes());
     context.fireChannelActive();
@@ -94,8 +99,10 @@ final class ProxyConnect extends ByteToMessageDecoder {
       case 403, 405 ->
           "does not allow connections to %s (%d). Ask its operator to allow CONNECT to it"
               .formatted(relay, code);
-      case 502, 503, 504 -> "cannot connect to %s (%d)".formatted(relay, code);
-      default -> "answers with the HTTP status %d".formatted(code);
+      default ->
+          NO_CONNECTION.contains(code)
+              ? "cannot connect to %s (%d)".formatted(relay, code)
+              : "answers with the HTTP status %d".formatted(code);
     };
   }
 

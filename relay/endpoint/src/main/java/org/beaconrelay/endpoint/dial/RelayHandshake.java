@@ -29,11 +29,23 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** the event loop of its channel.
 final class RelayHandshake extends ByteToMessageDecoder {
+  private final CompletableFuture<Void> connected = new CompletableFuture<>();
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final CompletableFuture<Void> paired = new CompletableFuture<>();
   private @Nullable RelayExchange exchange;
   private Runnable onWaiting = () -> {};
   private volatile @Nullable BridgeList list;
+  private volatile @Nullable OuterTls outerTls;
+
+  /// Completes when TCP leads to the relay, through the proxy if there is one.
+  CompletableFuture<Void> connected() {
+    return connected;
+  }
+
+  /// Null until [#ready], and without outer TLS.
+  @Nullable OuterTls outerTls() {
+    return outerTls;
+  }
 
   /// Completes when the link can announce. Fails if the relay is not trusted.
   CompletableFuture<Void> ready() {
@@ -48,6 +60,7 @@ final class RelayHandshake extends ByteToMessageDecoder {
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
+    connected.complete(null);
     if (context.pipeline().get(SslHandler.class) == null) {
       ready.complete(null);
     }
@@ -130,6 +143,7 @@ final class RelayHandshake extends ByteToMessageDecoder {
   public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
     if (event instanceof SslHandshakeCompletionEvent handshake) {
       if (handshake.isSuccess()) {
+        outerTls = OuterTls.of(context.pipeline().get(SslHandler.class));
         ready.complete(null);
       } else {
         fail(handshake.cause());
@@ -165,6 +179,7 @@ final class RelayHandshake extends ByteToMessageDecoder {
   }
 
   private void fail(Throwable problem) {
+    connected.completeExceptionally(problem);
     ready.completeExceptionally(problem);
     paired.completeExceptionally(problem);
   }

@@ -95,10 +95,12 @@ public final class BrokerMembership {
   }
 
   private final @Nullable Path directory;
+  private final boolean isFromFile;
   private State state;
 
-  private BrokerMembership(@Nullable Path directory, State state) {
+  private BrokerMembership(@Nullable Path directory, boolean isFromFile, State state) {
     this.directory = directory;
+    this.isFromFile = isFromFile;
     this.state = state;
   }
 
@@ -115,7 +117,7 @@ public final class BrokerMembership {
       kept = find(directory, originOf(invitation));
     }
     if (kept != null) {
-      return new BrokerMembership(directory, kept);
+      return new BrokerMembership(directory, true, kept);
     }
     if (invitation == null) {
       throw new PkiException("has no identity of a broker yet: add --invite");
@@ -127,6 +129,7 @@ public final class BrokerMembership {
     }
     return new BrokerMembership(
         directory,
+        false,
         new State(
             originOf(invitation),
             CertificateAuthority.newKeys(),
@@ -323,6 +326,21 @@ public final class BrokerMembership {
   /// Whether a restart needs a new invitation.
   public boolean isLostAtEnd() {
     return directory == null && !state.enrolment().reusable();
+  }
+
+  /// A copy that can get a certificate without an effect on any broker, and that writes no file.
+  ///
+  /// @return null unless this is a new identity from a reusable invitation. With any other, the
+  ///   bridge would see two keys, and lock the broker out.
+  public @Nullable BrokerMembership disposableCopy() {
+    return state.enrolment().reusable() && !isFromFile
+        ? new BrokerMembership(null, false, state)
+        : null;
+  }
+
+  /// The latest certificate, valid or not; null before the first one.
+  public @Nullable X509Certificate certificate() {
+    return state.certificate();
   }
 
   /// When the next certificate should be requested.

@@ -22,7 +22,7 @@ import javax.net.ssl.X509TrustManager;
 /// The certificate authorities that this host trusts: those of SSL_CERT_FILE, as for OpenSSL.
 /// Without it, those of the host's bundle, and those of this Java. The runtime of the packages has
 /// none of its own, but a bundle for hosts without one.
-final class HostAuthorities {
+public final class HostAuthorities {
   /// Debian and Alpine, Red Hat, SUSE, and the packages.
   private static final List<Path> BUNDLES =
       List.of(
@@ -37,7 +37,7 @@ final class HostAuthorities {
 
   private HostAuthorities() {}
 
-  static List<X509Certificate> load() throws IOException, GeneralSecurityException {
+  public static List<X509Certificate> load() throws IOException, GeneralSecurityException {
     boolean hasOwnStore = System.getProperty("javax.net.ssl.trustStore") != null;
     return load(
         System.getenv().getOrDefault("SSL_CERT_FILE", ""), hasOwnStore ? List.of() : BUNDLES);

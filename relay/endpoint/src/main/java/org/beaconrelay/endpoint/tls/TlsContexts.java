@@ -20,9 +20,10 @@ public final class TlsContexts {
 
   /// Creates the context for the outer TLS of an endpoint.
   ///
+  /// @param identity null to show no certificate
   /// @return null if links have no outer TLS
   /// @throws IOException if the authorities for the relay cannot be loaded
-  public static @Nullable SslContext forRelay(RelayTrust trust, EndpointIdentity identity)
+  public static @Nullable SslContext forRelay(RelayTrust trust, @Nullable EndpointIdentity identity)
       throws IOException {
     if (trust instanceof RelayTrust.Plain) {
       return null;
@@ -31,7 +32,7 @@ public final class TlsContexts {
         SslContextBuilder.forClient()
             .trustManager(trust.manager())
             .endpointIdentificationAlgorithm(trust.checksHost() ? "HTTPS" : null);
-    RelayKeyManager own = RelayKeyManager.of(identity);
+    RelayKeyManager own = identity == null ? null : RelayKeyManager.of(identity);
     return build(own == null ? builder : builder.keyManager(CachedKeys.of(own)), RelayLink.ALPN);
   }
 

@@ -1,0 +1,81 @@
+package org.beaconrelay.endpoint.check;
+
+import io.netty.channel.EventLoopGroup;
+import java.nio.charset.StandardCharsets;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import org.beaconrelay.endpoint.bridge.CallerProxyHeader;
+import org.beaconrelay.endpoint.bridge.NamedService;
+import org.beaconrelay.endpoint.check.Report.Kind;
+import org.beaconrelay.endpoint.check.Report.Section;
+import org.beaconrelay.endpoint.net.ByteStream;
+import org.jspecify.annotations.Nullable;
+
+/// Tests what a bridge connects to: its relays up to the outer TLS, and its services. It never
+/// announces: its link would be the newest at the relay, and catch a real broker.
+///
+/// **Thread:** confined to one; blocks.
+public final class BridgeCheck {
+  /// The headers of the PROXY protocol for a connection without a caller.
+  private static final String NO_CALLER_V1 = "PROXY UNKNOWN\r\n";
+
+  private static final String NO_CALLER_V2 = "\r\n\r\n\0\r\nQUIT\n \0\0\0";
+
+  /// @param bridgeCas those that are known without the key of a CA
+  /// @param proxyHeader null if the services expect none
+  public record Settings(
+      RelayRoute route,
+      List<X509Certificate> bridgeCas,
+      List<NamedService> services,
+      @Nullable CallerProxyHeader proxyHeader,
+      ServiceNames names)
+      implements PathCheck.Subject {}
+
+  private final Settings settings;
+  private final EventLoopGroup loops;
+  private final TrustRoots roots;
+
+  BridgeCheck(Settings settings, EventLoopGroup loops, TrustRoots roots) {
+    this.settings = settings;
+    this.loops = loops;
+    this.roots = roots;
+  }
+
+  List<Section> run() {
+    settings
+        .bridgeCas()
+        .forEach(ca -> roots.add(Kind.BRIDGE_CA, "its SHA-256 is the info_hash", ca));
+    RelayHops relay = new RelayHops(loops, settings.route().trust(), roots);
+    List<Section> sections =
+        new ArrayList<>(
+            new EachAddress(
+                    settings.route(),
+                    List.of(Hop.OUTER_TLS),
+                    (replica, lines) -> relay.open(replica, null, lines).close())
+                .sections());
+    Lines lines = new Lines();
+    ServiceHops hops = new ServiceHops(settings.names(), roots);
+    for (NamedService service : settings.services()) {
+      hops.check(
+          service.name(), () -> connect(service), "connected to " + service.address(), lines);
+    }
+    sections.add(new Section("services", lines.toList()));
+    return sections;
+  }
+
+  private ByteStream connect(NamedService service) throws BrokenHop {
+    ByteStream stream =
+        BrokenHop.unless(
+            Hop.SERVICE,
+            "Check that the service runs at %s, or correct --service".formatted(service.address()),
+            () -> DirectConnection.open(loops, service.address()));
+    CallerProxyHeader header = settings.proxyHeader();
+    if (header != null) {
+      stream.write(
+          (header.version() == 1 ? NO_CALLER_V1 : NO_CALLER_V2)
+              .getBytes(StandardCharsets.US_ASCII));
+    }
+    return stream;
+  }
+}

@@ -1,0 +1,40 @@
+package org.beaconrelay.endpoint.check;
+
+import java.io.IOException;
+import org.beaconrelay.endpoint.net.ErrorText;
+
+/// A hop does not work, so those behind it cannot be tested.
+final class BrokenHop extends Exception {
+  private static final long serialVersionUID = 1L;
+
+  final Hop hop;
+  final String problem;
+  final String advice;
+
+  /// A blocking step of a hop.
+  interface Step<T> {
+    T run() throws IOException;
+  }
+
+  /// @param advice see [Line#advice]
+  BrokenHop(Hop hop, String problem, String advice) {
+    super(problem);
+    this.hop = hop;
+    this.problem = problem;
+    this.advice = advice;
+  }
+
+  BrokenHop(Hop hop, IOException cause, String advice) {
+    this(hop, ErrorText.of(cause), advice);
+    initCause(cause);
+  }
+
+  /// Runs a step whose failure means that this hop is broken.
+  static <T> T unless(Hop hop, String advice, Step<T> step) throws BrokenHop {
+    try {
+      return step.run();
+    } catch (IOException e) {
+      throw new BrokenHop(hop, e, advice);
+    }
+  }
+}

@@ -1,0 +1,120 @@
+package org.beaconrelay.endpoint.check;
+
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.Objects;
+import org.beaconrelay.endpoint.check.Report.Kind;
+import org.beaconrelay.endpoint.enrol.BrokerMembership;
+import org.beaconrelay.endpoint.pki.Validity;
+import org.beaconrelay.endpoint.tls.EndpointIdentity;
+import org.beaconrelay.protocol.EnrolmentMark;
+import org.jspecify.annotations.Nullable;
+
+/// What a check shows to relay and bridge. It asks for a certificate only through
+/// [BrokerMembership#disposableCopy], so it cannot lock a broker out, and writes no file.
+///
+/// **Thread:** confined to one.
+final class BrokerCredentials {
+  private static final Duration CERTIFY_TIMEOUT = Duration.ofSeconds(10);
+
+  /// A broker that runs has renewed its certificate this long after it was due.
+  private static final Duration RENEWAL_TIME = Duration.ofMinutes(5);
+
+  private final @Nullable BrokerMembership invited;
+  private final @Nullable BrokerMembership disposable;
+  private final TrustRoots roots;
+  private EndpointIdentity identity;
+
+  /// @param invited null if the broker has certificate files
+  BrokerCredentials(
+      EndpointIdentity identity, @Nullable BrokerMembership invited, TrustRoots roots) {
+    this.identity = identity;
+    this.invited = invited;
+    this.disposable = invited == null ? null : invited.disposableCopy();
+    this.roots = roots;
+  }
+
+  EndpointIdentity identity() {
+    return identity;
+  }
+
+  /// Whether [#identity] can only enrol, and opens no connection.
+  boolean isInvitation() {
+    return EnrolmentMark.isOn(identity.certificate());
+  }
+
+  /// Whether [#enrol] may be called.
+  boolean mayEnrol() {
+    return disposable != null;
+  }
+
+  /// Tests the own certificate against the clock.
+  void check(Instant now, Lines lines) throws BrokenHop {
+    X509Certificate shown = identity.certificate();
+    X509Certificate issued = invited == null ? shown : invited.certificate();
+    roots.add(Kind.BRIDGE_CA, "its SHA-256 is the info_hash", identity.bridgeCa());
+    if (issued == null) {
+      roots.add(Kind.INVITATION, "", shown);
+    } else {
+      roots.add(Kind.BROKER, "", issued);
+    }
+    requireValid("the bridge CA", identity.bridgeCa(), now);
+    requireValid(
+        issued == null ? "the invitation" : "the right to renew the certificate", shown, now);
+    String valid =
+        "valid until %s; this host's clock says %s"
+            .formatted(TrustRoots.endOf(shown), now.truncatedTo(ChronoUnit.SECONDS));
+    if (issued == null) {
+      lines.ok(Hop.CERTIFICATE, "none yet. The invitation is " + valid);
+    } else if (isInvitation()) {
+      throw new BrokenHop(
+          Hop.CERTIFICATE,
+          "the certificate " + Validity.fault(issued, now),
+          "If the clock is right, start the broker: it gets a new one from the bridge");
+    } else if (invited != null && now.isAfter(invited.renewalTime().plus(RENEWAL_TIME))) {
+      lines.warn(
+          Hop.CERTIFICATE, valid, "Its renewal is overdue. Start the broker, or see its log");
+    } else {
+      lines.ok(Hop.CERTIFICATE, valid);
+    }
+  }
+
+  private static void requireValid(String name, X509Certificate certificate, Instant now)
+      throws BrokenHop {
+    String fault = Validity.fault(certificate, now);
+    if (fault != null) {
+      throw new BrokenHop(
+          Hop.CERTIFICATE,
+          name + " " + fault,
+          "If the clock is right, create a new invitation with `beacon invite` at the bridge");
+    }
+  }
+
+  /// Whether [#identity] is good enough to test the path, although [#check] has failed.
+  boolean isUsable(Instant now) {
+    return Validity.fault(identity.bridgeCa(), now) == null
+        && Validity.fault(identity.certificate(), now) == null;
+  }
+
+  /// Gets a certificate that exists only in memory, and makes it the [#identity].
+  void enrol(BridgeHops.Accepted bridge) throws BrokenHop {
+    BrokerMembership copy = Objects.requireNonNull(disposable, "this would lock a broker out");
+    identity =
+        BrokenHop.unless(
+            Hop.ENROLMENT,
+            "See the bridge's log. It must be able to write its list of brokers",
+            () -> {
+              copy.renew(
+                  (_, request) ->
+                      bridge
+                          .tunnel()
+                          .certify(request.create(bridge.offer().acceptsNewKey()), CERTIFY_TIMEOUT),
+                  InstantSource.system());
+              return copy.identity(Instant.now());
+            });
+    roots.add(Kind.BROKER, "only for this check", identity.certificate());
+  }
+}

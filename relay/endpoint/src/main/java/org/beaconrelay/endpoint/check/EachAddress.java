@@ -1,0 +1,102 @@
+package org.beaconrelay.endpoint.check;
+
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.beaconrelay.endpoint.check.Line.Status;
+import org.beaconrelay.endpoint.check.Report.Section;
+import org.beaconrelay.endpoint.dial.HttpProxy;
+import org.beaconrelay.endpoint.dial.Replica;
+import org.beaconrelay.endpoint.net.HostPort;
+import org.jspecify.annotations.Nullable;
+
+/// Resolves the names of the relays, and walks the path through each address: a section for each.
+///
+/// @param hops those that `walk` tests behind TCP
+record EachAddress(RelayRoute route, List<Hop> hops, Walk walk) {
+  /// Tests the hops behind the name.
+  interface Walk {
+    void through(Replica replica, Lines lines) throws BrokenHop;
+  }
+
+  List<Section> sections() {
+    return route.relays().stream().flatMap(relay -> sectionsOf(relay).stream()).toList();
+  }
+
+  private List<Section> sectionsOf(HostPort relay) {
+    HttpProxy proxy = route.proxies().get(relay);
+    HostPort target = proxy == null ? relay : proxy.address();
+    String name = proxy == null ? target.host() : "the proxy " + target.host();
+    String option = proxy == null ? "--relay" : "--proxy or HTTPS_PROXY";
+    Lines lines = new Lines();
+    List<InetAddress> addresses;
+    try {
+      addresses =
+          BrokenHop.unless(
+              Hop.NAME,
+              "Check %s in %s, and the DNS of this host".formatted(target.host(), option),
+              () -> NameLookup.resolve(target.host()));
+    } catch (BrokenHop e) {
+      lines.fail(e);
+      lines.skipRest(planned(proxy), "");
+      return List.of(new Section("relay " + relay, lines.toList()));
+    }
+    Map<Replica, List<Line>> walked = new LinkedHashMap<>();
+    for (InetAddress address : addresses) {
+      String ip = address.getHostAddress();
+      String among = addresses.size() == 1 ? "" : ", one of %d".formatted(addresses.size());
+      lines.ok(Hop.NAME, name.equals(ip) ? "is an address" : name + " is " + ip + among);
+      Replica replica = new Replica(relay, new InetSocketAddress(address, target.port()), proxy);
+      try {
+        walk.through(replica, lines);
+      } catch (BrokenHop e) {
+        lines.fail(e);
+      }
+      lines.skipRest(planned(proxy), "");
+      walked.put(replica, lines.toList());
+      lines = new Lines();
+    }
+    return withOneFamilyExcused(walked);
+  }
+
+  private List<Hop> planned(@Nullable HttpProxy proxy) {
+    List<Hop> all = new ArrayList<>(proxy == null ? List.of(Hop.TCP) : List.of(Hop.PROXY, Hop.TCP));
+    all.addAll(hops);
+    return all;
+  }
+
+  /// A name often has addresses of IPv4 and IPv6, and a host has a route for only one of them.
+  private static List<Section> withOneFamilyExcused(Map<Replica, List<Line>> walked) {
+    Set<String> reached =
+        walked.entrySet().stream()
+            .filter(each -> each.getValue().stream().anyMatch(EachAddress::isConnected))
+            .map(each -> familyOf(each.getKey()))
+            .collect(Collectors.toSet());
+    List<Section> sections = new ArrayList<>();
+    walked.forEach(
+        (replica, lines) -> {
+          String family = familyOf(replica);
+          boolean isExcused = !reached.isEmpty() && !reached.contains(family);
+          String why = "No address of %s answers. Endpoints use the others".formatted(family);
+          sections.add(
+              new Section(
+                  replica.name(),
+                  isExcused ? lines.stream().map(line -> line.excused(why)).toList() : lines));
+        });
+    return sections;
+  }
+
+  private static boolean isConnected(Line line) {
+    return line.hop() == Hop.TCP && line.status() == Status.OK;
+  }
+
+  private static String familyOf(Replica replica) {
+    return replica.address().getAddress() instanceof Inet4Address ? "IPv4" : "IPv6";
+  }
+}

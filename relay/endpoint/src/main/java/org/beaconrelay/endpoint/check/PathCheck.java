@@ -1,0 +1,47 @@
+package org.beaconrelay.endpoint.check;
+
+import io.netty.channel.EventLoopGroup;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.beaconrelay.endpoint.check.Report.Section;
+import org.beaconrelay.endpoint.net.EndpointLoops;
+
+/// Runs a [BrokerCheck] or a [BridgeCheck] within a time limit.
+///
+/// **Thread:** any; blocks.
+public final class PathCheck {
+  /// What is checked.
+  public sealed interface Subject permits BrokerCheck.Settings, BridgeCheck.Settings {}
+
+  private PathCheck() {}
+
+  /// @param atMost after this time, each hop that would have to wait fails
+  public static Report run(Subject subject, Duration atMost) {
+    EventLoopGroup loops = EndpointLoops.start("beacon-check");
+    try {
+      CompletableFuture<Report> report = new CompletableFuture<>();
+      Thread walker =
+          Thread.ofPlatform()
+              .daemon()
+              .name("beacon-check")
+              .uncaughtExceptionHandler((_, defect) -> report.completeExceptionally(defect))
+              .start(() -> report.complete(walk(subject, loops)));
+      loops.schedule(walker::interrupt, atMost.toMillis(), TimeUnit.MILLISECONDS);
+      return report.join();
+    } finally {
+      EndpointLoops.stop(loops);
+    }
+  }
+
+  private static Report walk(Subject subject, EventLoopGroup loops) {
+    TrustRoots roots = new TrustRoots();
+    List<Section> sections =
+        switch (subject) {
+          case BrokerCheck.Settings broker -> new BrokerCheck(broker, loops, roots).run();
+          case BridgeCheck.Settings bridge -> new BridgeCheck(bridge, loops, roots).run();
+        };
+    return new Report(sections, roots.toList());
+  }
+}

@@ -1,0 +1,92 @@
+package org.beaconrelay.endpoint.check;
+
+import io.netty.channel.EventLoopGroup;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.util.List;
+import org.beaconrelay.endpoint.check.Report.Kind;
+import org.beaconrelay.endpoint.dial.BeyondProxyException;
+import org.beaconrelay.endpoint.dial.DialledLink;
+import org.beaconrelay.endpoint.dial.LinkDialler;
+import org.beaconrelay.endpoint.dial.OuterTls;
+import org.beaconrelay.endpoint.dial.Replica;
+import org.beaconrelay.endpoint.tls.EndpointIdentity;
+import org.beaconrelay.endpoint.tls.RelayTrust;
+import org.beaconrelay.protocol.Role;
+import org.jspecify.annotations.Nullable;
+
+/// Tests the hops to one address of a relay: proxy, TCP and outer TLS.
+record RelayHops(EventLoopGroup loops, RelayTrust trust, TrustRoots roots) {
+  /// @param identity of a broker; null for a link that shows no certificate, and cannot announce
+  /// @return a link that has not announced
+  DialledLink open(Replica replica, @Nullable EndpointIdentity identity, Lines lines)
+      throws BrokenHop {
+    LinkDialler dialler =
+        BrokenHop.unless(
+            Hop.OUTER_TLS,
+            "Check SSL_CERT_FILE, or use --relay-ca",
+            () -> new LinkDialler(loops, trust, Role.BROKER, identity));
+    boolean hasProxy = replica.proxy() != null;
+    DialledLink link =
+        BrokenHop.unless(
+            hasProxy ? Hop.PROXY : Hop.TCP,
+            hasProxy
+                ? "Check that the proxy runs, and its port in --proxy or HTTPS_PROXY"
+                : "Check that the relay runs, its port in --relay, and the firewalls on the way. If"
+                    + " this network needs an HTTP proxy, add --proxy",
+            () -> DialledLink.connect(dialler, loops.next(), List.of(replica), (_, _) -> {}));
+    try {
+      if (hasProxy) {
+        passProxy(link, lines);
+      }
+      lines.ok(Hop.TCP, hasProxy ? "connected through the proxy" : "connected");
+      secure(link, lines);
+      return link;
+    } catch (BrokenHop e) {
+      link.close();
+      throw e;
+    }
+  }
+
+  private static void passProxy(DialledLink link, Lines lines) throws BrokenHop {
+    String accepted = link.replica().proxy() + " accepts CONNECT";
+    try {
+      link.awaitProxy();
+      lines.ok(Hop.PROXY, accepted);
+    } catch (BeyondProxyException e) {
+      lines.ok(Hop.PROXY, accepted);
+      throw new BrokenHop(
+          Hop.TCP, e, "Check that the relay runs, and that the proxy can resolve and reach it");
+    } catch (SocketTimeoutException e) {
+      throw new BrokenHop(Hop.PROXY, e, "See the proxy's log: it may still wait for the relay");
+    } catch (IOException e) {
+      throw new BrokenHop(Hop.PROXY, e, "The proxy is that of --proxy or HTTPS_PROXY");
+    }
+  }
+
+  private void secure(DialledLink link, Lines lines) throws BrokenHop {
+    try {
+      link.awaitReady();
+    } catch (IOException e) {
+      throw new BrokenHop(
+          Hop.OUTER_TLS,
+          e,
+          "Compare --relay, --relay-pin, --relay-ca and --relay-tls with the relay's ready line");
+    }
+    OuterTls tls = link.outerTls();
+    if (tls == null) {
+      lines.warn(
+          Hop.OUTER_TLS, "off", "The network sees the info_hash, and the relay is not identified");
+      return;
+    }
+    roots.add(Kind.RELAY, link.replica().relay().toString(), tls.certificate());
+    lines.ok(
+        Hop.OUTER_TLS,
+        "ends %s the relay; trusted by %s; issuer %s; SHA-256 %s"
+            .formatted(
+                tls.endsAtRelay() ? "at" : "in front of",
+                trust.checksHost() ? "its CA" : "its pin",
+                tls.certificate().getIssuerX500Principal(),
+                TrustRoots.sha256(tls.certificate())));
+  }
+}

@@ -1,0 +1,13 @@
+package org.beaconrelay.endpoint.check;
+
+import java.util.List;
+import java.util.Map;
+import org.beaconrelay.endpoint.dial.HttpProxy;
+import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.endpoint.tls.RelayTrust;
+
+/// How an endpoint reaches its relays.
+///
+/// @param proxies for the relays that are behind one
+public record RelayRoute(
+    List<HostPort> relays, Map<HostPort, HttpProxy> proxies, RelayTrust trust) {}

@@ -1,0 +1,113 @@
+package org.beaconrelay.endpoint.check;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.beaconrelay.endpoint.pki.Validity;
+import org.jspecify.annotations.Nullable;
+
+/// Judges the certificate of a service in one handshake. It rejects one that is expired or for
+/// another name. An unknown issuer is only recorded, because clients often have a CA that this host
+/// does not know. So nothing may be sent over the connection.
+///
+/// **Thread:** confined to one.
+final class ServiceTrust extends X509ExtendedTrustManager {
+  private final X509ExtendedTrustManager authorities;
+  private @Nullable X509Certificate shown;
+  private @Nullable String issuerFault;
+
+  ServiceTrust(List<X509Certificate> authorities) throws CertificateException {
+    this.authorities = trusting(authorities);
+  }
+
+  private static X509ExtendedTrustManager trusting(List<X509Certificate> anchors)
+      throws CertificateException {
+    try {
+      KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+      store.load(null, null);
+      for (int i = 0; i < anchors.size(); i++) {
+        store.setCertificateEntry("anchor " + i, anchors.get(i));
+      }
+      TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+      factory.init(store);
+      return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+    } catch (IOException | GeneralSecurityException e) {
+      throw new CertificateException("cannot use the CA certificates: " + e.getMessage(), e);
+    }
+  }
+
+  /// Null until the service has shown one.
+  @Nullable X509Certificate shown() {
+    return shown;
+  }
+
+  /// Why the authorities do not vouch for the certificate; null if they do.
+  @Nullable String issuerFault() {
+    return issuerFault;
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+      throws CertificateException {
+    X509Certificate own = chain[0];
+    shown = own;
+    String fault = Validity.fault(own, Instant.now());
+    if (fault != null) {
+      throw new CertificateException("the certificate " + fault);
+    }
+    // With the certificate as its own anchor, only the name is left to check.
+    trusting(List.of(own)).checkServerTrusted(new X509Certificate[] {own}, authType, engine);
+    try {
+      authorities.checkServerTrusted(chain, authType, engine);
+    } catch (CertificateException e) {
+      issuerFault =
+          e.getCause() instanceof CertPathBuilderException
+              ? "no known CA has issued it"
+              : "its chain is not valid: " + e.getMessage();
+    }
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
+      throws CertificateException {
+    checkServerTrusted(chain, authType);
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String authType)
+      throws CertificateException {
+    throw new CertificateException("the host name is missing");
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String authType)
+      throws CertificateException {
+    throw new CertificateException("a service cannot be a TLS client");
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
+      throws CertificateException {
+    checkClientTrusted(chain, authType);
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+      throws CertificateException {
+    checkClientTrusted(chain, authType);
+  }
+
+  @Override
+  public X509Certificate[] getAcceptedIssuers() {
+    return authorities.getAcceptedIssuers();
+  }
+}

@@ -1,0 +1,42 @@
+package org.beaconrelay.endpoint.check;
+
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.beaconrelay.endpoint.check.Report.Kind;
+import org.beaconrelay.endpoint.check.Report.TrustRoot;
+import org.beaconrelay.endpoint.tls.RelayTrust;
+
+/// Collects the certificates that a check meets, each once.
+///
+/// **Thread:** confined to one.
+final class TrustRoots {
+  private final Set<TrustRoot> roots = new LinkedHashSet<>();
+
+  /// @param which tells it from others of its kind; may be empty
+  void add(Kind kind, String which, X509Certificate certificate) {
+    String until = "valid until " + endOf(certificate);
+    roots.add(
+        new TrustRoot(kind, sha256(certificate), which.isEmpty() ? until : which + ", " + until));
+  }
+
+  List<TrustRoot> toList() {
+    return roots.stream().sorted(Comparator.comparing(TrustRoot::kind)).toList();
+  }
+
+  static Instant endOf(X509Certificate certificate) {
+    return certificate.getNotAfter().toInstant();
+  }
+
+  static String sha256(X509Certificate certificate) {
+    try {
+      return RelayTrust.fingerprint(certificate);
+    } catch (CertificateException e) {
+      throw new IllegalStateException("a certificate that was read has a DER form", e);
+    }
+  }
+}

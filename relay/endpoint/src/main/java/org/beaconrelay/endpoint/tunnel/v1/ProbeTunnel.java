@@ -1,0 +1,282 @@
+package org.beaconrelay.endpoint.tunnel.v1;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.beaconrelay.endpoint.net.ByteStream;
+import org.beaconrelay.endpoint.net.ReceivedBytes;
+import org.beaconrelay.endpoint.net.Waits;
+import org.beaconrelay.endpoint.session.ProtocolException;
+import org.beaconrelay.endpoint.session.RefuseReason;
+import org.beaconrelay.endpoint.tunnel.DeniedException;
+import org.beaconrelay.endpoint.tunnel.DenyReason;
+import org.beaconrelay.endpoint.tunnel.OpenRequest;
+import org.beaconrelay.endpoint.tunnel.ServiceOffer;
+import org.jspecify.annotations.Nullable;
+
+/// The broker's end of a tunnel that has no callers, and finds out whether the bridge reaches its
+/// services. It sends OPEN and PING: the bridge answers with REFUSED, or with the PONG of this
+/// number when the service is connected.
+///
+/// **Thread:** one uses the public methods, and blocks; the state is confined to the event loop.
+public final class ProbeTunnel extends FrameHandler {
+  /// How long a service gets to end a connection by itself.
+  private static final Duration END_TIMEOUT = Duration.ofSeconds(1);
+
+  private static final Duration RESET_TIMEOUT = Duration.ofSeconds(5);
+
+  /// The bridge has not connected to a service.
+  public static final class RefusedException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    private final RefuseReason reason;
+
+    private RefusedException(RefuseReason reason) {
+      super(reason.text());
+      this.reason = reason;
+    }
+
+    public RefuseReason reason() {
+      return reason;
+    }
+  }
+
+  private final TunnelState state = new TunnelState();
+  private final CompletableFuture<ServiceOffer> offer = new CompletableFuture<>();
+  private final CompletableFuture<byte[]> certificates = new CompletableFuture<>();
+  private @Nullable Connection current;
+  private int dataNumber;
+
+  public ProbeTunnel(Channel channel) {
+    super(channel);
+  }
+
+  /// See [BrokerTunnel#offer].
+  public ServiceOffer awaitOffer(Duration atMost) throws IOException {
+    return Waits.await(offer, atMost);
+  }
+
+  /// See [BrokerTunnel#certify].
+  public byte[] certify(byte[] request, Duration atMost) throws IOException {
+    send(FrameType.CERTIFY, request);
+    return Waits.await(certificates, atMost);
+  }
+
+  /// Waits until the bridge has connected to a service. Close the result before the next call.
+  ///
+  /// @throws RefusedException if the bridge says that it has not
+  public ByteStream connect(String service, Duration atMost) throws IOException {
+    Connection next = new Connection();
+    execute(() -> open(next, service));
+    try {
+      Waits.await(next.started, atMost);
+      return next;
+    } catch (IOException e) {
+      try {
+        next.abort();
+      } catch (IOException also) {
+        e.addSuppressed(also);
+      }
+      throw e;
+    }
+  }
+
+  private void open(Connection next, String service) {
+    Throwable problem = failure();
+    if (problem != null || !state.isIdle()) {
+      next.fail(problem == null ? new IOException("the bridge no longer answers") : problem);
+      return;
+    }
+    current = next;
+    int number = state.open();
+    byte[] request = new OpenRequest(service, null).toBytes();
+    write(header(FrameType.OPEN, request.length, number).writeBytes(request));
+    sendNow(FrameType.PING, number);
+  }
+
+  private void sendNow(FrameType type, int number) {
+    send(type, number);
+    channel().flush();
+  }
+
+  private final class Connection implements ByteStream {
+    final CompletableFuture<Void> started = new CompletableFuture<>();
+    final CompletableFuture<Void> over = new CompletableFuture<>();
+    final ReceivedBytes received = new ReceivedBytes();
+
+    @Override
+    public void write(byte[] bytes) {
+      whileOpen(
+          () -> {
+            if (state.maySend()) {
+              channel()
+                  .writeAndFlush(
+                      header(FrameType.DATA, bytes.length, state.number()).writeBytes(bytes),
+                      channel().voidPromise());
+            }
+          });
+    }
+
+    @Override
+    public byte[] read(Duration atMost) throws IOException {
+      return received.take(atMost);
+    }
+
+    /// Ends it with a FIN, because services log a reset as an error.
+    @Override
+    public void close() throws IOException {
+      whileOpen(
+          () -> {
+            if (state.maySend()) {
+              state.finish();
+              sendNow(FrameType.END, state.number());
+            }
+          });
+      try {
+        Waits.await(over, END_TIMEOUT);
+      } catch (SocketTimeoutException _) {
+        abort(); // the service keeps its direction open
+      }
+    }
+
+    void abort() throws IOException {
+      whileOpen(ProbeTunnel.this::sendReset);
+      Waits.await(over, RESET_TIMEOUT);
+    }
+
+    private void whileOpen(Runnable action) {
+      execute(
+          () -> {
+            if (!over.isDone()) {
+              action.run();
+              endIfOver();
+            }
+          });
+    }
+
+    void stop(IOException reason) {
+      started.completeExceptionally(reason);
+      received.end(reason);
+    }
+
+    void fail(Throwable problem) {
+      stop(problem instanceof IOException known ? known : new IOException(problem));
+      over.complete(null);
+    }
+  }
+
+  private void sendReset() {
+    state.abort();
+    sendNow(FrameType.RESET, state.number());
+  }
+
+  private void endIfOver() {
+    if (current != null && state.isIdle()) {
+      current.over.complete(null);
+      current = null;
+    }
+  }
+
+  // ---- received from the bridge
+
+  @Override
+  public void onData(ByteBuf part) throws ProtocolException {
+    try {
+      if (state.receive(FrameType.DATA, dataNumber) && current != null) {
+        current.started.complete(null);
+        current.received.add(part);
+      }
+    } finally {
+      part.release();
+    }
+  }
+
+  @Override
+  public void onFrame(FrameType type, int number, ByteBuf payload) throws IOException {
+    if (type == FrameType.DATA) {
+      dataNumber = number;
+      return;
+    }
+    unread.checkRead(0);
+    if (state.receive(type, number)) {
+      switch (type) {
+        case SERVICES -> offer.complete(ServiceOffer.read(payload));
+        case CERTIFICATES -> certificates.complete(ByteBufUtil.getBytes(payload));
+        case DENIED -> fail(new DeniedException("this broker", DenyReason.of(payload.readByte())));
+        case CLOSE -> fail(new EOFException("the bridge closes the tunnel: it or the relay stops"));
+        case PING -> sendNow(FrameType.PONG, number);
+        case PONG, END, REFUSED, RESET -> onAnswer(type, number, payload);
+        default ->
+            throw new ProtocolException(
+                "the bridge sent %s, which only a broker sends".formatted(type));
+      }
+    }
+    endIfOver();
+  }
+
+  private void onAnswer(FrameType type, int number, ByteBuf payload) throws ProtocolException {
+    Connection connection = current;
+    if (connection == null || number != state.number()) {
+      return; // a PONG with an earlier number: the service is not connected yet
+    }
+    if (type == FrameType.PONG || type == FrameType.END) {
+      connection.started.complete(null);
+      if (type == FrameType.END) {
+        connection.received.end(new EOFException("the service closed the connection"));
+      }
+      return;
+    }
+    connection.stop(
+        type == FrameType.REFUSED
+            ? new RefusedException(RefuseReason.of(payload.readByte()))
+            : new IOException("the service reset the connection"));
+    if (state.maySend()) {
+      sendReset();
+    }
+  }
+
+  // ---- the end
+
+  /// Ends the tunnel.
+  @Override
+  public void retire() {
+    execute(
+        () -> {
+          if (failure() == null) {
+            send(FrameType.CLOSE, state.number());
+            afterLastData(channel()::close);
+          }
+        });
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    if (event == ChannelInputShutdownEvent.INSTANCE) {
+      channelInactive(context);
+    }
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext context) {
+    fail(new EOFException("the bridge closed the tunnel"));
+  }
+
+  @Override
+  void fail(Throwable problem) {
+    super.fail(problem);
+    offer.completeExceptionally(problem);
+    certificates.completeExceptionally(problem);
+    if (current != null) {
+      current.fail(problem);
+      current = null;
+    }
+    channel().close();
+  }
+}
