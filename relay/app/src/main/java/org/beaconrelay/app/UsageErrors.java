@@ -4,8 +4,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.beaconrelay.app.options.DidYouMean;
-import org.beaconrelay.app.options.ServiceCommand;
 import org.beaconrelay.app.terminal.Quoted;
+import org.beaconrelay.app.terminal.Subcommand;
 import org.beaconrelay.app.values.BadValueException;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
@@ -37,8 +37,8 @@ final class UsageErrors {
     int equals = word.indexOf('=');
     String name = equals < 0 ? word : word.substring(0, equals);
     if (!OPTION_NAME.matcher(name).matches()
-        && command.getCommandSpec().userObject() instanceof ServiceCommand service
-        && service.takesSecrets()) {
+        && command.getCommandSpec().userObject() instanceof Subcommand asked
+        && asked.takesSecrets()) {
       return "unexpected argument, not shown because it may be a secret. Write --option VALUE,"
           + " and put quotes around a value with blanks";
     }

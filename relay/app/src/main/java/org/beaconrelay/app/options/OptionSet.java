@@ -47,7 +47,7 @@ public final class OptionSet {
           .add(CONFIGURATION, "config", ValueType.FILE)
           .help("Properties file (UTF-8) with options as keys, such as `drain-timeout=1m`.");
 
-  static final Option<Boolean> CHECK_CONFIG =
+  public static final Option<Boolean> CHECK_CONFIG =
       OF_ALL_SERVICES
           .add(CONFIGURATION, "check-config", ValueType.SWITCH, false)
           .help("Check the configuration, print the result, and exit.");
@@ -61,7 +61,7 @@ public final class OptionSet {
   }
 
   final void include(OptionSet set) {
-    own.addAll(set.own);
+    set.own.stream().filter(option -> !own.contains(option)).forEach(own::add);
   }
 
   <T> Declaration<T> add(OptionGroup group, String key, ValueType<T> type, T defaultValue) {

@@ -1,15 +1,12 @@
 package org.beaconrelay.app.options;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.Subcommand;
 import org.beaconrelay.app.terminal.Terminal;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParseResult;
 
@@ -53,7 +50,7 @@ public abstract class ServiceCommand implements Subcommand {
   @Override
   public CommandSpec spec() {
     CommandSpec spec = CommandSpec.wrapWithoutInspection(this).name(name);
-    options.all().forEach(option -> spec.addOption(optionSpec(option)));
+    OptionFlags.addTo(spec, options);
     UsageMessageSpec usage = spec.usageMessage();
     List<String> footer = new ArrayList<>(describe(usage));
     footer.addAll(SOURCES);
@@ -65,37 +62,14 @@ public abstract class ServiceCommand implements Subcommand {
     return spec;
   }
 
-  /// Values stay text here. They are parsed later, together with those of the environment and the
-  /// file.
-  private static OptionSpec optionSpec(Option<?> option) {
-    String label = option.type().label();
-    OptionSpec.Builder builder = OptionSpec.builder(option.flag()).paramLabel(label);
-    if (label.isEmpty()) {
-      return builder.type(boolean.class).arity("0").build();
-    }
-    if (label.startsWith("[") && label.endsWith("]")) { // [on|off], but not [NAME=]ADDRESS
-      return builder.type(String.class).arity("0..1").fallbackValue("on").build();
-    }
-    return option.type().isList()
-        ? builder.type(List.class).auxiliaryTypes(String.class).arity("1").build()
-        : builder.type(String.class).arity("1").build();
-  }
-
-  /// Whether the command line can have a secret.
+  @Override
   public boolean takesSecrets() {
     return options.all().stream().anyMatch(option -> option.type().isSecret());
   }
 
   @Override
   public int run(ParseResult arguments, Terminal terminal) {
-    Map<Option<?>, String> flags = new HashMap<>();
-    for (Option<?> option : options.all()) {
-      OptionSpec matched = arguments.matchedOption(option.flag());
-      if (matched != null) {
-        flags.put(option, String.join(",", matched.stringValues()));
-      }
-    }
-    OptionValues values = new OptionValues(options, flags, terminal.environment());
+    OptionValues values = OptionFlags.read(options, arguments, terminal.environment());
     boolean checkOnly = values.get(OptionSet.CHECK_CONFIG);
     Terminal log = checkOnly ? terminal : terminal.ofService(values.get(OptionSet.LOG_LEVEL));
     Service service = configure(values);

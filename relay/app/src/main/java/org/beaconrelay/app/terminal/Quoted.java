@@ -1,10 +1,16 @@
 package org.beaconrelay.app.terminal;
 
+import java.util.regex.Pattern;
+
 /// Makes untrusted text safe for a terminal and for a log: one line without control characters.
 /// Letters of all languages stay as they are.
 public final class Quoted {
   private static final int MAX_LENGTH = 200;
   private static final int MAX_MESSAGE_LENGTH = 1000;
+
+  /// An invitation behind its prefix. People paste it in the wrong place, and messages quote wrong
+  /// arguments.
+  private static final Pattern INVITATION = Pattern.compile("(?<=beacon1_)[\\w-]+");
 
   private Quoted() {}
 
@@ -18,6 +24,11 @@ public final class Quoted {
   /// A value that may be the URL of a proxy, without the user and password in front of the `@`.
   public static String withoutPassword(String text) {
     return of(text.replaceFirst("(?s).+@", "***@"));
+  }
+
+  /// A text in which invitations are hidden.
+  public static String withoutInvitations(String text) {
+    return INVITATION.matcher(text).replaceAll("***");
   }
 
   /// A message that contains untrusted text, shortened.

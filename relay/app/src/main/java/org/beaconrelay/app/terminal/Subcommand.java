@@ -10,6 +10,11 @@ public interface Subcommand {
     return CommandSpec.forAnnotatedObject(this);
   }
 
+  /// Whether the command line can have a secret.
+  default boolean takesSecrets() {
+    return false;
+  }
+
   /// Runs it.
   ///
   /// @return an [ExitCode]

@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongFunction;
-import java.util.regex.Pattern;
 
 /// The environment, input and output of a command.
 ///
@@ -34,10 +33,6 @@ public record Terminal(
     Stamp outStamp,
     Stamp errStamp,
     LogLevel logLevel) {
-  /// An invitation behind its prefix. People paste it in the wrong place, and messages quote wrong
-  /// arguments.
-  private static final Pattern INVITATION = Pattern.compile("(?<=beacon1_)[\\w-]+");
-
   private static final Duration LAST_LINES_TIMEOUT = Duration.ofSeconds(1);
 
   private static final String BROKEN_PIPE = "Broken pipe"; // strerror(3) of EPIPE
@@ -145,7 +140,7 @@ public record Terminal(
 
   private void log(LogLevel level, String text) {
     if (level.compareTo(logLevel) <= 0) {
-      String safe = INVITATION.matcher(Quoted.line(text)).replaceAll("***");
+      String safe = Quoted.withoutInvitations(Quoted.line(text));
       err.println(errStamp.before(level) + "beacon: " + level.prefix + safe);
     }
   }

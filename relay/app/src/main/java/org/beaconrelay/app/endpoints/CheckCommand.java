@@ -1,0 +1,116 @@
+package org.beaconrelay.app.endpoints;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.beaconrelay.app.options.CheckOptions;
+import org.beaconrelay.app.options.Option;
+import org.beaconrelay.app.options.OptionFlags;
+import org.beaconrelay.app.options.OptionHelp;
+import org.beaconrelay.app.options.OptionSet;
+import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.terminal.ExitCode;
+import org.beaconrelay.app.terminal.Subcommand;
+import org.beaconrelay.app.terminal.Terminal;
+import org.beaconrelay.app.version.BuildInfo;
+import org.beaconrelay.endpoint.check.Hop;
+import org.beaconrelay.endpoint.check.Line;
+import org.beaconrelay.endpoint.check.Line.Status;
+import org.beaconrelay.endpoint.check.PathCheck;
+import org.beaconrelay.endpoint.check.Report;
+import org.beaconrelay.endpoint.check.Report.Section;
+import org.beaconrelay.endpoint.check.Report.TrustRoot;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
+import picocli.CommandLine.ParseResult;
+
+/// `beacon check`: tests each hop from a broker to the service, and prints the roots of trust.
+public final class CheckCommand implements Subcommand {
+  @Override
+  public CommandSpec spec() {
+    CommandSpec spec = CommandSpec.wrapWithoutInspection(this).name("check");
+    OptionFlags.addTo(spec, CheckOptions.ALL);
+    List<Option<?>> explained = new ArrayList<>(CheckOptions.OWN);
+    explained.add(OptionSet.CONFIG);
+    spec.usageMessage()
+        .header("Test each hop from a broker to the service.")
+        .description(
+            "Takes the options, variables and file of 'beacon broker', and prints a line for",
+            "each hop, with what to change if it fails. Then it prints the roots of trust. It",
+            "listens nowhere, writes no file, and does not use up an invitation.",
+            "With the options of 'beacon bridge', it tests the relay's TLS and the services.")
+        .footer(
+            "  beacon check --config /etc/beacon/broker.properties",
+            "  beacon check --identity /var/lib/beacon --tls-name vault.example.com")
+        .exitCodeList(
+            UsageMessageSpec.keyValuesMap(
+                "0:no line has failed",
+                "64:wrong command line",
+                "69:a hop has failed",
+                "78:wrong configuration, or no valid certificate",
+                "1:any other error"))
+        .sectionMap()
+        .put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, new OptionHelp(explained));
+    return spec;
+  }
+
+  @Override
+  public boolean takesSecrets() {
+    return true;
+  }
+
+  @Override
+  public int run(ParseResult arguments, Terminal terminal) {
+    OptionValues values = OptionFlags.read(CheckOptions.ALL, arguments, terminal.environment());
+    boolean isJson = values.get(CheckOptions.JSON);
+    Report report = check(values);
+    if (isJson) {
+      CheckOutput.printJson(report, terminal);
+    } else {
+      CheckOutput.printText(report, terminal);
+    }
+    return exitCodeOf(report);
+  }
+
+  private static Report check(OptionValues values) {
+    Duration timeout = values.get(CheckOptions.TIMEOUT);
+    boolean isOnlyConfiguration = values.get(OptionSet.CHECK_CONFIG);
+    PathCheck.Subject subject = CheckConfig.read(values);
+    List<Section> sections = new ArrayList<>(List.of(configuration(values)));
+    if (subject == null || !values.problems().isEmpty() || isOnlyConfiguration) {
+      return new Report(sections, List.of());
+    }
+    Report path = PathCheck.run(subject, timeout);
+    sections.addAll(path.sections());
+    List<TrustRoot> roots = new ArrayList<>(path.roots());
+    BuildInfo build = BuildInfo.read();
+    roots.add(
+        new TrustRoot(
+            Report.Kind.PROGRAM,
+            BuildInfo.sha256(),
+            "on this host: version %s, commit %s".formatted(build.version(), build.commit())));
+    return new Report(sections, roots);
+  }
+
+  private static Section configuration(OptionValues values) {
+    List<Line> lines = new ArrayList<>();
+    values.problems().lines().forEach(problem -> lines.add(line(Status.FAIL, problem)));
+    values.warnings().forEach(warning -> lines.add(line(Status.WARN, warning)));
+    if (lines.isEmpty()) {
+      lines.add(line(Status.OK, "valid"));
+    }
+    return new Section(CheckConfig.isOfBridge(values) ? "bridge" : "broker", lines);
+  }
+
+  private static Line line(Status status, String result) {
+    return new Line(Hop.CONFIGURATION, "", status, 0, result, "");
+  }
+
+  private static int exitCodeOf(Report report) {
+    List<Hop> failed = report.lines(Status.FAIL).map(Line::hop).toList();
+    if (failed.contains(Hop.CONFIGURATION) || failed.contains(Hop.CERTIFICATE)) {
+      return ExitCode.CONFIGURATION;
+    }
+    return failed.isEmpty() ? ExitCode.OK : ExitCode.UNAVAILABLE;
+  }
+}

@@ -1,0 +1,111 @@
+package org.beaconrelay.app.endpoints;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.beaconrelay.app.options.BridgeOptions;
+import org.beaconrelay.app.options.BrokerOptions;
+import org.beaconrelay.app.options.CheckOptions;
+import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.values.TlsName;
+import org.beaconrelay.endpoint.bridge.NamedService;
+import org.beaconrelay.endpoint.broker.Listener;
+import org.beaconrelay.endpoint.check.BridgeCheck;
+import org.beaconrelay.endpoint.check.BrokerCheck;
+import org.beaconrelay.endpoint.check.PathCheck;
+import org.beaconrelay.endpoint.check.RelayRoute;
+import org.beaconrelay.endpoint.check.ServiceNames;
+import org.beaconrelay.endpoint.pki.CertificateFile;
+import org.beaconrelay.endpoint.tls.EndpointIdentity;
+import org.jspecify.annotations.Nullable;
+
+/// Reads what `beacon check` tests, exactly as a broker or a bridge reads its configuration.
+final class CheckConfig {
+  /// A bridge that runs has links at the relay, or replaces them within this time.
+  private static final Duration MAX_PAIRING_TIME = Duration.ofSeconds(5);
+
+  private CheckConfig() {}
+
+  /// Whether the options are those of a bridge.
+  static boolean isOfBridge(OptionValues values) {
+    String side = values.find(CheckOptions.AS);
+    return side == null ? values.isGiven(BridgeOptions.SERVICES) : side.equals("bridge");
+  }
+
+  /// @return null or not usable if `values` has problems afterwards
+  static PathCheck.@Nullable Subject read(OptionValues values) {
+    if (!values.isGiven(CheckOptions.AS)
+        && values.isGiven(BridgeOptions.SERVICES)
+        && (values.isGiven(BrokerOptions.LISTEN) || values.isGiven(BrokerOptions.INVITE))) {
+      values.refuse(
+          BridgeOptions.SERVICES,
+          "is for a bridge, but other options are for a broker: add --as broker or --as bridge");
+      return null;
+    }
+    ServiceNames names = names(values);
+    return isOfBridge(values) ? bridge(values, names) : broker(values, names);
+  }
+
+  private static ServiceNames names(OptionValues values) {
+    Map<String, String> hosts = new HashMap<>();
+    List<TlsName> given = values.find(CheckOptions.TLS_NAMES);
+    for (TlsName name : Objects.requireNonNullElse(given, List.<TlsName>of())) {
+      if (hosts.put(name.service(), name.host()) != null) {
+        values.refuse(CheckOptions.TLS_NAMES, "give one name for each service, as SERVICE=HOST");
+      }
+    }
+    if (!values.isGiven(CheckOptions.TLS_NAMES)) {
+      values.refuse(CheckOptions.TLS_CA, "has no effect without --tls-name");
+    }
+    return new ServiceNames(
+        hosts, values.read(CheckOptions.TLS_CA, CertificateFile::readAuthorities));
+  }
+
+  private static BrokerCheck.@Nullable Settings broker(OptionValues values, ServiceNames names) {
+    boolean hasListeners = values.isGiven(BrokerOptions.LISTEN);
+    // A broker needs the option. The check listens nowhere.
+    values.addDefaults(Map.of(BrokerOptions.LISTEN.key(), "127.0.0.1:0"), "check");
+    BrokerConfig config = BrokerConfig.read(values);
+    if (config == null) {
+      return null;
+    }
+    return new BrokerCheck.Settings(
+        routeOf(config.endpoint()),
+        config.settings().identity(),
+        config.membership(),
+        hasListeners
+            ? config.settings().listen().stream().map(Listener::service).collect(Collectors.toSet())
+            : Set.of(),
+        Collections.min(List.of(config.settings().waitTimeout(), MAX_PAIRING_TIME)),
+        config.endpoint().requirePostQuantum(),
+        names);
+  }
+
+  private static BridgeCheck.@Nullable Settings bridge(OptionValues values, ServiceNames names) {
+    BridgeConfig config = BridgeConfig.read(values);
+    if (config == null) {
+      return null;
+    }
+    List<NamedService> services = config.settings().services();
+    for (String name : names.hosts().keySet()) {
+      if (!name.isEmpty() && services.stream().noneMatch(service -> service.name().equals(name))) {
+        values.refuse(CheckOptions.TLS_NAMES, "--service has no service with the name " + name);
+      }
+    }
+    return new BridgeCheck.Settings(
+        routeOf(config.endpoint()),
+        config.endpoint().identities().stream().map(EndpointIdentity::bridgeCa).toList(),
+        services,
+        config.settings().proxyHeader(),
+        names);
+  }
+
+  private static RelayRoute routeOf(EndpointConfig endpoint) {
+    return new RelayRoute(endpoint.relays(), endpoint.proxies(), endpoint.trust());
+  }
+}

@@ -1,0 +1,50 @@
+package org.beaconrelay.app.options;
+
+import static org.beaconrelay.app.options.OptionGroup.CONFIGURATION;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.beaconrelay.app.values.TlsName;
+import org.beaconrelay.app.values.ValueType;
+
+/// The options of `beacon check`: those of a broker, those of a bridge, and its own.
+public final class CheckOptions {
+  public static final OptionSet ALL = new OptionSet(BrokerOptions.ALL, BridgeOptions.ALL);
+
+  public static final Option<List<TlsName>> TLS_NAMES =
+      ALL.add(CONFIGURATION, "tls-name", TlsName.TYPE.list())
+          .help(
+              "Test the TLS certificate of the service too: it must be valid for this name. With"
+                  + " several services, say which, as in `vault=vault.example.com`.");
+
+  public static final Option<Path> TLS_CA =
+      ALL.addDerived(CONFIGURATION, "tls-ca", ValueType.FILE, "CA certificates of the host")
+          .help(
+              "CA certificates (PEM) for `--tls-name`. Without this option, an unknown issuer is"
+                  + " only a warning.");
+
+  public static final Option<String> AS =
+      ALL.addDerived(
+              CONFIGURATION,
+              "as",
+              ValueType.oneOf(List.of("broker", "bridge")),
+              "`bridge` if there is a `--service`")
+          .help("Whose options these are.");
+
+  public static final Option<Duration> TIMEOUT =
+      ALL.add(
+              CONFIGURATION,
+              "timeout",
+              ValueType.time(Duration.ofSeconds(1), Duration.ofHours(1)),
+              Duration.ofMinutes(2))
+          .help("Time for the whole check. A hop that has not answered by then fails.");
+
+  public static final Option<Boolean> JSON =
+      ALL.add(CONFIGURATION, "json", ValueType.SWITCH, false).help("Print the result as JSON.");
+
+  /// Those that neither a broker nor a bridge has.
+  public static final List<Option<?>> OWN = List.of(TLS_NAMES, TLS_CA, AS, TIMEOUT, JSON);
+
+  private CheckOptions() {}
+}
