@@ -23,12 +23,18 @@ import org.jspecify.annotations.Nullable;
 
 /// The broker's end of a tunnel that has no callers, and finds out whether the bridge reaches its
 /// services. It sends OPEN and PING: the bridge answers with REFUSED, or with the PONG of this
-/// number when the service is connected.
+/// number when the service is connected. Until then, its PONG has the number before.
+///
+/// The earliest bridges send the PONG of this number at once. There, only an answer of the service
+/// counts, or that no REFUSED comes.
 ///
 /// **Thread:** one uses the public methods, and blocks; the state is confined to the event loop.
 public final class ProbeTunnel extends FrameHandler {
   /// How long a service gets to end a connection by itself.
   private static final Duration END_TIMEOUT = Duration.ofSeconds(1);
+
+  /// Longer than a bridge tries to connect.
+  private static final Duration REFUSAL_TIMEOUT = Duration.ofSeconds(6);
 
   private static final Duration RESET_TIMEOUT = Duration.ofSeconds(5);
 
@@ -73,6 +79,20 @@ public final class ProbeTunnel extends FrameHandler {
   ///
   /// @throws RefusedException if the bridge says that it has not
   public ByteStream connect(String service, Duration atMost) throws IOException {
+    Connection first = start(service, atMost);
+    if (first.isConfirmed) {
+      return first;
+    }
+    try (first) {
+      first.end(); // so that the service answers, at least with its own end
+      Waits.await(first.answered, REFUSAL_TIMEOUT);
+    } catch (SocketTimeoutException _) {
+      // The service is silent, and the bridge would have refused by now.
+    }
+    return start(service, atMost);
+  }
+
+  private Connection start(String service, Duration atMost) throws IOException {
     Connection next = new Connection();
     execute(() -> open(next, service));
     try {
@@ -108,8 +128,12 @@ public final class ProbeTunnel extends FrameHandler {
 
   private final class Connection implements ByteStream {
     final CompletableFuture<Void> started = new CompletableFuture<>();
+    final CompletableFuture<Void> answered = new CompletableFuture<>();
     final CompletableFuture<Void> over = new CompletableFuture<>();
     final ReceivedBytes received = new ReceivedBytes();
+
+    /// Whether [#started] means that the service is connected.
+    volatile boolean isConfirmed;
 
     @Override
     public void write(byte[] bytes) {
@@ -129,9 +153,7 @@ public final class ProbeTunnel extends FrameHandler {
       return received.take(atMost);
     }
 
-    /// Ends it with a FIN, because services log a reset as an error.
-    @Override
-    public void close() throws IOException {
+    void end() {
       whileOpen(
           () -> {
             if (state.maySend()) {
@@ -139,6 +161,12 @@ public final class ProbeTunnel extends FrameHandler {
               sendNow(FrameType.END, state.number());
             }
           });
+    }
+
+    /// Ends it with a FIN, because services log a reset as an error.
+    @Override
+    public void close() throws IOException {
+      end();
       try {
         Waits.await(over, END_TIMEOUT);
       } catch (SocketTimeoutException _) {
@@ -161,7 +189,14 @@ public final class ProbeTunnel extends FrameHandler {
           });
     }
 
+    void onServiceAnswer() {
+      isConfirmed = true;
+      started.complete(null);
+      answered.complete(null);
+    }
+
     void stop(IOException reason) {
+      answered.completeExceptionally(reason);
       started.completeExceptionally(reason);
       received.end(reason);
     }
@@ -190,7 +225,7 @@ public final class ProbeTunnel extends FrameHandler {
   public void onData(ByteBuf part) throws ProtocolException {
     try {
       if (state.receive(FrameType.DATA, dataNumber) && current != null) {
-        current.started.complete(null);
+        current.onServiceAnswer();
         current.received.add(part);
       }
     } finally {
@@ -223,20 +258,29 @@ public final class ProbeTunnel extends FrameHandler {
 
   private void onAnswer(FrameType type, int number, ByteBuf payload) throws ProtocolException {
     Connection connection = current;
-    if (connection == null || number != state.number()) {
-      return; // a PONG with an earlier number: the service is not connected yet
-    }
-    if (type == FrameType.PONG || type == FrameType.END) {
-      connection.started.complete(null);
-      if (type == FrameType.END) {
-        connection.received.end(new EOFException("the service closed the connection"));
-      }
+    if (connection == null) {
       return;
     }
-    connection.stop(
-        type == FrameType.REFUSED
-            ? new RefusedException(RefuseReason.of(payload.readByte()))
-            : new IOException("the service reset the connection"));
+    switch (type) {
+      case PONG -> {
+        if (number == state.number()) {
+          connection.started.complete(null);
+        } else {
+          connection.isConfirmed = true; // this bridge waits for the service
+        }
+      }
+      case END -> {
+        connection.onServiceAnswer();
+        connection.received.end(new EOFException("the service closed the connection"));
+      }
+      case REFUSED ->
+          onAbort(connection, new RefusedException(RefuseReason.of(payload.readByte())));
+      default -> onAbort(connection, new IOException("the service reset the connection"));
+    }
+  }
+
+  private void onAbort(Connection connection, IOException reason) {
+    connection.stop(reason);
     if (state.maySend()) {
       sendReset();
     }
