@@ -17,9 +17,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import org.beaconrelay.endpoint.bridge.ServiceAddress;
 import org.beaconrelay.endpoint.net.ByteStream;
+import org.beaconrelay.endpoint.net.EndpointLoops;
 import org.beaconrelay.endpoint.net.ErrorText;
 import org.beaconrelay.endpoint.net.HostPort;
 import org.beaconrelay.endpoint.net.ReceivedBytes;
@@ -109,8 +111,10 @@ record DirectConnection(Channel channel, ReceivedBytes received) implements Byte
     return received.take(atMost);
   }
 
+  /// Waits, because an event loop that stops would drop what was written last.
   @Override
   public void close() {
     channel.close();
+    EndpointLoops.awaitClosed(List.of(channel));
   }
 }
