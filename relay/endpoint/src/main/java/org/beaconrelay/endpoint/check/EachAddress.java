@@ -1,5 +1,6 @@
 package org.beaconrelay.endpoint.check;
 
+import io.netty.util.NetUtil;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -49,7 +50,7 @@ record EachAddress(RelayRoute route, List<Hop> hops, Walk walk) {
     }
     Map<Replica, List<Line>> walked = new LinkedHashMap<>();
     for (InetAddress address : addresses) {
-      String ip = address.getHostAddress();
+      String ip = NetUtil.toAddressString(address);
       String among = addresses.size() == 1 ? "" : ", one of %d".formatted(addresses.size());
       lines.ok(Hop.NAME, name.equals(ip) ? "is an address" : name + " is " + ip + among);
       Replica replica = new Replica(relay, new InetSocketAddress(address, target.port()), proxy);
@@ -86,10 +87,18 @@ record EachAddress(RelayRoute route, List<Hop> hops, Walk walk) {
           String why = "No address of %s answers. Endpoints use the others".formatted(family);
           sections.add(
               new Section(
-                  replica.name(),
+                  titleOf(replica),
                   isExcused ? lines.stream().map(line -> line.excused(why)).toList() : lines));
         });
     return sections;
+  }
+
+  private static String titleOf(Replica replica) {
+    String ip = NetUtil.toAddressString(replica.address().getAddress());
+    if (replica.proxy() != null) {
+      return "relay %s through the proxy at %s".formatted(replica.relay(), ip);
+    }
+    return "relay " + replica.relay() + (ip.equals(replica.relay().host()) ? "" : " at " + ip);
   }
 
   private static boolean isConnected(Line line) {
