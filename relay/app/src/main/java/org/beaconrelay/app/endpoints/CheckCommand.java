@@ -40,7 +40,7 @@ public final class CheckCommand implements Subcommand {
             "listens nowhere, writes no file, and does not use up an invitation.",
             "With the options of 'beacon bridge', it tests the relay's TLS and the services.")
         .footer(
-            "  beacon check --config /etc/beacon/broker.properties",
+            "  beacon check --config /etc/beacon/broker.conf",
             "  beacon check --identity /var/lib/beacon --tls-name vault.example.com")
         .exitCodeList(
             UsageMessageSpec.keyValuesMap(
