@@ -570,6 +570,7 @@
               <configuration>
                 <!-- The sizes of the tests that are tagged "long". -->
                 <systemPropertyVariables>
+                  <beacon.connections>10000</beacon.connections>
                   <beacon.fuzz.seconds>30</beacon.fuzz.seconds>
                   <beacon.rounds>12</beacon.rounds>
                   <beacon.transfers>20000</beacon.transfers>

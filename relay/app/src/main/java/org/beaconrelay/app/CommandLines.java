@@ -12,6 +12,7 @@ import org.beaconrelay.app.demo.DemoCommand;
 import org.beaconrelay.app.doctor.DoctorCommand;
 import org.beaconrelay.app.endpoints.BridgeCommand;
 import org.beaconrelay.app.endpoints.BrokerCommand;
+import org.beaconrelay.app.endpoints.CheckCommand;
 import org.beaconrelay.app.options.OptionHelp;
 import org.beaconrelay.app.pki.BrokersCommand;
 import org.beaconrelay.app.pki.CaCommand;
@@ -45,6 +46,7 @@ public final class CommandLines {
     commands.put(RelayCommand.NAME, RelayCommand::new);
     commands.put("bridge", BridgeCommand::new);
     commands.put("broker", BrokerCommand::new);
+    commands.put("check", CheckCommand::new);
     commands.put("invite", InviteCommand::new);
     commands.put("brokers", BrokersCommand::new);
     commands.put("revoke", RevokeCommand::new);

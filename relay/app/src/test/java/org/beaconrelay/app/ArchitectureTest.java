@@ -56,6 +56,7 @@ final class ArchitectureTest {
   private static final String BROKER = ENDPOINT + ".broker";
   private static final String BROKER_PLAN = BROKER + ".plan";
   private static final String ENROL = ENDPOINT + ".enrol";
+  private static final String CHECK = ENDPOINT + ".check";
   private static final String APP = ROOT + "app";
   private static final String DEMO = APP + ".demo";
   private static final String LOG = APP + ".log";
@@ -142,6 +143,11 @@ final class ArchitectureTest {
           entry(BRIDGE, withSharedByRoles(BRIDGE_PLAN)),
           entry(BROKER, withSharedByRoles(BROKER_PLAN)),
           entry(ENROL, List.of(BRIDGE, BROKER, TLS, NET, TUNNEL, PKI, PROTOCOL, BOUNCY_CASTLE)),
+          entry(
+              CHECK,
+              List.of(
+                  ENROL, BRIDGE, BROKER, DIAL, TLS, NET, V1, TUNNEL, SESSION, MACHINE, PKI, CLIENT,
+                  PROTOCOL, NETTY)),
           entry(STORE, List.of(OPTIONS, VALUES, TERMINAL, ENROL, TLS, PKI, JACKSON)),
           entry(LOG, List.of(LINK, SERVER, BRIDGE, PKI, PROTOCOL, JACKSON, "io.netty.util")),
           entry(
@@ -203,6 +209,7 @@ final class ArchitectureTest {
                   SERVER,
                   SETTINGS,
                   ENDPOINT,
+                  CHECK,
                   ENROL,
                   PKI,
                   PROTOCOL,

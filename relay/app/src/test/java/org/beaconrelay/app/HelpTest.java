@@ -45,6 +45,7 @@ final class HelpTest {
             "relay",
             "bridge",
             "broker",
+            "check",
             "invite",
             "brokers",
             "revoke",
@@ -70,6 +71,7 @@ final class HelpTest {
         "relay --help",
         "bridge --help",
         "broker --help",
+        "check --help",
         "invite --help",
         "brokers --help",
         "revoke --help",
@@ -115,7 +117,7 @@ final class HelpTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"relay", "broker"})
+  @ValueSource(strings = {"relay", "broker", "check"})
   void explainsExitCodes(String command) {
     assertThat(help(command, "--help").lines())
         .filteredOn(line -> line.matches("  [0-9]+ .*"))

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.BrokerOptions;
+import org.beaconrelay.app.options.CheckOptions;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionHelp.Entry;
@@ -26,7 +27,8 @@ final class OptionDocTest {
         Arguments.of("relay`", RelayOptions.ALL.all()),
         Arguments.of("bridge` and `beacon broker`", EndpointOptions.ALL.all()),
         Arguments.of("bridge`", ownOnly(BridgeOptions.ALL.own())),
-        Arguments.of("broker`", ownOnly(BrokerOptions.ALL.own())));
+        Arguments.of("broker`", ownOnly(BrokerOptions.ALL.own())),
+        Arguments.of("check`", CheckOptions.OWN));
   }
 
   private static List<Option<?>> ownOnly(List<Option<?>> options) {
