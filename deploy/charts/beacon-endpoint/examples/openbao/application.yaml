@@ -1,4 +1,11 @@
-# Reads one secret from OpenBao, through the Service of the broker.
+# Reads one secret from OpenBao, through the Service of the broker. It logs in with a token that Kubernetes issues for
+# this pod, so no secret of the cluster contains one.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: read-secret
+automountServiceAccountToken: false
+---
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -7,15 +14,29 @@ spec:
   template:
     spec:
       restartPolicy: Never
+      serviceAccountName: read-secret
       containers:
         - name: application
           image: docker.io/openbao/openbao:2
-          command: ["bao", "kv", "get", "-field=password", "secret/demo"]
+          command:
+            - sh
+            - -ec
+            - |
+              BAO_TOKEN=$(bao write -field=token auth/shop/login role=read-secret jwt=@/run/openbao/token)
+              export BAO_TOKEN
+              bao kv get -field=password secret/demo
           env:
             - name: BAO_ADDR
               value: http://beacon-broker:8200
-            - name: BAO_TOKEN
-              valueFrom:
-                secretKeyRef:
-                  name: openbao-token
-                  key: token
+          volumeMounts:
+            - name: login
+              mountPath: /run/openbao
+              readOnly: true
+      volumes:
+        - name: login
+          projected:
+            sources:
+              - serviceAccountToken:
+                  path: token
+                  audience: openbao # so the API of the cluster does not accept it
+                  expirationSeconds: 600 # the minimum
