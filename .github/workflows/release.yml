@@ -42,6 +42,7 @@ jobs:
     runs-on: ubuntu-24.04
     permissions:
       contents: write
+      packages: write
     steps:
       - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
         with:
@@ -63,7 +64,17 @@ jobs:
           cd release
           cosign sign-blob --yes --key env://COSIGN_PRIVATE_KEY --output-signature SHA256SUMS.sig SHA256SUMS
           ../deploy/verify --key ../deploy/cosign.pub .
+      - name: Push and sign image and charts
+        env:
+          COSIGN_PRIVATE_KEY: ${{ secrets.COSIGN_PRIVATE_KEY }}
+          COSIGN_PASSWORD: ${{ secrets.COSIGN_PASSWORD }}
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          cosign login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+          deploy/push "${GITHUB_REF_NAME#v}" release "ghcr.io/$GITHUB_REPOSITORY" \
+            env://COSIGN_PRIVATE_KEY deploy/cosign.pub >references
+          { printf 'Signed image and charts:\n\n' && sed 's/^/    /' references; } | tee notes.md
       - name: Publish
         env:
           GH_TOKEN: ${{ github.token }}
-        run: gh release create "$GITHUB_REF_NAME" --verify-tag --title "$GITHUB_REF_NAME" release/*
+        run: gh release create "$GITHUB_REF_NAME" --verify-tag --title "$GITHUB_REF_NAME" --notes-file notes.md release/*
