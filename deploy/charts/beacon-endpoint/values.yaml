@@ -23,6 +23,31 @@ bridge:
     storageClass: ""
     # Name of an existing PersistentVolumeClaim to use instead of a new one.
     existingClaim: ""
+    # Keeps the identity in OpenBao or Vault instead. The bridges then need no volume.
+    store:
+      # Such as https://openbao-active.openbao:8200.
+      address: ""
+      # The certificate of a private CA that has issued the store's (PEM). Default: public CAs.
+      ca: ""
+      # The name in the store's certificate, if it is not that in the address.
+      serverName: ""
+      # The namespace in the store, the mount of a KV engine (version 2) that no application can read,
+      # and the path in it. Default: no namespace, `beacon` and `identity`.
+      namespace: ""
+      mount: ""
+      path: ""
+      # The role that the pods log in with. They show the token of their own serviceAccount.
+      role: ""
+      # The mount of the Kubernetes or JWT login. Default: `kubernetes`.
+      login: ""
+      # The audience that the role expects in the token. Default: the API server of the cluster.
+      audience: ""
+      # Instead of a role: name of an existing secret with a token of the store in the key `token`.
+      tokenSecret: ""
+      # Still mounts the volume, so that `beacon store import` can copy the identity from it.
+      importVolume: false
+  # Writes to the log of the pods which broker has reached which service, and who was refused.
+  accessLog: false
 
 # A broker runs beside the clients, and gives the service a name and a port in this cluster.
 operator:
@@ -100,7 +125,8 @@ podLabels: {}
 # Further environment variables, as in a container: a list of `name` with `value` or `valueFrom`.
 extraEnv: []
 
-# By default, pods use the service account `default`. Beacon itself needs no permission.
+# By default, pods use the service account `default`. Beacon itself needs no permission. A bridge that
+# logs in to the store with a role needs an account of its own.
 serviceAccount:
   create: false
   # Default if it is created: the name of the release. Or name an existing one.

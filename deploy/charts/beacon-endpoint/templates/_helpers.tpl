@@ -25,18 +25,29 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{- end }}
 
-{{- /* What the endpoint proves its identity with: certificate, invitation, or a volume that keeps its identity. */ -}}
+{{- /* What the endpoint proves its identity with: certificate, invitation, or a store or volume that keeps its identity. */ -}}
 {{- define "endpoint.identity" -}}
 {{- if or .Values.certificate.secret .Values.certificate.issuer -}}
 certificate
+{{- else if eq (include "endpoint.role" .) "broker" -}}
+invitation
+{{- else if (.Values.bridge.identity.store).address -}}
+store
 {{- else -}}
-{{ ternary "volume" "invitation" (eq (include "endpoint.role" .) "bridge") }}
+volume
+{{- end -}}
+{{- end }}
+
+{{- define "endpoint.hasVolume" -}}
+{{- $identity := include "endpoint.identity" . -}}
+{{- if or (eq $identity "volume") (and (eq $identity "store") .Values.bridge.identity.store.importVolume) -}}
+true
 {{- end -}}
 {{- end }}
 
 {{- /* Whether only one pod can use the volume. */ -}}
 {{- define "endpoint.isSingle" -}}
-{{- if and (eq (include "endpoint.identity" .) "volume") (ne .Values.bridge.identity.accessMode "ReadWriteMany") -}}
+{{- if and (include "endpoint.hasVolume" .) (ne .Values.bridge.identity.accessMode "ReadWriteMany") -}}
 true
 {{- end -}}
 {{- end }}
@@ -76,6 +87,17 @@ true
 {{- end -}}
 {{- else if eq $identity "invitation" -}}
 {{- $_ := set $options "invite" "@/etc/beacon/invitation/invitation" -}}
+{{- else if eq $identity "store" -}}
+{{- $store := .Values.bridge.identity.store -}}
+{{- range $option, $value := dict "identity-store" $store.address "store-server-name" $store.serverName "store-namespace" $store.namespace "store-mount" $store.mount "store-path" $store.path "store-role" $store.role "store-login" $store.login -}}
+{{- if $value -}}
+{{- $_ := set $options $option $value -}}
+{{- end -}}
+{{- end -}}
+{{- $_ := set $options (ternary "store-token-file" "store-jwt-file" (empty $store.role)) "/etc/beacon/store-login/token" -}}
+{{- if $store.ca -}}
+{{- $_ := set $options "store-ca" "/etc/beacon/store/ca.crt" -}}
+{{- end -}}
 {{- else -}}
 {{- $_ := set $options "identity" "/var/lib/beacon/identity" -}}
 {{- end -}}
@@ -87,6 +109,9 @@ true
 {{- end -}}
 {{- if eq (include "endpoint.role" .) "bridge" -}}
 {{- $_ := set $options "service" .Values.bridge.services -}}
+{{- if .Values.bridge.accessLog -}}
+{{- $_ := set $options "access-log" "stdout" -}}
+{{- end -}}
 {{- else -}}
 {{- $listeners := list -}}
 {{- range $listener := .Values.operator.broker.listeners -}}

@@ -46,13 +46,29 @@
 {{- fail "the invitation is missing: set operator.broker.invitation, or certificate.secret or certificate.issuer" }}
 {{- end }}
 {{- end }}
+{{- $store := $bridge.identity.store | default dict }}
+{{- if not $store.address }}
+{{- if compact (values $store) }}
+{{- fail "bridge.identity.store.address is missing: name the store, such as https://openbao-active.openbao:8200" }}
+{{- end }}
+{{- else if not $bridge.beacon.address }}
+{{- fail "bridge.identity.store is set for a broker: remove it" }}
+{{- else if or .Values.certificate.secret .Values.certificate.issuer }}
+{{- fail "bridge.identity.store and certificate are both set: remove one of them" }}
+{{- else if eq (empty $store.role) (empty $store.tokenSecret) }}
+{{- fail "bridge.identity.store needs either a role or a tokenSecret" }}
+{{- else if and $store.tokenSecret (or $store.login $store.audience) }}
+{{- fail "bridge.identity.store has a tokenSecret: remove login and audience, which are for a role" }}
+{{- else if and $store.role (has (include "endpoint.serviceAccount" .) (list "" "default")) }}
+{{- fail "bridge.identity.store.role needs serviceAccount.create or serviceAccount.name: with the account default, other pods could read the key of the bridge CA" }}
+{{- end }}
 {{- if and (.Values.proxy).secret (hasKey .Values.options "proxy") }}
 {{- fail "proxy.secret and options.proxy are both set: remove one of them" }}
 {{- end }}
 {{- if eq (toString .Values.options.admin) "false" }}
 {{- fail "options.admin cannot be off: Kubernetes checks the endpoint at this port" }}
 {{- end }}
-{{- $instead := dict "relay" "beacon.address" "relay-pin" "beacon.pin" "relay-ca" "beacon.ca" "service" "bridge.services" "ca" "certificate" "cert" "certificate" "key" "certificate" "invite" "operator.broker.invitation" "identity" "bridge.identity" "drain-timeout" "drainSeconds" }}
+{{- $instead := dict "relay" "beacon.address" "relay-pin" "beacon.pin" "relay-ca" "beacon.ca" "service" "bridge.services" "ca" "certificate" "cert" "certificate" "key" "certificate" "invite" "operator.broker.invitation" "identity" "bridge.identity" "identity-store" "bridge.identity.store" "drain-timeout" "drainSeconds" }}
 {{- range $option, $value := $instead }}
 {{- if hasKey $.Values.options $option }}
 {{- fail (printf "options.%s does not work here: set %s instead" $option $value) }}

@@ -1,5 +1,6 @@
 {{- $beacon := include "endpoint.beacon" . | fromYaml }}
 {{- $identity := include "endpoint.identity" . }}
+{{- $store := .Values.bridge.identity.store | default dict }}
 {{- $single := include "endpoint.isSingle" . }}
 apiVersion: apps/v1
 kind: Deployment
@@ -132,7 +133,17 @@ spec:
             - name: invitation
               mountPath: /etc/beacon/invitation
               readOnly: true
-            {{- else }}
+            {{- else if eq $identity "store" }}
+            - name: store-login
+              mountPath: /etc/beacon/store-login
+              readOnly: true
+            {{- if $store.ca }}
+            - name: store
+              mountPath: /etc/beacon/store
+              readOnly: true
+            {{- end }}
+            {{- end }}
+            {{- if include "endpoint.hasVolume" . }}
             - name: identity
               mountPath: /var/lib/beacon
             {{- end }}
@@ -152,7 +163,30 @@ spec:
           secret:
             secretName: {{ .Values.operator.broker.invitation }}
             defaultMode: 0440
-        {{- else }}
+        {{- else if eq $identity "store" }}
+        - name: store-login
+          {{- if $store.role }}
+          projected:
+            defaultMode: 0440
+            sources:
+              - serviceAccountToken:
+                  path: token
+                  expirationSeconds: 600
+                  {{- with $store.audience }}
+                  audience: {{ . | quote }}
+                  {{- end }}
+          {{- else }}
+          secret:
+            secretName: {{ $store.tokenSecret | quote }}
+            defaultMode: 0440
+          {{- end }}
+        {{- if $store.ca }}
+        - name: store
+          configMap:
+            name: {{ include "endpoint.name" . }}-store
+        {{- end }}
+        {{- end }}
+        {{- if include "endpoint.hasVolume" . }}
         - name: identity
           persistentVolumeClaim:
             claimName: {{ .Values.bridge.identity.existingClaim | default (printf "%s-identity" (include "endpoint.name" .)) }}

@@ -1,4 +1,4 @@
-{{- if and (eq (include "endpoint.identity" .) "volume") (not .Values.bridge.identity.existingClaim) }}
+{{- if and (include "endpoint.hasVolume" .) (not .Values.bridge.identity.existingClaim) }}
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

@@ -90,3 +90,35 @@ bridge-with-existing-claim:
   affinity: { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [] } }
 broker-at-https:
   operator: { broker: { invitation: beacon-invitation, listeners: [{ port: 443 }, { port: 9443 }] } }
+bridge-with-store:
+  bridge:
+    beacon: { address: "relay.example.com:443" }
+    services: ["openbao.openbao:8200"]
+    identity:
+      store:
+        address: https://openbao-active.openbao:8200
+        serverName: openbao.example.com
+        namespace: platform
+        mount: bridges
+        path: shop
+        role: beacon-bridge
+        login: jwt
+        audience: openbao
+        ca: |
+          -----BEGIN CERTIFICATE-----
+          MIIBfDCCASOgAwIBAgIUGaS1wMdTwljtkvDikPVmpKIcwogwCgYIKoZIzj0EAwIw
+          EzERMA8GA1UEAwwIU3RvcmUgQ0EwIBcNMjYxMjI3MDU1MjA5WhgPMjEyNjEyMDMw
+          NTUyMDlaMBMxETAPBgNVBAMMCFN0b3JlIENBMFkwEwYHKoZIzj0CAQYIKoZIzj0D
+          AQcDQgAEZYPfKtBgQ3ju0qiJbB+wltiUVazAoT+meXqwX8UVjQaT4QysLd/L9Mk8
+          yzmtSZl5HOy0w1mioFP3/DIgwFHVKqNTMFEwHQYDVR0OBBYEFFicbwZxYFRfz97w
+          LktS9hnPx28xMB8GA1UdIwQYMBaAFFicbwZxYFRfz97wLktS9hnPx28xMA8GA1Ud
+          EwEB/wQFMAMBAf8wCgYIKoZIzj0EAwIDRwAwRAIgN0hGxgjin9BTm7Sk5+pxkT7Q
+          iY8E58foMC948CpPLS0CIBNvYwzk9kUAsP0gLXA31l0hGxib+W7cgN3t8EwXDYgF
+          -----END CERTIFICATE-----
+    accessLog: true
+  serviceAccount: { create: true }
+bridge-that-moves-to-a-store:
+  bridge:
+    beacon: { address: "relay.example.com:443" }
+    services: ["openbao.openbao:8200"]
+    identity: { store: { address: "https://openbao.openbao:8200", tokenSecret: store, importVolume: true } }

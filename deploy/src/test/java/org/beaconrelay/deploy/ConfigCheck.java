@@ -74,6 +74,10 @@ record ConfigCheck(int exitCode, List<String> lines) {
             Manifests.at(find(manifests, "ConfigMap", name).orElseThrow(), "data").entrySet()) {
           Files.writeString(target.resolve(file.getKey()), file.getValue().getAsString());
         }
+      } else if (target.endsWith("store-login")) {
+        Files.setPosixFilePermissions(
+            Files.writeString(target.resolve("token"), "token"),
+            PosixFilePermissions.fromString("r--r-----"));
       } else {
         writeSecret(manifests, Manifests.at(volume, "secret"), target);
       }

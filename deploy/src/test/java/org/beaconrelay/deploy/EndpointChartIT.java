@@ -156,6 +156,64 @@ final class EndpointChartIT {
   }
 
   @Test
+  void bridgesWithAStoreNeedNoVolume() throws IOException {
+    JsonObject values = Chart.ENDPOINT.example("bridge-with-store");
+    Manifests manifests = Chart.ENDPOINT.render(values);
+    assertThat(manifests.of("PersistentVolumeClaim")).isEmpty();
+    assertThat(Manifests.at(manifests.the("Deployment"), "spec").toString())
+        .contains("\"replicas\":2", "\"maxUnavailable\":0", "\"audience\":\"openbao\"")
+        .doesNotContain("persistentVolumeClaim", "podAffinity");
+    assertThat(manifests.environment())
+        .doesNotContainKeys("BEACON_IDENTITY", "BEACON_STORE_TOKEN_FILE")
+        .contains(
+            entry("BEACON_IDENTITY_STORE", "https://openbao-active.openbao:8200"),
+            entry("BEACON_STORE_SERVER_NAME", "openbao.example.com"),
+            entry("BEACON_STORE_NAMESPACE", "platform"),
+            entry("BEACON_STORE_MOUNT", "bridges"),
+            entry("BEACON_STORE_PATH", "shop"),
+            entry("BEACON_STORE_ROLE", "beacon-bridge"),
+            entry("BEACON_STORE_LOGIN", "jwt"),
+            entry("BEACON_STORE_CA", "/etc/beacon/store/ca.crt"),
+            entry("BEACON_ACCESS_LOG", "stdout"));
+    assertThat(Chart.ENDPOINT.notes(values)).contains("store create").doesNotContain("Only one");
+  }
+
+  /// The new pod must start beside the old one, which serves until the store has the identity.
+  @Test
+  void aBridgeKeepsItsVolumeWhileItMovesToAStore() throws IOException {
+    JsonObject values = Chart.ENDPOINT.example("bridge-that-moves-to-a-store");
+    Manifests manifests = Chart.ENDPOINT.render(values);
+    assertThat(manifests.the("PersistentVolumeClaim"))
+        .isEqualTo(
+            Chart.ENDPOINT.render(Chart.ENDPOINT.example("bridge")).the("PersistentVolumeClaim"));
+    assertThat(Manifests.at(manifests.the("Deployment"), "spec").toString())
+        .contains("\"replicas\":1", "\"maxUnavailable\":0", "persistentVolumeClaim", "podAffinity");
+    assertThat(manifests.environment())
+        .containsKey("BEACON_STORE_TOKEN_FILE")
+        .doesNotContainKeys("BEACON_IDENTITY", "BEACON_ACCESS_LOG");
+    assertThat(Chart.ENDPOINT.notes(values))
+        .contains("store import")
+        .doesNotContain("store create");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "bridge | {role: a} | store.address is missing",
+        "bridge | {address: a} | either a role or a tokenSecret",
+        "bridge | {address: a, role: b, tokenSecret: c} | either a role or a tokenSecret",
+        "bridge | {address: a, login: b, tokenSecret: c} | remove login and audience",
+        "bridge | {address: a, role: b} | needs serviceAccount.create",
+        "bridge-with-secret | {address: a, tokenSecret: b} | store and certificate are both set"
+      })
+  void saysWhatIsWrongWithAStore(String example, String store, String problem) throws IOException {
+    JsonObject values = Chart.ENDPOINT.example(example);
+    Manifests.at(values, "bridge").add("identity", Yaml.read("{store: %s}".formatted(store)));
+    assertThatThrownBy(() -> Chart.ENDPOINT.render(values)).hasMessageContaining(problem);
+  }
+
+  @Test
   void theNotesSayWhyThereIsOnlyOneBridge() throws IOException {
     JsonObject values = Chart.ENDPOINT.example("bridge");
     values.addProperty("replicas", 1);
