@@ -58,14 +58,28 @@ record Chart(Path folder) {
     }
   }
 
-  /// Lints a copy that has these values as its defaults, because helm-java lints no others.
-  LintResult lint(JsonObject values, Path temporary) throws IOException {
+  /// Also renders the pod of `helm test`. helm-java leaves out hooks, so in a copy of the chart its
+  /// annotation is `hook` instead of `helm.sh/hook`.
+  Manifests renderWithTest(JsonObject values, Path temporary) throws IOException {
+    Path copy = copyTo(temporary);
+    Path test = copy.resolve("templates/tests/check.yaml");
+    Files.writeString(test, Files.readString(test).replace("\"helm.sh/hook\"", "\"hook\""));
+    return new Chart(copy).render(values);
+  }
+
+  private Path copyTo(Path temporary) throws IOException {
     Path copy = temporary.resolve(folder.getFileName());
     try (Stream<Path> files = Files.walk(folder, FileVisitOption.FOLLOW_LINKS)) {
       for (Path file : (Iterable<Path>) files::iterator) {
         Files.copy(file, copy.resolve(folder.relativize(file)));
       }
     }
+    return copy;
+  }
+
+  /// Lints a copy that has these values as its defaults, because helm-java lints no others.
+  LintResult lint(JsonObject values, Path temporary) throws IOException {
+    Path copy = copyTo(temporary);
     Path defaults = copy.resolve("values.yaml");
     JsonObject merged = Yaml.read(Files.readString(defaults));
     merge(merged, values);

@@ -89,6 +89,36 @@ final class EndpointChartIT {
     assertThat(manifests.ports()).containsEntry("port-8200", 8200).containsEntry("port-5432", 5432);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"broker-with-invitation", "broker-with-proxy", "like-other-charts"})
+  void theTestChecksWithTheOptionsOfTheBroker(String example) throws IOException {
+    Manifests manifests = Chart.ENDPOINT.renderWithTest(Chart.ENDPOINT.example(example), folder);
+    assertThat(ManifestCheck.fault(manifests.the("Pod"))).isNull();
+    JsonObject spec = Manifests.at(manifests.the("Pod"), "spec");
+    JsonObject check = spec.getAsJsonArray("containers").get(0).getAsJsonObject();
+    assertThat(Manifests.texts(check, "args")).containsExactly("check");
+    assertThat(check.keySet()).doesNotContain("ports", "livenessProbe");
+    for (String key : List.of("image", "env", "volumeMounts", "securityContext")) {
+      assertThat(check.get(key)).isNotNull().isEqualTo(manifests.container().get(key));
+    }
+    for (String key : List.of("volumes", "securityContext", "serviceAccountName", "affinity")) {
+      assertThat(spec.get(key)).isEqualTo(Manifests.at(manifests.pod(), "spec").get(key));
+    }
+    JsonObject metadata = Manifests.at(manifests.the("Pod"), "metadata");
+    assertThat(Manifests.at(metadata, "annotations").get("hook")).hasToString("\"test\"");
+    JsonObject selector = Manifests.at(manifests.the("Service"), "spec", "selector");
+    assertThat(Manifests.at(metadata, "labels").entrySet().containsAll(selector.entrySet()))
+        .as("the Service selects the pod of the test")
+        .isFalse();
+  }
+
+  /// A second pod could not mount its volume on another node.
+  @Test
+  void aBridgeHasNoTest() throws IOException {
+    assertThat(Chart.ENDPOINT.renderWithTest(Chart.ENDPOINT.example("bridge"), folder).of("Pod"))
+        .isEmpty();
+  }
+
   @Test
   void hasTheValuesOfOtherCharts() throws IOException {
     ChartRules.checkCommonValues(Chart.ENDPOINT);
