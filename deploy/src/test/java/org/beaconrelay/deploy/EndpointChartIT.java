@@ -89,6 +89,36 @@ final class EndpointChartIT {
     assertThat(manifests.ports()).containsEntry("port-8200", 8200).containsEntry("port-5432", 5432);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"broker-with-invitation", "broker-with-proxy", "like-other-charts"})
+  void theTestChecksWithTheOptionsOfTheBroker(String example) throws IOException {
+    Manifests manifests = Chart.ENDPOINT.renderWithTest(Chart.ENDPOINT.example(example), folder);
+    assertThat(ManifestCheck.fault(manifests.the("Pod"))).isNull();
+    JsonObject spec = Manifests.at(manifests.the("Pod"), "spec");
+    JsonObject check = spec.getAsJsonArray("containers").get(0).getAsJsonObject();
+    assertThat(Manifests.texts(check, "args")).containsExactly("check");
+    assertThat(check.keySet()).doesNotContain("ports", "livenessProbe");
+    for (String key : List.of("image", "env", "volumeMounts", "securityContext")) {
+      assertThat(check.get(key)).isNotNull().isEqualTo(manifests.container().get(key));
+    }
+    for (String key : List.of("volumes", "securityContext", "serviceAccountName", "affinity")) {
+      assertThat(spec.get(key)).isEqualTo(Manifests.at(manifests.pod(), "spec").get(key));
+    }
+    JsonObject metadata = Manifests.at(manifests.the("Pod"), "metadata");
+    assertThat(Manifests.at(metadata, "annotations").get("hook")).hasToString("\"test\"");
+    JsonObject selector = Manifests.at(manifests.the("Service"), "spec", "selector");
+    assertThat(Manifests.at(metadata, "labels").entrySet().containsAll(selector.entrySet()))
+        .as("the Service selects the pod of the test")
+        .isFalse();
+  }
+
+  /// A second pod could not mount its volume on another node.
+  @Test
+  void aBridgeHasNoTest() throws IOException {
+    assertThat(Chart.ENDPOINT.renderWithTest(Chart.ENDPOINT.example("bridge"), folder).of("Pod"))
+        .isEmpty();
+  }
+
   @Test
   void hasTheValuesOfOtherCharts() throws IOException {
     ChartRules.checkCommonValues(Chart.ENDPOINT);
@@ -153,6 +183,64 @@ final class EndpointChartIT {
   void onlyBridgesWithASharedVolumeHaveReplicas() throws IOException {
     assertThat(replicas("bridge")).isEqualTo(1);
     assertThat(replicas("bridge-with-shared-identity")).isEqualTo(2);
+  }
+
+  @Test
+  void bridgesWithAStoreNeedNoVolume() throws IOException {
+    JsonObject values = Chart.ENDPOINT.example("bridge-with-store");
+    Manifests manifests = Chart.ENDPOINT.render(values);
+    assertThat(manifests.of("PersistentVolumeClaim")).isEmpty();
+    assertThat(Manifests.at(manifests.the("Deployment"), "spec").toString())
+        .contains("\"replicas\":2", "\"maxUnavailable\":0", "\"audience\":\"openbao\"")
+        .doesNotContain("persistentVolumeClaim", "podAffinity");
+    assertThat(manifests.environment())
+        .doesNotContainKeys("BEACON_IDENTITY", "BEACON_STORE_TOKEN_FILE")
+        .contains(
+            entry("BEACON_IDENTITY_STORE", "https://openbao-active.openbao:8200"),
+            entry("BEACON_STORE_SERVER_NAME", "openbao.example.com"),
+            entry("BEACON_STORE_NAMESPACE", "platform"),
+            entry("BEACON_STORE_MOUNT", "bridges"),
+            entry("BEACON_STORE_PATH", "shop"),
+            entry("BEACON_STORE_ROLE", "beacon-bridge"),
+            entry("BEACON_STORE_LOGIN", "jwt"),
+            entry("BEACON_STORE_CA", "/etc/beacon/store/ca.crt"),
+            entry("BEACON_ACCESS_LOG", "stdout"));
+    assertThat(Chart.ENDPOINT.notes(values)).contains("store create").doesNotContain("Only one");
+  }
+
+  /// The new pod must start beside the old one, which serves until the store has the identity.
+  @Test
+  void aBridgeKeepsItsVolumeWhileItMovesToAStore() throws IOException {
+    JsonObject values = Chart.ENDPOINT.example("bridge-that-moves-to-a-store");
+    Manifests manifests = Chart.ENDPOINT.render(values);
+    assertThat(manifests.the("PersistentVolumeClaim"))
+        .isEqualTo(
+            Chart.ENDPOINT.render(Chart.ENDPOINT.example("bridge")).the("PersistentVolumeClaim"));
+    assertThat(Manifests.at(manifests.the("Deployment"), "spec").toString())
+        .contains("\"replicas\":1", "\"maxUnavailable\":0", "persistentVolumeClaim", "podAffinity");
+    assertThat(manifests.environment())
+        .containsKey("BEACON_STORE_TOKEN_FILE")
+        .doesNotContainKeys("BEACON_IDENTITY", "BEACON_ACCESS_LOG");
+    assertThat(Chart.ENDPOINT.notes(values))
+        .contains("store import")
+        .doesNotContain("store create");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "bridge | {role: a} | store.address is missing",
+        "bridge | {address: a} | either a role or a tokenSecret",
+        "bridge | {address: a, role: b, tokenSecret: c} | either a role or a tokenSecret",
+        "bridge | {address: a, login: b, tokenSecret: c} | remove login and audience",
+        "bridge | {address: a, role: b} | needs serviceAccount.create",
+        "bridge-with-secret | {address: a, tokenSecret: b} | store and certificate are both set"
+      })
+  void saysWhatIsWrongWithAStore(String example, String store, String problem) throws IOException {
+    JsonObject values = Chart.ENDPOINT.example(example);
+    Manifests.at(values, "bridge").add("identity", Yaml.read("{store: %s}".formatted(store)));
+    assertThatThrownBy(() -> Chart.ENDPOINT.render(values)).hasMessageContaining(problem);
   }
 
   @Test
