@@ -47,7 +47,7 @@ record BridgeConfig(
     int pool = values.get(BridgeOptions.POOL);
     int maxTunnels = values.get(BridgeOptions.MAX_TUNNELS_PER_BROKER);
     values.get(BridgeOptions.CERTIFICATE_LIFETIME);
-    KvEngine store = StoreConfig.read(values);
+    KvEngine store = StoreConfig.read(values, StoreConfig.BRIDGE_TIMEOUT);
     if (values.isGiven(StoreOptions.ADDRESS)) {
       values.refuse(
           EndpointOptions.KEPT_IDENTITY,

@@ -56,7 +56,7 @@ abstract class IdentityCommand implements Subcommand {
         && (hasDirectory || !values.isGiven(StoreOptions.ADDRESS))) {
       return runIn(directory, arguments, terminal);
     }
-    KvEngine store = StoreConfig.read(values);
+    KvEngine store = StoreConfig.read(values, StoreConfig.COMMAND_TIMEOUT);
     Path configured = values.find(EndpointOptions.KEPT_IDENTITY);
     if (hasDirectory || configured != null) {
       values.refuse(StoreOptions.ADDRESS, "cannot be combined with --identity: remove one of them");

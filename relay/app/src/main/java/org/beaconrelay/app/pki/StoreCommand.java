@@ -62,7 +62,7 @@ public final class StoreCommand implements Subcommand {
           "write `beacon store create`, or `beacon store import DIR`");
     }
     OptionValues values = StoreFlags.read(arguments, terminal);
-    KvEngine store = StoreConfig.read(values);
+    KvEngine store = StoreConfig.read(values, StoreConfig.COMMAND_TIMEOUT);
     if (!values.isGiven(StoreOptions.ADDRESS)) {
       values.problems().add("--identity-store is missing", "add " + StoreOptions.ADDRESS.usage());
     }

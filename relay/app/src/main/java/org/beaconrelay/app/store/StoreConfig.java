@@ -5,6 +5,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.beaconrelay.app.options.Option;
@@ -16,12 +17,19 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads the [StoreOptions].
 public final class StoreConfig {
+  /// A bridge tries again by itself, and a connection that is dead must not delay a revocation.
+  public static final Duration BRIDGE_TIMEOUT = Duration.ofSeconds(5);
+
+  /// A command has one attempt, and its first request includes the start of TLS in a new JVM.
+  public static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(30);
+
   private StoreConfig() {}
 
   /// Does not connect to the store.
   ///
+  /// @param timeout for each request
   /// @return null if no store is given, or there are problems
-  public static @Nullable KvEngine read(OptionValues values) {
+  public static @Nullable KvEngine read(OptionValues values, Duration timeout) {
     values.show(StoreOptions.CA, "host"); // until a file is read
     if (!values.isGiven(StoreOptions.ADDRESS)) {
       for (Option<?> option : StoreOptions.options()) {
@@ -38,7 +46,7 @@ public final class StoreConfig {
     if (address == null || tls == null || method == null) {
       return null;
     }
-    StoreHttp http = new StoreHttp(address, tls, namespace);
+    StoreHttp http = new StoreHttp(address, tls, namespace, timeout);
     return new KvEngine(new StoreLogin(http, method, System::nanoTime), mount, path);
   }
 

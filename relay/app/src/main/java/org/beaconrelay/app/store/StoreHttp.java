@@ -23,16 +23,18 @@ import org.jspecify.annotations.Nullable;
 
 /// Sends requests to a secret store, without a proxy and without following redirects.
 ///
-/// **Thread:** any; blocks for at most [#TIMEOUT].
+/// **Thread:** any; blocks for a limited time.
 final class StoreHttp {
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
   private static final int MAX_ANSWER_BYTES = 2 << 20;
 
   private final URI address;
   private final @Nullable String namespace;
+  private final Duration timeout;
   private final HttpClient client;
 
-  StoreHttp(URI address, SSLContext tls, @Nullable String namespace) {
+  StoreHttp(URI address, SSLContext tls, @Nullable String namespace, Duration timeout) {
+    this.timeout = timeout;
     this.address = address;
     this.namespace = namespace;
     this.client =
@@ -40,7 +42,7 @@ final class StoreHttp {
             .version(HttpClient.Version.HTTP_1_1)
             .followRedirects(HttpClient.Redirect.NEVER)
             .proxy(HttpClient.Builder.NO_PROXY)
-            .connectTimeout(TIMEOUT)
+            .connectTimeout(timeout)
             .sslContext(tls)
             .build();
   }
@@ -75,12 +77,12 @@ final class StoreHttp {
             HttpResponse.BodyHandlers.limiting(
                 HttpResponse.BodyHandlers.ofByteArray(), MAX_ANSWER_BYTES));
     try {
-      HttpResponse<byte[]> response = answer.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      HttpResponse<byte[]> response = answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
       return new StoreAnswer(response.statusCode(), response.body(), secret);
     } catch (ExecutionException e) {
       throw new IOException(Quoted.plain(explain(e).replace(secret, "(hidden)")), e);
     } catch (TimeoutException _) {
-      throw new IOException("the store does not answer within %d s".formatted(TIMEOUT.toSeconds()));
+      throw new IOException("the store does not answer within %d s".formatted(timeout.toSeconds()));
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException();

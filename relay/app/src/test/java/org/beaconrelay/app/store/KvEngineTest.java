@@ -74,7 +74,10 @@ final class KvEngineTest {
   private KvEngine engine(String scheme, SSLContext tls, StoreLogin.Method method) {
     URI address = URI.create("%s://localhost:%d".formatted(scheme, server.getAddress().getPort()));
     return new KvEngine(
-        new StoreLogin(new StoreHttp(address, tls, null), method, () -> nowNs), "m", "p");
+        new StoreLogin(
+            new StoreHttp(address, tls, null, StoreConfig.COMMAND_TIMEOUT), method, () -> nowNs),
+        "m",
+        "p");
   }
 
   private KvEngine withToken() throws Exception {
