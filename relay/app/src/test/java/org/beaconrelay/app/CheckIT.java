@@ -54,6 +54,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Breaks each hop in turn. Relay, bridge and broker are processes; the check runs in this JVM.
 @Tag("slow")
@@ -160,6 +162,56 @@ final class CheckIT {
         .assertFails(CONFIGURATION, "configuration", "--as broker");
     Outcome misplaced = Outcome.of("check", invitation.substring(40));
     assertThat(hidingSecrets(misplaced).exitCode()).isEqualTo(USAGE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"pool=4", "buffer-memory=lots", "tls-name=vault.test"})
+  void fileWithWhichABrokerDoesNotStart(String line) throws Exception {
+    Path file = Files.writeString(folder.resolve("wrong.conf"), line);
+    check(invitation, "--config=" + file)
+        .assertFails(CONFIGURATION, "configuration", line.substring(0, line.indexOf('=')));
+  }
+
+  @Test
+  void identityThatCannotBeReadIsNotCalledDamaged() throws Exception {
+    Path loop = Files.createDirectory(folder.resolve("loop")).resolve("broker");
+    Files.createSymbolicLink(loop, loop);
+    assertThat(check(identity("loop")).outcome().out())
+        .contains("cannot be read")
+        .doesNotContain("Delete");
+  }
+
+  @Test
+  void serviceCertificatesThatClientsReject() throws Exception {
+    Issued ca = TestCertificates.ca(_ -> {});
+    Issued expired =
+        TestCertificates.ca(wanted -> wanted.notAfter = Instant.now().minusSeconds(60));
+    assertRejected(
+        ca,
+        TestCertificates.leaf(ca, Role.BRIDGE, wanted -> wanted.subject = "CN=a.test"),
+        "subjectAltName");
+    assertRejected(
+        ca,
+        TestCertificates.leaf(ca, Role.BROKER, wanted -> wanted.dnsNames.add("a.test")),
+        "chain is not valid");
+    assertRejected(
+        expired,
+        TestCertificates.leaf(expired, Role.BRIDGE, wanted -> wanted.dnsNames.add("a.test")),
+        "CA is not valid now");
+  }
+
+  private static void assertRejected(Issued ca, Issued shown, String why) throws Exception {
+    Path trusted = Files.writeString(folder.resolve("trusted.pem"), keyed(ca).certificatePem());
+    try (LoopbackServer service = LoopbackServer.startTls(shown)) {
+      check(
+              relayOption(),
+              pinOption(),
+              identity("bridge"),
+              "--service=" + service.address(),
+              "--tls-name=a.test",
+              "--tls-ca=" + trusted)
+          .assertFails(UNAVAILABLE, "service-tls", why);
+    }
   }
 
   @Test
@@ -338,7 +390,10 @@ final class CheckIT {
     assertThat(greeting(listening)).startsWith("220 ");
     Map<Path, String> kept = contents(directory);
 
-    assertThat(check(once).assertPasses().hops("skip")).containsExactly("offer", "service");
+    CheckResult used = check(once).assertPasses();
+    assertThat(used.hops("skip")).containsExactly("offer", "service");
+    assertThat(used.hops("warn")).containsExactly("access");
+    assertThat(used.outcome().out()).contains("locks both out").doesNotContain("Add --identity");
     assertThat(check(once, identity("once")).assertPasses().hops("ok"))
         .contains("service")
         .doesNotContain("enrolment");
@@ -393,6 +448,7 @@ final class CheckIT {
 
     assertThat(result.hops("ok"))
         .containsExactly("configuration", "name", "tcp", "outer-tls", "service", "service-tls");
+    assertThat(result.hops("skip")).containsExactly("certificate", "proof");
     assertThat(folder.resolve("new-bridge")).doesNotExist();
   }
 

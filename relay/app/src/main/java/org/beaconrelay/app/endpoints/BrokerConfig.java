@@ -32,6 +32,10 @@ import org.jspecify.annotations.Nullable;
 record BrokerConfig(
     EndpointConfig endpoint, Broker.Settings settings, @Nullable BrokerMembership membership)
     implements Service {
+  static final String ONLY_IN_MEMORY =
+      "the certificate is only in memory, and this invitation works once: after a restart,"
+          + " this broker needs a new one. Add --identity DIR, or use a reusable invitation";
+
   /// @return null if there are problems
   static @Nullable BrokerConfig read(OptionValues values) {
     List<Listener> listen = values.find(BrokerOptions.LISTEN);
@@ -80,9 +84,7 @@ record BrokerConfig(
     try {
       BrokerMembership membership = BrokerMembership.open(directory, invitation, Instant.now());
       if (membership.isLostAtEnd()) {
-        values.warn(
-            "the certificate is only in memory, and this invitation works once: after a restart,"
-                + " this broker needs a new one. Add --identity DIR, or use a reusable invitation");
+        values.warn(ONLY_IN_MEMORY);
       }
       return membership;
     } catch (PkiException e) {

@@ -95,7 +95,11 @@ public final class CheckCommand implements Subcommand {
   private static Section configuration(OptionValues values) {
     List<Line> lines = new ArrayList<>();
     values.problems().lines().forEach(problem -> lines.add(line(Status.FAIL, problem)));
-    values.warnings().forEach(warning -> lines.add(line(Status.WARN, warning)));
+    values.warnings().stream()
+        .filter(
+            warning ->
+                !warning.equals(BrokerConfig.ONLY_IN_MEMORY)) // harmful advice if it was used
+        .forEach(warning -> lines.add(line(Status.WARN, warning)));
     if (lines.isEmpty()) {
       lines.add(line(Status.OK, "valid"));
     }

@@ -1,5 +1,7 @@
 package org.beaconrelay.app.endpoints;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -11,6 +13,7 @@ import java.util.stream.Collectors;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.CheckOptions;
+import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.values.TlsName;
 import org.beaconrelay.endpoint.bridge.NamedService;
@@ -22,6 +25,7 @@ import org.beaconrelay.endpoint.check.RelayRoute;
 import org.beaconrelay.endpoint.check.ServiceNames;
 import org.beaconrelay.endpoint.pki.CertificateFile;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
+import org.beaconrelay.server.HostLimits;
 import org.jspecify.annotations.Nullable;
 
 /// Reads what `beacon check` tests, exactly as a broker or a bridge reads its configuration.
@@ -47,8 +51,24 @@ final class CheckConfig {
           "is for a bridge, but other options are for a broker: add --as broker or --as bridge");
       return null;
     }
+    boolean isOfBridge = isOfBridge(values);
+    values.requireFileOf(
+        isOfBridge ? BridgeOptions.ALL : BrokerOptions.ALL, isOfBridge ? "bridge" : "broker");
+    BufferMemory.read(values, HostLimits.read().memoryBytes());
     ServiceNames names = names(values);
-    return isOfBridge(values) ? bridge(values, names) : broker(values, names);
+    return isOfBridge ? bridge(values, names) : broker(values, names);
+  }
+
+  private static void warnIfUnwritable(OptionValues values) {
+    Path directory = values.find(EndpointOptions.KEPT_IDENTITY);
+    Path existing = directory == null ? null : directory.toAbsolutePath();
+    while (existing != null && !Files.exists(existing)) {
+      existing = existing.getParent();
+    }
+    if (existing != null && !(Files.isDirectory(existing) && Files.isWritable(existing))) {
+      values.warn(
+          "this user cannot write to --identity. The broker needs that for its certificates");
+    }
   }
 
   private static ServiceNames names(OptionValues values) {
@@ -74,6 +94,7 @@ final class CheckConfig {
     if (config == null) {
       return null;
     }
+    warnIfUnwritable(values);
     return new BrokerCheck.Settings(
         routeOf(config.endpoint()),
         config.settings().identity(),

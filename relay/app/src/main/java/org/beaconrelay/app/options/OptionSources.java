@@ -66,7 +66,7 @@ final class OptionSources {
   /// so call it only for an unknown variable.
   private static void refuseUnknown(String name, Problems problems) {
     List<String> names =
-        Stream.of(RelayOptions.ALL, BridgeOptions.ALL, BrokerOptions.ALL, CheckOptions.ALL)
+        Stream.of(RelayOptions.ALL, BridgeOptions.ALL, BrokerOptions.ALL)
             .flatMap(set -> set.all().stream())
             .map(Option::variable)
             .sorted()

@@ -144,6 +144,19 @@ public final class OptionValues {
     }
   }
 
+  /// Adds a problem for each key in the file of `--config` that another command would not take.
+  public void requireFileOf(OptionSet other, String command) {
+    for (Option<?> option : options.all()) {
+      Setting setting = settings.get(option);
+      if (setting != null
+          && !Set.of("flag", "env").contains(setting.origin())
+          && !other.all().contains(option)) {
+        refuse(
+            option, "a %s does not start with this key in its file: remove it".formatted(command));
+      }
+    }
+  }
+
   /// Adds a problem with a valid value that needs something that this host does not have.
   public void refuseUnavailable(Option<?> option, String advice) {
     Setting setting = settings.get(option);

@@ -54,6 +54,18 @@ public final class BridgeCheck {
                     List.of(Hop.OUTER_TLS),
                     (replica, lines) -> relay.open(replica, null, lines).close())
                 .sections());
+    Lines untested = new Lines();
+    if (settings.bridgeCas().isEmpty()) {
+      untested.skipRest(
+          List.of(Hop.CERTIFICATE),
+          "The bridge's identity is not read. To test that, run `beacon brokers` with the same"
+              + " --config");
+    }
+    untested.skipRest(
+        List.of(Hop.PROOF),
+        "An announce here could catch a real broker. `beacon status` says whether the relay accepts"
+            + " the bridge");
+    sections.add(new Section("identity", untested.toList()));
     Lines lines = new Lines();
     ServiceHops hops = new ServiceHops(settings.names(), roots);
     for (NamedService service : settings.services()) {

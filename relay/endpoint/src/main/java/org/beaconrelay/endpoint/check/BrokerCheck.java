@@ -87,10 +87,18 @@ public final class BrokerCheck {
         return;
       }
       if (!credentials.mayEnrol()) {
+        if (credentials.isOneTimeInvitation()) {
+          lines.doubt(
+              Hop.ACCESS,
+              "the bridge knows this invitation, but does not tell whether it was used",
+              "If `beacon brokers` says `invited`, start one broker with it. Otherwise check with"
+                  + " the --identity of the broker that has used it. Another broker with it, or a"
+                  + " restart of one without --identity, locks both out");
+        }
         lines.skipRest(
             hopsWithCertificate(),
             "That needs the broker's certificate, and asking for one here could lock the broker"
-                + " out. Start the broker with --identity DIR, then check with the same DIR");
+                + " out");
         return;
       }
       credentials.enrol(bridge);

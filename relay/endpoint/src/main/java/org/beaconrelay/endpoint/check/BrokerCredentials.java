@@ -46,6 +46,11 @@ final class BrokerCredentials {
     return EnrolmentMark.isOn(identity.certificate());
   }
 
+  /// Whether it is only an invitation, which another broker may have used.
+  boolean isOneTimeInvitation() {
+    return invited != null && invited.certificate() == null && disposable == null;
+  }
+
   /// Whether [#enrol] may be called.
   boolean mayEnrol() {
     return disposable != null;

@@ -57,6 +57,15 @@ final class Lines {
     sinceNs = nowNs;
   }
 
+  /// Turns the line of a hop into a warning, because it has shown less than it seems to.
+  void doubt(Hop hop, String result, String advice) {
+    lines.replaceAll(
+        line ->
+            line.hop() == hop
+                ? new Line(hop, "", Status.WARN, line.timeMs(), result, advice)
+                : line);
+  }
+
   /// See [Line#excused].
   void excuse(String service, String why) {
     lines.replaceAll(line -> line.service().equals(service) ? line.excused(why) : line);

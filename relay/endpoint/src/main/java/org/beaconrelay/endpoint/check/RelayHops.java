@@ -76,7 +76,10 @@ record RelayHops(EventLoopGroup loops, RelayTrust trust, TrustRoots roots) {
     OuterTls tls = link.outerTls();
     if (tls == null) {
       lines.warn(
-          Hop.OUTER_TLS, "off", "The network sees the info_hash, and the relay is not identified");
+          Hop.OUTER_TLS,
+          "off",
+          "The network sees the info_hash. Nothing shows yet that a relay without TLS answers"
+              + " there");
       return;
     }
     roots.add(Kind.RELAY, link.replica().relay().toString(), tls.certificate());

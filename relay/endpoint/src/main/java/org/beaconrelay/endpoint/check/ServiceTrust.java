@@ -21,11 +21,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** confined to one.
 final class ServiceTrust extends X509ExtendedTrustManager {
+  private final List<X509Certificate> anchors;
   private final X509ExtendedTrustManager authorities;
   private @Nullable X509Certificate shown;
   private @Nullable String issuerFault;
 
   ServiceTrust(List<X509Certificate> authorities) throws CertificateException {
+    this.anchors = authorities;
     this.authorities = trusting(authorities);
   }
 
@@ -64,15 +66,37 @@ final class ServiceTrust extends X509ExtendedTrustManager {
     if (fault != null) {
       throw new CertificateException("the certificate " + fault);
     }
+    if (own.getSubjectAlternativeNames() == null) { // Java would take the common name
+      throw new CertificateException(
+          "the certificate has no subjectAltName, which most clients need");
+    }
     // With the certificate as its own anchor, only the name is left to check.
     trusting(List.of(own)).checkServerTrusted(new X509Certificate[] {own}, authType, engine);
+    if (!vouch(authorities, chain, authType, engine)) {
+      issuerFault = "no known CA has issued it";
+      return;
+    }
+    // Java ignores the validity of an anchor, but other clients do not.
+    List<X509Certificate> valid =
+        anchors.stream().filter(anchor -> Validity.fault(anchor, Instant.now()) == null).toList();
+    if (valid.isEmpty() || !vouch(trusting(valid), chain, authType, engine)) {
+      throw new CertificateException("the certificate's CA is not valid now");
+    }
+  }
+
+  /// @return false if no anchor has issued the chain
+  /// @throws CertificateException if the chain is not valid
+  private static boolean vouch(
+      X509ExtendedTrustManager trust, X509Certificate[] chain, String authType, SSLEngine engine)
+      throws CertificateException {
     try {
-      authorities.checkServerTrusted(chain, authType, engine);
+      trust.checkServerTrusted(chain, authType, engine);
+      return true;
     } catch (CertificateException e) {
-      issuerFault =
-          e.getCause() instanceof CertPathBuilderException
-              ? "no known CA has issued it"
-              : "its chain is not valid: " + e.getMessage();
+      if (e.getCause() instanceof CertPathBuilderException) {
+        return false;
+      }
+      throw new CertificateException("the certificate's chain is not valid: " + e.getMessage(), e);
     }
   }
 

@@ -3,6 +3,8 @@ package org.beaconrelay.endpoint.enrol;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -162,6 +164,12 @@ public final class BrokerMembership {
           issued == null ? enrolment.relay() : issued.relay());
     } catch (NoSuchFileException _) {
       return null;
+    } catch (FileSystemException e) {
+      String why =
+          e instanceof AccessDeniedException
+              ? "permission denied. Run this as its owner, or as root"
+              : e.getReason();
+      throw new PkiException("has a file `%s` that cannot be read: %s".formatted(file, why));
     } catch (IOException | GeneralSecurityException | RuntimeException e) {
       // Omits the cause, because parsers quote their input.
       throw new PkiException(
