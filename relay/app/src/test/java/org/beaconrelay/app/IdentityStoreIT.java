@@ -33,6 +33,7 @@ import org.beaconrelay.testing.StablePorts;
 import org.beaconrelay.testing.Tools;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -226,6 +227,47 @@ final class IdentityStoreIT {
     }
   }
 
+  private BeaconProcess startAsService(String tokenFile) throws IOException {
+    List<String> arguments =
+        new ArrayList<>(
+            List.of(
+                "bridge",
+                "--identity-store=http://127.0.0.1:" + port,
+                "--store-token-file=" + folder.resolve(tokenFile),
+                "--relay=127.0.0.1:" + relay.address().getPort(),
+                "--relay-pin=" + relay.readyLine().certificateSha256(),
+                "--service=" + service.address(),
+                "--drain-timeout=1s"));
+    BeaconProcess process =
+        BeaconProcess.start(
+            List.of("env", "RUNTIME_DIRECTORY=" + Files.createDirectories(folder.resolve("run"))),
+            folder,
+            arguments);
+    started.add(process);
+    return process;
+  }
+
+  @Test
+  @Tag("system")
+  void aReplacedProcessEndsWhenTheStoreRefusesIt() throws Exception {
+    succeed("store", "create");
+    Files.writeString(folder.resolve("old"), token);
+    BeaconProcess earlier = startAsService("old");
+    earlier.awaitReady();
+    try (Socket open =
+        CountingService.connect(startBroker(succeed("invite", "cluster")).awaitReady().address())) {
+      assertThat(CountingService.answers(open, 1)).isTrue();
+      assertThat(startAsService("missing").awaitEnd().err())
+          .contains("the earlier process goes on");
+      startAsService("token").awaitReady();
+      assertThat(CountingService.answers(open, 1)).isTrue();
+      Files.writeString(folder.resolve("old"), "withdrawn");
+      earlier.awaitErr("it would miss revocations");
+      assertThat(earlier.awaitExitCode()).isZero();
+      assertThat(CountingService.answers(open, 1)).isFalse();
+    }
+  }
+
   @Test
   void aDirectoryMovesThereAndNoOtherMountGetsItsKey() throws Exception {
     String directory = folder.resolve("bridge").toString();
@@ -237,6 +279,8 @@ final class IdentityStoreIT {
             .address();
     succeed("store", "import", directory);
     assertThat(succeed("ca")).isEqualTo(Outcome.of("ca", "--identity=" + directory).out());
+    assertThat(Outcome.of("revoke", "cluster", "--identity=" + directory).err())
+        .contains("imported", "still has access");
     startBridge(withStore("bridge")).awaitReady();
     before.terminate();
     before.awaitExitCode();

@@ -135,6 +135,9 @@ final class EndpointProcess implements EndpointObserver {
       exitCodeOfStop = ExitCode.UNAVAILABLE;
       return exitCodeOfStop;
     }
+    if (log != null) {
+      log.setInCharge(true);
+    }
     succession = Succession.of(role, new Replaceable(endpoint, keeper), adminPort, terminal);
     if (succession != null) {
       succession.listen();
@@ -215,7 +218,7 @@ final class EndpointProcess implements EndpointObserver {
       endpoint.stopListening();
       notifier.leave();
       if (log != null) {
-        log.leave();
+        log.setInCharge(false);
       }
 
       if (keeper != null && config.role() == Role.BROKER) {
@@ -229,6 +232,11 @@ final class EndpointProcess implements EndpointObserver {
 
     @Override
     public boolean hasFinished() {
+      if (store != null && store.isRefused()) { // no metric shows that of a replaced process
+        terminal.warn(
+            "the store refuses this replaced process, so it would miss revocations. It stops");
+        return true;
+      }
       return endpoint.openConnections() == 0 || System.nanoTime() - untilNs > 0;
     }
   }

@@ -24,6 +24,10 @@ import org.beaconrelay.endpoint.status.EndpointObserver;
 final class IdentityKeeper implements FileWatch.Reader {
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
+
+  /// Without a certificate, callers wait.
+  private static final Duration LONGEST_FIRST_PAUSE = Duration.ofSeconds(10);
+
   private static final Duration PROBE_PAUSE = Duration.ofSeconds(5);
 
   /// Spreads the renewals of brokers that started together.
@@ -83,7 +87,9 @@ final class IdentityKeeper implements FileWatch.Reader {
           observer.onProblem("cannot get a new certificate: " + textOf(e));
           Thread.sleep(pause);
           Duration next = pause.multipliedBy(2);
-          pause = next.compareTo(LONGEST_PAUSE) < 0 ? next : LONGEST_PAUSE;
+          Duration longest =
+              identity.renewalTime().equals(Instant.MIN) ? LONGEST_FIRST_PAUSE : LONGEST_PAUSE;
+          pause = next.compareTo(longest) < 0 ? next : longest;
         }
       }
     } catch (InterruptedException e) {

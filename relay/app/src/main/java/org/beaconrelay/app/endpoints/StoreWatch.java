@@ -5,8 +5,10 @@ import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.beaconrelay.app.admin.HandOver;
 import org.beaconrelay.app.store.KvEngine;
+import org.beaconrelay.app.store.StoreOutageException;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.Terminal;
@@ -16,16 +18,20 @@ import org.jspecify.annotations.Nullable;
 
 /// Keeps the list of brokers of a bridge fresh, and tells when the secret store fails and returns.
 ///
-/// **Thread:** one for [#open], and then its own; [#age] on any.
+/// **Thread:** one for [#open], and then its own; [#age] and [#isRefused] on any.
 final class StoreWatch {
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
   private static final String GOES_ON =
       "This bridge goes on with the list of brokers that it has read last, and issues no"
           + " certificates";
 
+  /// A single refusal can be a token that an agent is just replacing.
+  private static final int MAX_REFUSALS = 3;
+
   private final KvEngine store;
   private final Terminal terminal;
   private volatile @Nullable StoredIdentity identity;
+  private final AtomicInteger refusals = new AtomicInteger();
   private @Nullable String problem;
 
   StoreWatch(KvEngine store, Terminal terminal) {
@@ -76,14 +82,24 @@ final class StoreWatch {
     return identity().age();
   }
 
+  /// Whether the store works, but no longer for this process. Then others can revoke brokers, and
+  /// this one does not learn of it.
+  boolean isRefused() {
+    return refusals.get() >= MAX_REFUSALS;
+  }
+
   private void run(StoredIdentity opened) {
     long begunNs = System.nanoTime();
     while (Waits.sleep(StoredIdentity.REFRESH_INTERVAL.minusNanos(System.nanoTime() - begunNs))) {
       begunNs = System.nanoTime();
       try {
         opened.refresh();
+        refusals.set(0);
         report(null, "");
+      } catch (StoreOutageException e) {
+        report(IoProblems.text(e), GOES_ON);
       } catch (IOException e) {
+        refusals.incrementAndGet();
         report(IoProblems.text(e), GOES_ON);
       } catch (RuntimeException e) { // without this thread, no revocation would arrive
         report(e.getClass().getName(), GOES_ON);

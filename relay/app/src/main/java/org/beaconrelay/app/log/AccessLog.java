@@ -56,10 +56,11 @@ public final class AccessLog extends RecordLog<AccessEvent> implements Consumer<
     }
   }
 
-  /// Another process has taken over, so its retention counts. This one still writes.
-  public void leave() {
+  /// Old files are removed only by the process that takes the callers: the retention of an earlier
+  /// one is outdated, and that of a start that fails was never applied.
+  public void setInCharge(boolean isInCharge) {
     if (target instanceof SharedFiles files) {
-      files.stopRemoving();
+      files.setRemoving(isInCharge);
     }
   }
 }

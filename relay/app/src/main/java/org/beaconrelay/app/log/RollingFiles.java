@@ -36,7 +36,7 @@ final class RollingFiles implements LineTarget {
   private long currentStartMs;
   private long lastRunMs;
   private long nextRunMs;
-  private volatile boolean removes = true;
+  private boolean removes = true;
 
   RollingFiles(Path file, Retention retention, InstantSource clock, LogProblems problems) {
     this.files = new LogFiles(file);
@@ -86,9 +86,10 @@ final class RollingFiles implements LineTarget {
     return nextRunMs;
   }
 
-  /// Leaves old files to another process, which may have a longer retention. Any thread.
-  void stopRemoving() {
-    removes = false;
+  /// Sets whether old files are removed, or left to another process with its own retention.
+  void setRemoving(boolean isRemoving) {
+    removes = isRemoving;
+    nextRunMs = 0;
   }
 
   /// Whether a span starts in the future. Irrelevant if records are kept forever.

@@ -24,16 +24,19 @@ final class SharedFiles implements LineTarget {
   private final InstantSource clock;
   private long maintainedMs;
   private long dueMs;
+  private volatile boolean shouldRemove;
+  private boolean removes;
 
   SharedFiles(Path file, RollingFiles files, InstantSource clock) {
     this.lockFile = file.resolveSibling(file.getFileName() + ".lock");
     this.files = files;
     this.clock = clock;
+    files.setRemoving(false);
   }
 
-  /// See [RollingFiles#stopRemoving].
-  void stopRemoving() {
-    files.stopRemoving();
+  /// See [RollingFiles#setRemoving]. It is off at first. Any thread.
+  void setRemoving(boolean isRemoving) {
+    shouldRemove = isRemoving;
   }
 
   @Override
@@ -53,7 +56,7 @@ final class SharedFiles implements LineTarget {
   @Override
   public long maintain() throws IOException {
     long nowMs = clock.millis();
-    if (nowMs >= dueMs || nowMs < maintainedMs) {
+    if (nowMs >= dueMs || nowMs < maintainedMs || removes != shouldRemove) {
       inTurn(() -> dueMs = files.maintain());
     }
     maintainedMs = nowMs;
@@ -61,6 +64,11 @@ final class SharedFiles implements LineTarget {
   }
 
   private void inTurn(Step step) throws IOException {
+    if (removes != shouldRemove) {
+      removes = !removes;
+      dueMs = 0;
+      files.setRemoving(removes);
+    }
     try (FileChannel lock = OpenFile.openChannel(lockFile)) {
       long endNs = System.nanoTime() + LOCK_TIMEOUT.toNanos();
       while (lock.tryLock() == null) {

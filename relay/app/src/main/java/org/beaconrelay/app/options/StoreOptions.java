@@ -3,6 +3,7 @@ package org.beaconrelay.app.options;
 import static org.beaconrelay.app.options.OptionGroup.STORE;
 
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.beaconrelay.app.values.StoreAddresses;
@@ -11,6 +12,14 @@ import org.beaconrelay.app.values.ValueType;
 /// Where a bridge's identity is in OpenBao or Vault, and how to log in there.
 public final class StoreOptions {
   public static final OptionSet ALL = new OptionSet();
+
+  /// Somebody may give the token itself in place of its file.
+  private static final ValueType<Path> SECRET_FILE =
+      ValueType.of(
+              "FILE",
+              ValueType.FILE::parse,
+              file -> Files.exists(file) ? file.toString() : "no-such-file")
+          .secret();
 
   public static final Option<URI> ADDRESS =
       ALL.add(STORE, "identity-store", StoreAddresses.URL)
@@ -27,7 +36,7 @@ public final class StoreOptions {
           .help("Folder of the identity in that mount.");
 
   public static final Option<Path> TOKEN_FILE =
-      ALL.add(STORE, "store-token-file", ValueType.FILE)
+      ALL.add(STORE, "store-token-file", SECRET_FILE)
           .help(
               "File with a token for the store. It is read for each request, so an agent can"
                   + " replace it.");
@@ -37,7 +46,7 @@ public final class StoreOptions {
           .help("Instead of a token: role with which to log in. Needs `--store-jwt-file`.");
 
   public static final Option<Path> JWT_FILE =
-      ALL.add(STORE, "store-jwt-file", ValueType.FILE)
+      ALL.add(STORE, "store-jwt-file", SECRET_FILE)
           .help("File with a JWT for that role, such as the token of a pod.");
 
   public static final Option<String> LOGIN =

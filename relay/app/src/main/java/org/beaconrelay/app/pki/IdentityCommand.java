@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import org.beaconrelay.app.options.EndpointOptions;
+import org.beaconrelay.app.options.OptionSet;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.StoreOptions;
 import org.beaconrelay.app.store.KvEngine;
@@ -54,6 +55,9 @@ abstract class IdentityCommand implements Subcommand {
     boolean hasDirectory = arguments.hasMatchedOption("--identity");
     if (!StoreFlags.isAnyGiven(arguments)
         && (hasDirectory || !values.isGiven(StoreOptions.ADDRESS))) {
+      if (!hasDirectory && values.isGiven(OptionSet.CONFIG)) { // it may name a store
+        values.problems().lines().forEach(terminal::warn);
+      }
       return runIn(directory, arguments, terminal);
     }
     KvEngine store = StoreConfig.read(values, StoreConfig.COMMAND_TIMEOUT);
@@ -90,6 +94,16 @@ abstract class IdentityCommand implements Subcommand {
       terminal.complain("%s: %s%s".formatted(place, IoProblems.text(e), consequence()));
       return ExitCode.FAILURE;
     }
+    if (identity instanceof BridgeFolder folder && folder.isImported()) {
+      String moved =
+          "%s: this identity was imported into a store. Give --identity-store or the bridge's --config. To go back to the directory, delete its file 'imported'"
+              .formatted(place);
+      if (changes()) {
+        terminal.complain(moved + consequence());
+        return ExitCode.FAILURE;
+      }
+      terminal.warn(moved);
+    }
     try {
       return run(identity, terminal);
     } catch (IOException e) {
@@ -98,6 +112,11 @@ abstract class IdentityCommand implements Subcommand {
       terminal.complain(e.problem());
     }
     return ExitCode.FAILURE;
+  }
+
+  /// Whether it changes the identity.
+  boolean changes() {
+    return false;
   }
 
   /// What to add to the message if the identity cannot be read.

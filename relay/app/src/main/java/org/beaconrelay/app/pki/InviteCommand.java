@@ -88,6 +88,11 @@ public final class InviteCommand extends IdentityCommand {
   }
 
   @Override
+  boolean changes() {
+    return true;
+  }
+
+  @Override
   int run(BridgeIdentity identity, Terminal terminal) throws IOException, PkiException {
     for (String service : services) {
       if (service.isEmpty() || !NamedService.isName(service)) {

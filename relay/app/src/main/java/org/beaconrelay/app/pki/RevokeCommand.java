@@ -28,6 +28,11 @@ public final class RevokeCommand extends IdentityCommand {
   private String name;
 
   @Override
+  boolean changes() {
+    return true;
+  }
+
+  @Override
   int run(BridgeIdentity identity, Terminal terminal) throws PkiException {
     if (!revoke(identity)) {
       throw new PkiException("there is no such broker. `beacon brokers` lists them");

@@ -46,7 +46,7 @@ public final class StoreCommand implements Subcommand {
       arity = "0..1",
       paramLabel = "DIR",
       converter = PkiCommand.Directory.class,
-      description = "The `--identity` of a bridge. It stays as it is.")
+      description = "The `--identity` of a bridge.")
   private @Nullable Path directory;
 
   @Override
@@ -71,7 +71,7 @@ public final class StoreCommand implements Subcommand {
     }
     try {
       store.requireVersion2();
-      String result = directory == null ? create(store) : copy(directory, store);
+      String result = directory == null ? create(store) : copy(directory, store, terminal);
       terminal.print(StoredIdentity.open(store, InstantSource.system()).infoHash());
       terminal.inform(result);
       return ExitCode.OK;
@@ -89,9 +89,18 @@ public final class StoreCommand implements Subcommand {
         : "there is a bridge CA already, which stays";
   }
 
-  private static String copy(Path from, KvEngine store) throws IOException, PkiException {
-    StoreSetup.copy(BridgeFolder.open(from, InstantSource.system()), store);
-    return "copied. Restart the bridges with --identity-store, and then delete the directory: it"
-        + " still has the key";
+  private static String copy(Path from, KvEngine store, Terminal terminal)
+      throws IOException, PkiException {
+    BridgeFolder folder = BridgeFolder.open(from, InstantSource.system());
+    StoreSetup.copy(folder, store);
+    try {
+      folder.markImported();
+    } catch (IOException e) {
+      terminal.warn(
+          "%s: cannot be marked as imported: %s. A revocation there has no effect on the store"
+              .formatted(from, IoProblems.text(e)));
+    }
+    return "copied. Restart the bridges with --identity-store. When their earlier processes have"
+        + " ended, delete the directory: it still has the key";
   }
 }

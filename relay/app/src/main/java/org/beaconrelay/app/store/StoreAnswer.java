@@ -16,6 +16,8 @@ final class StoreAnswer {
   static final int BAD_REQUEST = 400;
   static final int FORBIDDEN = 403;
   static final int NOT_FOUND = 404;
+  private static final int TOO_MANY_REQUESTS = 429;
+  private static final int SERVER_ERROR = 500;
   private static final int MAX_ERROR_CHARS = 200;
   private static final JsonFactory JSON = new JsonFactory();
 
@@ -86,6 +88,9 @@ final class StoreAnswer {
     }
     String said =
         "the store answers %d%s".formatted(status, error.isEmpty() ? "" : " (" + error + ")");
+    if (status >= SERVER_ERROR || status == TOO_MANY_REQUESTS) {
+      throw new StoreOutageException(said, null);
+    }
     throw new IOException(
         switch (status / 100) {
           case 2 -> said + ", unlike a KV engine of version 2";

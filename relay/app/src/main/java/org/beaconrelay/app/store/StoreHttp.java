@@ -8,6 +8,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.channels.UnresolvedAddressException;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -80,9 +81,13 @@ final class StoreHttp {
       HttpResponse<byte[]> response = answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
       return new StoreAnswer(response.statusCode(), response.body(), secret);
     } catch (ExecutionException e) {
-      throw new IOException(Quoted.plain(explain(e).replace(secret, "(hidden)")), e);
+      String why = Quoted.plain(explain(e).replace(secret, "(hidden)"));
+      throw rootOf(e) instanceof GeneralSecurityException
+          ? new IOException(why, e)
+          : new StoreOutageException(why, e);
     } catch (TimeoutException _) {
-      throw new IOException("the store does not answer within %d s".formatted(timeout.toSeconds()));
+      throw new StoreOutageException(
+          "the store does not answer within %d s".formatted(timeout.toSeconds()), null);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException();
@@ -91,11 +96,16 @@ final class StoreHttp {
     }
   }
 
-  private static String explain(ExecutionException failure) {
+  private static Throwable rootOf(Throwable failure) {
     Throwable root = failure;
     while (root.getCause() != null) {
       root = root.getCause();
     }
+    return root;
+  }
+
+  private static String explain(ExecutionException failure) {
+    Throwable root = rootOf(failure);
     String why = Objects.requireNonNullElse(root.getMessage(), "the connection was closed");
     return switch (failure.getCause()) {
       case SSLException _ ->

@@ -38,7 +38,7 @@ final class StoreLogin {
   private final LongSupplier clockNs;
   private @Nullable String token;
   private long loginNs;
-  private long usableNs;
+  private long leaseNs;
   private long retryNs;
 
   StoreLogin(StoreHttp http, Method method, LongSupplier clockNs) {
@@ -64,9 +64,25 @@ final class StoreLogin {
   private String token() throws IOException {
     return switch (method) {
       case TokenFile(Path file) -> read("--store-token-file", file);
-      case JwtRole role ->
-          token != null && clockNs.getAsLong() - loginNs < usableNs ? token : logIn(role);
+      case JwtRole role -> tokenOf(role);
     };
+  }
+
+  /// A login can fail while the token is still valid, such as when the cluster's API is down.
+  private String tokenOf(JwtRole role) throws IOException {
+    String known = token;
+    long ageNs = clockNs.getAsLong() - loginNs;
+    if (known != null && ageNs < leaseNs / 3 * 2) {
+      return known;
+    }
+    try {
+      return logIn(role);
+    } catch (IOException e) {
+      if (known == null || ageNs >= leaseNs) {
+        throw e;
+      }
+      return known;
+    }
   }
 
   private String logIn(JwtRole role) throws IOException {
@@ -75,6 +91,8 @@ final class StoreLogin {
         http.logIn(role.mount(), role.name(), read("--store-jwt-file", role.jwtFile()));
     try {
       answer.requireOk();
+    } catch (StoreOutageException e) {
+      throw e;
     } catch (IOException e) {
       throw new IOException(
           "cannot log in as %s at auth/%s: %s".formatted(role.name(), role.mount(), e.getMessage()),
@@ -87,7 +105,7 @@ final class StoreLogin {
     }
     token = issued;
     loginNs = begunNs;
-    usableNs = leaseS <= 0 ? Long.MAX_VALUE : TimeUnit.SECONDS.toNanos(leaseS) / 3 * 2;
+    leaseNs = leaseS <= 0 ? Long.MAX_VALUE : TimeUnit.SECONDS.toNanos(leaseS);
     return issued;
   }
 

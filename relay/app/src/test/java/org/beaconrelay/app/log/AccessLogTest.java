@@ -151,10 +151,12 @@ final class AccessLogTest {
   }
 
   @Test
-  void twoWritersShareTheFilesAndOnlyTheLaterOneRemovesThem() throws Exception {
+  void twoWritersShareTheFilesAndOnlyTheOneInChargeRemovesThem() throws Exception {
     SharedFiles earlier = files();
     SharedFiles later = files();
-    earlier.stopRemoving();
+    earlier.setRemoving(true);
+    earlier.maintain();
+    earlier.setRemoving(false);
     for (int i = 0; i < 10; i++) {
       write(earlier);
       write(later);
@@ -162,7 +164,9 @@ final class AccessLogTest {
     }
     clock.advance(Duration.ofDays(8));
     earlier.maintain();
+    later.maintain();
     assertThat(lines()).isEqualTo(20);
+    later.setRemoving(true);
     later.maintain();
     assertThat(lines()).isZero();
   }

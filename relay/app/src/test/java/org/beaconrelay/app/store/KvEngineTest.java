@@ -108,6 +108,44 @@ final class KvEngineTest {
   }
 
   @Test
+  void showsNoTokenThatWasGivenInPlaceOfItsFile() {
+    Outcome outcome =
+        Outcome.of(
+            "bridge",
+            "--check-config",
+            "--relay=a:1",
+            "--service=a:1",
+            "--identity-store=https://store.example",
+            "--store-token-file=" + TOKEN);
+    assertThat(outcome.out() + outcome.err())
+        .contains("store-token-file=no-such-file")
+        .doesNotContain(TOKEN);
+  }
+
+  @Test
+  void keepsAValidTokenIfALoginFails() throws Exception {
+    KvEngine engine =
+        engine(
+            "http",
+            SSLContext.getDefault(),
+            new StoreLogin.JwtRole("jwt", "bridge", folder.resolve("token")));
+    engine.read("x");
+    Files.delete(folder.resolve("token"));
+    nowNs = TimeUnit.SECONDS.toNanos(29);
+    assertThat(engine.read("x")).isNotNull();
+    nowNs = TimeUnit.SECONDS.toNanos(30);
+    assertThatThrownBy(() -> engine.read("x")).hasMessageContaining("--store-jwt-file");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"503,true", "429,true", "403,false", "307,false"})
+  void tellsAnOutageFromARefusal(int answer, boolean isOutage) {
+    status = answer;
+    assertThatThrownBy(() -> withToken().read("x"))
+        .matches(e -> (e instanceof StoreOutageException) == isOutage);
+  }
+
+  @Test
   void followsNoRedirect() {
     status = 307;
     assertThatThrownBy(() -> withToken().read("x")).hasMessageContaining("active node");
@@ -165,7 +203,8 @@ final class KvEngineTest {
             StoreTls.context(own.chain(), "wrong.example"),
             StoreTls.context(other.chain(), "store.example"))) {
       assertThatThrownBy(() -> engine("https", wrong, token).read("x"))
-          .hasMessageContaining("--store-ca");
+          .hasMessageContaining("--store-ca")
+          .isNotInstanceOf(StoreOutageException.class);
     }
     assertThat(requests).isEmpty();
     assertThat(engine("https", StoreTls.context(own.chain(), "store.example"), token).read("x"))

@@ -30,12 +30,14 @@ import org.jspecify.annotations.Nullable;
 /// | `bridge-ca.pem` | certificate and key of the bridge CA |
 /// | `relay` | how brokers reach the relay |
 /// | `brokers/ID` | an [InvitedBroker] |
+/// | `imported` | is there if the identity was copied to a secret store |
 /// | `lock` | is locked while one of them changes |
 ///
 /// Root uses it with the rights of its owner: see [SecretFile].
 ///
 /// **Thread:** any; blocks.
 public final class BridgeFolder extends BridgeIdentity {
+  private static final String IMPORTED = "imported";
   private static final String CA = "bridge-ca.pem";
   private final Path directory;
 
@@ -101,6 +103,16 @@ public final class BridgeFolder extends BridgeIdentity {
         IN_PROCESS.unlock();
       }
     }
+  }
+
+  /// Notes that the identity is in a secret store now, where changes here do not arrive.
+  public void markImported() throws IOException {
+    SecretFile.write(
+        directory.resolve(IMPORTED), "This identity was copied by `beacon store import`.\n");
+  }
+
+  public boolean isImported() {
+    return Files.exists(directory.resolve(IMPORTED));
   }
 
   // ---- the relay

@@ -3,6 +3,7 @@ package org.beaconrelay.endpoint.enrol;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.beaconrelay.endpoint.pki.CertificateAuthority;
@@ -17,7 +18,7 @@ import org.beaconrelay.endpoint.pki.PrivateKeyFile;
 /// | entry | fields |
 /// |---|---|
 /// | `key` | `ca` and `key`: certificate and key of the bridge CA; `origin`: `created` or `imported` |
-/// | `bridge` | `ca` and `info_hash`, for reviewers |
+/// | `bridge` | `ca` and `info_hash`, for reviewers. Written last: after that, a missing entry was lost |
 /// | `brokers` | a [BrokerList] |
 public final class StoreSetup {
   static final String BROKERS = "brokers";
@@ -34,14 +35,17 @@ public final class StoreSetup {
   /// @return whether it is new
   public static boolean create(VersionedEntries store, InstantSource clock)
       throws IOException, PkiException {
+    if (isFinished(store)) {
+      return false;
+    }
     boolean isNew =
         addKey(store, CertificateAuthority.create(BridgeIdentity.CA_NAME, clock).own(), CREATED);
     VersionedEntries.Entry key = requireKey(store);
     KeyedCertificate ca = parseKey(key);
-    addPublic(store, ca);
     if (CREATED.equals(key.fields().get(ORIGIN))) { // else the list comes from the directory
       store.write(
           BROKERS, new BrokerList(BridgeIdentity.infoHashOf(ca), "", Map.of()).toFields(), 0);
+      addPublic(store, ca);
     }
     return isNew;
   }
@@ -58,16 +62,34 @@ public final class StoreSetup {
                 folder.all().stream()
                     .collect(Collectors.toMap(InvitedBroker::id, broker -> broker)))
             .withinLimit(folder.clock.instant());
+    boolean isFinished = isFinished(store);
     addKey(store, ca, "imported");
     if (!readKey(store).certificate().equals(ca.certificate())) {
       throw new IOException("there is another bridge CA already. Choose another --store-path");
     }
-    addPublic(store, ca);
-    if (!store.write(BROKERS, list.toFields(), 0)) {
+    if (isFinished) {
       throw new IOException(
           "this identity is there already, and stays as it is: a second import could undo"
               + " revocations");
     }
+    store.write(BROKERS, list.toFields(), 0);
+    addPublic(store, ca);
+  }
+
+  /// @throws IOException if it was finished, but has lost an entry. A new one would cut off all
+  ///   brokers.
+  private static boolean isFinished(VersionedEntries store) throws IOException {
+    if (store.read(BRIDGE) == null) {
+      return false;
+    }
+    for (String name : List.of(KEY, BROKERS)) {
+      if (store.read(name) == null) {
+        throw new IOException(
+            "the entry `%s` of this identity is gone. Restore it, or choose another --store-path"
+                .formatted(name));
+      }
+    }
+    return true;
   }
 
   private static boolean addKey(VersionedEntries store, KeyedCertificate ca, String origin)

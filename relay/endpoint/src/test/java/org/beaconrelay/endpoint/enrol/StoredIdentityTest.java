@@ -184,9 +184,19 @@ final class StoredIdentityTest {
     site.invite("broker");
     assertThat(StoreSetup.create(store, () -> site.now)).isFalse();
     assertThat(another().all()).hasSize(1);
-    store.entries.remove("key");
-    assertThatThrownBy(() -> StoreSetup.create(store, () -> site.now))
-        .hasMessageContaining("Restore it");
+    for (List<String> lost :
+        List.of(
+            List.of("key"),
+            List.of("brokers"),
+            List.of("key", "brokers"),
+            List.of("key", "bridge"))) {
+      MemoryEntries damaged = new MemoryEntries();
+      damaged.entries.putAll(store.entries);
+      lost.forEach(damaged.entries::remove);
+      assertThatThrownBy(() -> StoreSetup.create(damaged, () -> site.now))
+          .hasMessageContaining("Restore it");
+      assertThat(damaged.writes).isZero();
+    }
   }
 
   @Test
