@@ -1,11 +1,10 @@
 package org.beaconrelay.app.pki;
 
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.Option;
+import org.beaconrelay.app.options.OptionFlags;
 import org.beaconrelay.app.options.OptionSet;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.StoreOptions;
@@ -49,13 +48,7 @@ final class StoreFlags {
   }
 
   static OptionValues read(ParseResult arguments, Terminal terminal) {
-    Map<Option<?>, String> flags = new HashMap<>();
-    for (Option<?> option : options()) {
-      if (arguments.hasMatchedOption(option.flag())) {
-        flags.put(option, arguments.matchedOptionValue(option.flag(), ""));
-      }
-    }
-    return new OptionValues(BridgeOptions.ALL, flags, terminal.environment());
+    return OptionFlags.read(BridgeOptions.ALL, arguments, terminal.environment());
   }
 
   /// @return whether there were problems

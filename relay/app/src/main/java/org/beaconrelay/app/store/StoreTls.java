@@ -2,7 +2,6 @@ package org.beaconrelay.app.store;
 
 import java.io.IOException;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -15,7 +14,7 @@ import javax.net.ssl.SSLServerSocketFactory;
 import javax.net.ssl.SSLSessionContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
+import org.beaconrelay.endpoint.tls.TrustAnchors;
 import org.jspecify.annotations.Nullable;
 
 /// TLS to a secret store. The JDK's HTTP client has no setting for the name in a certificate, so
@@ -32,15 +31,8 @@ final class StoreTls extends SSLContextSpi {
   /// @param serverName a name that the certificate may have instead of the host that is dialled
   static SSLContext context(List<X509Certificate> authorities, @Nullable String serverName)
       throws GeneralSecurityException, IOException {
-    KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-    trusted.load(null, null);
-    for (int i = 0; i < authorities.size(); i++) {
-      trusted.setCertificateEntry("authority " + i, authorities.get(i));
-    }
-    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-    trust.init(trusted);
     SSLContext java = SSLContext.getInstance("TLS");
-    java.init(null, trust.getTrustManagers(), null);
+    java.init(null, new TrustManager[] {TrustAnchors.managerOf(authorities)}, null);
     return serverName == null
         ? java
         : new SSLContext(new StoreTls(java, serverName), java.getProvider(), java.getProtocol()) {};

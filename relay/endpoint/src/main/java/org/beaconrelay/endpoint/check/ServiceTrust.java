@@ -3,16 +3,15 @@ package org.beaconrelay.endpoint.check;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.beaconrelay.endpoint.pki.Validity;
+import org.beaconrelay.endpoint.tls.TrustAnchors;
 import org.jspecify.annotations.Nullable;
 
 /// Judges the certificate of a service in one handshake. It rejects one that is expired or for
@@ -34,14 +33,7 @@ final class ServiceTrust extends X509ExtendedTrustManager {
   private static X509ExtendedTrustManager trusting(List<X509Certificate> anchors)
       throws CertificateException {
     try {
-      KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-      store.load(null, null);
-      for (int i = 0; i < anchors.size(); i++) {
-        store.setCertificateEntry("anchor " + i, anchors.get(i));
-      }
-      TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-      factory.init(store);
-      return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+      return TrustAnchors.managerOf(anchors);
     } catch (IOException | GeneralSecurityException e) {
       throw new CertificateException("cannot use the CA certificates: " + e.getMessage(), e);
     }

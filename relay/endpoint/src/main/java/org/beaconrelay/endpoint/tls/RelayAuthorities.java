@@ -3,13 +3,11 @@ package org.beaconrelay.endpoint.tls;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /// Trusts relays whose certificate comes from known authorities. For other relays, the error
@@ -20,14 +18,7 @@ final class RelayAuthorities extends X509ExtendedTrustManager {
   private final X509ExtendedTrustManager java;
 
   RelayAuthorities(List<X509Certificate> authorities) throws GeneralSecurityException, IOException {
-    KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-    store.load(null, null);
-    for (int i = 0; i < authorities.size(); i++) {
-      store.setCertificateEntry("authority " + i, authorities.get(i));
-    }
-    TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-    factory.init(store);
-    this.java = (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+    this.java = TrustAnchors.managerOf(authorities);
   }
 
   @Override

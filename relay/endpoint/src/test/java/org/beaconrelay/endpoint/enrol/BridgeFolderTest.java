@@ -4,17 +4,15 @@ import static org.assertj.core.api.Assertions.as;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
+import static org.beaconrelay.endpoint.enrol.Enrolments.assertDenied;
+import static org.beaconrelay.endpoint.enrol.Enrolments.certificateOf;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
-import org.beaconrelay.endpoint.pki.PkiException;
-import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -25,35 +23,11 @@ final class BridgeFolderTest {
   @RegisterExtension private final Enrolments site = new Enrolments();
   @TempDir private Path directory;
 
-  private BrokerMembership join(Invitation invitation) throws PkiException {
-    return BrokerMembership.open(null, invitation, site.now);
-  }
-
-  private BrokerMembership enrol(String name) throws Exception {
-    BrokerMembership broker = join(site.invite(name));
-    site.renew(broker);
-    return broker;
-  }
-
-  private static void assertDenied(DenyReason reason, ThrowingCall call) {
-    assertThatThrownBy(call::run)
-        .isInstanceOfSatisfying(
-            DeniedException.class, e -> assertThat(e.reason()).isEqualTo(reason));
-  }
-
-  private interface ThrowingCall {
-    void run() throws Exception;
-  }
-
-  private static X509Certificate certificateOf(BrokerMembership broker, Instant now) {
-    return broker.identity(now).chain().getFirst();
-  }
-
   @Test
   void decidesAlsoWhileTheDirectoryCannotBeWritten() throws Exception {
-    BrokerMembership one = enrol("one");
-    BrokerMembership two = enrol("two");
-    BrokerMembership revoked = enrol("revoked");
+    BrokerMembership one = site.enrol("one");
+    BrokerMembership two = site.enrol("two");
+    BrokerMembership revoked = site.enrol("revoked");
     site.folder().revoke("revoked");
     site.log.clear();
     site.setWritable(false);

@@ -2,19 +2,19 @@ package org.beaconrelay.endpoint.enrol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.beaconrelay.endpoint.enrol.Enrolments.assertDenied;
+import static org.beaconrelay.endpoint.enrol.Enrolments.certificateOf;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.TreeSet;
 import org.beaconrelay.endpoint.pki.CertificateAuthority;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
-import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.beaconrelay.protocol.EnrolmentMark;
 import org.beaconrelay.protocol.Role;
@@ -51,26 +51,6 @@ final class EnrolmentTest {
 
   private BrokerMembership join(Invitation invitation) throws PkiException {
     return BrokerMembership.open(null, invitation, site.now);
-  }
-
-  private BrokerMembership enrol(String name) throws Exception {
-    BrokerMembership broker = join(site.invite(name));
-    site.renew(broker);
-    return broker;
-  }
-
-  private static void assertDenied(DenyReason reason, ThrowingCall call) {
-    assertThatThrownBy(call::run)
-        .isInstanceOfSatisfying(
-            DeniedException.class, e -> assertThat(e.reason()).isEqualTo(reason));
-  }
-
-  private interface ThrowingCall {
-    void run() throws Exception;
-  }
-
-  private static X509Certificate certificateOf(BrokerMembership broker, Instant now) {
-    return broker.identity(now).chain().getFirst();
   }
 
   @Test
@@ -129,7 +109,7 @@ final class EnrolmentTest {
 
   @Test
   void anOpenConnectionNeedsACertificateThatIsValidNow() throws Exception {
-    BrokerMembership broker = enrol("broker");
+    BrokerMembership broker = site.enrol("broker");
     X509Certificate first = certificateOf(broker, site.now);
     site.pass(DAY.multipliedBy(4));
     site.renew(broker);
@@ -144,7 +124,7 @@ final class EnrolmentTest {
 
   @Test
   void aListFromABackupLocksNobodyOut() throws Exception {
-    BrokerMembership broker = enrol("broker");
+    BrokerMembership broker = site.enrol("broker");
     InvitedBroker backup = site.folder().all().getFirst();
     site.pass(DAY.multipliedBy(5));
     site.renew(broker);

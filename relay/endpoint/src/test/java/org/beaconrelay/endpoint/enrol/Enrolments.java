@@ -1,8 +1,12 @@
 package org.beaconrelay.endpoint.enrol;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -14,8 +18,11 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
+import org.beaconrelay.endpoint.tunnel.DeniedException;
+import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
@@ -84,6 +91,23 @@ final class Enrolments implements BeforeEachCallback, AfterEachCallback {
 
   Invitation invite(String name) throws Exception {
     return folder().invite(name, new TreeSet<>(), false, Duration.ofHours(1));
+  }
+
+  /// A new broker with a certificate.
+  BrokerMembership enrol(String name) throws Exception {
+    BrokerMembership broker = BrokerMembership.open(null, invite(name), now);
+    renew(broker);
+    return broker;
+  }
+
+  static X509Certificate certificateOf(BrokerMembership broker, Instant now) {
+    return broker.identity(now).chain().getFirst();
+  }
+
+  static void assertDenied(DenyReason reason, ThrowingCallable call) {
+    assertThatThrownBy(call)
+        .isInstanceOfSatisfying(
+            DeniedException.class, e -> assertThat(e.reason()).isEqualTo(reason));
   }
 
   /// Renews a broker's certificate.
