@@ -346,6 +346,8 @@
             <forkedProcessTimeoutInSeconds>${unit.timeoutS}</forkedProcessTimeoutInSeconds>
             <systemPropertyVariables>
               <beacon.cases.percent>${test.casesPercent}</beacon.cases.percent>
+              <!-- StoreConnection sets it too late if another test has used the HTTP client. -->
+              <jdk.httpclient.allowRestrictedHeaders>host</jdk.httpclient.allowRestrictedHeaders>
               <junit.jupiter.execution.timeout.default>2 m</junit.jupiter.execution.timeout.default>
             </systemPropertyVariables>
           </configuration>
@@ -368,6 +370,7 @@
             <systemPropertyVariables>
               <beacon.cases.percent>${test.casesPercent}</beacon.cases.percent>
               <beacon.compiler>${it.compiler}</beacon.compiler>
+              <jdk.httpclient.allowRestrictedHeaders>host</jdk.httpclient.allowRestrictedHeaders>
               <junit.jupiter.execution.timeout.default>5 m</junit.jupiter.execution.timeout.default>
             </systemPropertyVariables>
           </configuration>

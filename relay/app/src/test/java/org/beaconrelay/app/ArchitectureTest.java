@@ -148,7 +148,7 @@ final class ArchitectureTest {
               List.of(
                   ENROL, BRIDGE, BROKER, DIAL, TLS, NET, V1, TUNNEL, SESSION, MACHINE, PKI, CLIENT,
                   PROTOCOL, NETTY)),
-          entry(STORE, List.of(OPTIONS, VALUES, TERMINAL, ENROL, TLS, PKI, JACKSON)),
+          entry(STORE, List.of(OPTIONS, VALUES, TERMINAL, ENROL, TLS, NET, PKI, JACKSON)),
           entry(LOG, List.of(LINK, SERVER, BRIDGE, PKI, PROTOCOL, JACKSON, "io.netty.util")),
           entry(
               ADMIN,
@@ -199,6 +199,7 @@ final class ArchitectureTest {
               ENDPOINTS,
               List.of(
                   ADMIN,
+                  REPORT,
                   STORE,
                   LOG,
                   OPTIONS,

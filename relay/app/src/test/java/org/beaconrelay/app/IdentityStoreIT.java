@@ -86,9 +86,7 @@ final class IdentityStoreIT {
     Patience.until(
         PATIENCE, "Vault is ready", () -> contentOf(log.toFile()).contains("Root Token"));
     unsealKey = find("Unseal Key: (\\S+)", Files.readString(log));
-    Files.writeString(
-        folder.resolve("policy"),
-        find("(?s)<<'END'\n(.*?)END", Files.readString(Path.of("../../docs/identity-store.md"))));
+    Files.writeString(folder.resolve("policy"), policyOfManual());
     vault("secrets enable -path=beacon kv-v2");
     vault("policy write beacon policy");
     token = vault("token create -policy=beacon -field=token").strip();
@@ -103,6 +101,14 @@ final class IdentityStoreIT {
     service.close();
     started.forEach(process -> said.add(process.allErr()));
     assertThat(String.join("", said)).doesNotContain(token, "PRIVATE KEY");
+  }
+
+  private static String manual() throws IOException {
+    return Files.readString(Path.of("../../docs/identity-store.md"));
+  }
+
+  static String policyOfManual() throws IOException {
+    return find("(?s)<<'END'\n(.*?)END", manual());
   }
 
   private static String find(String pattern, String text) {
@@ -227,6 +233,69 @@ final class IdentityStoreIT {
     }
   }
 
+  private static String status(int admin) {
+    return Outcome.of("status", "--admin=127.0.0.1:" + admin).out();
+  }
+
+  private CheckResult check(int admin) throws IOException {
+    return CheckResult.of(
+        run(
+            "check",
+            "--json",
+            "--relay=127.0.0.1:" + relay.address().getPort(),
+            "--relay-pin=" + relay.readyLine().certificateSha256(),
+            "--service=" + service.address(),
+            "--admin=127.0.0.1:" + admin));
+  }
+
+  @Test
+  void anOldListIsAProblemAndBeyondItsLimitEndsAccess() throws Exception {
+    succeed("store", "create");
+    int admin = StablePorts.next();
+    BeaconProcess bridge =
+        startBridge(withStore("bridge"), "--admin=127.0.0.1:" + admin, "--store-max-age=15s");
+    bridge.awaitReady();
+    BeaconProcess broker = startBroker(succeed("invite", "cluster"));
+    InetSocketAddress address = broker.awaitReady().address();
+    try (Socket open = CountingService.connect(address)) {
+      assertThat(CountingService.answers(open, 1)).isTrue();
+      assertThat(check(admin).assertPasses().hops("ok")).contains("store", "list-age");
+      vault("token revoke " + token);
+      Patience.until(PATIENCE, "status tells it", () -> status(admin).contains(" s old, so "));
+      assertThat(status(admin)).containsPattern("\nproblem +the list of brokers .* 403");
+      assertThat(check(admin).hops("fail")).containsExactly("store", "list-age");
+      Patience.until(PATIENCE, "the connection ends", () -> !CountingService.answers(open, 1));
+    }
+    broker.awaitErr("--store-max-age");
+    assertThat(List.of(probe(admin, "/livez"), probe(admin, "/readyz"))).containsExactly(200, 503);
+
+    Files.writeString(folder.resolve("token"), vault("token create -policy=beacon -field=token"));
+    bridge.awaitErr("it works now");
+    try (Socket later = CountingService.connect(address)) {
+      assertThat(CountingService.answers(later, 1)).isTrue();
+    }
+    assertThat(status(admin)).doesNotContain("\nproblem");
+  }
+
+  @Test
+  void aRevocationPassesAnExhaustedRateLimitAndOutlivesARollback() throws Exception {
+    succeed("store", "create");
+    BeaconProcess bridge = startBridge(withStore("bridge"));
+    bridge.awaitReady();
+    startBroker(succeed("invite", "cluster")).awaitReady();
+    String version =
+        find("current_version +(\\d+)", vault("kv metadata get beacon/identity/brokers"));
+    assertThat(run("revoke", "cluster").err()).contains("Each bridge that can read the store");
+    bridge.awaitErr("denies access to broker cluster: it was revoked");
+
+    vault("kv rollback -version=%s beacon/identity/brokers".formatted(version));
+    vault(find("\nbao (write sys/quotas/.*)", manual()));
+    vault("write sys/quotas/rate-limit/all rate=1 interval=1h");
+    Patience.until(PATIENCE, "the limit is used up", () -> probe(port, "/v1/secret/x") == 429);
+    bridge.awaitErr("has lost the revocation of broker cluster");
+    assertThat(succeed("brokers")).containsPattern("cluster +revoked");
+  }
+
   private BeaconProcess startAsService(String tokenFile) throws IOException {
     List<String> arguments =
         new ArrayList<>(
@@ -281,6 +350,10 @@ final class IdentityStoreIT {
     assertThat(succeed("ca")).isEqualTo(Outcome.of("ca", "--identity=" + directory).out());
     assertThat(Outcome.of("revoke", "cluster", "--identity=" + directory).err())
         .contains("imported", "still has access");
+    Outcome refused = startBridge(List.of("bridge", "--identity=" + directory)).awaitEnd();
+    assertThat(refused.exitCode()).isEqualTo(78);
+    assertThat(refused.err()).contains("--identity-store", "delete the file `imported`");
+    before.awaitErr("revocations there do not arrive here");
     startBridge(withStore("bridge")).awaitReady();
     before.terminate();
     before.awaitExitCode();

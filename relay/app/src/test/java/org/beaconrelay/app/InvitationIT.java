@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.beaconrelay.testing.Needs;
@@ -213,6 +215,32 @@ final class InvitationIT {
     assertThat(ask(address, Duration.ofHours(1))).isNotEqualTo("done");
     bridge.awaitErr("the bridge denies access to broker pods: its certificate has expired");
     broker.awaitErr("the bridge denies access to this broker: its certificate has expired");
+  }
+
+  @Test
+  void anExtendedInvitationKeepsOpenConnectionsBeyondItsFirstEnd() throws Exception {
+    URI bridgeAdmin = adminOf(startBridge("--admin=127.0.0.1:0"));
+    Path file = folder.resolve("invitation");
+    Files.writeString(file, invite("pods", "--reusable", "--valid=25s"));
+    BeaconProcess broker = startBroker("@" + file, "--admin=127.0.0.1:0");
+    InetSocketAddress address = broker.awaitReady().address();
+    String metric = "beacon_endpoint_invitation_expiry_timestamp_seconds{broker=\"%s\"}";
+    double firstEndS = Metrics.read(adminOf(broker)).get(metric.formatted(""));
+    CompletableFuture<String> open =
+        CompletableFuture.supplyAsync(() -> ask(address, Duration.ofSeconds(28)));
+    Files.writeString(file, "not yet");
+    broker.awaitErr("the old invitation stays in use");
+    Files.writeString(file, invite("pods", "--again", "--valid=365d"));
+    assertThat(open.get()).isEqualTo("done");
+    assertThat(ask(address)).isEqualTo("done");
+    assertThat(Metrics.read(adminOf(broker)).get(metric.formatted("")))
+        .isGreaterThan(firstEndS + Duration.ofDays(364).toSeconds())
+        .isEqualTo(Metrics.read(bridgeAdmin).get(metric.formatted("pods")));
+    assertNoSecretIsLogged();
+  }
+
+  private static URI adminOf(BeaconProcess process) {
+    return URI.create("http://" + process.readyLine().value("admin"));
   }
 
   @Test

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.beaconrelay.app.admin.BridgeMetrics;
 import org.beaconrelay.app.admin.EndpointMetrics;
 import org.beaconrelay.app.admin.Metric;
+import org.beaconrelay.app.admin.PartMetrics;
 import org.beaconrelay.app.admin.ProcessMetrics;
 import org.beaconrelay.app.admin.RelayMetrics;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,7 +24,7 @@ final class MetricsDocTest {
         Arguments.of("## Every process", ProcessMetrics.ALL),
         Arguments.of("## Relay", RelayMetrics.ALL),
         Arguments.of("## Bridge and broker", EndpointMetrics.ALL),
-        Arguments.of("## Parts of a bridge", BridgeMetrics.ALL));
+        Arguments.of("## Parts of a bridge or broker", PartMetrics.ALL));
   }
 
   @ParameterizedTest

@@ -15,9 +15,9 @@ public final class EndpointAdmin extends ServiceAdmin {
 
   private final Endpoint endpoint;
   private final BuildInfo build;
-  private final BridgeMetrics parts;
+  private final PartMetrics parts;
 
-  public EndpointAdmin(Endpoint endpoint, BuildInfo build, BridgeMetrics parts) {
+  public EndpointAdmin(Endpoint endpoint, BuildInfo build, PartMetrics parts) {
     super(build, HostLimits.readOpenFiles());
     this.endpoint = endpoint;
     this.build = build;
@@ -35,7 +35,10 @@ public final class EndpointAdmin extends ServiceAdmin {
         isDraining
             ? "draining: it is stopping and accepts no new connections"
             : endpoint.status().fault();
-    return fault.isEmpty() ? List.of() : List.of(fault);
+    IdentityStatus.BrokerList list = parts.identity().get().list();
+    return Stream.of(fault, list != null && list.isTooOld() ? list.problem() : "")
+        .filter(reason -> !reason.isEmpty())
+        .toList();
   }
 
   @Override
@@ -49,7 +52,7 @@ public final class EndpointAdmin extends ServiceAdmin {
         .page(
             Stream.concat(
                 Metric.read(EndpointMetrics.ALL, endpoint.status()),
-                Metric.read(BridgeMetrics.ALL, parts)));
+                Metric.read(PartMetrics.ALL, parts)));
   }
 
   @Override
@@ -63,6 +66,7 @@ public final class EndpointAdmin extends ServiceAdmin {
   }
 
   private EndpointReport report() {
-    return new EndpointReport(endpoint.status(), build.version(), notReadyReasons(), service());
+    return new EndpointReport(
+        endpoint.status(), parts.identity().get(), build.version(), notReadyReasons(), service());
   }
 }

@@ -4,6 +4,7 @@ import static org.beaconrelay.app.admin.Metric.word;
 import static org.beaconrelay.app.admin.StatusText.time;
 import static org.beaconrelay.app.terminal.JsonText.object;
 
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.beaconrelay.app.admin.IdentityStatus.InvitationEnd;
 import org.beaconrelay.app.supervisor.ServiceState;
 import org.beaconrelay.app.terminal.JsonText;
 import org.beaconrelay.endpoint.status.BridgeStatus;
@@ -23,7 +25,11 @@ import org.beaconrelay.protocol.Role;
 ///
 /// @param reasons why it is not ready; empty if it is
 record EndpointReport(
-    EndpointStatus status, String version, List<String> reasons, ServiceState service) {
+    EndpointStatus status,
+    IdentityStatus identity,
+    String version,
+    List<String> reasons,
+    ServiceState service) {
   // ---- for programs
 
   Response json() {
@@ -52,6 +58,10 @@ record EndpointReport(
             status.bridges().stream().map(EndpointReport::json).toList(),
             "service_problems",
             status.serviceFaults(),
+            "broker_list_problem",
+            identity.listProblem(),
+            "invitations",
+            identity.invitations().stream().map(EndpointReport::json).toList(),
             "tag",
             status.tag(),
             "brokers",
@@ -97,6 +107,10 @@ record EndpointReport(
         "problem", peer.problem());
   }
 
+  private static Map<String, Object> json(InvitationEnd invitation) {
+    return object("broker", invitation.broker(), "ends", time(invitation.end()));
+  }
+
   private static Map<String, Object> json(BridgeStatus bridge) {
     return object(
         "tag",
@@ -127,6 +141,12 @@ record EndpointReport(
 
   Response text() {
     StatusText text = new StatusText(word(status.role()), version, reasons, service);
+    if (!identity.listProblem().isEmpty()) {
+      text.add("problem", identity.listProblem());
+    }
+    identity.invitations().stream()
+        .filter(invitation -> invitation.isNear(Instant.now()))
+        .forEach(invitation -> text.add("problem", invitation.warning()));
     status.serviceFaults().forEach(fault -> text.add("problem", fault));
     Problem problem = status.lastProblem();
     text.add("last problem", problem == null ? "none" : time(problem.at()) + " " + problem.text());

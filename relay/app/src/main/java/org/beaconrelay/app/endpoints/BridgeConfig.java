@@ -47,11 +47,14 @@ record BridgeConfig(
     int pool = values.get(BridgeOptions.POOL);
     int maxTunnels = values.get(BridgeOptions.MAX_TUNNELS_PER_BROKER);
     values.get(BridgeOptions.CERTIFICATE_LIFETIME);
-    KvEngine store = StoreConfig.read(values, StoreConfig.BRIDGE_TIMEOUT);
+    KvEngine store = StoreConfig.ofBridge(values);
+    values.get(StoreOptions.MAX_AGE);
     if (values.isGiven(StoreOptions.ADDRESS)) {
       values.refuse(
           EndpointOptions.KEPT_IDENTITY,
           "cannot be combined with --identity-store: remove one of them");
+    } else {
+      refuseImported(values);
     }
     LogSettings log = LogOptions.ofBridge(values);
     return endpoint == null || services == null
@@ -72,6 +75,17 @@ record BridgeConfig(
                 endpoint.requirePostQuantum()),
             store,
             log);
+  }
+
+  private static void refuseImported(OptionValues values) {
+    Path directory = values.again().find(EndpointOptions.KEPT_IDENTITY);
+    if (directory != null && BridgeFolder.isImported(directory)) {
+      values.refuse(
+          EndpointOptions.KEPT_IDENTITY,
+          "was imported into a store, and revocations there do not arrive here. Replace it by"
+              + " --identity-store. To go back instead, delete the file `imported` in this"
+              + " directory, and repeat there what was revoked and invited in the store");
+    }
   }
 
   private static @Nullable CallerProxyHeader proxyHeader(OptionValues values) {
@@ -122,18 +136,20 @@ record BridgeConfig(
             .add("relay", endpoint.relayText())
             .add("service", BridgeOptions.SERVICES.type().format(settings.services()));
     Path directory = endpoint.values().find(EndpointOptions.KEPT_IDENTITY);
-    StoreWatch watch = store == null ? null : new StoreWatch(store, terminal);
+    Duration maxAge = endpoint.values().get(StoreOptions.MAX_AGE);
     AccessLog accessLog =
         AccessLog.of(
             log,
             (what, why) ->
                 terminal.warn("access log: %s: %s".formatted(what, IoProblems.text(why))));
-    return new EndpointProcess("bridge", endpoint, terminal, watch, accessLog)
+    return new EndpointProcess("bridge", endpoint, terminal, accessLog)
         .run(
             configLine,
-            (observer, _) -> {
+            (observer, handOver) -> {
               BridgeIdentity own =
-                  watch != null ? watch.identity() : directory != null ? open(directory) : null;
+                  store != null
+                      ? StoreStart.await(store, maxAge, handOver, terminal)
+                      : directory != null ? open(directory) : null;
               return own == null
                   ? new EndpointProcess.Running(
                       () -> ready, start(settings, observer, accessLog), null)
@@ -160,7 +176,8 @@ record BridgeConfig(
     RelayPublisher publisher =
         new RelayPublisher(own, endpoint, e -> warnUnsaved(e, terminal), terminal::warn);
     publisher.propose();
-    InvitationWarnings.start(own, terminal);
+    BrokerListWatch watch = new BrokerListWatch(own, place(), terminal);
+    watch.start();
     EndpointIdentity identity = own.newBridgeIdentity(lifetime);
     BrokerRules brokers =
         new InvitedBrokers(own, lifetime, InstantSource.system(), terminal::inform);
@@ -168,19 +185,21 @@ record BridgeConfig(
         start(settings.with(identity, brokers), publisher.observer(observer), accessLog);
     publisher.follow(bridge, observer::onReady);
     return new EndpointProcess.Running(
-        () -> ready, bridge, new InvitingBridge(bridge, own, lifetime, identity));
+        () -> ready, bridge, new InvitingBridge(bridge, own, watch, lifetime, identity));
+  }
+
+  /// What messages call the identity.
+  private Object place() {
+    return store == null
+        ? "--identity " + endpoint.values().find(EndpointOptions.KEPT_IDENTITY)
+        : store;
   }
 
   /// A bridge does not need what it saves there, so a full disk does not keep it from starting.
   private void warnUnsaved(IOException e, Terminal terminal) {
     terminal.warn(
         "%s: cannot save the new relay options: %s. New invitations have the old ones, or are refused if there are none. Restart the bridge when the %s can be written"
-            .formatted(
-                store == null
-                    ? "--identity " + endpoint.values().find(EndpointOptions.KEPT_IDENTITY)
-                    : store,
-                IoProblems.text(e),
-                store == null ? "directory" : "store"));
+            .formatted(place(), IoProblems.text(e), store == null ? "directory" : "store"));
   }
 
   private static BridgeFolder open(Path directory) throws IOException {

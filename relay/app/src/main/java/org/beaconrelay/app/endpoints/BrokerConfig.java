@@ -110,9 +110,9 @@ record BrokerConfig(
     return new EndpointProcess("broker", endpoint, terminal)
         .run(
             configLine,
-            (observer, inherited) -> {
+            (observer, handOver) -> {
               keep();
-              Broker broker = listen(observer, inherited);
+              Broker broker = listen(observer, handOver.sockets());
               return new EndpointProcess.Running(
                   () ->
                       new KeyValueLine("ready")

@@ -3,6 +3,7 @@ package org.beaconrelay.app.endpoints;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.beaconrelay.app.options.CheckOptions;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionFlags;
@@ -75,13 +76,18 @@ public final class CheckCommand implements Subcommand {
   private static Report check(OptionValues values) {
     Duration timeout = values.get(CheckOptions.TIMEOUT);
     boolean isOnlyConfiguration = values.get(OptionSet.CHECK_CONFIG);
-    PathCheck.Subject subject = CheckConfig.read(values);
+    CheckConfig.Subject subject = CheckConfig.read(values);
     List<Section> sections = new ArrayList<>(List.of(configuration(values)));
     if (subject == null || !values.problems().isEmpty() || isOnlyConfiguration) {
       return new Report(sections, List.of());
     }
-    Report path = PathCheck.run(subject, timeout);
+    CompletableFuture<Section> store =
+        subject.store() == null ? null : subject.store().start(timeout);
+    Report path = PathCheck.run(subject.path(), timeout);
     sections.addAll(path.sections());
+    if (store != null) {
+      sections.add(store.join());
+    }
     List<TrustRoot> roots = new ArrayList<>(path.roots());
     BuildInfo build = BuildInfo.read();
     roots.add(

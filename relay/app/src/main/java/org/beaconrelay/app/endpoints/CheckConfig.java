@@ -33,6 +33,11 @@ final class CheckConfig {
   /// A bridge that runs has links at the relay, or replaces them within this time.
   private static final Duration MAX_PAIRING_TIME = Duration.ofSeconds(5);
 
+  /// What is tested.
+  ///
+  /// @param store null unless it is a bridge with a secret store
+  record Subject(PathCheck.Subject path, @Nullable StoreCheck store) {}
+
   private CheckConfig() {}
 
   /// Whether the options are those of a bridge.
@@ -42,7 +47,7 @@ final class CheckConfig {
   }
 
   /// @return null or not usable if `values` has problems afterwards
-  static PathCheck.@Nullable Subject read(OptionValues values) {
+  static @Nullable Subject read(OptionValues values) {
     if (!values.isGiven(CheckOptions.AS)
         && values.isGiven(BridgeOptions.SERVICES)
         && (values.isGiven(BrokerOptions.LISTEN) || values.isGiven(BrokerOptions.INVITE))) {
@@ -86,7 +91,7 @@ final class CheckConfig {
         hosts, values.read(CheckOptions.TLS_CA, CertificateFile::readAuthorities));
   }
 
-  private static BrokerCheck.@Nullable Settings broker(OptionValues values, ServiceNames names) {
+  private static @Nullable Subject broker(OptionValues values, ServiceNames names) {
     boolean hasListeners = values.isGiven(BrokerOptions.LISTEN);
     // A broker needs the option. The check listens nowhere.
     values.addDefaults(Map.of(BrokerOptions.LISTEN.key(), "127.0.0.1:0"), "check");
@@ -95,19 +100,23 @@ final class CheckConfig {
       return null;
     }
     warnIfUnwritable(values);
-    return new BrokerCheck.Settings(
-        routeOf(config.endpoint()),
-        config.settings().identity(),
-        config.membership(),
-        hasListeners
-            ? config.settings().listen().stream().map(Listener::service).collect(Collectors.toSet())
-            : Set.of(),
-        Collections.min(List.of(config.settings().waitTimeout(), MAX_PAIRING_TIME)),
-        config.endpoint().requirePostQuantum(),
-        names);
+    return new Subject(
+        new BrokerCheck.Settings(
+            routeOf(config.endpoint()),
+            config.settings().identity(),
+            config.membership(),
+            hasListeners
+                ? config.settings().listen().stream()
+                    .map(Listener::service)
+                    .collect(Collectors.toSet())
+                : Set.of(),
+            Collections.min(List.of(config.settings().waitTimeout(), MAX_PAIRING_TIME)),
+            config.endpoint().requirePostQuantum(),
+            names),
+        null);
   }
 
-  private static BridgeCheck.@Nullable Settings bridge(OptionValues values, ServiceNames names) {
+  private static @Nullable Subject bridge(OptionValues values, ServiceNames names) {
     BridgeConfig config = BridgeConfig.read(values);
     if (config == null) {
       return null;
@@ -118,12 +127,16 @@ final class CheckConfig {
         values.refuse(CheckOptions.TLS_NAMES, "--service has no service with the name " + name);
       }
     }
-    return new BridgeCheck.Settings(
-        routeOf(config.endpoint()),
-        config.endpoint().identities().stream().map(EndpointIdentity::bridgeCa).toList(),
-        services,
-        config.settings().proxyHeader(),
-        names);
+    return new Subject(
+        new BridgeCheck.Settings(
+            routeOf(config.endpoint()),
+            config.endpoint().identities().stream().map(EndpointIdentity::bridgeCa).toList(),
+            services,
+            config.settings().proxyHeader(),
+            names),
+        config.store() == null
+            ? null
+            : new StoreCheck(config.store(), config.endpoint().admin().orElse(null)));
   }
 
   private static RelayRoute routeOf(EndpointConfig endpoint) {

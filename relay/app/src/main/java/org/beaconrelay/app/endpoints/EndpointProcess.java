@@ -7,9 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.beaconrelay.app.admin.AdminPort;
-import org.beaconrelay.app.admin.BridgeMetrics;
 import org.beaconrelay.app.admin.EndpointAdmin;
 import org.beaconrelay.app.admin.HandOver;
+import org.beaconrelay.app.admin.IdentityStatus;
+import org.beaconrelay.app.admin.PartMetrics;
 import org.beaconrelay.app.log.AccessLog;
 import org.beaconrelay.app.supervisor.ExpiryWarnings;
 import org.beaconrelay.app.supervisor.FileWatch;
@@ -38,13 +39,16 @@ final class EndpointProcess implements EndpointObserver {
   /// @param readyLine printed when it can be used
   /// @param identity null if it has certificate files
   record Running(
-      Supplier<KeyValueLine> readyLine, Endpoint endpoint, @Nullable KeptIdentity identity) {}
+      Supplier<KeyValueLine> readyLine, Endpoint endpoint, @Nullable KeptIdentity identity) {
+    IdentityStatus identityStatus() {
+      return identity == null ? IdentityStatus.NONE : identity.status();
+    }
+  }
 
   /// Starts a bridge or a broker. The message of its exception is shown to the user.
   interface Starter {
-    /// @param inherited descriptors of sockets that listen already: see [Predecessor#sockets]
-    Running start(EndpointObserver observer, Map<SocketAddress, Integer> inherited)
-        throws IOException;
+    /// @param handOver has the sockets that listen already
+    Running start(EndpointObserver observer, HandOver handOver) throws IOException;
   }
 
   /// A stopping process waits so long for the access log on a slow disk.
@@ -55,7 +59,6 @@ final class EndpointProcess implements EndpointObserver {
   private final Terminal terminal;
   private final Notifier notifier;
   private final RepeatedProblems problems;
-  private final @Nullable StoreWatch store;
   private final @Nullable AccessLog log;
   private @Nullable AdminPort adminPort;
   private @Nullable EndpointAdmin admin;
@@ -66,18 +69,11 @@ final class EndpointProcess implements EndpointObserver {
   private volatile int exitCodeOfStop = ExitCode.OK;
 
   EndpointProcess(String role, EndpointConfig config, Terminal terminal) {
-    this(role, config, terminal, null, null);
+    this(role, config, terminal, null);
   }
 
-  /// @param store is opened before the start
   /// @param log is started and stopped with the process
-  EndpointProcess(
-      String role,
-      EndpointConfig config,
-      Terminal terminal,
-      @Nullable StoreWatch store,
-      @Nullable AccessLog log) {
-    this.store = store;
+  EndpointProcess(String role, EndpointConfig config, Terminal terminal, @Nullable AccessLog log) {
     this.log = log;
     this.role = role;
     this.config = config;
@@ -103,10 +99,7 @@ final class EndpointProcess implements EndpointObserver {
     Running started;
     try {
       handOver = HandOver.begin(role, config.admin(), terminal);
-      if (store != null) {
-        store.open(handOver);
-      }
-      started = starter.start(this, handOver.sockets());
+      started = starter.start(this, handOver);
     } catch (IOException e) {
       terminal.complain(String.valueOf(e.getMessage()));
       return ExitCode.UNAVAILABLE;
@@ -118,12 +111,13 @@ final class EndpointProcess implements EndpointObserver {
     Signals.onSecondStop(started.endpoint()::close);
     Endpoint endpoint = started.endpoint();
     IdentityKeeper keeper =
-        started.identity() == null ? null : IdentityKeeper.start(config, started.identity(), this);
+        started.identity() == null
+            ? null
+            : IdentityKeeper.start(config, started.identity(), this, terminal);
     FileWatch.start(
-        List.of(
-            keeper == null
-                ? CertificateRenewal.watch(config, endpoint, terminal)
-                : keeper.watch(terminal)),
+        keeper == null
+            ? List.of(CertificateRenewal.watch(config, endpoint, terminal))
+            : keeper.watches(terminal),
         notifier,
         terminal);
     try {
@@ -176,7 +170,7 @@ final class EndpointProcess implements EndpointObserver {
     if (adminPort != null) {
       admin =
           new EndpointAdmin(
-              started.endpoint(), build, new BridgeMetrics(store == null ? null : store::age, log));
+              started.endpoint(), build, new PartMetrics(started::identityStatus, log));
       admin.start(adminPort, succession);
     }
     // Do not wait for a relay: systemd would stop a bridge whose relay is down.
@@ -232,7 +226,8 @@ final class EndpointProcess implements EndpointObserver {
 
     @Override
     public boolean hasFinished() {
-      if (store != null && store.isRefused()) { // no metric shows that of a replaced process
+      if (keeper != null
+          && keeper.identity().missesRevocations()) { // no metric shows that of a replaced process
         terminal.warn(
             "the store refuses this replaced process, so it would miss revocations. It stops");
         return true;

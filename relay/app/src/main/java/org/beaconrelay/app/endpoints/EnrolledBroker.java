@@ -1,11 +1,17 @@
 package org.beaconrelay.app.endpoints;
 
 import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
+import org.beaconrelay.app.admin.IdentityStatus;
+import org.beaconrelay.app.admin.IdentityStatus.InvitationEnd;
 import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.enrol.BrokerMembership;
+import org.beaconrelay.endpoint.pki.Validity;
 
 /// The certificate of a broker that was invited. Its bridge issues it.
 record EnrolledBroker(Broker broker, BrokerMembership membership) implements KeptIdentity {
@@ -40,5 +46,16 @@ record EnrolledBroker(Broker broker, BrokerMembership membership) implements Kep
   public void use(EndpointConfig config) throws IOException {
     broker.renew(
         config.relays(), config.proxies(), membership.identity(Instant.now()), config.trust());
+  }
+
+  @Override
+  public IdentityStatus status() {
+    X509Certificate invitation = membership.reusableInvitation();
+    if (invitation == null) {
+      return IdentityStatus.NONE;
+    }
+    Instant end = invitation.getNotAfter().toInstant();
+    Duration lifetime = Duration.between(Validity.issued(invitation), end);
+    return new IdentityStatus(null, List.of(new InvitationEnd("", end, lifetime)));
   }
 }

@@ -1,6 +1,7 @@
 package org.beaconrelay.app.endpoints;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -8,17 +9,24 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.EndpointOptions;
+import org.beaconrelay.app.options.InvitationText;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.supervisor.FileWatch;
 import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.BadValueException;
+import org.beaconrelay.endpoint.enrol.Invitation;
+import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.status.EndpointObserver;
 
 /// Renews the certificate of a [KeptIdentity] at half of its life, while the endpoint runs. Moves a
-/// broker to the relay options that came with a certificate, as soon as they work.
+/// broker to the relay options that came with a certificate, as soon as they work, and to a
+/// reusable invitation that has replaced the one in its file.
 ///
 /// **Thread:** any. **Owns:** a virtual thread for each of these tasks.
 final class IdentityKeeper implements FileWatch.Reader {
@@ -37,6 +45,11 @@ final class IdentityKeeper implements FileWatch.Reader {
   private final EndpointObserver observer;
   private final OptionValues given;
   private final List<Thread> threads = new ArrayList<>();
+
+  /// Ends the wait for the next renewal.
+  private final Semaphore newInvitation = new Semaphore(0);
+
+  private volatile boolean isStopped;
   private EndpointConfig config;
 
   /// Whether the endpoint does not use the latest certificate or relay options yet.
@@ -55,23 +68,62 @@ final class IdentityKeeper implements FileWatch.Reader {
 
   /// Starts to renew the certificate.
   static IdentityKeeper start(
-      EndpointConfig config, KeptIdentity identity, EndpointObserver observer) {
+      EndpointConfig config, KeptIdentity identity, EndpointObserver observer, Terminal terminal) {
+    InvitationWarnings.start(identity, terminal);
     IdentityKeeper keeper = new IdentityKeeper(config, identity, observer);
     keeper.threads.forEach(Thread::start);
     return keeper;
   }
 
-  /// Watches the file of `--relay-ca`.
-  FileWatch watch(Terminal terminal) {
+  KeptIdentity identity() {
+    return identity;
+  }
+
+  /// Watches the file of `--relay-ca`, and that of a reusable invitation.
+  List<FileWatch> watches(Terminal terminal) {
     Path relayCa = given.find(EndpointOptions.RELAY_CA);
-    return new FileWatch(
-        relayCa == null ? List.of() : List.of(relayCa),
-        this,
-        problem -> terminal.warn("the old certificates stay in use: " + problem));
+    FileWatch trust =
+        new FileWatch(
+            relayCa == null ? List.of() : List.of(relayCa),
+            this,
+            problem -> terminal.warn("the old certificates stay in use: " + problem));
+    String invite = given.find(BrokerOptions.INVITE);
+    Path file = invite == null ? null : InvitationText.fileOf(invite);
+    if (!(identity instanceof EnrolledBroker broker)
+        || broker.membership().reusableInvitation() == null
+        || file == null
+        || !Files.isRegularFile(file)) {
+      return List.of(trust);
+    }
+    return List.of(
+        trust,
+        new FileWatch(
+            List.of(file),
+            () -> readInvitation(broker, file),
+            problem -> terminal.warn("the old invitation stays in use: --invite: " + problem)));
+  }
+
+  private synchronized void readInvitation(EnrolledBroker broker, Path file)
+      throws BadValueException {
+    try {
+      if (!isStopped
+          && broker
+              .membership()
+              .offer(Invitation.parse(InvitationText.read(file)), Instant.now())) {
+        observer.onChange(false, "--invite has a new invitation, which this broker tries now");
+        newInvitation.release();
+        notifyAll();
+      }
+    } catch (PkiException e) {
+      throw new BadValueException(e.problem());
+    } catch (IOException e) {
+      throw new BadValueException("cannot write to --identity: " + IoProblems.text(e));
+    }
   }
 
   /// Stops renewing the certificate, because another process does that now.
   void stop() {
+    isStopped = true;
     threads.forEach(Thread::interrupt);
   }
 
@@ -79,13 +131,13 @@ final class IdentityKeeper implements FileWatch.Reader {
     Duration pause = FIRST_PAUSE;
     try {
       while (true) {
-        Thread.sleep(untilRenewal());
+        sleep(untilRenewal());
         try {
           renew();
           pause = FIRST_PAUSE;
         } catch (IOException | BadValueException | RuntimeException e) {
           observer.onProblem("cannot get a new certificate: " + textOf(e));
-          Thread.sleep(pause);
+          sleep(pause);
           Duration next = pause.multipliedBy(2);
           Duration longest =
               identity.renewalTime().equals(Instant.MIN) ? LONGEST_FIRST_PAUSE : LONGEST_PAUSE;
@@ -94,6 +146,12 @@ final class IdentityKeeper implements FileWatch.Reader {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  private void sleep(Duration time) throws InterruptedException {
+    if (newInvitation.tryAcquire(time.toMillis(), TimeUnit.MILLISECONDS)) {
+      newInvitation.drainPermits();
     }
   }
 

@@ -5,6 +5,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import org.beaconrelay.app.admin.IdentityStatus;
 import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.enrol.BridgeIdentity;
 import org.beaconrelay.endpoint.pki.Validity;
@@ -14,13 +15,19 @@ import org.beaconrelay.endpoint.tls.EndpointIdentity;
 final class InvitingBridge implements KeptIdentity {
   private final Bridge bridge;
   private final BridgeIdentity issuer;
+  private final BrokerListWatch watch;
   private final Duration lifetime;
   private EndpointIdentity identity;
 
   InvitingBridge(
-      Bridge bridge, BridgeIdentity issuer, Duration lifetime, EndpointIdentity identity) {
+      Bridge bridge,
+      BridgeIdentity issuer,
+      BrokerListWatch watch,
+      Duration lifetime,
+      EndpointIdentity identity) {
     this.bridge = bridge;
     this.issuer = issuer;
+    this.watch = watch;
     this.lifetime = lifetime;
     this.identity = identity;
   }
@@ -44,5 +51,15 @@ final class InvitingBridge implements KeptIdentity {
   @Override
   public void use(EndpointConfig config) throws IOException {
     bridge.renew(identity, config.trust());
+  }
+
+  @Override
+  public IdentityStatus status() {
+    return watch.status();
+  }
+
+  @Override
+  public boolean missesRevocations() {
+    return watch.isRefused();
   }
 }

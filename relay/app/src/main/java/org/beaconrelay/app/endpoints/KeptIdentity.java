@@ -3,10 +3,11 @@ package org.beaconrelay.app.endpoints;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Map;
+import org.beaconrelay.app.admin.IdentityStatus;
 
 /// The identity of a bridge or broker that creates and renews its certificates itself.
 ///
-/// **Thread:** confined to one at a time.
+/// **Thread:** confined to one at a time, except where a method says otherwise.
 interface KeptIdentity {
   /// When the next certificate is due; [Instant#MIN] if there is none yet.
   Instant renewalTime();
@@ -21,4 +22,12 @@ interface KeptIdentity {
 
   /// Switches the endpoint to the latest certificate, and to the relay settings in `config`.
   void use(EndpointConfig config) throws IOException;
+
+  /// Any thread; does not block.
+  IdentityStatus status();
+
+  /// Whether others can revoke brokers without this process learning of it. Any thread.
+  default boolean missesRevocations() {
+    return false;
+  }
 }

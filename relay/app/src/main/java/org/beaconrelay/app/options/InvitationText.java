@@ -9,6 +9,7 @@ import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.values.TypedText;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.pki.TextEncoding;
+import org.jspecify.annotations.Nullable;
 
 /// The text of `--invite`: the value itself, or that of a file, with or without `@` in front.
 public final class InvitationText {
@@ -21,21 +22,32 @@ public final class InvitationText {
   /// @throws PkiException if the file cannot be read; the message does not contain its name, which
   ///   may be an invitation
   public static String of(String value, OptionValues values) throws PkiException {
+    Path file = fileOf(value);
+    if (file == null) {
+      return value;
+    }
+    String text = read(file);
+    CertificateFiles.warnIfReadableByOthers(values, "invitation", file);
+    return text;
+  }
+
+  /// @return null if the value is the text itself
+  public static @Nullable Path fileOf(String value) {
     boolean isFile = value.startsWith("@");
     try {
       Path file = Path.of(isFile ? TypedText.clean(value.substring(1)) : value);
-      if (!isFile && !Files.exists(file)) {
-        return value;
-      }
-      try (InputStream in = Files.newInputStream(file)) {
-        String text = TextEncoding.decode(in.readNBytes(MAX_BYTES));
-        CertificateFiles.warnIfReadableByOthers(values, "invitation", file);
-        return text;
-      }
+      return isFile || Files.exists(file) ? file : null;
+    } catch (InvalidPathException _) {
+      return null;
+    }
+  }
+
+  /// @throws PkiException see [#of]
+  public static String read(Path file) throws PkiException {
+    try (InputStream in = Files.newInputStream(file)) {
+      return TextEncoding.decode(in.readNBytes(MAX_BYTES));
     } catch (IOException e) {
       throw new PkiException("the file with the invitation cannot be read: " + IoProblems.text(e));
-    } catch (InvalidPathException e) {
-      return value;
     }
   }
 }

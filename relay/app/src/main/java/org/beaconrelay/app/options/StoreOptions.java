@@ -5,6 +5,7 @@ import static org.beaconrelay.app.options.OptionGroup.STORE;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.beaconrelay.app.values.StoreAddresses;
 import org.beaconrelay.app.values.ValueType;
@@ -39,7 +40,7 @@ public final class StoreOptions {
       ALL.add(STORE, "store-token-file", SECRET_FILE)
           .help(
               "File with a token for the store. It is read for each request, so an agent can"
-                  + " replace it.");
+                  + " replace it. A pipe is read once.");
 
   public static final Option<String> ROLE =
       ALL.add(STORE, "store-role", StoreAddresses.PATH.labelled("NAME"))
@@ -63,6 +64,17 @@ public final class StoreOptions {
 
   public static final Option<String> NAMESPACE =
       ALL.add(STORE, "store-namespace", StoreAddresses.PATH).help("Namespace in the store.");
+
+  public static final Option<Duration> MAX_AGE =
+      ALL.add(
+              STORE,
+              "store-max-age",
+              ValueType.time(Duration.ofSeconds(10), Duration.ofDays(365)).orOff(Duration.ZERO),
+              Duration.ZERO)
+          .help(
+              "Ends all connections, and serves no broker, while the list of brokers could not be"
+                  + " read for this long. Without it, a revocation waits until the list can be"
+                  + " read.");
 
   private StoreOptions() {}
 

@@ -10,6 +10,7 @@ import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.StoreOptions;
 import org.beaconrelay.app.store.KvEngine;
 import org.beaconrelay.app.store.StoreConfig;
+import org.beaconrelay.app.store.StoreShell;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.Subcommand;
@@ -60,7 +61,7 @@ abstract class IdentityCommand implements Subcommand {
       }
       return runIn(directory, arguments, terminal);
     }
-    KvEngine store = StoreConfig.read(values, StoreConfig.COMMAND_TIMEOUT);
+    KvEngine store = StoreConfig.ofCommand(values);
     Path configured = values.find(EndpointOptions.KEPT_IDENTITY);
     if (hasDirectory || configured != null) {
       values.refuse(StoreOptions.ADDRESS, "cannot be combined with --identity: remove one of them");
@@ -77,7 +78,8 @@ abstract class IdentityCommand implements Subcommand {
     if (folder.equals(Path.of(PACKAGED)) && Files.notExists(folder)) {
       throw new ParameterException(
           arguments.commandSpec().commandLine(),
-          "--identity is missing: give the directory of the bridge's own --identity");
+          "--identity is missing: give the directory of the bridge's own --identity"
+              + StoreShell.advice(terminal.environment()));
     }
     return runOn(folder, () -> BridgeFolder.open(folder, InstantSource.system()), terminal);
   }

@@ -30,7 +30,8 @@ import picocli.CommandLine.ParseResult;
     exitCodeList = {"0:printed", "64:wrong command line", "1:no invitation was created"},
     footer = {
       "  beacon invite cluster-eu-1 --identity /var/lib/beacon-bridge > invitation",
-      "  beacon invite pods --reusable --valid 30d --identity /var/lib/beacon-bridge"
+      "  beacon invite pods --reusable --valid 30d --identity /var/lib/beacon-bridge",
+      "  beacon invite pods --again --valid 365d --identity /var/lib/beacon-bridge"
     })
 public final class InviteCommand extends IdentityCommand {
   @Parameters(
@@ -64,9 +65,13 @@ public final class InviteCommand extends IdentityCommand {
   @Option(
       names = "--again",
       description =
-          "Print a reusable invitation again, with the present address and pin of the relay. The"
-              + " earlier one stays valid.")
+          "Print a reusable invitation again, with the present address and pin of the relay. With"
+              + " `--valid`, the new one lasts that long. The earlier one stays valid until its"
+              + " end.")
   private boolean again;
+
+  /// Whether `--valid` was given, and is not just its default.
+  private boolean hasValid;
 
   static final class Lifetime implements ITypeConverter<Duration> {
     @Override
@@ -77,12 +82,11 @@ public final class InviteCommand extends IdentityCommand {
 
   @Override
   public int run(ParseResult arguments, Terminal terminal) {
-    if (again
-        && (arguments.hasMatchedOption("--services") || arguments.hasMatchedOption("--valid"))) {
+    hasValid = arguments.hasMatchedOption("--valid");
+    if (again && arguments.hasMatchedOption("--services")) {
       throw new ParameterException(
           arguments.commandSpec().commandLine(),
-          "--again keeps the services and the end of the invitation: leave out --services and"
-              + " --valid");
+          "--again keeps the services of the invitation: leave out --services");
     }
     return super.run(arguments, terminal);
   }
@@ -102,7 +106,7 @@ public final class InviteCommand extends IdentityCommand {
     }
     Invitation invitation =
         again
-            ? identity.inviteAgain(name)
+            ? identity.inviteAgain(name, hasValid ? valid : null)
             : identity.invite(name, new TreeSet<>(services), reusable, valid);
     terminal.out().println(invitation.toText());
     terminal.inform(

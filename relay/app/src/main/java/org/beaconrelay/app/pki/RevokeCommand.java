@@ -5,6 +5,7 @@ import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.endpoint.enrol.BridgeIdentity;
+import org.beaconrelay.endpoint.enrol.StoredIdentity;
 import org.beaconrelay.endpoint.pki.PkiException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -18,9 +19,9 @@ import picocli.CommandLine.Parameters;
       "lets it in again."
     },
     exitCodeList = {
-      "0:locked out",
+      "0:the revocation is saved",
       "64:wrong command line",
-      "1:there is no such broker, or it still has access"
+      "1:there is no such broker, or it may still have access"
     },
     footer = {"  beacon revoke cluster-eu-1 --identity /var/lib/beacon-bridge"})
 public final class RevokeCommand extends IdentityCommand {
@@ -38,7 +39,12 @@ public final class RevokeCommand extends IdentityCommand {
       throw new PkiException("there is no such broker. `beacon brokers` lists them");
     }
     terminal.inform(
-        "broker %s is locked out. Bridges end its connections within %d seconds"
+        (identity instanceof StoredIdentity
+                ? "broker %s is revoked in the store. Each bridge that can read the store ends its"
+                    + " connections within %d seconds. This command cannot see whether they can:"
+                    + " `beacon status` at each bridge tells"
+                : "broker %s is locked out. Bridges that use this directory end its connections"
+                    + " within %d seconds")
             .formatted(name, identity.revocationTime().toSeconds()));
     return ExitCode.OK;
   }
@@ -53,7 +59,7 @@ public final class RevokeCommand extends IdentityCommand {
       return identity.revoke(name);
     } catch (IOException e) {
       throw new PkiException(
-          "broker %s still has access, because the identity cannot be changed: %s"
+          "assume that broker %s still has access, because the change has failed: %s"
               .formatted(name, IoProblems.text(e)));
     }
   }

@@ -7,6 +7,7 @@ import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.StoreOptions;
 import org.beaconrelay.app.store.KvEngine;
 import org.beaconrelay.app.store.StoreConfig;
+import org.beaconrelay.app.store.StoreShell;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.Subcommand;
@@ -62,9 +63,13 @@ public final class StoreCommand implements Subcommand {
           "write `beacon store create`, or `beacon store import DIR`");
     }
     OptionValues values = StoreFlags.read(arguments, terminal);
-    KvEngine store = StoreConfig.read(values, StoreConfig.COMMAND_TIMEOUT);
+    KvEngine store = StoreConfig.ofCommand(values);
     if (!values.isGiven(StoreOptions.ADDRESS)) {
-      values.problems().add("--identity-store is missing", "add " + StoreOptions.ADDRESS.usage());
+      values
+          .problems()
+          .add(
+              "--identity-store is missing",
+              "add " + StoreOptions.ADDRESS.usage() + StoreShell.advice(terminal.environment()));
     }
     if (StoreFlags.complain(values, terminal) || store == null) {
       return ExitCode.USAGE;

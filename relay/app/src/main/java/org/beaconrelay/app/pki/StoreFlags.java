@@ -17,7 +17,8 @@ import picocli.CommandLine.ParseResult;
 final class StoreFlags {
   static final String HELP =
       "For an identity in OpenBao or Vault, give --identity-store and the --store-…%n"
-          + "options of 'beacon bridge', or its --config.";
+          + "options of 'beacon bridge', or its --config. Without a login there, the token%n"
+          + "is that of BAO_TOKEN, VAULT_TOKEN or ~/.vault-token.";
 
   private StoreFlags() {}
 
@@ -51,8 +52,11 @@ final class StoreFlags {
     return OptionFlags.read(BridgeOptions.ALL, arguments, terminal.environment());
   }
 
+  /// Prints warnings and problems.
+  ///
   /// @return whether there were problems
   static boolean complain(OptionValues values, Terminal terminal) {
+    values.warnings().forEach(terminal::warn);
     values.problems().lines().forEach(terminal::complain);
     return !values.problems().isEmpty();
   }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
@@ -23,10 +24,11 @@ import org.beaconrelay.endpoint.net.HostPort;
 import picocli.CommandLine.ITypeConverter;
 
 /// An HTTP client for the admin port of a relay, a bridge or a broker.
-final class AdminClient {
+public final class AdminClient {
   private static final Duration CONNECT_TIME = Duration.ofSeconds(5);
   private static final Duration ANSWER_TIME = Duration.ofSeconds(30);
   private static final int MAX_REASON_BYTES = 1000;
+  private static final int MAX_PAGE_BYTES = 4 << 20;
 
   private AdminClient() {}
 
@@ -77,6 +79,19 @@ final class AdminClient {
     } catch (IOException e) {
       terminal.complain("the admin port at %s: %s".formatted(admin, IoProblems.text(e)));
       return ExitCode.FAILURE;
+    }
+  }
+
+  /// Reads a page.
+  ///
+  /// @param listening the value of a process's `--admin`
+  /// @throws ConnectException if the port cannot be reached
+  public static String read(InetSocketAddress listening, String path) throws IOException {
+    InetAddress address = listening.getAddress();
+    String host =
+        (address.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : address).getHostAddress();
+    try (InputStream answer = get(new HostPort(host, listening.getPort()), path)) {
+      return new String(answer.readNBytes(MAX_PAGE_BYTES), UTF_8);
     }
   }
 

@@ -28,7 +28,7 @@ public final class KvEngine implements VersionedEntries {
           "there is no such mount, or the token may not use it. To create it: bao secrets enable -path=%s kv-v2"
               .formatted(mount));
     }
-    if (!answer.requireOk().text("/data/options/version").equals("2")
+    if (!answer.requireOk(store.refusalAdvice()).text("/data/options/version").equals("2")
         || !answer.text("/data/type").equals("kv")) {
       throw new IOException("the mount is not a KV engine of version 2");
     }
@@ -40,7 +40,7 @@ public final class KvEngine implements VersionedEntries {
     if (answer.status == StoreAnswer.NOT_FOUND) {
       return null;
     }
-    long version = answer.requireOk().number("/data/metadata/version");
+    long version = answer.requireOk(store.refusalAdvice()).number("/data/metadata/version");
     requireLasting(name, version, answer.text("/data/metadata/deletion_time"));
     return new Entry(answer.fields("/data/data"), version);
   }
@@ -53,7 +53,9 @@ public final class KvEngine implements VersionedEntries {
       return false;
     }
     requireLasting(
-        name, answer.requireOk().number("/data/version"), answer.text("/data/deletion_time"));
+        name,
+        answer.requireOk(store.refusalAdvice()).number("/data/version"),
+        answer.text("/data/deletion_time"));
     return true;
   }
 

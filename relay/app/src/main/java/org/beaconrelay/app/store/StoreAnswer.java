@@ -16,7 +16,7 @@ final class StoreAnswer {
   static final int BAD_REQUEST = 400;
   static final int FORBIDDEN = 403;
   static final int NOT_FOUND = 404;
-  private static final int TOO_MANY_REQUESTS = 429;
+  static final int TOO_MANY_REQUESTS = 429;
   private static final int SERVER_ERROR = 500;
   private static final int MAX_ERROR_CHARS = 200;
   private static final JsonFactory JSON = new JsonFactory();
@@ -81,21 +81,36 @@ final class StoreAnswer {
     return status == BAD_REQUEST && error.contains("check-and-set");
   }
 
+  /// Whether a working store has answered, and has accepted the token.
+  boolean isExpected() {
+    return (status == OK && !values.isEmpty()) || isConflict();
+  }
+
+  /// Whether another node may do better: this one is sealed, has no leader, or redirects to it.
+  boolean isOfUnfitNode() {
+    return status >= SERVER_ERROR || status / 100 == 3;
+  }
+
+  /// @param refusalAdvice what to do after a 403
   /// @throws IOException unless the request has succeeded
-  StoreAnswer requireOk() throws IOException {
+  StoreAnswer requireOk(String refusalAdvice) throws IOException {
     if (status == OK) {
       return this;
     }
     String said =
         "the store answers %d%s".formatted(status, error.isEmpty() ? "" : " (" + error + ")");
-    if (status >= SERVER_ERROR || status == TOO_MANY_REQUESTS) {
+    if (status == TOO_MANY_REQUESTS) {
+      throw new StoreOutageException(
+          said + ". Give the mount of the identity a rate limit quota of its own", null);
+    }
+    if (status >= SERVER_ERROR) {
       throw new StoreOutageException(said, null);
     }
     throw new IOException(
         switch (status / 100) {
           case 2 -> said + ", unlike a KV engine of version 2";
           case 3 -> said + ", and no token follows a redirect. Give the address of its active node";
-          default -> status == FORBIDDEN ? said + ". Check the token and its policy" : said;
+          default -> status == FORBIDDEN ? said + ". " + refusalAdvice : said;
         });
   }
 

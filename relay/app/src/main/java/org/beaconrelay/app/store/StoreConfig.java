@@ -1,90 +1,169 @@
 package org.beaconrelay.app.store;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
-import javax.net.ssl.SSLContext;
+import org.beaconrelay.app.options.CertificateFiles;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.StoreOptions;
 import org.beaconrelay.endpoint.pki.CertificateFile;
+import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.tls.HostAuthorities;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the [StoreOptions].
+/// Reads the [StoreOptions]. It does not connect to the store.
 public final class StoreConfig {
-  /// A bridge tries again by itself, and a connection that is dead must not delay a revocation.
-  public static final Duration BRIDGE_TIMEOUT = Duration.ofSeconds(5);
+  /// A bridge tries again by itself.
+  private static final Duration BRIDGE_TIMEOUT = Duration.ofSeconds(5);
 
   /// A command has one attempt, and its first request includes the start of TLS in a new JVM.
-  public static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(30);
+
+  private static final List<Option<?>> LOGIN_OPTIONS =
+      List.of(StoreOptions.TOKEN_FILE, StoreOptions.ROLE, StoreOptions.JWT_FILE);
+  private static final String NO_LOGIN =
+      "needs a login: add --store-token-file, or --store-role and --store-jwt-file";
 
   private StoreConfig() {}
 
-  /// Does not connect to the store.
-  ///
-  /// @param timeout for each request
   /// @return null if no store is given, or there are problems
-  public static @Nullable KvEngine read(OptionValues values, Duration timeout) {
+  public static @Nullable KvEngine ofBridge(OptionValues values) {
+    if (!hasStore(values)) {
+      return null;
+    }
+    if (!hasLogin(values)) {
+      values.refuse(StoreOptions.ADDRESS, NO_LOGIN);
+    }
+    return engine(values, method(values), BRIDGE_TIMEOUT);
+  }
+
+  /// Like [#ofBridge], but without a login in the options, it uses that of the [StoreShell].
+  public static @Nullable KvEngine ofCommand(OptionValues values) {
+    if (!hasStore(values)) {
+      return null;
+    }
+    if (hasLogin(values)) {
+      return engine(values, method(values), COMMAND_TIMEOUT);
+    }
+    Credential token = StoreShell.token(values.environment());
+    if (token == null) {
+      values.refuse(
+          StoreOptions.ADDRESS, NO_LOGIN + ". Or run `bao login`, or set BAO_TOKEN or VAULT_TOKEN");
+      return engine(values, null, COMMAND_TIMEOUT);
+    }
+    StoreShell.addSettings(values, !isPlain(values.again().find(StoreOptions.ADDRESS)));
+    return engine(values, new StoreLogin.Token(token), COMMAND_TIMEOUT);
+  }
+
+  private static boolean hasStore(OptionValues values) {
     values.show(StoreOptions.CA, "host"); // until a file is read
     if (!values.isGiven(StoreOptions.ADDRESS)) {
       for (Option<?> option : StoreOptions.options()) {
         values.refuse(option, "has no effect without --identity-store");
       }
-      return null;
     }
+    return values.isGiven(StoreOptions.ADDRESS);
+  }
+
+  private static boolean hasLogin(OptionValues values) {
+    return LOGIN_OPTIONS.stream().anyMatch(values::isGiven);
+  }
+
+  private static boolean isPlain(@Nullable URI address) {
+    return address != null && address.getScheme().equals("http");
+  }
+
+  private static @Nullable KvEngine engine(
+      OptionValues values, StoreLogin.@Nullable Method method, Duration timeout) {
     URI address = values.find(StoreOptions.ADDRESS);
     String mount = values.get(StoreOptions.MOUNT);
     String path = values.get(StoreOptions.PATH);
     String namespace = values.find(StoreOptions.NAMESPACE);
-    SSLContext tls = tls(values, address);
-    StoreLogin.Method method = method(values);
-    if (address == null || tls == null || method == null) {
-      return null;
-    }
-    StoreHttp http = new StoreHttp(address, tls, namespace, timeout);
-    return new KvEngine(new StoreLogin(http, method, System::nanoTime), mount, path);
-  }
-
-  private static @Nullable SSLContext tls(OptionValues values, @Nullable URI address) {
-    List<X509Certificate> authorities =
-        values.read(StoreOptions.CA, CertificateFile::readAuthorities);
     String name = values.find(StoreOptions.SERVER_NAME);
-    if (address != null && address.getScheme().equals("http")) {
+    Authorities authorities = authorities(values);
+    if (isPlain(address)) {
       values.refuse(StoreOptions.CA, "has no effect with http://");
       values.refuse(StoreOptions.SERVER_NAME, "has no effect with http://");
     }
+    if (address == null || authorities == null || method == null) {
+      return null;
+    }
+    String peer = name == null ? address.getHost().replaceAll("[\\[\\]]", "") : name;
+    StoreNodes nodes =
+        new StoreNodes(
+            address,
+            host -> List.of(InetAddress.getAllByName(host)),
+            () -> {
+              try {
+                return StoreTls.context(authorities.load(), peer);
+              } catch (PkiException e) {
+                throw new IOException("--store-ca: " + e.problem(), e);
+              } catch (GeneralSecurityException e) {
+                throw new IOException(cannotLoad(e), e);
+              }
+            },
+            timeout);
+    return new KvEngine(
+        new StoreLogin(new StoreHttp(nodes, namespace), method, System::nanoTime), mount, path);
+  }
+
+  private interface Authorities {
+    List<X509Certificate> load() throws IOException, GeneralSecurityException, PkiException;
+  }
+
+  /// Loads them once now, so that a wrong file is an error of the configuration.
+  private static @Nullable Authorities authorities(OptionValues values) {
+    if (values.isGiven(StoreOptions.CA)) {
+      return values.read(
+          StoreOptions.CA,
+          file -> {
+            List<X509Certificate> first = CertificateFile.readAuthorities(file);
+            boolean isPipe = Credential.isPipe(file);
+            return () -> isPipe ? first : CertificateFile.readAuthorities(file);
+          });
+    }
     try {
-      return StoreTls.context(authorities == null ? HostAuthorities.load() : authorities, name);
+      HostAuthorities.load();
+      return HostAuthorities::load;
     } catch (IOException | GeneralSecurityException e) {
-      values.refuse(
-          StoreOptions.ADDRESS, "the CA certificates cannot be loaded: " + e.getMessage());
+      values.refuse(StoreOptions.ADDRESS, cannotLoad(e));
       return null;
     }
   }
 
+  private static String cannotLoad(Exception e) {
+    return "the CA certificates cannot be loaded: " + e.getMessage();
+  }
+
   private static StoreLogin.@Nullable Method method(OptionValues values) {
-    Path token = values.find(StoreOptions.TOKEN_FILE);
+    Credential token = credential(values, StoreOptions.TOKEN_FILE, "token");
     String role = values.find(StoreOptions.ROLE);
-    Path jwt = values.find(StoreOptions.JWT_FILE);
+    Credential jwt = credential(values, StoreOptions.JWT_FILE, "JWT");
     String mount = values.get(StoreOptions.LOGIN);
     if (values.isGiven(StoreOptions.TOKEN_FILE)) {
       for (Option<?> option :
           List.of(StoreOptions.ROLE, StoreOptions.JWT_FILE, StoreOptions.LOGIN)) {
         values.refuse(option, "cannot be combined with --store-token-file: remove one of them");
       }
-      return token == null ? null : new StoreLogin.TokenFile(token);
+      return token == null ? null : new StoreLogin.Token(token);
     }
     values.requireTogether(StoreOptions.ROLE, StoreOptions.JWT_FILE);
-    if (!values.isGiven(StoreOptions.ROLE) && !values.isGiven(StoreOptions.JWT_FILE)) {
-      values.refuse(
-          StoreOptions.ADDRESS,
-          "needs a login: add --store-token-file, or --store-role and --store-jwt-file");
-    }
     return role == null || jwt == null ? null : new StoreLogin.JwtRole(mount, role, jwt);
+  }
+
+  private static @Nullable Credential credential(
+      OptionValues values, Option<Path> option, String kind) {
+    Path file = values.find(option);
+    if (file == null) {
+      return null;
+    }
+    CertificateFiles.warnIfReadableByOthers(values, kind, file);
+    return Credential.ofFile(option.flag(), file);
   }
 }

@@ -2,120 +2,76 @@ package org.beaconrelay.app.store;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.net.ConnectException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.nio.channels.UnresolvedAddressException;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLException;
+import java.util.concurrent.ThreadLocalRandom;
+import org.beaconrelay.app.store.StoreConnection.Request;
 import org.beaconrelay.app.terminal.JsonText;
-import org.beaconrelay.app.terminal.Quoted;
+import org.beaconrelay.endpoint.net.Waits;
 import org.jspecify.annotations.Nullable;
 
-/// Sends requests to a secret store, without a proxy and without following redirects.
+/// Sends requests to a secret store, and repeats them while its rate limit refuses them.
 ///
-/// **Thread:** any; blocks for a limited time.
+/// **Thread:** confined to one at a time; blocks for a limited time.
 final class StoreHttp {
+  /// Short, so that a node that has become silent does not delay a revocation.
+  private static final Duration READ_HEAD_START = Duration.ofMillis(500);
 
-  private static final int MAX_ANSWER_BYTES = 2 << 20;
+  /// A write or a login gets this part of the timeout, because it is slower and costs more.
+  private static final int WRITE_HEAD_START_DIVISOR = 3;
 
-  private final URI address;
+  /// The pause is random, so that the attempts do not always miss the refill of the store's limit.
+  private static final int MIN_PAUSE_MS = 50;
+
+  private static final int MAX_PAUSE_MS = 250;
+
+  private final StoreNodes nodes;
   private final @Nullable String namespace;
-  private final Duration timeout;
-  private final HttpClient client;
 
-  StoreHttp(URI address, SSLContext tls, @Nullable String namespace, Duration timeout) {
-    this.timeout = timeout;
-    this.address = address;
+  StoreHttp(StoreNodes nodes, @Nullable String namespace) {
+    this.nodes = nodes;
     this.namespace = namespace;
-    this.client =
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .followRedirects(HttpClient.Redirect.NEVER)
-            .proxy(HttpClient.Builder.NO_PROXY)
-            .connectTimeout(timeout)
-            .sslContext(tls)
-            .build();
   }
 
   /// @param body null to read
   StoreAnswer send(String path, @Nullable Map<String, ?> body, String token) throws IOException {
-    return exchange(request(path, body).header("X-Vault-Token", token), token);
+    return exchange(request(path, Map.of("X-Vault-Token", token), body, token));
   }
 
   StoreAnswer logIn(String mount, String role, String jwt) throws IOException {
     return exchange(
-        request("auth/%s/login".formatted(mount), Map.of("role", role, "jwt", jwt)), jwt);
+        request("auth/%s/login".formatted(mount), Map.of(), Map.of("role", role, "jwt", jwt), jwt));
   }
 
-  private HttpRequest.Builder request(String path, @Nullable Map<String, ?> body) {
-    // An agent with `require_request_header` needs this header.
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(address.resolve("/v1/" + path)).header("X-Vault-Request", "true");
+  private Request request(
+      String path, Map<String, String> own, @Nullable Map<String, ?> body, String secret) {
+    Map<String, String> headers = new HashMap<>(own);
+    headers.put("X-Vault-Request", "true"); // for an agent with `require_request_header`
     if (namespace != null) {
-      request.header("X-Vault-Namespace", namespace);
+      headers.put("X-Vault-Namespace", namespace);
     }
-    return body == null
-        ? request
-        : request.POST(HttpRequest.BodyPublishers.ofString(JsonText.compact(body)));
+    return new Request(
+        "/v1/" + path, headers, body == null ? null : JsonText.compact(body), secret);
   }
 
-  /// Waits itself, because the timeout of a request does not cover the body of its answer.
-  private StoreAnswer exchange(HttpRequest.Builder request, String secret) throws IOException {
-    CompletableFuture<HttpResponse<byte[]>> answer =
-        client.sendAsync(
-            request.build(),
-            HttpResponse.BodyHandlers.limiting(
-                HttpResponse.BodyHandlers.ofByteArray(), MAX_ANSWER_BYTES));
-    try {
-      HttpResponse<byte[]> response = answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-      return new StoreAnswer(response.statusCode(), response.body(), secret);
-    } catch (ExecutionException e) {
-      String why = Quoted.plain(explain(e).replace(secret, "(hidden)"));
-      throw rootOf(e) instanceof GeneralSecurityException
-          ? new IOException(why, e)
-          : new StoreOutageException(why, e);
-    } catch (TimeoutException _) {
-      throw new StoreOutageException(
-          "the store does not answer within %d s".formatted(timeout.toSeconds()), null);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException();
-    } finally {
-      answer.cancel(true);
+  private StoreAnswer exchange(Request request) throws IOException {
+    long endNs = System.nanoTime() + nodes.timeout().toNanos();
+    Duration headStart =
+        request.body() == null
+            ? READ_HEAD_START
+            : nodes.timeout().dividedBy(WRITE_HEAD_START_DIVISOR);
+    StoreAnswer answer = nodes.send(request, headStart);
+    while (answer.status == StoreAnswer.TOO_MANY_REQUESTS && System.nanoTime() - endNs < 0) {
+      int pauseMs = ThreadLocalRandom.current().nextInt(MIN_PAUSE_MS, MAX_PAUSE_MS);
+      if (!Waits.sleep(Duration.ofMillis(pauseMs))) {
+        throw new InterruptedIOException();
+      }
+      answer = nodes.send(request, headStart);
     }
-  }
-
-  private static Throwable rootOf(Throwable failure) {
-    Throwable root = failure;
-    while (root.getCause() != null) {
-      root = root.getCause();
+    if (!answer.isExpected()) {
+      nodes.disconnect();
     }
-    return root;
-  }
-
-  private static String explain(ExecutionException failure) {
-    Throwable root = rootOf(failure);
-    String why = Objects.requireNonNullElse(root.getMessage(), "the connection was closed");
-    return switch (failure.getCause()) {
-      case SSLException _ ->
-          "TLS to the store has failed: %s. Check --store-ca and --store-server-name"
-              .formatted(why);
-      case ConnectException _ ->
-          root instanceof UnresolvedAddressException
-              ? "the store's name is unknown"
-              : "cannot connect to the store";
-      case null, default -> "the request to the store has failed: " + why;
-    };
+    return answer;
   }
 }

@@ -1,16 +1,10 @@
 package org.beaconrelay.app.store;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.regex.Pattern;
-import org.beaconrelay.app.terminal.IoProblems;
-import org.beaconrelay.app.values.TypedText;
-import org.beaconrelay.endpoint.pki.TextEncoding;
 import org.jspecify.annotations.Nullable;
 
 /// Gives each request to a secret store a token.
@@ -18,79 +12,132 @@ import org.jspecify.annotations.Nullable;
 /// It logs in again instead of renewing a token: near its maximum age, a renewal succeeds with less
 /// time than was asked for.
 ///
+/// A login is expensive for the store, and leaves a lease there. So the pause between two logins
+/// doubles until one has given a token that works. A new JWT is tried at once.
+///
 /// **Thread:** any; blocks.
 final class StoreLogin {
   sealed interface Method {}
 
-  record TokenFile(Path file) implements Method {}
+  record Token(Credential token) implements Method {}
 
   /// Kubernetes login and JWT login take the same request.
-  record JwtRole(String mount, String name, Path jwtFile) implements Method {}
+  record JwtRole(String mount, String name, Credential jwt) implements Method {}
 
-  private static final int MAX_FILE_BYTES = 64 << 10;
-  private static final Pattern TOKEN = Pattern.compile("[!-~]+");
+  private static final long FIRST_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
+  private static final long MAX_PAUSE_NS = TimeUnit.SECONDS.toNanos(30);
 
-  /// A policy that forbids a request must not cause a login for each attempt.
-  private static final long RETRY_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
+  /// A bridge without a token has to notice soon that the store is back.
+  private static final long MAX_OUTAGE_PAUSE_NS = TimeUnit.SECONDS.toNanos(2);
 
   private final StoreHttp http;
   private final Method method;
   private final LongSupplier clockNs;
+
   private @Nullable String token;
   private long loginNs;
   private long leaseNs;
-  private long retryNs;
+
+  /// Whether the store has refused a request with that token, and accepted none since.
+  private boolean isRefused;
+
+  private String triedJwt = "";
+  private long triedNs;
+  private long pauseNs;
+
+  /// Why the latest login has failed; null if it has not.
+  private @Nullable IOException failure;
 
   StoreLogin(StoreHttp http, Method method, LongSupplier clockNs) {
     this.http = http;
     this.method = method;
     this.clockNs = clockNs;
-    this.retryNs = clockNs.getAsLong();
   }
 
   /// See [StoreHttp#send].
   synchronized StoreAnswer send(String path, @Nullable Map<String, ?> body) throws IOException {
-    StoreAnswer answer = http.send(path, body, token());
-    if (answer.status == StoreAnswer.FORBIDDEN
-        && method instanceof JwtRole
-        && clockNs.getAsLong() - retryNs >= 0) {
-      retryNs = clockNs.getAsLong() + RETRY_INTERVAL_NS;
-      token = null; // it may have been revoked
-      return http.send(path, body, token());
+    return switch (method) {
+      case Token(Credential given) -> http.send(path, body, given.read());
+      case JwtRole role -> send(path, body, role);
+    };
+  }
+
+  /// What an operator should look at after a 403.
+  String refusalAdvice() {
+    return switch (method) {
+      case Token(Credential given) -> "Check the token of %s and its policy".formatted(given);
+      case JwtRole role -> "Check the policy of the role " + role.name();
+    };
+  }
+
+  private StoreAnswer send(String path, @Nullable Map<String, ?> body, JwtRole role)
+      throws IOException {
+    StoreAnswer answer = http.send(path, body, tokenOf(role));
+    if (answer.status == StoreAnswer.FORBIDDEN) {
+      isRefused = true;
+      String next = logIn(role); // the token may have been revoked
+      if (next != null) {
+        answer = http.send(path, body, next);
+      }
+    }
+    isRefused = answer.status == StoreAnswer.FORBIDDEN;
+    // A policy can allow reads and forbid writes, so only a token that has lasted ends the backoff.
+    if (answer.status == StoreAnswer.OK
+        && failure == null
+        && clockNs.getAsLong() - loginNs >= Math.min(MAX_PAUSE_NS, leaseNs / 3)) {
+      pauseNs = 0;
     }
     return answer;
   }
 
-  private String token() throws IOException {
-    return switch (method) {
-      case TokenFile(Path file) -> read("--store-token-file", file);
-      case JwtRole role -> tokenOf(role);
-    };
-  }
-
   /// A login can fail while the token is still valid, such as when the cluster's API is down.
   private String tokenOf(JwtRole role) throws IOException {
-    String known = token;
-    long ageNs = clockNs.getAsLong() - loginNs;
-    if (known != null && ageNs < leaseNs / 3 * 2) {
-      return known;
-    }
-    try {
-      return logIn(role);
-    } catch (IOException e) {
-      if (known == null || ageNs >= leaseNs) {
-        throw e;
+    if (token == null || clockNs.getAsLong() - loginNs >= leaseNs / 3 * 2) {
+      try {
+        logIn(role);
+      } catch (IOException e) {
+        if (!hasValidToken()) {
+          throw e;
+        }
       }
-      return known;
     }
+    return Objects.requireNonNull(token);
   }
 
-  private String logIn(JwtRole role) throws IOException {
-    long begunNs = clockNs.getAsLong();
-    StoreAnswer answer =
-        http.logIn(role.mount(), role.name(), read("--store-jwt-file", role.jwtFile()));
+  private boolean hasValidToken() {
+    return token != null && clockNs.getAsLong() - loginNs < leaseNs;
+  }
+
+  /// @return the new token; null if it is too early for a login, and the latest one has succeeded
+  /// @throws IOException if this login fails, or it is too early and the latest one has failed
+  private @Nullable String logIn(JwtRole role) throws IOException {
+    String jwt = role.jwt().read();
+    long nowNs = clockNs.getAsLong();
+    boolean isUrgent = failure instanceof StoreOutageException && (isRefused || !hasValidToken());
+    if (!jwt.equals(triedJwt)) {
+      pauseNs = 0;
+    } else if (nowNs - triedNs < (isUrgent ? Math.min(pauseNs, MAX_OUTAGE_PAUSE_NS) : pauseNs)) {
+      if (failure != null) {
+        throw failure;
+      }
+      return null;
+    }
+    triedJwt = jwt;
+    triedNs = nowNs;
+    pauseNs = Math.clamp(2 * pauseNs, FIRST_PAUSE_NS, MAX_PAUSE_NS);
     try {
-      answer.requireOk();
+      accept(http.logIn(role.mount(), role.name(), jwt), role, nowNs);
+    } catch (IOException e) {
+      failure = e;
+      throw e;
+    }
+    failure = null;
+    return token;
+  }
+
+  private void accept(StoreAnswer answer, JwtRole role, long begunNs) throws IOException {
+    try {
+      answer.requireOk("Check the role and the JWT");
     } catch (StoreOutageException e) {
       throw e;
     } catch (IOException e) {
@@ -100,27 +147,11 @@ final class StoreLogin {
     }
     String issued = answer.text("/auth/client_token");
     long leaseS = answer.number("/auth/lease_duration");
-    if (!TOKEN.matcher(issued).matches()) {
+    if (!Credential.TOKEN.matcher(issued).matches()) {
       throw StoreAnswer.unexpected();
     }
     token = issued;
     loginNs = begunNs;
     leaseNs = leaseS <= 0 ? Long.MAX_VALUE : TimeUnit.SECONDS.toNanos(leaseS);
-    return issued;
-  }
-
-  /// Messages do not name the file: somebody may have given the token in its place.
-  private static String read(String flag, Path file) throws IOException {
-    byte[] bytes;
-    try (InputStream in = Files.newInputStream(file)) {
-      bytes = in.readNBytes(MAX_FILE_BYTES + 1);
-    } catch (IOException e) {
-      throw new IOException("%s: %s".formatted(flag, IoProblems.text(e)), e);
-    }
-    String text = TypedText.clean(TextEncoding.decode(bytes).strip());
-    if (bytes.length > MAX_FILE_BYTES || !TOKEN.matcher(text).matches()) {
-      throw new IOException(flag + ": the file must have one token, and nothing else");
-    }
-    return text;
   }
 }

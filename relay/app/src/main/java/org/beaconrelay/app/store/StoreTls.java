@@ -15,7 +15,6 @@ import javax.net.ssl.SSLSessionContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import org.beaconrelay.endpoint.tls.TrustAnchors;
-import org.jspecify.annotations.Nullable;
 
 /// TLS to a secret store. The JDK's HTTP client has no setting for the name in a certificate, so
 /// this gives its engines another peer.
@@ -28,14 +27,13 @@ final class StoreTls extends SSLContextSpi {
     this.serverName = serverName;
   }
 
-  /// @param serverName a name that the certificate may have instead of the host that is dialled
-  static SSLContext context(List<X509Certificate> authorities, @Nullable String serverName)
+  /// @param serverName a name that the certificate may have, besides the one that is sent as SNI
+  static SSLContext context(List<X509Certificate> authorities, String serverName)
       throws GeneralSecurityException, IOException {
     SSLContext java = SSLContext.getInstance("TLS");
     java.init(null, new TrustManager[] {TrustAnchors.managerOf(authorities)}, null);
-    return serverName == null
-        ? java
-        : new SSLContext(new StoreTls(java, serverName), java.getProvider(), java.getProtocol()) {};
+    return new SSLContext(
+        new StoreTls(java, serverName), java.getProvider(), java.getProtocol()) {};
   }
 
   @Override

@@ -29,7 +29,7 @@ final class InvitationWarningsTest {
     List<Long> hours = new ArrayList<>();
     Instant end = broker.invitedUntil();
     for (Instant now = START; !now.isAfter(end); now = now.plus(Duration.ofMinutes(10))) {
-      if (warnings.isDue(broker, now)) {
+      if (!warnings.due(BrokerListWatch.invitationsOf(List.of(broker), now), now).isEmpty()) {
         hours.add(Duration.between(now, end).plusMinutes(10).toHours());
       }
     }

@@ -66,7 +66,7 @@ final class RelayPublisherTest {
     assertThat(warnings).isEmpty();
 
     start("a:1", "b".repeat(64)).publish(List.of("a:1"));
-    Invitation again = folder().inviteAgain("pods");
+    Invitation again = folder().inviteAgain("pods", null);
 
     assertThat(warnings).singleElement().asString().endsWith("beacon invite pods --again");
     assertThat(again.relay()).containsEntry("relay-pin", "b".repeat(64));
@@ -74,7 +74,7 @@ final class RelayPublisherTest {
         .isEqualTo(first.certificate().getSubjectX500Principal());
     assertThat(again.certificate().getNotAfter())
         .isCloseTo(first.certificate().getNotAfter(), 2_000);
-    assertThatThrownBy(() -> folder().inviteAgain("host"))
+    assertThatThrownBy(() -> folder().inviteAgain("host", null))
         .hasMessageContaining("no valid reusable");
   }
 

@@ -3,6 +3,7 @@ package org.beaconrelay.app.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -15,13 +16,19 @@ import java.net.URI;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.beaconrelay.app.Outcome;
+import org.beaconrelay.app.Programs;
 import org.beaconrelay.endpoint.enrol.VersionedEntries;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.endpoint.pki.SelfSigned;
@@ -44,7 +51,9 @@ final class KvEngineTest {
   @TempDir private Path folder;
   private HttpServer server;
   private final List<String> requests = new CopyOnWriteArrayList<>();
+  private final List<String> paths = new CopyOnWriteArrayList<>();
   private volatile int status = 200;
+  private volatile int loginStatus = 200;
   private volatile String body = ENTRY;
   private long nowNs;
 
@@ -61,11 +70,12 @@ final class KvEngineTest {
   }
 
   private void answer(HttpExchange exchange) throws IOException {
+    paths.add(exchange.getRequestURI().getPath());
     boolean isLogin = exchange.getRequestURI().getPath().endsWith("/login");
     requests.add(isLogin ? "login" : exchange.getRequestHeaders().getFirst("X-Vault-Token"));
     String json = isLogin ? "{'auth':{'client_token':'issued','lease_duration':30}}" : body;
     exchange.getResponseHeaders().add("Location", "/elsewhere");
-    exchange.sendResponseHeaders(isLogin ? 200 : status, 0);
+    exchange.sendResponseHeaders(isLogin ? loginStatus : status, 0);
     try (exchange) {
       exchange.getResponseBody().write(json.replace('\'', '"').getBytes(UTF_8));
     }
@@ -73,16 +83,23 @@ final class KvEngineTest {
 
   private KvEngine engine(String scheme, SSLContext tls, StoreLogin.Method method) {
     URI address = URI.create("%s://localhost:%d".formatted(scheme, server.getAddress().getPort()));
-    return new KvEngine(
-        new StoreLogin(
-            new StoreHttp(address, tls, null, StoreConfig.COMMAND_TIMEOUT), method, () -> nowNs),
-        "m",
-        "p");
+    // A refusal by the rate limit is repeated until the timeout.
+    Duration timeout = Duration.ofSeconds(status == 429 ? 1 : 30);
+    StoreNodes nodes =
+        new StoreNodes(address, _ -> List.of(ANY_PORT.getAddress()), () -> tls, timeout);
+    return new KvEngine(new StoreLogin(new StoreHttp(nodes, null), method, () -> nowNs), "m", "p");
+  }
+
+  private KvEngine withJwt() throws Exception {
+    Credential jwt = Credential.ofFile("--store-jwt-file", folder.resolve("token"));
+    return engine("http", SSLContext.getDefault(), new StoreLogin.JwtRole("jwt", "bridge", jwt));
   }
 
   private KvEngine withToken() throws Exception {
     return engine(
-        "http", SSLContext.getDefault(), new StoreLogin.TokenFile(folder.resolve("token")));
+        "http",
+        SSLContext.getDefault(),
+        new StoreLogin.Token(Credential.ofFile("--store-token-file", folder.resolve("token"))));
   }
 
   @ParameterizedTest
@@ -91,7 +108,7 @@ final class KvEngineTest {
     Files.writeString(
         folder.resolve("token"), "\uFEFF" + TOKEN + " \r\n", Charset.forName(charset));
     assertThat(withToken().read("x")).isEqualTo(new VersionedEntries.Entry(Map.of("a", "b"), 3));
-    assertThat(requests).containsExactly(TOKEN);
+    assertThat(requests).containsOnly(TOKEN);
   }
 
   @Test
@@ -124,11 +141,7 @@ final class KvEngineTest {
 
   @Test
   void keepsAValidTokenIfALoginFails() throws Exception {
-    KvEngine engine =
-        engine(
-            "http",
-            SSLContext.getDefault(),
-            new StoreLogin.JwtRole("jwt", "bridge", folder.resolve("token")));
+    KvEngine engine = withJwt();
     engine.read("x");
     Files.delete(folder.resolve("token"));
     nowNs = TimeUnit.SECONDS.toNanos(29);
@@ -149,7 +162,7 @@ final class KvEngineTest {
   void followsNoRedirect() {
     status = 307;
     assertThatThrownBy(() -> withToken().read("x")).hasMessageContaining("active node");
-    assertThat(requests).hasSize(1);
+    assertThat(paths).containsOnly("/v1/m/data/p/x");
   }
 
   @ParameterizedTest
@@ -167,11 +180,7 @@ final class KvEngineTest {
 
   @Test
   void logsInAtTwoThirdsOfTheLeaseAndOnceAfterARefusal() throws Exception {
-    KvEngine engine =
-        engine(
-            "http",
-            SSLContext.getDefault(),
-            new StoreLogin.JwtRole("jwt", "bridge", folder.resolve("token")));
+    KvEngine engine = withJwt();
     for (int second : new int[] {0, 19, 20}) {
       nowNs = TimeUnit.SECONDS.toNanos(second);
       engine.read("x");
@@ -179,10 +188,124 @@ final class KvEngineTest {
     assertThat(requests).containsExactly("login", "issued", "issued", "login", "issued");
     requests.clear();
     status = 403;
+    nowNs = TimeUnit.SECONDS.toNanos(21);
     for (int i = 0; i < 2; i++) {
       assertThatThrownBy(() -> engine.read("x")).hasMessageContaining("policy");
     }
     assertThat(requests).containsExactly("issued", "login", "issued", "issued");
+  }
+
+  /// @return the seconds at which it has logged in, if it is asked once a second
+  private List<Long> loginsWithin(KvEngine engine, int seconds) {
+    List<Long> times = new ArrayList<>();
+    for (int i = 0; i < seconds; i++, nowNs += TimeUnit.SECONDS.toNanos(1)) {
+      requests.clear();
+      catchThrowable(() -> engine.read("x"));
+      if (requests.contains("login")) {
+        times.add(TimeUnit.NANOSECONDS.toSeconds(nowNs));
+      }
+    }
+    return times;
+  }
+
+  @Test
+  void backsOffWhileALoginIsRefusedButTriesANewJwtAtOnce() throws Exception {
+    loginStatus = 403;
+    KvEngine engine = withJwt();
+    assertThat(loginsWithin(engine, 70)).containsExactly(0L, 1L, 3L, 7L, 15L, 31L, 61L);
+    assertThatThrownBy(() -> engine.read("x")).hasMessageContaining("cannot log in");
+    loginStatus = 200;
+    Files.writeString(folder.resolve("token"), "next");
+    assertThat(engine.read("x")).isNotNull();
+  }
+
+  @Test
+  void backsOffWhileThePolicyRefusesEachNewToken() throws Exception {
+    status = 403;
+    assertThat(loginsWithin(withJwt(), 20)).containsExactly(0L, 1L, 3L, 7L, 15L);
+  }
+
+  @Test
+  void withoutATokenItKeepsTryingAStoreThatIsDown() throws Exception {
+    loginStatus = 503;
+    assertThat(loginsWithin(withJwt(), 10)).containsExactly(0L, 1L, 3L, 5L, 7L, 9L);
+  }
+
+  private Outcome ca(Map<String, String> environment, String... options) {
+    status = 403;
+    requests.clear();
+    return Outcome.of(
+        environment,
+        new byte[0],
+        Stream.concat(Stream.of("ca"), Stream.of(options)).toArray(String[]::new));
+  }
+
+  @Test
+  void aCommandTakesTheTokenOfTheShellIfItHasNoLogin() throws Exception {
+    String store = "--identity-store=http://127.0.0.1:" + server.getAddress().getPort();
+    Map<String, String> shell = new HashMap<>(Map.of("HOME", folder.toString()));
+    assertThat(ca(shell, store).err()).contains("VAULT_TOKEN");
+    Files.writeString(folder.resolve(".vault-token"), "of-login");
+    assertThat(ca(shell, store).err()).contains("~/.vault-token");
+    assertThat(requests).containsOnly("of-login");
+    shell.put("VAULT_TOKEN", "of-vault");
+    shell.put("VAULT_CACERT", "not for http");
+    ca(shell, store);
+    assertThat(requests).containsOnly("of-vault");
+    shell.put("BAO_TOKEN", "of-bao");
+    assertThat(ca(shell, store).err()).contains("BAO_TOKEN").doesNotContain("of-bao");
+    assertThat(requests).containsOnly("of-bao");
+    shell.put("VAULT_NAMESPACE", "not valid");
+    assertThat(ca(shell, store).err()).contains("VAULT_NAMESPACE");
+    ca(shell, store, "--store-token-file=" + folder.resolve("token"));
+    assertThat(requests).containsOnly(TOKEN);
+  }
+
+  @Test
+  void theShellSelectsNoStoreAndLogsNoBridgeIn() {
+    String address = "http://127.0.0.1:" + server.getAddress().getPort();
+    Map<String, String> shell = Map.of("VAULT_ADDR", address, "VAULT_TOKEN", TOKEN);
+    assertThat(Outcome.of(shell, new byte[0], "store", "create").err())
+        .contains("--identity-store \"$VAULT_ADDR\"");
+    assertThat(ca(shell, "--identity=" + folder).err()).contains("has no bridge CA");
+    String[] bridge = {"bridge", "--relay=a:1", "--service=a:1", "--identity-store=" + address};
+    assertThat(Outcome.of(shell, new byte[0], bridge).err()).contains("needs a login");
+    assertThat(requests).isEmpty();
+  }
+
+  @Test
+  void readsAPipeOnce() throws Exception {
+    Path pipe = folder.resolve("token");
+    Files.delete(pipe);
+    Programs.run(folder, "mkfifo", "token");
+    Process writer = new ProcessBuilder("sh", "-c", "echo piped >\"$0\"", pipe.toString()).start();
+    KvEngine engine = withToken();
+    engine.read("x");
+    assertThat(writer.waitFor()).isZero();
+    Files.delete(pipe);
+    engine.read("x");
+    assertThat(requests).containsOnly("piped");
+  }
+
+  @Test
+  void warnsOfATokenThatEverybodyCanRead() throws Exception {
+    Path token = folder.resolve("token");
+    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+    Files.setPosixFilePermissions(token, PosixFilePermissions.fromString("rw-r--r--"));
+    String store = "--identity-store=http://127.0.0.1:" + server.getAddress().getPort();
+    assertThat(ca(Map.of(), store, "--store-token-file=" + token).err())
+        .contains("can read the token");
+    assertThat(
+            Outcome.of(
+                    "bridge",
+                    "--check-config",
+                    "--relay=a:1",
+                    "--service=a:1",
+                    store,
+                    "--store-role=r",
+                    "--store-jwt-file=" + token)
+                .err())
+        .contains("can read the JWT");
   }
 
   @Test
@@ -196,10 +319,11 @@ final class KvEngineTest {
     secure.setHttpsConfigurator(new HttpsConfigurator(own.serverContext()));
     server = secure;
     server.start();
-    StoreLogin.Method token = new StoreLogin.TokenFile(folder.resolve("token"));
+    StoreLogin.Method token =
+        new StoreLogin.Token(Credential.ofFile("--store-token-file", folder.resolve("token")));
     for (SSLContext wrong :
         List.of(
-            StoreTls.context(own.chain(), null),
+            StoreTls.context(own.chain(), "localhost"),
             StoreTls.context(own.chain(), "wrong.example"),
             StoreTls.context(other.chain(), "store.example"))) {
       assertThatThrownBy(() -> engine("https", wrong, token).read("x"))

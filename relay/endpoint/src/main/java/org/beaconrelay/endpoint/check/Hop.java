@@ -17,7 +17,9 @@ public enum Hop {
   ENROLMENT,
   OFFER,
   SERVICE,
-  SERVICE_TLS;
+  SERVICE_TLS,
+  STORE,
+  LIST_AGE;
 
   /// Its name in the output, such as `outer-tls`.
   public String label() {

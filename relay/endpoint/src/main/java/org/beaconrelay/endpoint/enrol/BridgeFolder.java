@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
@@ -112,6 +113,10 @@ public final class BridgeFolder extends BridgeIdentity {
   }
 
   public boolean isImported() {
+    return isImported(directory);
+  }
+
+  public static boolean isImported(Path directory) {
     return Files.exists(directory.resolve(IMPORTED));
   }
 
@@ -139,7 +144,8 @@ public final class BridgeFolder extends BridgeIdentity {
   @Override
   boolean add(InvitedBroker broker) throws IOException {
     try (Change _ = new Change(directory)) {
-      for (InvitedBroker other : all()) {
+      List<InvitedBroker> others = all();
+      for (InvitedBroker other : others) {
         if (other.name().equals(broker.name())) {
           if (other.isActive(clock.instant())) {
             return false;
@@ -147,7 +153,7 @@ public final class BridgeFolder extends BridgeIdentity {
           SecretFile.delete(file(other.id()));
         }
       }
-      write(broker);
+      write(broker.after(others));
       return true;
     }
   }
@@ -162,21 +168,68 @@ public final class BridgeFolder extends BridgeIdentity {
     return Duration.ofSeconds(2);
   }
 
+  /// A bridge checks each open tunnel every second.
+  @Override
+  Duration cacheTime() {
+    return Duration.ofMillis(500);
+  }
+
+  /// A bridge reads a record whenever it needs it. This finds the revocations of brokers that are
+  /// not connected.
+  @Override
+  public Collection<InvitedBroker> refresh() throws IOException {
+    long begunNs = System.nanoTime();
+    if (isImported()) {
+      throw new IOException(
+          "this identity was imported into a store, and revocations there do not arrive here."
+              + " Restart this bridge with --identity-store");
+    }
+    List<InvitedBroker> brokers = new ArrayList<>();
+    List<String> undone = new ArrayList<>();
+    for (String id : SecretFile.list(directory.resolve("brokers"))) {
+      try {
+        InvitedBroker saved = read(id);
+        if (saved != null) {
+          brokers.add(revocations.applyTo(saved));
+          if (!brokers.getLast().equals(saved)) {
+            undone.add(id);
+          }
+        }
+      } catch (IOException _) {
+        // This concerns one broker, which is refused with the reason when it connects.
+      }
+    }
+    onRead(begunNs);
+    for (String id : undone) {
+      change(id, broker -> broker);
+    }
+    return brokers;
+  }
+
   private Path file(String id) {
     return directory.resolve("brokers").resolve(id);
   }
 
   private void write(InvitedBroker broker) throws IOException {
     SecretFile.write(file(broker.id()), broker.toText());
+    revocations.remember(broker);
   }
 
   @Override
   @Nullable InvitedBroker find(String id) throws IOException {
+    InvitedBroker saved = read(id);
+    return saved == null ? null : revocations.applyTo(saved);
+  }
+
+  /// @return what the file has, which can lack a revocation
+  private @Nullable InvitedBroker read(String id) throws IOException {
     if (!ID.matcher(id).matches()) {
       return null;
     }
     try {
-      return InvitedBroker.parse(id, SecretFile.read(file(id)));
+      InvitedBroker saved = InvitedBroker.parse(id, SecretFile.read(file(id)));
+      revocations.remember(saved);
+      return saved;
     } catch (NoSuchFileException e) {
       return null;
     }
@@ -199,12 +252,12 @@ public final class BridgeFolder extends BridgeIdentity {
   @Nullable InvitedBroker change(String id, UnaryOperator<InvitedBroker> change)
       throws IOException {
     try (Change _ = new Change(directory)) {
-      InvitedBroker broker = find(id);
-      if (broker == null) {
+      InvitedBroker saved = read(id);
+      if (saved == null) {
         return null;
       }
-      InvitedBroker changed = change.apply(broker);
-      if (!changed.equals(broker)) {
+      InvitedBroker changed = change.apply(revocations.applyTo(saved));
+      if (!changed.equals(saved)) {
         write(changed);
       }
       return changed;

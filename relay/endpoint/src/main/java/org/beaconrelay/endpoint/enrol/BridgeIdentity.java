@@ -7,6 +7,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -31,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** any; blocks.
 public abstract sealed class BridgeIdentity permits BridgeFolder, StoredIdentity {
+  /// How often a bridge has to call [#refresh].
+  public static final Duration REFRESH_INTERVAL = Duration.ofSeconds(4);
+
   static final String CA_NAME = "Beacon bridge CA";
   static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
@@ -38,8 +42,16 @@ public abstract sealed class BridgeIdentity permits BridgeFolder, StoredIdentity
   /// Begins the relay options until a bridge has connected. Earlier versions skip it as a comment.
   private static final String UNTRIED = "# no bridge has connected yet\n";
 
+  private static final String NO_REUSABLE =
+      "there is no valid reusable invitation of this name: see beacon brokers";
+
   final InstantSource clock;
+
+  /// Subclasses pass each record that they read through it.
+  final Revocations revocations = new Revocations();
+
   private final CertificateAuthority authority;
+  private volatile long readNs = System.nanoTime();
 
   BridgeIdentity(KeyedCertificate ca, InstantSource clock) throws PkiException {
     this.authority = new CertificateAuthority(ca, clock);
@@ -75,13 +87,44 @@ public abstract sealed class BridgeIdentity permits BridgeFolder, StoredIdentity
   /// See [InvitedBroker#seen].
   abstract void recordSeen(String id, Instant minute) throws IOException;
 
-  /// Locks a broker out permanently. Bridges end its tunnels within [#revocationTime].
+  /// Locks a broker out permanently. A bridge that can read this identity ends its tunnels within
+  /// [#revocationTime].
   ///
   /// @return whether there is such a broker
   /// @throws IOException if that cannot be saved; the broker may still have access then
   public abstract boolean revoke(String name) throws IOException;
 
   public abstract Duration revocationTime();
+
+  /// How long a bridge may cache a result of [#find].
+  abstract Duration cacheTime();
+
+  /// Reads the list of brokers again, and writes back the revocations that it has lost.
+  ///
+  /// @return all brokers, in any order
+  public abstract Collection<InvitedBroker> refresh() throws IOException;
+
+  // ---- the age of the list
+
+  /// @param begunNs when a read of the whole list began that has succeeded
+  void onRead(long begunNs) {
+    readNs = begunNs;
+  }
+
+  /// The time since the list was read. Later revocations may be missing here.
+  public Duration age() {
+    return Duration.ofNanos(System.nanoTime() - readNs);
+  }
+
+  /// Whether the list is so old that no broker is served.
+  public boolean isTooOld() {
+    return false;
+  }
+
+  /// The brokers whose revocation the list was found to have lost, since the last call.
+  public List<String> takeUndoneRevocations() {
+    return revocations.takeUndone();
+  }
 
   // ---- the bridge
 
@@ -177,29 +220,59 @@ public abstract sealed class BridgeIdentity permits BridgeFolder, StoredIdentity
             null);
     if (!add(broker)) {
       throw new PkiException(
-          "there is a broker %s already. To invite it again, revoke it first: beacon revoke %1$s"
+          (findReusable(name) == null
+                  ? "there is a broker %s already. To invite it again, revoke it first: beacon"
+                      + " revoke %1$s"
+                  : "there is a reusable invitation %s already. To extend it: beacon invite %1$s"
+                      + " --again --valid 365d. To replace it, revoke it first, which cuts off"
+                      + " its brokers")
               .formatted(name));
     }
     return new Invitation(
         relay, authority.own().certificate(), certificate, keys.getPrivate(), reusable);
   }
 
-  /// Issues a reusable invitation again, with the present relay options. The earlier one stays
-  /// valid, and both end together.
-  public Invitation inviteAgain(String name) throws IOException, PkiException {
+  /// Issues a reusable invitation again, with the present relay options. Earlier copies stay valid
+  /// until their own end.
+  ///
+  /// @param valid how long this copy can be used; null to end with the copy that lasts longest
+  public Invitation inviteAgain(String name, @Nullable Duration valid)
+      throws IOException, PkiException {
     Instant now = clock.instant();
-    for (InvitedBroker broker : all()) {
-      if (broker.name().equals(name) && broker.reusable() && broker.isActive(now)) {
-        KeyPair keys = CertificateAuthority.newKeys();
-        X509Certificate certificate =
-            authority.issueEnrolment(
-                broker.id(), keys.getPublic(), Duration.between(now, broker.invitedUntil()));
-        return new Invitation(
-            relay(), authority.own().certificate(), certificate, keys.getPrivate(), true);
-      }
+    InvitedBroker broker = findReusable(name);
+    if (broker == null) {
+      throw new PkiException(NO_REUSABLE);
     }
-    throw new PkiException(
-        "there is no valid reusable invitation of this name: see beacon brokers");
+    if (valid == null && !broker.isActive(now)) {
+      throw new PkiException("this invitation has ended. To extend it, add --valid");
+    }
+    KeyPair keys = CertificateAuthority.newKeys();
+    X509Certificate certificate =
+        authority.issueEnrolment(
+            broker.id(),
+            keys.getPublic(),
+            valid == null ? Duration.between(now, broker.invitedUntil()) : valid);
+    if (valid != null) {
+      extend(broker.id(), certificate.getNotAfter().toInstant());
+    }
+    return new Invitation(
+        relay(), authority.own().certificate(), certificate, keys.getPrivate(), true);
+  }
+
+  private @Nullable InvitedBroker findReusable(String name) throws IOException {
+    return all().stream()
+        .filter(broker -> broker.name().equals(name) && broker.reusable())
+        .filter(broker -> broker.denied() == null)
+        .findAny()
+        .orElse(null);
+  }
+
+  private void extend(String id, Instant end) throws IOException, PkiException {
+    InvitedBroker extended =
+        change(id, each -> end.isAfter(each.invitedUntil()) ? each.withInvitedUntil(end) : each);
+    if (extended == null || extended.denied() != null) { // revoked meanwhile
+      throw new PkiException(NO_REUSABLE);
+    }
   }
 
   private static String newId() {

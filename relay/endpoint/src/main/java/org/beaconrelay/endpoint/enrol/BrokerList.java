@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import org.beaconrelay.endpoint.tunnel.DenyReason;
 
 /// The entry `brokers` of a [StoredIdentity]. It has all brokers, because only a single entry can
 /// be changed atomically, and their names must be unique.
@@ -52,22 +52,23 @@ record BrokerList(String infoHash, String relay, Map<String, InvitedBroker> brok
     return new BrokerList(infoHash, text, brokers);
   }
 
-  BrokerList with(InvitedBroker broker) {
+  /// A copy with other brokers.
+  BrokerList edit(Consumer<Map<String, InvitedBroker>> editor) {
     Map<String, InvitedBroker> next = new HashMap<>(brokers);
-    next.put(broker.id(), broker);
+    editor.accept(next);
     return new BrokerList(infoHash, relay, next);
+  }
+
+  BrokerList with(InvitedBroker broker) {
+    return edit(next -> next.put(broker.id(), broker));
   }
 
   BrokerList without(Predicate<InvitedBroker> goes) {
-    Map<String, InvitedBroker> next = new HashMap<>(brokers);
-    next.values().removeIf(goes);
-    return new BrokerList(infoHash, relay, next);
+    return edit(next -> next.values().removeIf(goes));
   }
 
   BrokerList map(UnaryOperator<InvitedBroker> change) {
-    Map<String, InvitedBroker> next = new HashMap<>(brokers);
-    next.replaceAll((_, broker) -> change.apply(broker));
-    return new BrokerList(infoHash, relay, next);
+    return edit(next -> next.replaceAll((_, broker) -> change.apply(broker)));
   }
 
   boolean has(String name) {
@@ -93,27 +94,5 @@ record BrokerList(String infoHash, String relay, Map<String, InvitedBroker> brok
       bytes += RECORD_BYTES + broker.name().length() + String.join(",", broker.services()).length();
     }
     return bytes <= MAX_BYTES;
-  }
-
-  /// This list, but those stay locked out that a newer one has locked out or replaced.
-  BrokerList withDenialsOf(BrokerList newer) {
-    Map<String, InvitedBroker> byName = new HashMap<>();
-    newer.brokers.values().forEach(broker -> byName.put(broker.name(), broker));
-    return map(
-        broker -> {
-          InvitedBroker known = byName.get(broker.name());
-          if (known == null || broker.denied() != null) {
-            return broker;
-          }
-          if (known.id().equals(broker.id())) {
-            return known.denied() == null ? broker : broker.withDenied(known.denied());
-          }
-          return isInvitedLater(known, broker) ? broker.withDenied(DenyReason.REVOKED) : broker;
-        });
-  }
-
-  private static boolean isInvitedLater(InvitedBroker one, InvitedBroker other) {
-    return one.invited() != null
-        && (other.invited() == null || !one.invited().isBefore(other.invited()));
   }
 }

@@ -84,21 +84,22 @@ public final class BrokerMembership {
       return nextKeys == null ? keys : nextKeys;
     }
 
+    State withIssuedRelay(SequencedMap<String, String> relay) {
+      return new State(origin, keys, nextKeys, enrolment, certificate, relay);
+    }
+
     State withIssuedRelayInUse() {
-      Invitation moved =
-          new Invitation(
-              issuedRelay,
-              enrolment.bridgeCa(),
-              enrolment.certificate(),
-              enrolment.key(),
-              enrolment.reusable());
-      return new State(origin, keys, nextKeys, moved, certificate, issuedRelay);
+      return new State(
+          origin, keys, nextKeys, enrolment.withRelay(issuedRelay), certificate, issuedRelay);
     }
   }
 
   private final @Nullable Path directory;
   private final boolean isFromFile;
-  private State state;
+  private volatile State state;
+
+  /// See [#offer].
+  private @Nullable Invitation offered;
 
   private BrokerMembership(@Nullable Path directory, boolean isFromFile, State state) {
     this.directory = directory;
@@ -124,11 +125,7 @@ public final class BrokerMembership {
     if (invitation == null) {
       throw new PkiException("has no identity of a broker yet: add --invite");
     }
-    String fault = Validity.fault(invitation.certificate(), now);
-    if (fault != null) {
-      throw new PkiException(
-          fault + ". If the clock is right, create a new one with `beacon invite` at the bridge");
-    }
+    requireValid(invitation, now);
     return new BrokerMembership(
         directory,
         false,
@@ -139,6 +136,19 @@ public final class BrokerMembership {
             invitation,
             null,
             invitation.relay()));
+  }
+
+  private static void requireValid(Invitation invitation, Instant now) throws PkiException {
+    String fault = Validity.fault(invitation.certificate(), now);
+    if (fault != null) {
+      throw new PkiException(
+          "%s. If the clock is right, %s at the bridge"
+              .formatted(
+                  fault,
+                  invitation.reusable()
+                      ? "extend it with `beacon invite NAME --again --valid 365d`"
+                      : "create a new one with `beacon invite`"));
+    }
   }
 
   private static String originOf(Invitation invitation) {
@@ -329,6 +339,38 @@ public final class BrokerMembership {
     }
   }
 
+  // ---- reusable invitations
+
+  /// The reusable invitation in use; null if the broker has none. Any thread.
+  public @Nullable X509Certificate reusableInvitation() {
+    Invitation invitation = state.enrolment();
+    return invitation.reusable() ? invitation.certificate() : null;
+  }
+
+  /// Offers another reusable invitation in place of [#reusableInvitation]. It may be a mistake, so
+  /// it replaces that only when [#renew] has got a certificate with it. Its relay options become
+  /// the [#nextRelay].
+  ///
+  /// @return false if it is the one in use
+  /// @throws PkiException if it is not valid now, or needs a restart
+  public boolean offer(Invitation invitation, Instant now) throws IOException, PkiException {
+    offered = null;
+    if (originOf(invitation).equals(state.origin())) {
+      return false;
+    }
+    if (!invitation.reusable() || !invitation.bridgeCa().equals(state.enrolment().bridgeCa())) {
+      throw new PkiException(
+          "%s. Restart the broker to use it"
+              .formatted(invitation.reusable() ? "is of another bridge CA" : "works only once"));
+    }
+    requireValid(invitation, now);
+    offered = invitation;
+    if (!invitation.relay().equals(state.issuedRelay())) {
+      save(state.withIssuedRelay(invitation.relay()));
+    }
+    return true;
+  }
+
   // ---- certificates
 
   /// Whether a restart needs a new invitation.
@@ -353,6 +395,10 @@ public final class BrokerMembership {
 
   /// When the next certificate should be requested.
   public Instant renewalTime() {
+    return offered != null ? Instant.MIN : halfTime();
+  }
+
+  private Instant halfTime() {
     X509Certificate certificate = state.certificate();
     return certificate == null ? Instant.MIN : Validity.halfTime(certificate);
   }
@@ -372,7 +418,7 @@ public final class BrokerMembership {
 
   /// The identity with which a certificate is requested.
   public EndpointIdentity enrolmentIdentity() {
-    return state.enrolment().identity();
+    return (offered != null ? offered : state.enrolment()).identity();
   }
 
   /// Gets the next certificate, and saves it. Blocks.
@@ -403,7 +449,22 @@ public final class BrokerMembership {
   }
 
   private void ask(Bridge bridge, InstantSource clock) throws IOException {
-    accept(bridge.certify(enrolmentIdentity(), this::request), clock.instant());
+    Invitation next = offered;
+    if (next != null) {
+      try {
+        byte[] answer = bridge.certify(next.identity(), this::request);
+        accept(answer, originOf(next), next.withRelay(relay()), clock.instant());
+        offered = null;
+        return;
+      } catch (IOException e) {
+        Instant now = clock.instant();
+        boolean isOldOneValid = Validity.fault(state.enrolment().certificate(), now) == null;
+        if (!isOldOneValid || now.isBefore(halfTime())) {
+          throw new IOException("the new invitation does not work: " + e.getMessage(), e);
+        }
+      }
+    }
+    accept(bridge.certify(state.enrolment().identity(), this::request), clock.instant());
   }
 
   /// Creates the request for a certificate. A new key is saved before its first use, so that a
@@ -435,6 +496,12 @@ public final class BrokerMembership {
   ///
   /// @throws IOException if it cannot be used or written; then nothing has changed
   void accept(byte[] answer, Instant now) throws IOException {
+    accept(answer, state.origin(), state.enrolment(), now);
+  }
+
+  /// @param old the invitation or enrolment certificate that was shown
+  private void accept(byte[] answer, String origin, Invitation old, Instant now)
+      throws IOException {
     IssuedCertificates issued = IssuedCertificates.parse(answer);
     KeyPair keys = state.requestedKeys();
     String fault =
@@ -444,12 +511,11 @@ public final class BrokerMembership {
     if (fault != null) {
       throw new IOException("the bridge has issued a certificate that " + fault);
     }
-    Invitation old = state.enrolment();
     X509Certificate next = issued.enrolment();
     Invitation enrolment =
         next == null
             ? new Invitation(old.relay(), old.bridgeCa(), old.certificate(), old.key(), true)
             : new Invitation(old.relay(), old.bridgeCa(), next, keys.getPrivate(), false);
-    save(new State(state.origin(), keys, null, enrolment, issued.certificate(), issued.relay()));
+    save(new State(origin, keys, null, enrolment, issued.certificate(), issued.relay()));
   }
 }

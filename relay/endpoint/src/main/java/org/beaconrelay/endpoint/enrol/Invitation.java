@@ -116,6 +116,10 @@ public record Invitation(
     }
   }
 
+  Invitation withRelay(SequencedMap<String, String> other) {
+    return new Invitation(other, bridgeCa, certificate, key, reusable);
+  }
+
   /// With this, a broker can connect to a bridge, and do nothing but enrol.
   public EndpointIdentity identity() {
     return new EndpointIdentity(bridgeCa, List.of(certificate), key);

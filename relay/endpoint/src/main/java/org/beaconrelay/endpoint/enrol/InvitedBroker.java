@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Properties;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param services names of the services that it may use; empty for all
 /// @param reusable whether several brokers can use the invitation
 /// @param invited when it was invited; null in a record of an older version
-/// @param invitedUntil when the invitation ends
+/// @param invitedUntil when the invitation ends; for a reusable one, its copy that lasts longest
 /// @param key SHA-256 of the latest public key that got a certificate; empty if none did, or if the
 ///   invitation is reusable
 /// @param certifiedUntil when its latest certificate expires; null if it has none
@@ -42,6 +43,27 @@ public record InvitedBroker(
   InvitedBroker withCertificate(String newKey, Instant until) {
     return new InvitedBroker(
         id, name, services, reusable, invited, invitedUntil, newKey, until, seen, denied);
+  }
+
+  InvitedBroker withInvitedUntil(Instant until) {
+    return new InvitedBroker(
+        id, name, services, reusable, invited, until, key, certifiedUntil, seen, denied);
+  }
+
+  /// This broker as the successor of others. It counts as invited after those of its name even if
+  /// clocks differ, because [Revocations] tells the older one by that time.
+  InvitedBroker after(Collection<InvitedBroker> others) {
+    Instant time = invited;
+    for (InvitedBroker other : others) {
+      if (other.name.equals(name)
+          && !other.id.equals(id)
+          && other.invited != null
+          && (time == null || !time.isAfter(other.invited))) {
+        time = other.invited.plusMillis(1);
+      }
+    }
+    return new InvitedBroker(
+        id, name, services, reusable, time, invitedUntil, key, certifiedUntil, seen, denied);
   }
 
   InvitedBroker withSeen(Instant now) {

@@ -8,6 +8,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,13 +34,23 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** any; blocks.
 public final class InvitedBrokers implements BrokerRules {
-  /// How long a decision is cached. Each open tunnel is checked every second.
-  private static final long REMEMBERED_NS = 500_000_000;
+  /// New keys that a broker can bring in without a pause. Each one is a write.
+  static final int KEY_BURST = 10;
+
+  /// See [#step].
+  private static final int STEPS_PER_LIFETIME = 10;
+
+  private static final Duration MAX_STEP = Duration.ofHours(1);
 
   private record Known(InvitedBroker broker, long sinceNs) {}
 
   private final BridgeIdentity identity;
   private final Duration lifetime;
+
+  /// In the long run, a broker causes one write in this time. One that works renews far less often.
+  private final Duration step;
+
+  private final Map<String, Allowance> newKeys = new ConcurrentHashMap<>();
   private final InstantSource clock;
   private final Consumer<String> log;
   private final Executor background;
@@ -71,6 +83,7 @@ public final class InvitedBrokers implements BrokerRules {
     this.log = log;
     this.identity = identity;
     this.lifetime = lifetime;
+    this.step = Collections.min(List.of(lifetime.dividedBy(STEPS_PER_LIFETIME), MAX_STEP));
     this.clock = clock;
     this.background = background;
   }
@@ -89,6 +102,9 @@ public final class InvitedBrokers implements BrokerRules {
     if (reason == null && isExpired(broker, certificate)) {
       reason = DenyReason.EXPIRED;
     }
+    if (reason == null && identity.isTooOld()) {
+      reason = DenyReason.OLD_LIST;
+    }
     if (reason != null) {
       throw DeniedException.of(broker.name(), reason);
     }
@@ -100,7 +116,7 @@ public final class InvitedBrokers implements BrokerRules {
 
   private InvitedBroker lookUp(String id) throws IOException {
     Known last = known.get(id);
-    if (last == null || System.nanoTime() - last.sinceNs() > REMEMBERED_NS) {
+    if (last == null || System.nanoTime() - last.sinceNs() >= identity.cacheTime().toNanos()) {
       InvitedBroker broker = identity.find(id);
       if (broker == null) {
         known.remove(id);
@@ -167,28 +183,62 @@ public final class InvitedBrokers implements BrokerRules {
       throw DeniedException.of(guest.name(), DenyReason.BAD_REQUEST);
     }
     String id = BridgeIdentity.idOf(shown);
-    InvitedBroker broker = change(id, each -> use(each, shown, key));
+    Allowance allowance = newKeys.computeIfAbsent(id, _ -> new Allowance(KEY_BURST, step));
+    boolean mayChangeKey = allowance.delay(clock.instant()).isZero();
+    AtomicBoolean hasChangedKey = new AtomicBoolean();
+    InvitedBroker broker =
+        change(
+            id,
+            before -> {
+              InvitedBroker after = use(before, shown, key);
+              if (after.key().equals(before.key())) {
+                return after;
+              }
+              hasChangedKey.set(mayChangeKey);
+              return mayChangeKey ? after : before;
+            });
+    if (hasChangedKey.get()) {
+      allowance.take(clock.instant());
+    }
     if (broker == null || broker.denied() != null) {
       known.remove(id);
       throw DeniedException.of(
           guest.name(),
           broker == null || broker.denied() == null ? DenyReason.UNKNOWN : broker.denied());
     }
-    return issue(broker, key);
+    if (!broker.reusable() && !broker.key().equals(hashOf(key))) {
+      throw new IOException(
+          "broker %s asks for new certificates too often, and has to wait. Check its clock, or revoke it"
+              .formatted(guest.name()));
+    }
+    return issue(broker, shown, key);
   }
 
   /// Records the use before the certificate exists, so that a crash in between changes nothing.
   private InvitedBroker use(InvitedBroker broker, X509Certificate shown, PublicKey key) {
-    Instant until = clock.instant().plus(lifetime).truncatedTo(ChronoUnit.SECONDS);
     if (broker.denied() != null) {
       return broker;
     }
-    if (broker.reusable()) {
-      return broker.withCertificate("", earlier(until, broker.invitedUntil()));
+    String hash = broker.reusable() ? "" : hashOf(key);
+    if (!broker.reusable() && !mayUse(broker, shown, hash)) {
+      return broker.withDenied(DenyReason.TWO_KEYS);
     }
-    return mayUse(broker, shown, hashOf(key))
-        ? broker.withCertificate(hashOf(key), until)
-        : broker.withDenied(DenyReason.TWO_KEYS);
+    Instant wanted = wantedEnd(broker, shown);
+    return broker.key().equals(hash) && isLateEnough(broker.certifiedUntil(), wanted)
+        ? broker
+        : broker.withCertificate(hash, wanted);
+  }
+
+  /// Each copy of a reusable invitation has its own end, and its certificates do not outlast it.
+  private Instant wantedEnd(InvitedBroker broker, X509Certificate shown) {
+    Instant end = clock.instant().plus(lifetime).truncatedTo(ChronoUnit.SECONDS);
+    return broker.reusable() ? earlier(end, shown.getNotAfter().toInstant()) : end;
+  }
+
+  /// Whether the recorded end will do. Then a repeated request, or a further pod, needs no write.
+  private boolean isLateEnough(@Nullable Instant recorded, Instant wanted) {
+    return recorded != null
+        && !recorded.isBefore(earlier(wanted, clock.instant().plus(lifetime).minus(step)));
   }
 
   private static boolean mayUse(InvitedBroker broker, X509Certificate shown, String key) {
@@ -214,9 +264,11 @@ public final class InvitedBrokers implements BrokerRules {
     return one.isBefore(other) ? one : other;
   }
 
-  private byte[] issue(InvitedBroker broker, PublicKey key) throws IOException {
+  private byte[] issue(InvitedBroker broker, X509Certificate shown, PublicKey key)
+      throws IOException {
     CertificateAuthority authority = identity.authority();
-    Instant until = Objects.requireNonNull(broker.certifiedUntil());
+    Instant until =
+        earlier(Objects.requireNonNull(broker.certifiedUntil()), wantedEnd(broker, shown));
     Duration valid = Duration.between(clock.instant(), until);
     X509Certificate certificate = authority.issueBroker(broker.id(), key, valid);
     X509Certificate enrolment =

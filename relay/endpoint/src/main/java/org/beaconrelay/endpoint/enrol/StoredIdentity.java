@@ -5,6 +5,7 @@ import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -23,13 +24,13 @@ import org.jspecify.annotations.Nullable;
 /// The identity of a bridge in a secret store: see [StoreSetup].
 ///
 /// It decides from the list of brokers that it has read last, so a store that is sealed or gone
-/// ends no connection. Each change reads the list again, and is written only if nobody else came
-/// first.
+/// ends no connection, unless that list has a maximum age. Each change reads the list again, and is
+/// written only if nobody else came first.
 ///
 /// **Thread:** any; blocks, but not to look up a broker that it has known before.
 public final class StoredIdentity extends BridgeIdentity {
-  /// How often a bridge has to call [#refresh]. With its own checks, that gives [#revocationTime].
-  public static final Duration REFRESH_INTERVAL = Duration.ofSeconds(4);
+  /// The [#REFRESH_INTERVAL], a second for the read, and one until the bridge checks its tunnels.
+  public static final Duration REVOCATION_TIME = Duration.ofSeconds(6);
 
   /// The store audits each request, so a broker that was seen is not written more often.
   private static final Duration SEEN_INTERVAL = Duration.ofHours(1);
@@ -47,33 +48,38 @@ public final class StoredIdentity extends BridgeIdentity {
   private record Version(BrokerList list, long number) {}
 
   private final VersionedEntries store;
+  private final Duration maxAge;
+  private final RecordChanges changes;
 
   /// Held for each request, so that an old answer never replaces a newer one.
   private final ReentrantLock turn = new ReentrantLock(true);
 
   private final Map<String, Instant> unwrittenSeen = new ConcurrentHashMap<>();
   private final Set<String> knownIds = ConcurrentHashMap.newKeySet();
-  private Version highest;
   private volatile BrokerList current;
-
-  /// When the latest read that has succeeded began.
-  private volatile long readNs;
 
   private volatile long lookupNs = System.nanoTime() - LOOKUP_INTERVAL_NS;
 
-  private StoredIdentity(VersionedEntries store, InstantSource clock)
+  private StoredIdentity(VersionedEntries store, InstantSource clock, Duration maxAge)
       throws IOException, PkiException {
     super(StoreSetup.readKey(store), clock);
     this.store = store;
     this.current = new BrokerList(infoHash(), "", Map.of());
-    this.highest = new Version(current, 0);
+    this.maxAge = maxAge;
+    this.changes = new RecordChanges(change -> update(change::apply), clock);
   }
 
   /// Reads the identity. It never creates one: a wrong mount looks like an empty store.
   public static StoredIdentity open(VersionedEntries store, InstantSource clock)
       throws IOException {
+    return open(store, clock, Duration.ZERO);
+  }
+
+  /// @param maxAge see [#isTooOld]; zero for no limit
+  public static StoredIdentity open(VersionedEntries store, InstantSource clock, Duration maxAge)
+      throws IOException {
     try {
-      StoredIdentity identity = new StoredIdentity(store, clock);
+      StoredIdentity identity = new StoredIdentity(store, clock, maxAge);
       identity.refresh();
       return identity;
     } catch (PkiException e) {
@@ -81,8 +87,16 @@ public final class StoredIdentity extends BridgeIdentity {
     }
   }
 
-  /// Reads the list again, and writes which brokers were seen.
-  public void refresh() throws IOException {
+  /// Reads the list as a bridge does, but not the key, and writes nothing.
+  ///
+  /// @return the number of brokers in it
+  public static int countBrokers(VersionedEntries store) throws IOException {
+    return readFrom(store).list().brokers().size();
+  }
+
+  /// Also writes which brokers were seen.
+  @Override
+  public Collection<InvitedBroker> refresh() throws IOException {
     Map<String, Instant> seen = Map.copyOf(unwrittenSeen);
     update(
         list ->
@@ -94,16 +108,22 @@ public final class StoredIdentity extends BridgeIdentity {
                       : broker;
                 }));
     seen.forEach(unwrittenSeen::remove);
+    return current.brokers().values();
   }
 
-  /// The time since the list was read.
-  public Duration age() {
-    return Duration.ofNanos(System.nanoTime() - readNs);
+  @Override
+  public boolean isTooOld() {
+    return maxAge.isPositive() && age().compareTo(maxAge) > 0;
   }
 
   @Override
   public Duration revocationTime() {
-    return Duration.ofSeconds(6);
+    return REVOCATION_TIME;
+  }
+
+  @Override
+  Duration cacheTime() {
+    return Duration.ZERO;
   }
 
   // ---- reading
@@ -128,7 +148,7 @@ public final class StoredIdentity extends BridgeIdentity {
       pause(Duration.ofNanos(lookupNs + LOOKUP_INTERVAL_NS - askedNs));
       takeTurn();
       try {
-        if (readNs - askedNs < 0) {
+        if (age().toNanos() > System.nanoTime() - askedNs) {
           lookupNs = System.nanoTime();
           read();
         }
@@ -139,31 +159,31 @@ public final class StoredIdentity extends BridgeIdentity {
     return current.brokers().get(id);
   }
 
+  /// @return what the store has, which can lack revocations of [#current]
   private Version read() throws IOException {
     long begunNs = System.nanoTime();
+    Version version = readFrom(store);
+    if (!version.list().infoHash().equals(infoHash())) {
+      throw new IOException("the entry `brokers` belongs to another bridge CA");
+    }
+    use(version.list());
+    onRead(begunNs);
+    return version;
+  }
+
+  private static Version readFrom(VersionedEntries store) throws IOException {
     VersionedEntries.Entry entry = store.read(StoreSetup.BROKERS);
     if (entry == null) {
       throw new IOException(
           "the entry `brokers` is missing. Restore it if it was deleted, or repeat the `beacon"
               + " store` command that has failed");
     }
-    Version version = new Version(BrokerList.parse(entry.fields()), entry.version());
-    if (!version.list().infoHash().equals(infoHash())) {
-      throw new IOException("the entry `brokers` belongs to another bridge CA");
-    }
-    use(version);
-    readNs = begunNs;
-    return version;
+    return new Version(BrokerList.parse(entry.fields()), entry.version());
   }
 
-  /// A lower version comes from a standby node that lags, or from a store that was restored.
-  private void use(Version version) {
-    if (version.number() >= highest.number()) {
-      highest = version;
-      current = version.list();
-    } else {
-      current = version.list().withDenialsOf(highest.list());
-    }
+  private void use(BrokerList list) {
+    list.brokers().values().forEach(revocations::remember);
+    current = list.map(revocations::applyTo);
     knownIds.addAll(current.brokers().keySet());
   }
 
@@ -181,7 +201,9 @@ public final class StoredIdentity extends BridgeIdentity {
             list -> {
               BrokerList others =
                   list.without(other -> other.name().equals(broker.name()) && !other.isActive(now));
-              return others.has(broker.name()) ? list : others.with(broker).withinLimit(now);
+              return others.has(broker.name())
+                  ? list
+                  : others.with(broker.after(list.brokers().values())).withinLimit(now);
             })
         .brokers()
         .containsKey(broker.id());
@@ -190,10 +212,7 @@ public final class StoredIdentity extends BridgeIdentity {
   @Override
   @Nullable InvitedBroker change(String id, UnaryOperator<InvitedBroker> change)
       throws IOException {
-    return update(
-            list -> list.map(broker -> broker.id().equals(id) ? change.apply(broker) : broker))
-        .brokers()
-        .get(id);
+    return changes.apply(id, change).brokers().get(id);
   }
 
   @Override
@@ -231,7 +250,7 @@ public final class StoredIdentity extends BridgeIdentity {
       takeTurn();
       try {
         Version before = read();
-        BrokerList after = change.apply(before.list());
+        BrokerList after = change.apply(current);
         try {
           if (after.equals(before.list()) || write(after, before.number())) {
             return after;
@@ -255,7 +274,7 @@ public final class StoredIdentity extends BridgeIdentity {
   private boolean write(BrokerList list, long replaced) throws IOException {
     boolean isWritten = store.write(StoreSetup.BROKERS, list.toFields(), replaced);
     if (isWritten) {
-      use(new Version(list, replaced + 1));
+      use(list);
     }
     return isWritten;
   }

@@ -40,9 +40,14 @@ public final class Validity {
         : null;
   }
 
+  /// When Beacon has issued a certificate.
+  public static Instant issued(X509Certificate certificate) {
+    return certificate.getNotBefore().toInstant().plus(CLOCK_TOLERANCE);
+  }
+
   /// When half of a certificate's life is over.
   public static Instant halfTime(X509Certificate certificate) {
-    Instant issued = certificate.getNotBefore().toInstant().plus(CLOCK_TOLERANCE);
+    Instant issued = issued(certificate);
     Instant end = certificate.getNotAfter().toInstant();
     return issued.plus(Duration.between(issued, end).dividedBy(2));
   }

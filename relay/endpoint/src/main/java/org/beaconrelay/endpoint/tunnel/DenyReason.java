@@ -20,7 +20,10 @@ public enum DenyReason {
   NO_INVITATIONS("the bridge issues no certificates. Start it with --identity"),
   EXPIRED(
       "its certificate has expired, and it has not renewed it. If its invitation has ended, it"
-          + " needs a new one");
+          + " needs a new one"),
+  OLD_LIST(
+      "the bridge cannot read its list of brokers, which is older than its --store-max-age. Access"
+          + " returns when it can");
 
   private static final DenyReason[] REASONS = values();
 

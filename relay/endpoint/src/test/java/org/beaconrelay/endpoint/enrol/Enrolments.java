@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,7 +35,7 @@ final class Enrolments implements BeforeEachCallback, AfterEachCallback {
       new TreeMap<>(Map.of("relay", "relay.example.com:443", "relay-pin", "12".repeat(32)));
   static final Duration LIFETIME = Duration.ofDays(7);
 
-  Instant now = Instant.parse("2030-01-01T00:00:00Z");
+  volatile Instant now = Instant.parse("2030-01-01T00:00:00Z");
   final List<String> log = new ArrayList<>();
   private Path directory = Path.of("");
   private @Nullable BridgeIdentity folder;
@@ -82,6 +83,43 @@ final class Enrolments implements BeforeEachCallback, AfterEachCallback {
 
   BridgeIdentity folder() {
     return Objects.requireNonNull(folder);
+  }
+
+  /// The same identity in another process.
+  BridgeIdentity another() throws Exception {
+    return form == Form.STORE
+        ? StoredIdentity.open(store, () -> now)
+        : BridgeFolder.open(directory, () -> now);
+  }
+
+  interface Backup {
+    void restore() throws IOException;
+  }
+
+  /// In the store, the restore gets a new version, as with `bao kv rollback`.
+  Backup backUp() throws IOException {
+    if (form == Form.STORE) {
+      Map<String, String> fields = store.read("brokers").fields();
+      return () -> store.write("brokers", fields, store.read("brokers").version());
+    }
+    Map<Path, String> files = new HashMap<>();
+    for (Path file : records()) {
+      files.put(file, Files.readString(file));
+    }
+    return () -> {
+      for (Path file : records()) {
+        Files.delete(file);
+      }
+      for (Map.Entry<Path, String> file : files.entrySet()) {
+        Files.writeString(file.getKey(), file.getValue());
+      }
+    };
+  }
+
+  private List<Path> records() throws IOException {
+    try (Stream<Path> files = Files.list(directory.resolve("brokers"))) {
+      return files.toList();
+    }
   }
 
   /// A newly started bridge with this identity.

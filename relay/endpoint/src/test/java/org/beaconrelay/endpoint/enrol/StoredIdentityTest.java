@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -81,6 +82,17 @@ final class StoredIdentityTest {
         .isEqualTo("broker");
     assertThatThrownBy(() -> site.ask(broker)).hasMessageContaining("sealed");
     assertThatThrownBy(() -> site.folder().revoke("broker")).hasMessage("sealed");
+  }
+
+  @Test
+  void servesNobodyWhileTheListIsOlderThanItsLimit() throws Exception {
+    X509Certificate broker = Enrolments.certificateOf(site.enrol("broker"), site.now);
+    StoredIdentity bounded = StoredIdentity.open(store, () -> site.now, Duration.ofNanos(1));
+    InvitedBrokers bridge =
+        new InvitedBrokers(bounded, Enrolments.LIFETIME, () -> site.now, site.log::add);
+    Enrolments.assertDenied(DenyReason.OLD_LIST, () -> bridge.admit(broker));
+    assertThat(DenyReason.OLD_LIST.isFinal()).isFalse();
+    assertThat(named(another(), "broker").denied()).isNull();
   }
 
   @Test

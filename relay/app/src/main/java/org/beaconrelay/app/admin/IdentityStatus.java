@@ -1,0 +1,51 @@
+package org.beaconrelay.app.admin;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The state of an identity that a bridge or broker keeps itself.
+///
+/// @param list null at a broker
+/// @param invitations the reusable ones that are in use
+public record IdentityStatus(@Nullable BrokerList list, List<InvitationEnd> invitations) {
+  /// Of an endpoint with certificate files.
+  public static final IdentityStatus NONE = new IdentityStatus(null, List.of());
+
+  /// @param age the time since it was read
+  /// @param problem why revocations do not arrive in time; empty if they do
+  /// @param isTooOld whether no broker is served for that reason
+  public record BrokerList(Duration age, String problem, boolean isTooOld) {}
+
+  /// @param broker its name; empty at a broker, which does not know it
+  /// @param lifetime from its creation to its end
+  public record InvitationEnd(String broker, Instant end, Duration lifetime) {
+    private static final Duration NOTICE = Duration.ofDays(7);
+    private static final int SHARE = 5;
+
+    /// The lifetime to assume if it is unknown, which gives the full notice.
+    public static final Duration LONG = NOTICE.multipliedBy(SHARE);
+
+    /// Whether less than a week is left, and less than a fifth of its lifetime. The alert
+    /// BeaconInvitationEnds has the same rule.
+    public boolean isNear(Instant now) {
+      Duration left = Duration.between(now, end);
+      return left.compareTo(NOTICE) < 0 && left.compareTo(lifetime.dividedBy(SHARE)) < 0;
+    }
+
+    /// What happens, and what to do.
+    public String warning() {
+      return broker.isEmpty()
+          ? "the invitation of this broker ends at %s, and its access too. At the bridge, run `beacon invite NAME --again --valid 365d`, and put the output into the file of --invite"
+              .formatted(end)
+          : "the invitation of broker %s ends at %s, and its access too. Run `beacon invite %1$s --again --valid 365d`, and give the output to its brokers"
+              .formatted(broker, end);
+    }
+  }
+
+  /// Empty if there is none.
+  String listProblem() {
+    return list == null ? "" : list.problem();
+  }
+}

@@ -1,0 +1,52 @@
+package org.beaconrelay.app.admin;
+
+import static org.beaconrelay.app.admin.Metric.counter;
+import static org.beaconrelay.app.admin.Metric.gauge;
+
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import org.beaconrelay.app.admin.IdentityStatus.InvitationEnd;
+import org.beaconrelay.app.admin.Metric.Sample;
+import org.beaconrelay.app.log.AccessLog;
+import org.jspecify.annotations.Nullable;
+
+/// The metrics of the parts that a bridge or a broker can have.
+///
+/// @param log null without an access log
+public record PartMetrics(Supplier<IdentityStatus> identity, @Nullable AccessLog log) {
+  public static final String LIST_AGE = "beacon_bridge_broker_list_age_seconds";
+
+  public static final List<Metric<PartMetrics>> ALL =
+      List.of(
+          gauge(
+              LIST_AGE,
+              "",
+              "With --identity or --identity-store: time since the list of brokers was read. Later"
+                  + " revocations may not apply yet.",
+              parts ->
+                  Stream.ofNullable(parts.identity.get().list())
+                      .map(list -> new Sample(list.age().toMillis() / 1_000.0))),
+          counter(
+              "beacon_bridge_access_log_lost_total",
+              "",
+              "With --access-log: lines that could not be written.",
+              parts -> Stream.ofNullable(parts.log).map(log -> new Sample(log.dropped()))),
+          gauge(
+              "beacon_endpoint_invitation_expiry_timestamp_seconds",
+              "broker",
+              "When a reusable invitation in use ends, in seconds since 1970. Only a bridge knows"
+                  + " the name of the broker.",
+              parts -> parts.invitations(invitation -> invitation.end().getEpochSecond())),
+          gauge(
+              "beacon_endpoint_invitation_lifetime_seconds",
+              "broker",
+              "Time from the creation of that invitation to its end.",
+              parts -> parts.invitations(invitation -> invitation.lifetime().toSeconds())));
+
+  private Stream<Sample> invitations(ToLongFunction<InvitationEnd> value) {
+    return identity.get().invitations().stream()
+        .map(invitation -> new Sample(value.applyAsLong(invitation), invitation.broker()));
+  }
+}

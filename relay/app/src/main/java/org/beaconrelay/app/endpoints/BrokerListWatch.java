@@ -1,0 +1,175 @@
+package org.beaconrelay.app.endpoints;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.beaconrelay.app.admin.IdentityStatus;
+import org.beaconrelay.app.admin.IdentityStatus.InvitationEnd;
+import org.beaconrelay.app.store.StoreOutageException;
+import org.beaconrelay.app.terminal.IoProblems;
+import org.beaconrelay.app.terminal.Terminal;
+import org.beaconrelay.endpoint.enrol.BridgeIdentity;
+import org.beaconrelay.endpoint.enrol.InvitedBroker;
+import org.beaconrelay.endpoint.enrol.StoredIdentity;
+import org.beaconrelay.endpoint.net.Waits;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the list of brokers of a bridge regularly, and tells when that fails and works again.
+///
+/// **Thread:** any. **Owns:** a virtual thread, until the process ends.
+final class BrokerListWatch {
+  /// Most failures pass at once, such as a token that an agent is just replacing. The pause doubles
+  /// up to the usual interval.
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
+
+  /// How long a store has to refuse a process before that counts as meant.
+  private static final Duration MAX_REFUSED_TIME = Duration.ofSeconds(10);
+
+  private final BridgeIdentity identity;
+  private final Object place;
+  private final Terminal terminal;
+  private final OutageLog log;
+  private volatile List<InvitationEnd> invitations = List.of();
+  private volatile String problem = "";
+
+  /// The age of the list when the store began to refuse this process; negative if it does not.
+  private volatile Duration ageAtRefusal = Duration.ofNanos(-1);
+
+  private List<String> undone = List.of();
+
+  /// @param place what messages call the identity
+  BrokerListWatch(BridgeIdentity identity, Object place, Terminal terminal) {
+    this.identity = identity;
+    this.place = place;
+    this.terminal = terminal;
+    this.log = new OutageLog(place, terminal);
+  }
+
+  void start() {
+    Thread.ofVirtual().name("beacon-broker-list").start(this::run);
+  }
+
+  IdentityStatus status() {
+    Duration age = identity.age();
+    boolean isTooOld = identity.isTooOld();
+    String why = problem;
+    String text =
+        age.compareTo(StoredIdentity.REVOCATION_TIME) <= 0
+            ? ""
+            : "the list of brokers is %d s old, so %s: %s"
+                .formatted(
+                    age.toSeconds(),
+                    isTooOld
+                        ? "no broker is served (--store-max-age)"
+                        : "revoked brokers may still be served",
+                    why.isEmpty() ? "reading it takes too long" : why);
+    return new IdentityStatus(new IdentityStatus.BrokerList(age, text, isTooOld), invitations);
+  }
+
+  /// Whether the store works, but no longer for this process. Then others can revoke brokers, and
+  /// this one does not learn of it.
+  boolean isRefused() {
+    Duration then = ageAtRefusal;
+    return !then.isNegative() && identity.age().minus(then).compareTo(MAX_REFUSED_TIME) > 0;
+  }
+
+  private void run() {
+    Duration retry = FIRST_PAUSE;
+    Duration pause;
+    long begunNs;
+    do {
+      begunNs = System.nanoTime();
+      boolean isRead = refresh();
+      pause =
+          isRead || retry.compareTo(BridgeIdentity.REFRESH_INTERVAL) > 0
+              ? BridgeIdentity.REFRESH_INTERVAL
+              : retry;
+      retry = isRead ? FIRST_PAUSE : pause.multipliedBy(2);
+    } while (Waits.sleep(pause.minusNanos(System.nanoTime() - begunNs)));
+  }
+
+  /// @return whether the list was read, even if a write has failed
+  private boolean refresh() {
+    long begunNs = System.nanoTime();
+    Exception failure = null;
+    try {
+      invitations = invitationsOf(identity.refresh(), Instant.now());
+    } catch (IOException | RuntimeException e) { // without this thread, no revocation would arrive
+      failure = e;
+    }
+    boolean isRead = identity.age().toNanos() <= System.nanoTime() - begunNs;
+    boolean isRefusal =
+        !isRead
+            && identity instanceof StoredIdentity
+            && failure instanceof IOException
+            && !(failure instanceof StoreOutageException);
+    if (!isRefusal) {
+      ageAtRefusal = Duration.ofNanos(-1);
+    } else if (ageAtRefusal.isNegative()) {
+      ageAtRefusal = identity.age();
+    }
+    warnOfUndone();
+    report(failure, isRead);
+    return isRead;
+  }
+
+  private void report(@Nullable Exception failure, boolean isRead) {
+    if (failure == null) {
+      problem = "";
+      log.onSuccess();
+      return;
+    }
+    String why =
+        failure instanceof IOException e ? IoProblems.text(e) : failure.getClass().getName();
+    problem = why;
+    if (isRead) {
+      log.onFailure("cannot write to the list of brokers: " + why);
+    } else if (identity instanceof StoredIdentity) {
+      log.onFailure(
+          why
+              + ". This bridge learns of no revocation, and issues no certificates. "
+              + (identity.isTooOld()
+                  ? "Its list is older than --store-max-age, so it serves no broker"
+                  : "It goes on with the list of brokers that it has read last"));
+    } else {
+      log.onFailure(why);
+    }
+  }
+
+  private void warnOfUndone() {
+    List<String> names = identity.takeUndoneRevocations();
+    for (String name : names) {
+      if (!undone.contains(name)) {
+        terminal.warn(
+            "%s: the list has lost the revocation of broker %s, as after a restore. This bridge keeps it, and writes it back"
+                .formatted(place, name));
+      }
+    }
+    undone = names;
+  }
+
+  /// The reusable invitations that a broker has used. A directory that was restored can have a name
+  /// twice.
+  static List<InvitationEnd> invitationsOf(Collection<InvitedBroker> brokers, Instant now) {
+    return List.copyOf(
+        brokers.stream()
+            .filter(broker -> broker.reusable() && broker.isActive(now))
+            .filter(broker -> broker.certifiedUntil() != null || broker.seen() != null)
+            .collect(
+                Collectors.toMap(
+                    InvitedBroker::name, BrokerListWatch::endOf, (one, _) -> one, TreeMap::new))
+            .values());
+  }
+
+  private static InvitationEnd endOf(InvitedBroker broker) {
+    Instant end = broker.invitedUntil();
+    return new InvitationEnd(
+        broker.name(),
+        end,
+        broker.invited() == null ? InvitationEnd.LONG : Duration.between(broker.invited(), end));
+  }
+}

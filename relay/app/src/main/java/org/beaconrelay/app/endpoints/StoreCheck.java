@@ -1,0 +1,100 @@
+package org.beaconrelay.app.endpoints;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.beaconrelay.app.admin.PartMetrics;
+import org.beaconrelay.app.report.AdminClient;
+import org.beaconrelay.app.store.KvEngine;
+import org.beaconrelay.app.terminal.IoProblems;
+import org.beaconrelay.endpoint.check.Hop;
+import org.beaconrelay.endpoint.check.Line;
+import org.beaconrelay.endpoint.check.Line.Status;
+import org.beaconrelay.endpoint.check.Report.Section;
+import org.beaconrelay.endpoint.enrol.StoredIdentity;
+import org.jspecify.annotations.Nullable;
+
+/// The part of `beacon check` that tests whether revocations reach a bridge with a secret store. It
+/// reads the list with the bridge's login, and asks the running bridge for the age of its own.
+///
+/// **Thread:** any.
+///
+/// @param admin the bridge's admin port; null if it has none
+record StoreCheck(KvEngine store, @Nullable InetSocketAddress admin) {
+  private static final Pattern AGE =
+      Pattern.compile("^" + PartMetrics.LIST_AGE + " (\\d+\\.\\d+(E\\d+)?)$", Pattern.MULTILINE);
+
+  /// Begins both tests on threads of their own.
+  ///
+  /// @return completes within `atMost`
+  CompletableFuture<Section> start(Duration atMost) {
+    Supplier<Line> age =
+        () ->
+            admin == null || admin.getPort() == 0
+                ? age(Status.SKIP, "With the bridge's --admin, the running bridge is asked too", "")
+                : age(admin);
+    return start(Hop.STORE, this::read, atMost)
+        .thenCombine(
+            start(Hop.LIST_AGE, age, atMost),
+            (first, second) -> new Section("list of brokers", List.of(first, second)));
+  }
+
+  private static CompletableFuture<Line> start(Hop hop, Supplier<Line> test, Duration atMost) {
+    Line late = new Line(hop, "", Status.FAIL, atMost.toMillis(), "no answer within --timeout", "");
+    return CompletableFuture.supplyAsync(test, Thread.ofVirtual()::start)
+        .completeOnTimeout(late, atMost.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private Line read() {
+    long begunNs = System.nanoTime();
+    try {
+      String result =
+          "read the list, with %d brokers".formatted(StoredIdentity.countBrokers(store));
+      return new Line(Hop.STORE, "", Status.OK, msSince(begunNs), result, "");
+    } catch (IOException e) {
+      return new Line(
+          Hop.STORE,
+          "",
+          Status.FAIL,
+          msSince(begunNs),
+          IoProblems.text(e),
+          "Until this works, a bridge with these options learns of no revocation");
+    }
+  }
+
+  private static long msSince(long begunNs) {
+    return Duration.ofNanos(System.nanoTime() - begunNs).toMillis();
+  }
+
+  private static Line age(InetSocketAddress admin) {
+    Matcher metric;
+    try {
+      metric = AGE.matcher(AdminClient.read(admin, "/metrics"));
+    } catch (ConnectException _) {
+      return age(Status.SKIP, "No bridge runs at --admin", "");
+    } catch (IOException e) {
+      return age(Status.WARN, "the admin port " + IoProblems.text(e), "See `beacon status`");
+    }
+    if (!metric.find()) {
+      return age(
+          Status.WARN, "the process at --admin has no list of brokers", "Restart the bridge");
+    }
+    double ageS = Double.parseDouble(metric.group(1));
+    String result = "the running bridge has read it %.0f s ago".formatted(ageS);
+    return ageS <= StoredIdentity.REVOCATION_TIME.toSeconds()
+        ? age(Status.OK, result, "")
+        : age(
+            Status.FAIL, result, "Later revocations do not apply there. `beacon status` says why");
+  }
+
+  private static Line age(Status status, String result, String advice) {
+    return new Line(Hop.LIST_AGE, "", status, 0, result, advice);
+  }
+}

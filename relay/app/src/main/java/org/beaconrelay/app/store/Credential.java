@@ -1,0 +1,84 @@
+package org.beaconrelay.app.store;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.regex.Pattern;
+import org.beaconrelay.app.terminal.IoProblems;
+import org.beaconrelay.app.values.TypedText;
+import org.beaconrelay.endpoint.pki.TextEncoding;
+import org.jspecify.annotations.Nullable;
+
+/// A token or a JWT for a secret store. A file is read for each use, so that an agent can replace
+/// it. A pipe is read once.
+///
+/// Messages do not name the file: somebody may have given the token in its place.
+///
+/// **Thread:** confined to one at a time; blocks.
+final class Credential {
+  static final Pattern TOKEN = Pattern.compile("[!-~]+");
+  private static final int MAX_FILE_BYTES = 64 << 10;
+
+  private final String origin;
+  private final @Nullable Path file;
+
+  /// The text of a variable or a pipe.
+  private @Nullable String fixed;
+
+  private Credential(String origin, @Nullable Path file, @Nullable String fixed) {
+    this.origin = origin;
+    this.file = file;
+    this.fixed = fixed;
+  }
+
+  /// @param origin what messages call it, such as a flag
+  static Credential ofFile(String origin, Path file) {
+    return new Credential(origin, file, null);
+  }
+
+  static Credential ofVariable(String name, String value) {
+    return new Credential(name, null, value);
+  }
+
+  String read() throws IOException {
+    String text = fixed != null ? fixed : file != null ? read(file) : "";
+    String token = TypedText.clean(text.strip());
+    if (!TOKEN.matcher(token).matches()) {
+      throw new IOException(
+          "%s: the %s must have one token, and nothing else"
+              .formatted(origin, file == null ? "variable" : "file"));
+    }
+    return token;
+  }
+
+  private String read(Path from) throws IOException {
+    byte[] bytes;
+    try (InputStream in = Files.newInputStream(from)) {
+      bytes = in.readNBytes(MAX_FILE_BYTES + 1);
+    } catch (IOException e) {
+      throw new IOException("%s: %s".formatted(origin, IoProblems.text(e)), e);
+    }
+    String text = bytes.length > MAX_FILE_BYTES ? "" : TextEncoding.decode(bytes);
+    if (isPipe(from)) {
+      fixed = text;
+    }
+    return text;
+  }
+
+  /// Whether a second read would get nothing. A file that is just being replaced is no pipe.
+  static boolean isPipe(Path path) {
+    try {
+      return Files.readAttributes(path, BasicFileAttributes.class).isOther();
+    } catch (IOException _) {
+      return false; // reading it reports the error
+    }
+  }
+
+  /// Where it is from.
+  @Override
+  public String toString() {
+    return origin;
+  }
+}

@@ -1,0 +1,184 @@
+package org.beaconrelay.app.store;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
+import org.beaconrelay.app.store.StoreConnection.Answered;
+import org.beaconrelay.app.store.StoreConnection.Failed;
+import org.beaconrelay.app.store.StoreConnection.Request;
+import org.beaconrelay.app.store.StoreConnection.Result;
+import org.jspecify.annotations.Nullable;
+
+/// Takes a request to a node of a secret store that answers it.
+///
+/// It keeps the connection that has worked last. If that fails or is silent, the request also goes
+/// to each address of the store in turn, on a new connection. Behind a load balancer, a new
+/// connection is the only way to another node.
+///
+/// A request can thus arrive twice. That does no harm, because each write has check-and-set.
+///
+/// **Thread:** confined to one at a time; blocks.
+final class StoreNodes {
+  interface Resolver {
+    List<InetAddress> resolve(String host) throws UnknownHostException;
+  }
+
+  /// Reads the CA certificates again, because the store can have a certificate of a new CA.
+  interface Trust {
+    SSLContext load() throws IOException;
+  }
+
+  private final URI store;
+  private final Resolver resolver;
+  private final Trust trust;
+  private final Duration timeout;
+  private @Nullable StoreConnection kept;
+
+  /// The next new connection goes to the address after this one.
+  private @Nullable InetAddress last;
+
+  /// @param timeout for a request, with all its attempts
+  StoreNodes(URI store, Resolver resolver, Trust trust, Duration timeout) {
+    this.store = store;
+    this.resolver = resolver;
+    this.trust = trust;
+    this.timeout = timeout;
+  }
+
+  Duration timeout() {
+    return timeout;
+  }
+
+  /// @param headStart how long an attempt runs alone
+  /// @return the first answer of a node that works, or else that of another
+  StoreAnswer send(Request request, Duration headStart) throws IOException {
+    Race race = new Race(request);
+    try {
+      return race.run(headStart.toNanos());
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException();
+    } finally {
+      race.started.stream().filter(each -> each != kept).forEach(StoreConnection::close);
+    }
+  }
+
+  /// Lets the next request begin with a new connection, to the next address.
+  void disconnect() {
+    if (kept != null) {
+      kept.close();
+      kept = null;
+    }
+  }
+
+  /// The attempts of one request.
+  private final class Race {
+    private final Request request;
+    private final List<StoreConnection> started = new ArrayList<>();
+    private final BlockingQueue<Result> results = new LinkedBlockingQueue<>();
+
+    /// Null until the name is resolved, which a working connection does not need.
+    private @Nullable Queue<InetAddress> untried;
+
+    private int running;
+    private @Nullable StoreAnswer unfit;
+    private @Nullable IOException problem;
+
+    Race(Request request) {
+      this.request = request;
+    }
+
+    StoreAnswer run(long headStartNs) throws IOException, InterruptedException {
+      startNext();
+      long endNs = System.nanoTime() + timeout.toNanos();
+      for (long leftNs; running > 0 && (leftNs = endNs - System.nanoTime()) > 0; startNext()) {
+        switch (results.poll(Math.min(headStartNs, leftNs), TimeUnit.NANOSECONDS)) {
+          case null -> {}
+          case Answered(StoreConnection connection, StoreAnswer answer) -> {
+            if (!answer.isOfUnfitNode()) {
+              kept = connection;
+              last = connection.node;
+              return answer;
+            }
+            running--;
+            unfit = answer;
+          }
+          case Failed(IOException why) -> {
+            running--;
+            note(why);
+          }
+        }
+      }
+      if (unfit != null) {
+        return unfit;
+      }
+      throw problem != null
+          ? problem
+          : new StoreOutageException(
+              "the store does not answer within %d s".formatted(timeout.toSeconds()), null);
+    }
+
+    /// Prefers a problem that the operator has to mend here.
+    private void note(IOException why) {
+      if (problem == null || !(why instanceof StoreOutageException)) {
+        problem = why;
+      }
+    }
+
+    private void startNext() {
+      try {
+        StoreConnection next = kept == null ? connectToNext() : kept;
+        kept = null;
+        if (next != null) {
+          last = next.node;
+          started.add(next);
+          running++;
+          var _ = next.send(request).thenAccept(results::add);
+        }
+      } catch (IOException e) {
+        untried = new ArrayDeque<>();
+        note(e);
+      }
+    }
+
+    private @Nullable StoreConnection connectToNext() throws IOException {
+      if (untried == null) {
+        untried = new ArrayDeque<>(addresses());
+      }
+      InetAddress node = untried.poll();
+      return node == null
+          ? null
+          : new StoreConnection(store, node, isPlain() ? null : trust.load());
+    }
+  }
+
+  private boolean isPlain() {
+    return store.getScheme().equals("http");
+  }
+
+  private List<InetAddress> addresses() throws IOException {
+    List<InetAddress> all;
+    try {
+      all = new ArrayList<>(resolver.resolve(store.getHost()));
+    } catch (UnknownHostException e) {
+      throw new StoreOutageException("the store's name is unknown", e);
+    }
+    if (isPlain()) { // any user could listen at the other address of localhost, and get the token
+      return List.of(all.getFirst());
+    }
+    Collections.rotate(all, -(all.indexOf(last) + 1));
+    return all;
+  }
+}

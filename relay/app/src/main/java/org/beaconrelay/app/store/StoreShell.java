@@ -1,0 +1,75 @@
+package org.beaconrelay.app.store;
+
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.beaconrelay.app.options.Option;
+import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.StoreOptions;
+import org.jspecify.annotations.Nullable;
+
+/// What the programs `bao` and `vault` take from an operator's shell. A command uses it if its
+/// options have no login. A bridge never does.
+///
+/// The address is left out: a variable that is there for other work must not decide which identity
+/// a command changes.
+public final class StoreShell {
+  /// The first one wins, as in `bao`.
+  private static final List<String> PREFIXES = List.of("BAO_", "VAULT_");
+
+  private static final String TOKEN_FILE = ".vault-token";
+
+  private StoreShell() {}
+
+  /// @return null if the shell has none
+  static @Nullable Credential token(Map<String, String> environment) {
+    String variable = variable("TOKEN", environment);
+    if (variable != null) {
+      return Credential.ofVariable(variable, environment.getOrDefault(variable, ""));
+    }
+    try {
+      Path file = Path.of(environment.getOrDefault("HOME", ""), TOKEN_FILE);
+      return file.isAbsolute() && Files.exists(file)
+          ? Credential.ofFile("~/" + TOKEN_FILE, file)
+          : null;
+    } catch (InvalidPathException _) {
+      return null; // no file can be there
+    }
+  }
+
+  /// Adds the settings that go with that token, unless options give them.
+  static void addSettings(OptionValues values, boolean hasTls) {
+    add(values, StoreOptions.NAMESPACE, "NAMESPACE");
+    if (hasTls) {
+      add(values, StoreOptions.CA, "CACERT");
+      add(values, StoreOptions.SERVER_NAME, "TLS_SERVER_NAME");
+    }
+  }
+
+  private static void add(OptionValues values, Option<?> option, String name) {
+    String variable = variable(name, values.environment());
+    if (variable != null) {
+      values.addDefaults(
+          Map.of(option.key(), values.environment().getOrDefault(variable, "")), variable);
+    }
+  }
+
+  /// How to select the store of this shell; empty if it has none.
+  public static String advice(Map<String, String> environment) {
+    String variable = variable("ADDR", environment);
+    return variable == null
+        ? ""
+        : ". For the store of this shell, add --identity-store \"$%s\"".formatted(variable);
+  }
+
+  /// @return the whole name; null if no such variable is set
+  private static @Nullable String variable(String name, Map<String, String> environment) {
+    return PREFIXES.stream()
+        .map(prefix -> prefix + name)
+        .filter(variable -> !environment.getOrDefault(variable, "").isBlank())
+        .findFirst()
+        .orElse(null);
+  }
+}

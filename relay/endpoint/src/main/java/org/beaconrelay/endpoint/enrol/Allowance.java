@@ -1,0 +1,32 @@
+package org.beaconrelay.endpoint.enrol;
+
+import java.time.Duration;
+import java.time.Instant;
+
+/// A token bucket. It begins full, and gains a token in each interval.
+///
+/// **Thread:** any.
+final class Allowance {
+  private final int burst;
+  private final Duration interval;
+
+  /// When the bucket is full again.
+  private Instant fullAt = Instant.MIN;
+
+  Allowance(int burst, Duration interval) {
+    this.burst = burst;
+    this.interval = interval;
+  }
+
+  /// The time until there is a token; at most one interval, even if the clock was set back.
+  synchronized Duration delay(Instant now) {
+    Instant ifEmpty = now.plus(interval.multipliedBy(burst));
+    fullAt = fullAt.isAfter(ifEmpty) ? ifEmpty : fullAt;
+    Instant limit = ifEmpty.minus(interval);
+    return fullAt.isAfter(limit) ? Duration.between(limit, fullAt) : Duration.ZERO;
+  }
+
+  synchronized void take(Instant now) {
+    fullAt = (fullAt.isAfter(now) ? fullAt : now).plus(interval);
+  }
+}
