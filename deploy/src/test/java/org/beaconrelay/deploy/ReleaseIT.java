@@ -56,6 +56,42 @@ final class ReleaseIT {
         .anyMatch(line -> line.matches("build-sha256 +[0-9a-f]{64}"));
   }
 
+  /// Runs the command of the manual, and returns the line that `beacon version` must print.
+  private String hashLineOf(String root) throws IOException, InterruptedException {
+    String command =
+        Files.readAllLines(Release.PROJECT.resolve("docs/install.md")).stream()
+            .filter(line -> line.startsWith("find -L "))
+            .findFirst()
+            .orElseThrow();
+    String hash = run("sh", "-c", "cd \"$0\" && exec 2>/dev/null && " + command, root);
+    return "build-sha256  " + hash.substring(0, 64);
+  }
+
+  @Test
+  void archiveAndDebianPackageHaveTheHashThatAReviewerComputes() throws Exception {
+    run("tar", "-xf", release.archive().toString());
+    run("dpkg-deb", "--extract", release.debianPackage().toString(), "root");
+    String archive = "./beacon-" + release.version();
+    String expected = hashLineOf(archive);
+    assertThat(run(archive + "/bin/beacon", "version")).contains(expected);
+    assertThat(run("root/usr/bin/beacon", "version")).contains(expected);
+
+    run("sh", "-c", "echo >>\"$(echo \"$0\"/lib/lib/beacon-server-*.jar)\"", archive);
+    assertThat(run(archive + "/bin/beacon", "version"))
+        .contains(hashLineOf(archive))
+        .doesNotContain(expected);
+  }
+
+  @Test
+  void hashOfTheImageCoversItsOptions() throws Exception {
+    String unpack = "tar -xf \"$0\" && tar -xf \"$(ls -S blobs/sha256/* | head -1)\"";
+    run("sh", "-c", unpack, release.image().toString());
+    String root = "usr/lib/beacon";
+    assertThat(folder.resolve("beacon").toRealPath()).hasParent(folder.resolve(root + "/lib"));
+    assertThat(run(root + "/runtime/bin/java", "-jar", root + "/lib/beacon.jar", "version"))
+        .contains(hashLineOf(root));
+  }
+
   /// The demo runs relay, bridge and broker.
   @Test
   @Needs(value = "unshare", root = true)

@@ -3,11 +3,7 @@ package org.beaconrelay.app.version;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.Properties;
 
 /// The version of this program.
@@ -15,6 +11,11 @@ import java.util.Properties;
 /// @param commit the source it was built from, or `unknown`
 public record BuildInfo(String version, String commit) {
   private static final String RESOURCE = "build.properties";
+
+  /// Not from the code source: archived classes have none if the folder has an unusual name.
+  private static final StartedJar JAR =
+      new StartedJar(
+          Path.of(System.getProperty("java.class.path")), Path.of(System.getProperty("java.home")));
 
   /// Reads the properties of the build. The system property `beacon.commit`, which `./beacon` sets
   /// in a checkout, overrides its commit.
@@ -33,22 +34,10 @@ public record BuildInfo(String version, String commit) {
         known(commit.isEmpty() ? properties.getProperty("commit", "") : commit));
   }
 
-  /// The SHA-256 of the jar that was started, to compare it with a release, or `unpackaged` if this
-  /// program runs without one.
+  /// The [ProgramHash] of this program, to compare it with a release; `unpackaged` if it runs
+  /// without a jar, or `unknown` with the reason. The first call reads the whole package.
   public static String sha256() {
-    // Not from the code source: archived classes have none if the folder has an unusual name.
-    Path jar = Path.of(System.getProperty("java.class.path"));
-    if (!jar.toString().endsWith(".jar") || !Files.isRegularFile(jar)) {
-      return "unpackaged";
-    }
-    try {
-      return HexFormat.of()
-          .formatHex(MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(jar)));
-    } catch (IOException e) {
-      return "unknown (" + e.getMessage() + ")";
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError("every Java platform has SHA-256", e);
-    }
+    return JAR.sha256();
   }
 
   /// Maven leaves the placeholder if the build has no value for it.

@@ -16,7 +16,7 @@ import picocli.CommandLine.ParseResult;
 @Command(
     name = "version",
     header = "Print exactly which build this is.",
-    description = "Prints version, commit, SHA-256 of the jar, JDK, Netty and transports.")
+    description = "Prints version, commit, SHA-256 of the program, JDK, Netty and transports.")
 public final class VersionCommand implements Subcommand {
   @Override
   public int run(ParseResult arguments, Terminal terminal) {
