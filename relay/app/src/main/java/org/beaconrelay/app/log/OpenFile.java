@@ -29,7 +29,7 @@ final class OpenFile implements AutoCloseable {
           StandardOpenOption.WRITE,
           LinkOption.NOFOLLOW_LINKS);
 
-  private static final FileAttribute<?> OWNER_ONLY =
+  static final FileAttribute<?> OWNER_ONLY =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
   private final Path path;
@@ -68,7 +68,8 @@ final class OpenFile implements AutoCloseable {
   private static void lock(FileChannel channel) throws IOException {
     boolean locked;
     try {
-      locked = channel.tryLock() != null;
+      // Any reader can take a shared lock, and must not stop the log with it.
+      locked = channel.tryLock() != null || channel.tryLock(0, Long.MAX_VALUE, true) != null;
     } catch (OverlappingFileLockException _) {
       locked = false; // locked by this process
     }

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// If the clock was ahead, there are files with a future span. They are renamed to the current
 /// span, and are then kept for one retention at most.
 ///
+/// A new file takes over the [GroupAccess] of FILE.
+///
 /// **Owns:** the open file.
 final class RollingFiles implements LineTarget {
   private static final long RETRY_MS = 10_000;
@@ -33,6 +35,10 @@ final class RollingFiles implements LineTarget {
   private final LogProblems problems;
   private final long spanMs;
   private @Nullable OpenFile current;
+
+  /// Of the file that was rotated, until there is a new FILE.
+  private @Nullable GroupAccess handedOn;
+
   private long currentStartMs;
   private long lastRunMs;
   private long nextRunMs;
@@ -61,7 +67,7 @@ final class RollingFiles implements LineTarget {
     }
     // Not to FILE: its first record determines the age of the file.
     long startMs = isInFuture(spanStartMs, lastRunMs) ? currentStartMs : spanStartMs;
-    try (OpenFile other = OpenFile.of(files.rotated(startMs))) {
+    try (OpenFile other = open(files.rotated(startMs), GroupAccess.of(files.file()))) {
       other.append(lines);
     }
     nextRunMs = Math.min(nextRunMs, retention.dueMs(startMs));
@@ -97,6 +103,13 @@ final class RollingFiles implements LineTarget {
     return !retention.isForEver() && nowMs >= EARLIEST_PLAUSIBLE_MS && spanStartMs > nowMs;
   }
 
+  private OpenFile open(Path file, @Nullable GroupAccess access) throws IOException {
+    if (access != null) {
+      access.create(file, problems);
+    }
+    return OpenFile.of(file);
+  }
+
   // ---- the current file
 
   private OpenFile current() throws IOException {
@@ -104,7 +117,8 @@ final class RollingFiles implements LineTarget {
       close();
     }
     if (current == null) {
-      OpenFile opened = OpenFile.of(files.file());
+      OpenFile opened = open(files.file(), handedOn);
+      handedOn = null;
       Instant first = opened.firstClosed();
       currentStartMs = startOfSpan(first == null ? clock.millis() : first.toEpochMilli());
       current = opened;
@@ -118,7 +132,9 @@ final class RollingFiles implements LineTarget {
     if (currentStartMs != startMs && !open.isEmpty()) {
       close();
       long nameMs = isInFuture(currentStartMs, nowMs) ? startMs : currentStartMs;
+      GroupAccess access = GroupAccess.of(files.file());
       Files.move(files.file(), files.rotated(unusedStart(nameMs)));
+      handedOn = access;
       current();
     }
     currentStartMs = startMs;
