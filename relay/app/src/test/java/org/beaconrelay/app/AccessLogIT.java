@@ -3,10 +3,14 @@ package org.beaconrelay.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +23,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.beaconrelay.app.log.LogReader;
+import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.StablePorts;
 import org.junit.jupiter.api.AfterEach;
@@ -39,11 +44,12 @@ final class AccessLogIT {
   @TempDir private Path folder;
   private final List<BeaconProcess> started = new CopyOnWriteArrayList<>();
   private CountingService service;
+  private List<String> launcher = List.of();
 
   private BeaconProcess start(List<String> first, String... more) throws IOException {
     BeaconProcess process =
         BeaconProcess.start(
-            List.of(), folder, Stream.concat(first.stream(), Stream.of(more)).toList());
+            launcher, folder, Stream.concat(first.stream(), Stream.of(more)).toList());
     started.add(process);
     return process;
   }
@@ -174,6 +180,70 @@ final class AccessLogIT {
         .isEqualTo(service.ended.stream().sorted().toList());
     assertThat(lines("opened").stream().map(line -> line.get("id")).sorted().toList())
         .isEqualTo(closed.stream().map(line -> line.get("id")).distinct().sorted().toList());
+  }
+
+  private long sum(String event, String field) {
+    return lines(event).stream().mapToLong(line -> Long.parseLong(line.get(field))).sum();
+  }
+
+  @Test
+  void addsUpTheLinesOfABrokerThatIsOverItsLimit() throws Exception {
+    startRelay();
+    String admin = "127.0.0.1:" + StablePorts.next();
+    BeaconProcess bridge = startBridge("--max-log-lines-per-broker=11", "--admin=" + admin);
+    InetSocketAddress noisy = startBroker("noisy", "app");
+    for (int i = 0; i < 50; i++) {
+      call(noisy, 10);
+    }
+    call(startBroker("quiet", "app"), 7);
+    awaitLine("closed", "broker", "quiet");
+    try (InputStream metrics = URI.create("http://" + admin + "/metrics").toURL().openStream()) {
+      // One line is for its certificate.
+      assertThat(new String(metrics.readAllBytes(), StandardCharsets.UTF_8))
+          .containsPattern("\nbeacon_bridge_access_log_lost_total 90(\\.0)?\n");
+    }
+    bridge.awaitErr("a broker has used up --max-log-lines-per-broker");
+    bridge.terminate();
+    assertThat(bridge.awaitExitCode()).isZero();
+
+    assertThat(sum("omitted", "lines")).isEqualTo(90);
+    assertThat(lines("opened").size() + sum("omitted", "opened")).isEqualTo(51);
+    assertThat(sum("closed", "bytes_to_service") + sum("omitted", "bytes_to_service"))
+        .isEqualTo(507);
+  }
+
+  /// As in the systemd unit, the bridge has umask 077 and no CAP_CHOWN.
+  @Test
+  @Needs(value = "setpriv", root = true)
+  void aGroupReadsOnAfterRotationsIfTheBridgeIsAMember() throws Exception {
+    startRelay();
+    Path log = Files.createFile(folder.resolve("access.log"));
+    Files.setAttribute(log, "unix:gid", 4242);
+    Files.setAttribute(log, "unix:mode", 0640);
+    String script = "umask 077; exec setpriv --groups=4242 --bounding-set=-chown \"$@\"";
+    launcher = List.of("sh", "-c", script, "sh");
+    BeaconProcess bridge = startBridge("--retention=10m"); // a file for each second
+    InetSocketAddress broker = startBroker("cluster", "app");
+    Patience.until(PATIENCE, "a rotation", () -> !rotatedFiles().isEmpty());
+    int before = rotatedFiles().size();
+    call(broker, 1);
+    Patience.until(PATIENCE, "another rotation", () -> rotatedFiles().size() > before);
+    bridge.terminate();
+    bridge.awaitExitCode();
+    assertThat(Files.readAttributes(log, "unix:gid,mode"))
+        .isEqualTo(Map.of("gid", 4242, "mode", 0100640));
+    assertThat(Files.getAttribute(folder.resolve("access.log.lock"), "unix:mode"))
+        .isEqualTo(0100600);
+
+    Files.setAttribute(log, "unix:gid", 4243);
+    bridge = startBridge("--retention=10m");
+    call(broker, 1);
+    bridge.awaitErr("group 4243 can no longer read the log");
+    assertThat(Files.getAttribute(log, "unix:mode")).isEqualTo(0100600);
+  }
+
+  private List<String> rotatedFiles() {
+    return List.of(folder.toFile().list((_, name) -> name.startsWith("access.log.2")));
   }
 
   @Test

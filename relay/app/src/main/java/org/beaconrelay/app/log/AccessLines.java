@@ -5,6 +5,8 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.LongSupplier;
 import org.beaconrelay.endpoint.bridge.AccessEvent;
 import org.beaconrelay.endpoint.pki.Sha256;
@@ -21,17 +23,30 @@ final class AccessLines implements LineFormat<AccessEvent> {
 
   private final LinkLines addresses;
   private final RefusalLimit refusals;
+  private final BrokerShares shares;
+  private final Queue<BrokerShares.Omitted> untold = new ConcurrentLinkedQueue<>();
   private final LongSupplier dropped;
   private final InstantSource clock;
-  private String bridge = "";
+  private volatile String bridge = "";
   private long toldDropped;
 
   /// @param dropped how many records were dropped since the start
-  AccessLines(Privacy address, RefusalLimit refusals, LongSupplier dropped, InstantSource clock) {
+  AccessLines(
+      Privacy address,
+      RefusalLimit refusals,
+      BrokerShares shares,
+      LongSupplier dropped,
+      InstantSource clock) {
     this.addresses = new LinkLines(address, Privacy.NONE, new Pseudonyms(clock));
     this.refusals = refusals;
+    this.shares = shares;
     this.dropped = dropped;
     this.clock = clock;
+  }
+
+  /// Names the bridge in summaries, also if none of its events was written. Any thread.
+  void setBridge(String tag) {
+    bridge = tag;
   }
 
   @Override
@@ -41,7 +56,7 @@ final class AccessLines implements LineFormat<AccessEvent> {
 
   @Override
   public void append(StringBuilder line, AccessEvent event) {
-    bridge = event.bridge();
+    shares.release(event);
     switch (event.what()) {
       case AccessEvent.Opened opened -> connection(begin(line, "opened", event), opened);
       case AccessEvent.Closed closed -> {
@@ -91,7 +106,7 @@ final class AccessLines implements LineFormat<AccessEvent> {
 
   @Override
   public boolean summarizes(AccessEvent event) {
-    return false; // done before the queue, which refusals must not fill
+    return false; // done before the queue, which one broker must not fill
   }
 
   @Override
@@ -108,6 +123,12 @@ final class AccessLines implements LineFormat<AccessEvent> {
               number(line, "lines", count);
               summaries.add(new Summary(timeMs, line + "}\n", 1, () -> {}));
             });
+    // They stay until they are written: they are the only trace of these connections.
+    if (untold.isEmpty()) {
+      untold.addAll(shares.takeDue(nowMs));
+    }
+    untold.forEach(
+        sums -> summaries.add(new Summary(timeMs, line(sums, timeMs), 0, untold::remove)));
     long total = dropped.getAsLong();
     if (total > toldDropped) {
       StringBuilder line = begin(new StringBuilder(), "lost", timeMs);
@@ -117,9 +138,22 @@ final class AccessLines implements LineFormat<AccessEvent> {
     return summaries;
   }
 
+  private String line(BrokerShares.Omitted sums, long timeMs) {
+    StringBuilder line = begin(new StringBuilder(), "omitted", timeMs);
+    text(line, "broker", sums.broker);
+    number(line, "lines", sums.lines);
+    if (sums.service != null) {
+      text(line, "service", sums.service);
+      number(line, "opened", sums.opened);
+      number(line, "bytes_to_service", sums.bytesToService);
+      number(line, "bytes_from_service", sums.bytesFromService);
+    }
+    return line + "}\n";
+  }
+
   @Override
   public int held() {
-    return refusals.held();
+    return refusals.held() + shares.held() + untold.size();
   }
 
   // ---- JSON

@@ -11,24 +11,29 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** any.
 public final class AccessLog extends RecordLog<AccessEvent> implements Consumer<AccessEvent> {
+  /// For a million connections.
+  public static final int DEFAULT_LINES_PER_BROKER = 2_000_000;
+
   private final LineTarget target;
   private final RefusalLimit refusals;
+  private final BrokerShares shares;
+  private final AccessLines lines;
+  private final LogProblems problems;
 
-  AccessLog(
+  /// @param capacity maximum number of queued records
+  static AccessLog of(
       int capacity,
       LineTarget target,
-      Privacy address,
-      RefusalLimit refusals,
+      LogSettings settings,
       InstantSource clock,
       LogProblems problems) {
-    super(
-        capacity,
-        target,
-        new AccessLines(address, refusals, problems::dropped, clock),
-        clock,
-        problems);
-    this.target = target;
-    this.refusals = refusals;
+    RefusalLimit refusals = new RefusalLimit();
+    BrokerShares shares =
+        new BrokerShares(
+            settings.linesPerBroker(), capacity, settings.retention(), target::freeBytes, clock);
+    AccessLines lines =
+        new AccessLines(settings.address(), refusals, shares, problems::dropped, clock);
+    return new AccessLog(capacity, target, refusals, shares, lines, clock, problems);
   }
 
   /// Like [ConnectionLog#of].
@@ -42,18 +47,46 @@ public final class AccessLog extends RecordLog<AccessEvent> implements Consumer<
             path ->
                 new SharedFiles(
                     path, new RollingFiles(path, settings.retention(), clock, problems), clock));
-    return target == null
-        ? null
-        : new AccessLog(CAPACITY, target, settings.address(), new RefusalLimit(), clock, problems);
+    // Twice the capacity, because one broker gets half of it.
+    return target == null ? null : of(2 * CAPACITY, target, settings, clock, problems);
+  }
+
+  private AccessLog(
+      int capacity,
+      LineTarget target,
+      RefusalLimit refusals,
+      BrokerShares shares,
+      AccessLines lines,
+      InstantSource clock,
+      LogProblems problems) {
+    super(capacity, target, lines, clock, problems);
+    this.target = target;
+    this.refusals = refusals;
+    this.shares = shares;
+    this.lines = lines;
+    this.problems = problems;
   }
 
   @Override
   public void accept(AccessEvent event) {
     boolean isRefusal =
         event.what() instanceof AccessEvent.Refused || event.what() instanceof AccessEvent.Denied;
-    if (!isRefusal || refusals.take(event.broker())) {
-      add(event);
+    lines.setBridge(event.bridge());
+    if (isRefusal && !refusals.take(event.broker())) {
+      return;
     }
+    BrokerShares.Limit limit = shares.take(event);
+    if (limit != null) {
+      problems.addRecurring("lines are omitted and only added up", limit.why);
+    } else if (!add(event)) {
+      shares.release(event);
+    }
+  }
+
+  /// Includes the lines that were left out because a broker was over its share.
+  @Override
+  public long dropped() {
+    return super.dropped() + shares.omittedLines();
   }
 
   /// Old files are removed only by the process that takes the callers: the retention of an earlier

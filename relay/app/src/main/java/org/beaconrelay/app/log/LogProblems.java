@@ -47,6 +47,13 @@ final class LogProblems {
     other = new Problem(what, why);
   }
 
+  /// Records a problem that repeats all the time, and so must not displace another one.
+  void addRecurring(String what, IOException why) {
+    if (other == null) {
+      add(what, why);
+    }
+  }
+
   long dropped() {
     return dropped.get();
   }

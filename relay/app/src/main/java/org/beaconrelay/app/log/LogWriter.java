@@ -16,6 +16,9 @@ final class LogWriter<R> implements Runnable {
   /// PIPE_BUF, see pipe(7): writes up to this size to a pipe are atomic.
   static final int BATCH_BYTES = 4096;
 
+  /// A queue that never gets empty must not hold back the summaries, which say what is missing.
+  static final int BATCHES_PER_ROUND = 64;
+
   private static final Duration MAX_WAIT = Duration.ofSeconds(10);
   private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
 
@@ -59,7 +62,7 @@ final class LogWriter<R> implements Runnable {
       last = stopping;
       try {
         writeSummaries(lines.takeDue(clock.millis()));
-        writeQueued();
+        writeQueued(last ? Long.MAX_VALUE : BATCHES_PER_ROUND);
         if (last) {
           writeSummaries(lines.takeDue(Long.MAX_VALUE));
         }
@@ -89,8 +92,9 @@ final class LogWriter<R> implements Runnable {
     }
   }
 
-  private void writeQueued() throws IOException {
-    for (R first = peek(); first != null; first = peek()) {
+  private void writeQueued(long maxBatches) throws IOException {
+    long batches = 0;
+    for (R first = peek(); first != null && batches++ < maxBatches; first = peek()) {
       long spanStartMs = target.startOfSpan(lines.timeMs(first));
       int count = takeBatch(first, spanStartMs);
       try {

@@ -68,10 +68,13 @@ public abstract sealed class RecordLog<R> permits ConnectionLog, AccessLog {
     free.thenRun(this::start);
   }
 
-  final void add(R record) {
-    if (!queue.offer(record)) {
+  /// @return false if the queue is full
+  final boolean add(R record) {
+    boolean isQueued = queue.offer(record);
+    if (!isQueued) {
       problems.addOverflow();
     }
+    return isQueued;
   }
 
   public long written() {

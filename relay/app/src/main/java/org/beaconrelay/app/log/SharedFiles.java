@@ -1,5 +1,6 @@
 package org.beaconrelay.app.log;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -26,6 +27,8 @@ final class SharedFiles implements LineTarget {
   private long dueMs;
   private volatile boolean shouldRemove;
   private boolean removes;
+  private volatile long freeBytes = Long.MAX_VALUE;
+  private long measuredSecond;
 
   SharedFiles(Path file, RollingFiles files, InstantSource clock) {
     this.lockFile = file.resolveSibling(file.getFileName() + ".lock");
@@ -40,12 +43,18 @@ final class SharedFiles implements LineTarget {
   }
 
   @Override
+  public long freeBytes() {
+    return freeBytes;
+  }
+
+  @Override
   public long startOfSpan(long ms) {
     return files.startOfSpan(ms);
   }
 
   @Override
   public void write(long spanStartMs, byte[] lines) throws IOException {
+    measureDisk();
     inTurn(
         () -> {
           files.write(spanStartMs, lines);
@@ -55,12 +64,23 @@ final class SharedFiles implements LineTarget {
 
   @Override
   public long maintain() throws IOException {
+    measureDisk();
     long nowMs = clock.millis();
     if (nowMs >= dueMs || nowMs < maintainedMs || removes != shouldRemove) {
       inTurn(() -> dueMs = files.maintain());
     }
     maintainedMs = nowMs;
     return dueMs;
+  }
+
+  private void measureDisk() {
+    long second = clock.instant().getEpochSecond();
+    if (second != measuredSecond) {
+      measuredSecond = second;
+      File folder = lockFile.toFile().getParentFile();
+      // Some file systems report no size. If the folder is gone, the next write says so.
+      freeBytes = folder.getTotalSpace() == 0 ? Long.MAX_VALUE : folder.getUsableSpace();
+    }
   }
 
   private void inTurn(Step step) throws IOException {

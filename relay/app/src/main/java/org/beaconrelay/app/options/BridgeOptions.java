@@ -7,6 +7,7 @@ import static org.beaconrelay.app.options.OptionGroup.LIMITS;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.beaconrelay.app.log.AccessLog;
 import org.beaconrelay.app.log.Destination;
 import org.beaconrelay.app.log.Privacy;
 import org.beaconrelay.app.log.Retention;
@@ -92,6 +93,16 @@ public final class BridgeOptions {
   public static final Option<Duration> RETENTION =
       ALL.add(OptionGroup.ACCESS_LOG, "retention", LogOptions.RETENTION, Retention.DEFAULT.atMost())
           .help("Maximum age of a line in a log file. `0` or `off` keeps lines forever.");
+
+  public static final Option<Integer> MAX_LOG_LINES_PER_BROKER =
+      ALL.add(
+              OptionGroup.ACCESS_LOG,
+              "max-log-lines-per-broker",
+              ValueType.count(1, 1_000_000_000).orOff(0),
+              AccessLog.DEFAULT_LINES_PER_BROKER)
+          .help(
+              "Lines of one broker in a day; a connection has two. Further ones are only added up,"
+                  + " once a minute. `0` or `off` sets no limit.");
 
   private BridgeOptions() {}
 }

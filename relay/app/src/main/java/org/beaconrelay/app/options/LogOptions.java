@@ -41,9 +41,14 @@ public final class LogOptions {
             values.get(BridgeOptions.ACCESS_LOG),
             values.get(BridgeOptions.LOG_ADDRESS),
             Privacy.NONE,
-            new Retention(values.get(BridgeOptions.RETENTION)));
+            new Retention(values.get(BridgeOptions.RETENTION)),
+            values.get(BridgeOptions.MAX_LOG_LINES_PER_BROKER));
     warnOfUnused(
-        values, BridgeOptions.ACCESS_LOG, BridgeOptions.LOG_ADDRESS, BridgeOptions.RETENTION);
+        values,
+        BridgeOptions.ACCESS_LOG,
+        BridgeOptions.LOG_ADDRESS,
+        BridgeOptions.RETENTION,
+        BridgeOptions.MAX_LOG_LINES_PER_BROKER);
     warnOfStream(values, BridgeOptions.ACCESS_LOG, settings.destination(), BridgeOptions.RETENTION);
     return settings;
   }

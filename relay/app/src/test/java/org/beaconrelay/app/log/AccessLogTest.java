@@ -15,19 +15,25 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.beaconrelay.endpoint.bridge.AccessEvent;
 import org.beaconrelay.endpoint.pki.CertificateAuthority;
 import org.beaconrelay.endpoint.pki.PkiException;
+import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class AccessLogTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
-  private static final X509Certificate CERTIFICATE = certificate();
+  static final X509Certificate CERTIFICATE = certificate();
 
   @TempDir private Path folder;
   private final ManualClock clock = new ManualClock("2026-11-26T10:00:00Z");
-  private final LogProblems problems = new LogProblems((_, _) -> {}, () -> 0);
+  private final List<String> warnings = new CopyOnWriteArrayList<>();
+  private final LogProblems problems = new LogProblems((what, _) -> warnings.add(what), () -> 0);
 
   private static X509Certificate certificate() {
     try {
@@ -43,7 +49,14 @@ final class AccessLogTest {
   }
 
   private AccessLog log(int capacity, Privacy address) {
-    return new AccessLog(capacity, files(), address, new RefusalLimit(), clock, problems);
+    return log(capacity, files(), address, 0);
+  }
+
+  private AccessLog log(int capacity, LineTarget target, Privacy address, int linesPerBroker) {
+    LogSettings settings =
+        new LogSettings(
+            new Destination.Off(), address, Privacy.NONE, Retention.DEFAULT, linesPerBroker);
+    return AccessLog.of(capacity, target, settings, clock, problems);
   }
 
   private AccessEvent event(String broker, AccessEvent.What what) {
@@ -104,7 +117,7 @@ final class AccessLogTest {
 
   @Test
   void refusalsOfOneBrokerDisplaceNothing() throws Exception {
-    AccessLog log = log(RefusalLimit.PER_INTERVAL + 1, Privacy.TRUNCATED);
+    AccessLog log = log(1_000, Privacy.TRUNCATED);
     AccessEvent.Refused refused =
         new AccessEvent.Refused(
             "db", new InetSocketAddress(InetAddress.ofLiteral("192.0.2.77"), 5), "not_allowed");
@@ -126,20 +139,133 @@ final class AccessLogTest {
   }
 
   @Test
+  void aBrokerOverItsShareLeavesATraceAndDisplacesNothing() throws Exception {
+    AccessLog log = log(100, files(), Privacy.FULL, 10);
+    for (int i = 0; i < 1_000; i++) {
+      AccessEvent.Opened opened = new AccessEvent.Opened(i, i == 500 ? "vault" : "db", null, 0);
+      log.accept(event("noisy", opened));
+      log.accept(event("noisy", new AccessEvent.Closed(opened, 1, 2, 3, "completed")));
+    }
+    log.accept(event("quiet", new AccessEvent.Certified()));
+    assertThat(finish(log)).hasSize(10 + 1 + 2);
+    String sums =
+        """
+        {"time":"2026-11-26T10:00:00.000Z","event":"omitted","bridge":"0000000a","broker":"noisy",\
+        "lines":%d,"service":"%s","opened":%d,"bytes_to_service":%d,"bytes_from_service":%d}\
+        """;
+    assertThat(Files.readAllLines(folder.resolve("log")))
+        .contains(
+            sums.formatted(2, "vault", 1, 2, 3), sums.formatted(1_988, "db", 994, 1_988, 2_982))
+        .anyMatch(line -> line.contains("quiet"));
+    assertThat(log.dropped()).isEqualTo(1_990);
+    assertThat(warnings).containsExactly("lines are omitted and only added up");
+  }
+
+  /// Keeps the lines that it has taken.
+  private static final class Sink implements LineTarget {
+    interface Check {
+      void accept(String lines) throws IOException;
+    }
+
+    private final List<String> batches = new CopyOnWriteArrayList<>();
+    private final Check check;
+
+    Sink(Check check) {
+      this.check = check;
+    }
+
+    @Override
+    public long startOfSpan(long ms) {
+      return 0;
+    }
+
+    @Override
+    public void write(long spanStartMs, byte[] lines) throws IOException {
+      check.accept(new String(lines, UTF_8));
+      batches.add(new String(lines, UTF_8));
+    }
+
+    @Override
+    public long maintain() {
+      return Long.MAX_VALUE;
+    }
+
+    @Override
+    public void close() {}
+
+    void await(String part) {
+      Patience.until(PATIENCE, part, () -> String.join("", batches).contains(part));
+    }
+  }
+
+  private static Sink failingOnce() {
+    AtomicBoolean works = new AtomicBoolean();
+    return new Sink(
+        _ -> {
+          if (!works.getAndSet(true)) {
+            throw new IOException("No space left on device");
+          }
+        });
+  }
+
+  @Test
   void saysHowManyLinesWereLost() throws Exception {
-    AccessLog log = log(2, Privacy.FULL);
-    for (int i = 0; i < 5; i++) {
+    Sink sink = failingOnce();
+    AccessLog log = log(10, sink, Privacy.FULL, 0);
+    for (int i = 0; i < 3; i++) {
       log.accept(event("broker", new AccessEvent.Certified()));
     }
-    assertThat(finish(log))
-        .hasSize(3)
-        .anySatisfy(
-            line -> assertThat(line).containsEntry("event", "lost").containsEntry("lines", "3"));
+    log.start();
+    sink.await("\"event\":\"lost\",\"bridge\":\"0000000a\",\"lines\":3}");
+    log.stop(PATIENCE);
+  }
+
+  @Test
+  void sumsOutlastAFailedWrite() throws Exception {
+    Sink sink = failingOnce();
+    AccessLog log = log(10, sink, Privacy.FULL, 1);
+    for (int i = 0; i < 3; i++) {
+      log.accept(event("broker", new AccessEvent.Certified()));
+    }
+    log.start();
+    sink.await("\"broker\":\"broker\",\"lines\":2}");
+    log.stop(PATIENCE);
+    assertThat(log.dropped()).isEqualTo(2);
+  }
+
+  @Test
+  void sumsAreWrittenWhileTheQueueNeverGetsEmpty() throws Exception {
+    AtomicReference<AccessLog> log = new AtomicReference<>();
+    AtomicBoolean floods = new AtomicBoolean(true);
+    Sink sink =
+        new Sink(
+            lines -> {
+              clock.advance(Duration.ofSeconds(1));
+              floods.compareAndSet(true, !lines.contains("omitted"));
+              for (int i = 0; floods.get() && i < 10; i++) {
+                Objects.requireNonNull(log.get())
+                    .accept(event("noisy", new AccessEvent.Certified()));
+              }
+            });
+    AccessLog flooded = log(10, sink, Privacy.FULL, 0);
+    log.set(flooded);
+    flooded.accept(event("noisy", new AccessEvent.Certified()));
+    flooded.start();
+    sink.await("omitted");
+    flooded.stop(PATIENCE);
+  }
+
+  @Test
+  void knowsTheFreeSpaceOfItsDisk() throws Exception {
+    SharedFiles files = files();
+    files.maintain();
+    assertThat(files.freeBytes()).isBetween(1L, folder.toFile().getTotalSpace());
   }
 
   private void write(SharedFiles files) throws IOException {
     StringBuilder line = new StringBuilder();
-    new AccessLines(Privacy.FULL, new RefusalLimit(), () -> 0, clock)
+    BrokerShares shares = new BrokerShares(0, 1, Retention.DEFAULT, files::freeBytes, clock);
+    new AccessLines(Privacy.FULL, new RefusalLimit(), shares, () -> 0, clock)
         .append(line, event("broker", new AccessEvent.Certified()));
     files.write(files.startOfSpan(clock.millis()), line.toString().getBytes(UTF_8));
   }
