@@ -23,6 +23,24 @@ groups:
           summary: "{{ $labels.instance }} accepts no links"
           description: It has been draining for too long, or its self-audit has failed. /readyz shows the reason.
 
+      - alert: BeaconRelayConfigNotApplied
+        expr: beacon_config_applied == 0 and on (job, instance) beacon_links_limit
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has not applied a change of its files"
+          description: What was removed there is still in use. beacon status says what to do. Changed options need a restart.
+
+      - alert: BeaconRelayRestartFailed
+        expr: beacon_restart_pending == 1 and on (job, instance) beacon_links_limit
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The restart of {{ $labels.instance }} has failed
+          description: The earlier process still serves, with the earlier configuration and version. The journal says why.
+
       - alert: BeaconRelaySelfAuditFailed
         expr: beacon_self_audit_ok == 0
         for: 1m

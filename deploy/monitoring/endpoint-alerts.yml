@@ -20,6 +20,24 @@ groups:
           summary: Callers cannot reach a service through {{ $labels.instance }}
           description: It has lost its relays, its bridges or a service. beacon status shows the reason.
 
+      - alert: BeaconEndpointConfigNotApplied
+        expr: beacon_config_applied == 0 and on (job, instance) beacon_endpoint_connections_limit
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has not applied a change of its files"
+          description: What was removed there is still in use. beacon status says what to do. Changed options need a restart.
+
+      - alert: BeaconEndpointRestartFailed
+        expr: beacon_restart_pending == 1 and on (job, instance) beacon_endpoint_connections_limit
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The restart of {{ $labels.instance }} has failed
+          description: The earlier process still serves, with the earlier configuration and version. The journal says why.
+
       - alert: BeaconEndpointRefusesCallers
         expr: rate(beacon_endpoint_connections_refused_total[5m]) > 0
         for: 10m

@@ -32,6 +32,45 @@ tests:
       - <<: *firing
         exp_samples: [{ labels: '{alertname="BeaconRelayNotReady"}', value: 1 }]
 
+  - name: a bridge has not applied its file, and the restart of a relay has failed
+    interval: 1m
+    input_series:
+      - *relay
+      - *limit
+      - { series: 'beacon_config_applied{job="beacon-endpoint",instance="bridge"}', values: 0x30 }
+      - { series: 'beacon_restart_pending{job="beacon-relay",instance="a"}', values: 1x30 }
+    promql_expr_test:
+      - <<: *firing
+        exp_samples:
+          - { labels: '{alertname="BeaconEndpointConfigNotApplied"}', value: 1 }
+          - { labels: '{alertname="BeaconRelayRestartFailed"}', value: 1 }
+
+  - name: a relay has not applied its file, and the restart of a bridge has failed
+    interval: 1m
+    input_series:
+      - *relay
+      - *limit
+      - { series: 'beacon_config_applied{job="beacon-relay",instance="a"}', values: 0x30 }
+      - { series: 'beacon_restart_pending{job="beacon-endpoint",instance="bridge"}', values: 1x30 }
+    promql_expr_test:
+      - <<: *firing
+        exp_samples:
+          - { labels: '{alertname="BeaconRelayConfigNotApplied"}', value: 1 }
+          - { labels: '{alertname="BeaconEndpointRestartFailed"}', value: 1 }
+
+  - name: an operator has just changed the files, and restarts the services
+    interval: 1m
+    input_series:
+      - *relay
+      - *limit
+      - { series: 'beacon_config_applied{job="beacon-relay",instance="a"}', values: 1x22 0x7 }
+      - { series: 'beacon_config_applied{job="beacon-endpoint",instance="bridge"}', values: 1x22 0x7 }
+      - { series: 'beacon_restart_pending{job="beacon-relay",instance="a"}', values: 0x24 1x5 }
+      - { series: 'beacon_restart_pending{job="beacon-endpoint",instance="bridge"}', values: 0x24 1x5 }
+    promql_expr_test:
+      - <<: *firing
+        exp_samples: []
+
   - name: every replica is alone
     interval: 1m
     input_series:

@@ -78,6 +78,8 @@ record EndpointReport(
                 "refused", refused),
             "restart_pending",
             service.isRestartPending(),
+            "not_applied",
+            service.notApplied(),
             "earlier_processes",
             service.earlier().stream().map(EndpointReport::json).toList(),
             "last_problem",

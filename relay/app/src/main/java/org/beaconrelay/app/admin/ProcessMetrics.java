@@ -7,12 +7,14 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.util.List;
 import java.util.stream.Stream;
 import org.beaconrelay.app.admin.Metric.Sample;
+import org.beaconrelay.app.supervisor.ServiceState;
 import org.beaconrelay.app.version.BuildInfo;
 
 /// The metrics of every relay, bridge and broker, and what they are read from.
 ///
 /// @param openFiles limit on file descriptors
-public record ProcessMetrics(BuildInfo build, boolean isReady, int openFiles, ProcessStats stats) {
+public record ProcessMetrics(
+    BuildInfo build, boolean isReady, ServiceState service, int openFiles, ProcessStats stats) {
   private static final double NS_PER_S = 1e9;
   private static final double MS_PER_S = 1e3;
 
@@ -26,6 +28,15 @@ public record ProcessMetrics(BuildInfo build, boolean isReady, int openFiles, Pr
                   new Sample(
                       1, now.build.version(), now.build.commit(), Runtime.version().toString())),
           gauge("beacon_ready", "1 if /readyz answers 200, else 0.", now -> now.isReady ? 1 : 0),
+          gauge(
+              "beacon_config_applied",
+              "0 if the file of --config differs from the options in use, or a certificate, key or"
+                  + " list cannot be reloaded, else 1.",
+              now -> now.service.notApplied().isEmpty() ? 1 : 0),
+          gauge(
+              "beacon_restart_pending",
+              "1 if systemd has restarted the service and no new process has taken over, else 0.",
+              now -> now.service.isRestartPending() ? 1 : 0),
           gauge("process_open_fds", "Open file descriptors.", now -> now.stats.openFds()),
           gauge(
               "process_max_fds",

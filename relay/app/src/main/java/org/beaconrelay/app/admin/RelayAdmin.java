@@ -80,7 +80,7 @@ public final class RelayAdmin extends ServiceAdmin {
     Census census = audit.census();
     return census == null
         ? Response.text(503, "an event loop does not respond")
-        : new RelayReport(relay, facts, census, notReadyReasons()).json(audit, failures);
+        : new RelayReport(relay, facts, census, notReadyReasons()).json(audit, failures, service());
   }
 
   @Override

@@ -32,7 +32,7 @@ record RelayReport(Relay relay, RelayFacts facts, Census census, List<String> re
 
   /// `/status`: the data of the status page. The format may change with the page. For stable names,
   /// use the metrics.
-  Response json(SelfAudit audit, RecentFailures failures) {
+  Response json(SelfAudit audit, RecentFailures failures, ServiceState service) {
     EngineSettings engine = facts.settings().engine();
     ProcessStats process = ProcessStats.read();
     SequencedMap<String, Object> report =
@@ -69,6 +69,10 @@ record RelayReport(Relay relay, RelayFacts facts, Census census, List<String> re
             failures(failures),
             "timings",
             each(Timing.values(), timing -> json(relay.timing(timing))),
+            "restart_pending",
+            service.isRestartPending(),
+            "not_applied",
+            service.notApplied(),
             "audit",
             object("ok", audit.isOk(), "runs", audit.audits(), "failures", audit.failures()));
     report.putAll(trust());

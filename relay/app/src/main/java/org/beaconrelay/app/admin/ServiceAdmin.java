@@ -3,6 +3,8 @@ package org.beaconrelay.app.admin;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.function.Supplier;
+import org.beaconrelay.app.supervisor.Reloader;
 import org.beaconrelay.app.supervisor.ServiceState;
 import org.beaconrelay.app.supervisor.Succession;
 import org.beaconrelay.app.version.BuildInfo;
@@ -23,7 +25,7 @@ public abstract class ServiceAdmin {
   private final BuildInfo build;
   private final int openFiles;
   private volatile boolean isDraining;
-  private volatile @Nullable Succession succession;
+  private volatile Supplier<ServiceState> service = () -> ServiceState.NONE;
 
   /// @param openFiles limit on file descriptors
   ServiceAdmin(BuildInfo build, int openFiles) {
@@ -45,8 +47,8 @@ public abstract class ServiceAdmin {
   /// Starts to answer requests.
   ///
   /// @param succession null without systemd
-  public final void start(AdminPort port, @Nullable Succession succession) {
-    this.succession = succession;
+  public final void start(AdminPort port, @Nullable Succession succession, Reloader reloader) {
+    service = () -> ServiceState.of(succession, reloader);
     start(port);
   }
 
@@ -81,12 +83,12 @@ public abstract class ServiceAdmin {
   }
 
   final ServiceState service() {
-    Succession known = succession;
-    return known == null ? ServiceState.NONE : known.state();
+    return service.get();
   }
 
   final ProcessMetrics process() {
-    return new ProcessMetrics(build, notReadyReasons().isEmpty(), openFiles, ProcessStats.read());
+    return new ProcessMetrics(
+        build, notReadyReasons().isEmpty(), service(), openFiles, ProcessStats.read());
   }
 
   private static Response probe(List<String> faults) {

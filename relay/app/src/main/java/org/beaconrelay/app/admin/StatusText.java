@@ -23,6 +23,7 @@ final class StatusText {
           "the service was restarted, but this process still serves, with the earlier"
               + " configuration. The journal says why");
     }
+    service.notApplied().forEach(problem -> add("problem", problem));
     for (ServiceState.Earlier process : service.earlier()) {
       add(
           "earlier",

@@ -11,10 +11,11 @@ import org.beaconrelay.app.admin.BridgeMetrics;
 import org.beaconrelay.app.admin.EndpointAdmin;
 import org.beaconrelay.app.admin.HandOver;
 import org.beaconrelay.app.log.AccessLog;
+import org.beaconrelay.app.options.ConfigFile;
 import org.beaconrelay.app.supervisor.ExpiryWarnings;
-import org.beaconrelay.app.supervisor.FileWatch;
 import org.beaconrelay.app.supervisor.Notifier;
 import org.beaconrelay.app.supervisor.Predecessor;
+import org.beaconrelay.app.supervisor.Reloader;
 import org.beaconrelay.app.supervisor.Signals;
 import org.beaconrelay.app.supervisor.Succession;
 import org.beaconrelay.app.terminal.ExitCode;
@@ -54,6 +55,7 @@ final class EndpointProcess implements EndpointObserver {
   private final EndpointConfig config;
   private final Terminal terminal;
   private final Notifier notifier;
+  private final Reloader reloader;
   private final RepeatedProblems problems;
   private final @Nullable StoreWatch store;
   private final @Nullable AccessLog log;
@@ -83,6 +85,7 @@ final class EndpointProcess implements EndpointObserver {
     this.config = config;
     this.terminal = terminal;
     this.notifier = new Notifier(terminal);
+    this.reloader = new Reloader(notifier, terminal);
     this.problems = new RepeatedProblems(terminal::complain, System::nanoTime);
   }
 
@@ -119,13 +122,15 @@ final class EndpointProcess implements EndpointObserver {
     Endpoint endpoint = started.endpoint();
     IdentityKeeper keeper =
         started.identity() == null ? null : IdentityKeeper.start(config, started.identity(), this);
-    FileWatch.start(
+    ConfigFile file = config.values().configFile();
+    if (file != null) {
+      reloader.watchOptions(file.path(), () -> file.requireApplied(role));
+    }
+    reloader.start(
         List.of(
             keeper == null
                 ? CertificateRenewal.watch(config, endpoint, terminal)
-                : keeper.watch(terminal)),
-        notifier,
-        terminal);
+                : keeper.watch(terminal)));
     try {
       takeCallers(endpoint, handOver);
     } catch (IOException e) {
@@ -138,6 +143,7 @@ final class EndpointProcess implements EndpointObserver {
     if (log != null) {
       log.setInCharge(true);
     }
+    reloader.takeCharge();
     succession = Succession.of(role, new Replaceable(endpoint, keeper), adminPort, terminal);
     if (succession != null) {
       succession.listen();
@@ -177,7 +183,7 @@ final class EndpointProcess implements EndpointObserver {
       admin =
           new EndpointAdmin(
               started.endpoint(), build, new BridgeMetrics(store == null ? null : store::age, log));
-      admin.start(adminPort, succession);
+      admin.start(adminPort, succession, reloader);
     }
     // Do not wait for a relay: systemd would stop a bridge whose relay is down.
     notifier.ready("not connected to a relay yet", started.endpoint()::responds);
@@ -217,6 +223,7 @@ final class EndpointProcess implements EndpointObserver {
       }
       endpoint.stopListening();
       notifier.leave();
+      reloader.leave();
       if (log != null) {
         log.setInCharge(false);
       }

@@ -25,6 +25,7 @@ public final class OptionValues {
   private final Map<Option<?>, Setting> settings;
   private final Map<String, String> environment;
   private final Problems problems;
+  private final @Nullable ConfigFile configFile;
   private final List<String> warnings = new ArrayList<>();
   private final Map<Option<?>, String> shown = new HashMap<>();
   private final Set<Option<?>> derived = new HashSet<>();
@@ -36,6 +37,7 @@ public final class OptionValues {
     this.settings = new HashMap<>(original.settings);
     this.settings.keySet().removeAll(original.defaults);
     this.environment = original.environment;
+    this.configFile = original.configFile;
   }
 
   /// Reads the options from the command line, the environment and the file of `--config`.
@@ -47,6 +49,7 @@ public final class OptionValues {
     this.problems = new Problems();
     this.settings = OptionSources.read(options, flags, environment, problems, warnings::add);
     this.environment = environment;
+    this.configFile = ConfigFile.of(options, settings);
   }
 
   /// Returns a copy without problems, warnings and [#addDefaults], to read files again.
@@ -72,6 +75,11 @@ public final class OptionValues {
   /// All variables of the environment, such as HTTPS_PROXY.
   public Map<String, String> environment() {
     return environment;
+  }
+
+  /// The file of `--config`; null if there is none that can be read again.
+  public @Nullable ConfigFile configFile() {
+    return configFile;
   }
 
   public boolean isGiven(Option<?> option) {

@@ -18,12 +18,14 @@ import org.beaconrelay.app.admin.RelayFacts;
 import org.beaconrelay.app.doctor.Host;
 import org.beaconrelay.app.log.ConnectionLog;
 import org.beaconrelay.app.options.CertificateFiles;
+import org.beaconrelay.app.options.ConfigFile;
 import org.beaconrelay.app.options.LogDestinations;
 import org.beaconrelay.app.options.RelayOptions;
 import org.beaconrelay.app.supervisor.ExpiryWarnings;
 import org.beaconrelay.app.supervisor.FileWatch;
 import org.beaconrelay.app.supervisor.Notifier;
 import org.beaconrelay.app.supervisor.Predecessor;
+import org.beaconrelay.app.supervisor.Reloader;
 import org.beaconrelay.app.supervisor.Succession;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.IoProblems;
@@ -51,6 +53,7 @@ public final class RelayProcess {
   private final RelaySettings settings;
   private final Terminal terminal;
   private final Notifier notifier;
+  private final Reloader reloader;
   private final @Nullable ConnectionLog log;
   private @Nullable RelayAdmin admin;
   private @Nullable Cluster cluster;
@@ -62,6 +65,7 @@ public final class RelayProcess {
     this.settings = config.settings();
     this.terminal = terminal;
     this.notifier = new Notifier(terminal);
+    this.reloader = new Reloader(notifier, terminal);
     this.log =
         ConnectionLog.of(
             config.log(),
@@ -87,6 +91,11 @@ public final class RelayProcess {
       terminal.complain(String.valueOf(e.getMessage()));
       return ExitCode.UNAVAILABLE;
     }
+    ConfigFile file = config.values().configFile();
+    if (file != null) {
+      reloader.watchOptions(file.path(), () -> file.requireApplied(RelayCommand.NAME));
+    }
+    reloader.takeCharge();
     succession = Succession.of("relay", new Replaceable(relay), adminPort, terminal);
     // With replicas, the others serve during a restart.
     if (succession != null && config.cluster() == null) {
@@ -205,6 +214,7 @@ public final class RelayProcess {
     public void stopListening() {
       relay.stopListening();
       notifier.leave();
+      reloader.leave();
     }
 
     /// The end of this process lets the endpoints continue at the next one.
@@ -237,9 +247,9 @@ public final class RelayProcess {
     notifier.ready(ready, relay::responds);
     if (adminPort != null) {
       admin = new RelayAdmin(relay, facts());
-      admin.start(adminPort, succession);
+      admin.start(adminPort, succession, reloader);
     }
-    FileWatch.start(files(), notifier, terminal);
+    reloader.start(files());
   }
 
   private List<FileWatch> files() {

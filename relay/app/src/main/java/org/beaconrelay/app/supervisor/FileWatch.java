@@ -3,17 +3,15 @@ package org.beaconrelay.app.supervisor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.BadValueException;
 
 /// Reads files again when they change: when they are overwritten or replaced, or when a symbolic
 /// link to them changes, as in Kubernetes.
 ///
-/// **Thread:** confined to one at a time.
+/// **Thread:** confined to one at a time, except for [#problem].
 public final class FileWatch {
   /// Reads the files.
   public interface Reader {
@@ -21,7 +19,9 @@ public final class FileWatch {
     void read() throws BadValueException;
   }
 
-  private static final Duration INTERVAL = Duration.ofSeconds(2);
+  /// Files with a problem are read again after so many checks, because the cause can be elsewhere,
+  /// such as a lack of file descriptors.
+  static final int RETRY_AFTER_CHECKS = 30;
 
   /// Includes the change time of the inode, because `cp -p` preserves the other times.
   private static final String ATTRIBUTES = "unix:ino,size,ctime,lastModifiedTime";
@@ -35,7 +35,8 @@ public final class FileWatch {
   private List<Map<String, Object>> seen = List.of();
 
   private List<Map<String, Object>> read = List.of();
-  private String reported = "";
+  private volatile String problem = "";
+  private int checksSinceRead;
 
   /// @param reporter gets each new problem once
   public FileWatch(List<Path> files, Reader reader, Consumer<String> reporter) {
@@ -44,52 +45,28 @@ public final class FileWatch {
     this.reporter = reporter;
   }
 
-  /// Starts a thread that looks for changes, and reads all files on SIGHUP, until the process ends.
-  public static void start(List<FileWatch> watches, Notifier notifier, Terminal terminal) {
-    Runnable watching =
-        () -> {
-          try {
-            while (true) {
-              if (Hangup.await(INTERVAL)) {
-                readAll(watches, notifier, terminal);
-              } else {
-                watches.forEach(FileWatch::look);
-              }
-            }
-          } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-          }
-        };
-    Thread.ofPlatform().daemon().name("beacon-files").start(watching);
-  }
-
-  private static void readAll(List<FileWatch> watches, Notifier notifier, Terminal terminal) {
-    notifier.reloading();
-    terminal.inform(
-        watches.isEmpty()
-            ? "SIGHUP: there are no files to read again"
-            : "SIGHUP: reading the files again");
-    watches.forEach(FileWatch::read);
-    notifier.reloaded();
-  }
-
   /// Checks the files once. Reads changed files only when they are the same in two checks, because
   /// two files cannot be replaced at the same moment.
   public void look() {
     List<Map<String, Object>> now = state();
     boolean settled = now.equals(seen);
     seen = now;
-    if (settled && !now.equals(read)) {
+    boolean isRetryDue = !problem.isEmpty() && ++checksSinceRead >= RETRY_AFTER_CHECKS;
+    if (settled && (isRetryDue || !now.equals(read))) {
       read = now;
-      reload();
+      reload(problem);
     }
   }
 
   /// Reads the files now, and reports every problem again.
   public void read() {
-    reported = "";
     read = state();
-    reload();
+    reload("");
+  }
+
+  /// Why the files are not in use; empty if they are.
+  String problem() {
+    return problem;
   }
 
   private List<Map<String, Object>> state() {
@@ -104,14 +81,16 @@ public final class FileWatch {
     }
   }
 
-  private void reload() {
+  /// @param reported a problem that needs no further report
+  private void reload(String reported) {
+    checksSinceRead = 0;
     try {
       reader.read();
-      reported = "";
+      problem = "";
     } catch (BadValueException e) {
-      if (!reported.equals(e.advice())) {
-        reported = e.advice();
-        reporter.accept(reported);
+      problem = e.advice();
+      if (!reported.equals(problem)) {
+        reporter.accept(problem);
       }
     }
   }

@@ -2,15 +2,26 @@ package org.beaconrelay.app.supervisor;
 
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/// What else belongs to the systemd service of this process.
+/// What else belongs to the service of this process, and what of it is not in effect.
 ///
 /// @param earlier the processes that finish their connections, the oldest first
 /// @param isRestartPending whether the service was restarted, and no process has taken over from
 ///   this one
-public record ServiceState(List<Earlier> earlier, boolean isRestartPending) {
-  /// Without systemd.
-  public static final ServiceState NONE = new ServiceState(List.of(), false);
+/// @param notApplied see [Reloader#notApplied]
+public record ServiceState(
+    List<Earlier> earlier, boolean isRestartPending, List<String> notApplied) {
+  /// Without systemd, and with all files applied.
+  public static final ServiceState NONE = new ServiceState(List.of(), false, List.of());
+
+  /// @param succession null without systemd
+  public static ServiceState of(@Nullable Succession succession, Reloader reloader) {
+    return succession == null
+        ? new ServiceState(List.of(), false, reloader.notApplied())
+        : new ServiceState(
+            succession.earlier(), succession.isRestartPending(), reloader.notApplied());
+  }
 
   /// @param connections -1 if it is of a version that does not tell
   public record Earlier(long pid, Instant started, int connections) {}

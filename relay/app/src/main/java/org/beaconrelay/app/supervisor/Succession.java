@@ -162,8 +162,12 @@ public final class Succession {
   }
 
   /// The other processes of this service.
-  public ServiceState state() {
-    return new ServiceState(earlier.list(), lease.isHeldByAnother());
+  List<ServiceState.Earlier> earlier() {
+    return earlier.list();
+  }
+
+  boolean isRestartPending() {
+    return lease.isHeldByAnother();
   }
 
   /// Lets no process take over any more, because this one ends.

@@ -1,0 +1,147 @@
+package org.beaconrelay.app.supervisor;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.beaconrelay.app.terminal.IoProblems;
+import org.beaconrelay.app.terminal.Terminal;
+import org.beaconrelay.app.values.BadValueException;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the files of a service again when they change and on SIGHUP, and knows which of them are
+/// not applied.
+///
+/// A signal has no answer. So the script behind `systemctl reload` waits for a new line in the file
+/// `reload` of the runtime directory: the PIDs of this process and its parent, the number of
+/// reloads so far, and what is not applied. Earlier versions write no such file.
+///
+/// **Thread:** any. **Owns:** a thread, `beacon-files`.
+public final class Reloader {
+  private static final Duration INTERVAL = Duration.ofSeconds(2);
+
+  /// Without the reason, which can quote a list of info_hashes.
+  private static final String UNUSABLE_FILE =
+      "a file with a certificate, a key or a list cannot be used, so its earlier content stays in"
+          + " use. The log says why";
+
+  private final Notifier notifier;
+  private final Terminal terminal;
+  private volatile List<FileWatch> watches = List.of();
+  private volatile @Nullable FileWatch options;
+  private boolean answers;
+  private long reloads;
+
+  public Reloader(Notifier notifier, Terminal terminal) {
+    this.notifier = notifier;
+    this.terminal = terminal;
+  }
+
+  /// Watches the file of `--config` too. Call it before [#start].
+  ///
+  /// @param comparison fails if the file differs from the options in use; its advice is public
+  public void watchOptions(Path file, FileWatch.Reader comparison) {
+    options = new FileWatch(List.of(file), () -> compare(comparison), terminal::warn);
+  }
+
+  private void compare(FileWatch.Reader comparison) throws BadValueException {
+    comparison.read();
+    if (!optionsProblem().isEmpty()) {
+      terminal.inform("the file of --config has the options that are in use again");
+    }
+  }
+
+  /// Looks for changes, and reads all files on SIGHUP, until the process ends.
+  public void start(List<FileWatch> files) {
+    watches = List.copyOf(files);
+    Thread.ofPlatform().daemon().name("beacon-files").start(this::run);
+  }
+
+  /// Answers `systemctl reload` from now on. Call it before systemd learns that this process is
+  /// ready, but after a take-over.
+  public synchronized void takeCharge() {
+    answers = true;
+    answer();
+  }
+
+  /// Leaves `systemctl reload` and the file of `--config` to the process that has taken over.
+  public synchronized void leave() {
+    answers = false;
+    options = null;
+  }
+
+  /// A sentence for each kind of file that is not applied. It has no content of a file.
+  public List<String> notApplied() {
+    List<String> problems = new ArrayList<>();
+    String ofOptions = optionsProblem();
+    if (!ofOptions.isEmpty()) {
+      problems.add(ofOptions);
+    }
+    if (watches.stream().anyMatch(watch -> !watch.problem().isEmpty())) {
+      problems.add(UNUSABLE_FILE);
+    }
+    return problems;
+  }
+
+  private String optionsProblem() {
+    FileWatch watch = options;
+    return watch == null ? "" : watch.problem();
+  }
+
+  /// The options first, because reading certificates can wait for a renewal.
+  private List<FileWatch> all() {
+    List<FileWatch> all = new ArrayList<>(watches);
+    FileWatch watch = options;
+    if (watch != null) {
+      all.addFirst(watch);
+    }
+    return all;
+  }
+
+  private void run() {
+    try {
+      while (true) {
+        if (Hangup.await(INTERVAL)) {
+          readAll();
+        } else {
+          all().forEach(FileWatch::look);
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void readAll() {
+    List<FileWatch> all = all();
+    notifier.reloading();
+    terminal.inform(
+        all.isEmpty()
+            ? "SIGHUP: there are no files to read again"
+            : "SIGHUP: reading the files again");
+    all.forEach(FileWatch::read);
+    notifier.reloaded();
+    answer();
+  }
+
+  private synchronized void answer() {
+    Path directory = Succession.directory(terminal);
+    if (!answers || directory == null) {
+      return;
+    }
+    ProcessHandle self = ProcessHandle.current();
+    long parent = self.parent().map(ProcessHandle::pid).orElse(0L);
+    String line = self.pid() + " " + parent + " " + reloads++ + " ";
+    try {
+      Path first = directory.resolve(".reload");
+      Files.writeString(first, line + String.join("; ", notApplied()) + "\n");
+      Files.move(first, directory.resolve("reload"), StandardCopyOption.ATOMIC_MOVE);
+    } catch (IOException e) {
+      terminal.warn(
+          "cannot answer systemctl reload in %s: %s".formatted(directory, IoProblems.text(e)));
+    }
+  }
+}
