@@ -10,7 +10,8 @@ bridge:
     # private CA that has issued it (ca, PEM). By default, the relay needs one of a public CA.
     pin: ""
     ca: ""
-  # Addresses of the services: HOST:PORT, or NAME=HOST:PORT if there are several.
+  # Addresses of the services: NAME=HOST:PORT. One can be only HOST:PORT, for listeners that name
+  # no service. Leave that one without a name when you add others.
   services: []
   # The volume with the bridge CA and the list of invited brokers. Back it up: without it, every
   # broker needs a new invitation. It stays when you uninstall the chart.
@@ -61,7 +62,7 @@ operator:
       ca: ""
     # Ports of the Kubernetes Service, and the service of the bridge behind each:
     #   - port: 8200
-    #     service: vault    # only if the bridge has several
+    #     service: vault    # leave it out for the bridge's only or unnamed service
     listeners: []
     # Who can connect, as the peers of a NetworkPolicy. Default: all pods of this namespace.
     clients:

@@ -24,10 +24,17 @@
 {{- fail "beacon has a pin and a ca: remove one of them" }}
 {{- end }}
 {{- end }}
+{{- $unnamed := list }}
 {{- range $bridge.services }}
+{{- if not (contains "=" .) }}
+{{- $unnamed = append $unnamed . }}
+{{- end }}
 {{- if not (regexMatch ":[0-9]+$" .) }}
 {{- fail (printf "bridge.services has %s: add the port, as in openbao.openbao:8200" .) }}
 {{- end }}
+{{- end }}
+{{- if gt (len $unnamed) 1 }}
+{{- fail (printf "bridge.services has %s without a name, and only one can have none: write NAME=HOST:PORT for those that you add" (join " and " $unnamed)) }}
 {{- end }}
 {{- $podPorts := dict }}
 {{- range $broker.listeners }}

@@ -46,6 +46,8 @@ final class EndpointChartIT {
         "{bridge: {beacon: {address: a}, services: ['b:1']}} | add its port",
         "{bridge: {beacon: {address: 'a:1'}}} | bridge.services is missing",
         "{bridge: {beacon: {address: 'a:1'}, services: [b]}} | bridge.services has b: add the port",
+        "{bridge: {beacon: {address: 'a:1'}, services: ['b:1', 'c:1']}} | b:1 and c:1 without a"
+            + " name",
         "{bridge: {beacon: {address: 'a:1'}, services: 'b:1'}} | got string, want array",
         "{operator: {broker: {beacon: {address: 'a:1'}, listeners: [{port: 8200}]}}} | the"
             + " invitation is missing",
@@ -63,6 +65,14 @@ final class EndpointChartIT {
   void saysWhatIsWrongWithValues(String values, String problem) {
     assertThatThrownBy(() -> Chart.ENDPOINT.render(Yaml.read(values)))
         .hasMessageContaining(problem);
+  }
+
+  @Test
+  void oneServiceNeedsNoNameBesideOthers() throws IOException {
+    Manifests manifests =
+        Chart.ENDPOINT.render(
+            Yaml.read("{bridge: {beacon: {address: 'a:1'}, services: ['b:1', 'db=c:2']}}"));
+    assertThat(manifests.environment()).containsEntry("BEACON_SERVICE", "b:1,db=c:2");
   }
 
   @Test

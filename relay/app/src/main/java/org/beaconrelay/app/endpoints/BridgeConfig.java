@@ -94,25 +94,30 @@ record BridgeConfig(
 
   private static @Nullable List<NamedService> services(OptionValues values) {
     List<NamedService> services = values.find(BridgeOptions.SERVICES);
-    if (services != null
-        && services.size() > 1
-        && services.stream()
-                .map(NamedService::name)
-                .filter(name -> !name.isEmpty())
-                .distinct()
-                .count()
-            < services.size()) {
-      values.refuse(
-          BridgeOptions.SERVICES,
-          "several services need different names, as in vault=127.0.0.1:8200");
-      return null;
-    }
-    if (services != null && services.size() > Bridge.MAX_SERVICES) {
-      values.refuse(
-          BridgeOptions.SERVICES, "name at most %d services".formatted(Bridge.MAX_SERVICES));
+    String fault = services == null ? null : faultOf(services);
+    if (fault != null) {
+      values.refuse(BridgeOptions.SERVICES, fault);
       return null;
     }
     return services;
+  }
+
+  private static @Nullable String faultOf(List<NamedService> services) {
+    if (services.stream().map(NamedService::name).distinct().count() < services.size()) {
+      return "several services need different names, as in vault=127.0.0.1:8200. Only one can have"
+          + " no name";
+    }
+    for (NamedService service : services) {
+      String name = service.offeredName();
+      if (service.name().isEmpty()
+          && services.stream().anyMatch(other -> other.name().equals(name))) {
+        return "brokers call the service without a name %s: give the other service another name"
+            .formatted(name);
+      }
+    }
+    return services.size() > Bridge.MAX_SERVICES
+        ? "name at most %d services".formatted(Bridge.MAX_SERVICES)
+        : null;
   }
 
   @Override

@@ -243,7 +243,10 @@ final class EndpointConfigTest {
         "--key             | missing   | no such file",
         "--service         | 1:0       | write a port from 1 to 65535",
         "--pool            | 0         | out of range: 1 to 1000",
-        "--service         | 1:2,a=1:3 | several services need different names",
+        "--service         | a=1:2,a=1:3 | several services need different names",
+        "--service         | 1:2,1:3   | Only one can have no name",
+        "--service         | 1:2,2=1:3 | brokers call the service without a name 2",
+        "--service         | unix=1:2,unix:/a | brokers call the service without a name unix",
         "--service         | -!=1:2    | is not a name for a service",
         "--service         | unix:db   | write an absolute path",
         "--send-proxy      | v3        | write v1 or v2",
@@ -258,6 +261,13 @@ final class EndpointConfigTest {
         .asString()
         .startsWith("flag %s \"%s\": ".formatted(flag, value))
         .contains(advice);
+  }
+
+  @Test
+  void oneServiceNeedsNoNameBesideOthers() {
+    assertThat(parseBridge("--service", "127.0.0.1:8200,db=unix:/run/db").settings().services())
+        .extracting(NamedService::name)
+        .containsExactly("", "db");
   }
 
   @Test

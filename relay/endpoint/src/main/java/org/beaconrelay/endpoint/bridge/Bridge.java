@@ -74,7 +74,8 @@ public final class Bridge implements Endpoint {
   /// @param relays relays at which links wait: at every address of every name
   /// @param proxies for the relays that are behind one
   /// @param identities one for each bridge CA; two while brokers change from one CA to another
-  /// @param services 1 to [#MAX_SERVICES], with different names
+  /// @param services 1 to [#MAX_SERVICES], with different [NamedService#offeredName]s. At most one
+  ///   has no name.
   /// @param proxyHeader how services learn the callers' addresses, null if they do not
   /// @param pool waiting links per replica and bridge CA, at least 1
   /// @param maxConnections concurrent connections to services, at least 1

@@ -4,7 +4,7 @@ import org.beaconrelay.endpoint.tunnel.OpenRequest;
 
 /// A service that a bridge offers.
 ///
-/// @param name what brokers call it; may be empty if it is the only one
+/// @param name what brokers call it; empty for the one that they get if they name none
 public record NamedService(String name, ServiceAddress address) {
   /// Whether a service can have this name.
   public static boolean isName(String text) {
@@ -13,7 +13,7 @@ public record NamedService(String name, ServiceAddress address) {
 
   /// The name that brokers see. A service without a name is called by its port, so that they notice
   /// when two bridges serve different services.
-  String offeredName() {
+  public String offeredName() {
     return name.isEmpty() ? address.shortName() : name;
   }
 

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -34,12 +35,20 @@ final class ServiceConnector {
   /// Keyed by the names that brokers see.
   private final Map<String, ServiceDialler> services = new LinkedHashMap<>();
 
+  private final ServiceOffer offer;
   private final @Nullable CallerProxyHeader proxyHeader;
   private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
 
   ServiceConnector(
       List<NamedService> named, @Nullable CallerProxyHeader proxyHeader, EventRecord events) {
     named.forEach(each -> services.put(each.offeredName(), new ServiceDialler(each, events)));
+    String defaultName =
+        named.stream()
+            .filter(each -> each.name().isEmpty())
+            .map(NamedService::offeredName)
+            .findFirst()
+            .orElse("");
+    this.offer = new ServiceOffer(new TreeSet<>(services.keySet()), defaultName);
     this.proxyHeader = proxyHeader;
   }
 
@@ -51,7 +60,7 @@ final class ServiceConnector {
 
   /// What brokers can ask for.
   ServiceOffer offer() {
-    return new ServiceOffer(services.keySet());
+    return offer;
   }
 
   List<PeerStatus> status() {

@@ -323,6 +323,7 @@ public final class Broker implements Endpoint {
         bridge.tag() == BridgeTag.UNTAGGED ? "" : BridgeTag.format(bridge.tag()),
         stateOf(bridge),
         List.copyOf(bridge.offer().names()),
+        bridge.offer().has("") ? bridge.offer().resolve("") : null,
         List.copyOf(bridge.notice().unreachable().names()),
         bridge.tunnels(),
         bridge.connections());

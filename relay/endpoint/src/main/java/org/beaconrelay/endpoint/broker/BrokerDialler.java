@@ -179,7 +179,10 @@ final class BrokerDialler implements BrokerCommands, BrokerTunnel.Owner {
     ServiceOffer earlier = lastOffer.getAndSet(offer);
     boolean takesOnlyService =
         listeners.stream().anyMatch(listener -> listener.service().isEmpty());
-    if (takesOnlyService && earlier != null && !earlier.equals(offer)) {
+    if (takesOnlyService
+        && earlier != null
+        && !earlier.equals(offer)
+        && !earlier.hasSameDefault(offer)) {
       events.onProblem(
           "another bridge of this CA offers other services: %s instead of %s, and callers get either"
                   .formatted(offer, earlier)

@@ -1,17 +1,20 @@
 package org.beaconrelay.endpoint.status;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A bridge process, as a broker sees it. All bridges of earlier versions count as one.
 ///
 /// @param tag as the bridge shows it; empty for an earlier version
 /// @param services those that this broker may use
-/// @param unreachable those of them that the bridge cannot reach
+/// @param defaultService the one that a listener without a name gets; null if it gets none
+/// @param unreachable those services that the bridge cannot reach
 /// @param connections of this broker, up to a second ago
 public record BridgeStatus(
     String tag,
     State state,
     List<String> services,
+    @Nullable String defaultService,
     List<String> unreachable,
     int tunnels,
     int connections) {
@@ -27,15 +30,15 @@ public record BridgeStatus(
     LOST
   }
 
-  /// @param service empty for its only one
+  /// @param service empty for [#defaultService]
   public boolean offers(String service) {
-    return service.isEmpty() ? services.size() == 1 : services.contains(service);
+    return service.isEmpty() ? defaultService != null : services.contains(service);
   }
 
   /// Whether a new caller of a service could get there through this bridge.
   public boolean reaches(String service) {
     return (state == State.READY || state == State.FULL)
         && offers(service)
-        && (service.isEmpty() ? unreachable.isEmpty() : !unreachable.contains(service));
+        && !unreachable.contains(service.isEmpty() ? defaultService : service);
   }
 }

@@ -113,7 +113,7 @@ public record EndpointStatus(
     if (service.isEmpty()) {
       return isOffered
           ? "no bridge reaches its service"
-          : "--listen names no service, and no bridge has exactly one";
+          : "--listen names no service, and no bridge has exactly one, or one without a name";
     }
     return "no bridge %s the service \"%s\" of --listen"
         .formatted(isOffered ? "reaches" : "offers", service);

@@ -13,8 +13,12 @@ import java.util.stream.Collectors;
 import org.beaconrelay.endpoint.session.ProtocolException;
 
 /// The names of the services that a bridge offers: the payload of SERVICES. On the wire, each is
-/// its length (1 byte) and the name. A service without a name has the length 0.
-public record ServiceOffer(SortedSet<String> names) {
+/// its length (1 byte) and the name. An empty name follows that of the default service. Earlier
+/// brokers take it for one more service, and so ask for it, too.
+///
+/// @param defaultName the one of `names` that a broker gets if it names none; empty if there is no
+///   such service
+public record ServiceOffer(SortedSet<String> names, String defaultName) {
   /// The number of names that always fit into the frame.
   public static final int MAX_SERVICES = 60;
 
@@ -27,17 +31,22 @@ public record ServiceOffer(SortedSet<String> names) {
   public static final ServiceOffer ENROLMENT = new ServiceOffer(List.of(NEW_KEY));
 
   public ServiceOffer(Collection<String> names) {
-    this(new TreeSet<>(names));
+    this(new TreeSet<>(names), "");
   }
 
-  /// Whether a broker that asks for `name` gets a service. An empty name means the only service.
+  /// Whether a broker that asks for `name` gets a service. An empty name means the default service,
+  /// or else the only one.
   public boolean has(String name) {
-    return names.contains(name) || (name.isEmpty() && names.size() == 1);
+    return names.contains(name)
+        || (name.isEmpty() && (!defaultName.isEmpty() || names.size() == 1));
   }
 
   /// The service that a broker gets if it asks for `name`, which this offer must have.
   public String resolve(String name) {
-    return name.isEmpty() ? names.first() : name;
+    if (!name.isEmpty()) {
+      return name;
+    }
+    return defaultName.isEmpty() ? names.first() : defaultName;
   }
 
   /// See [#ENROLMENT].
@@ -49,15 +58,30 @@ public record ServiceOffer(SortedSet<String> names) {
   ///
   /// @param allowed empty for all
   public ServiceOffer limitedTo(Set<String> allowed) {
-    return allowed.isEmpty()
-        ? this
-        : new ServiceOffer(names.stream().filter(allowed::contains).toList());
+    ServiceOffer limited = allowed.isEmpty() ? this : only(allowed);
+    // An only service needs no mark, and the status of an earlier broker would count two.
+    return limited.names.size() == 1 ? new ServiceOffer(limited.names) : limited;
+  }
+
+  /// The services of this offer that are among `kept`.
+  public ServiceOffer only(Set<String> kept) {
+    SortedSet<String> left = new TreeSet<>(names);
+    left.retainAll(kept);
+    return new ServiceOffer(left, left.contains(defaultName) ? defaultName : "");
+  }
+
+  /// Whether both offers have a service for a broker that names none, and call it the same.
+  public boolean hasSameDefault(ServiceOffer other) {
+    return has("") && other.has("") && resolve("").equals(other.resolve(""));
   }
 
   public byte[] toBytes() {
     ByteBuf out = Unpooled.buffer();
     for (String name : names) {
       out.writeByte(name.length()).writeCharSequence(name, StandardCharsets.US_ASCII);
+      if (!name.isEmpty() && name.equals(defaultName)) {
+        out.writeByte(0);
+      }
     }
     return ByteBufUtil.getBytes(out);
   }
@@ -65,25 +89,33 @@ public record ServiceOffer(SortedSet<String> names) {
   /// @throws ProtocolException if the payload is not as described above
   public static ServiceOffer read(ByteBuf in) throws ProtocolException {
     SortedSet<String> names = new TreeSet<>();
+    String previous = "";
+    String defaultName = "";
     try {
       while (in.isReadable()) {
         String name = in.readString(in.readUnsignedByte(), StandardCharsets.US_ASCII);
         if (!OpenRequest.isName(name)) {
           throw new ProtocolException("the bridge sent an invalid service name");
         }
-        names.add(name);
+        if (name.isEmpty() && !previous.isEmpty()) {
+          defaultName = previous;
+        } else {
+          names.add(name);
+        }
+        previous = name;
       }
     } catch (IndexOutOfBoundsException e) {
       throw new ProtocolException("the bridge sent a damaged list of services");
     }
-    return new ServiceOffer(names);
+    return new ServiceOffer(names, defaultName);
   }
 
-  /// The names for a message, such as `db, vault`.
+  /// The names for a message, such as `8200 (default), db`.
   @Override
   public String toString() {
     return names.stream()
         .map(name -> name.isEmpty() ? "one without a name" : name)
+        .map(name -> name.equals(defaultName) ? name + " (default)" : name)
         .collect(Collectors.joining(", "));
   }
 }

@@ -189,12 +189,18 @@ public final class BridgePlan {
       report(guest, fault);
       refuse(guest, open, on, answer, isAfterStop ? Refusal.STOPPING : Refusal.NO_ACCESS);
     } else if (!guest.services.has(open.service()) && offer.has(open.service())) {
-      report(guest, "it may not use the service \"%s\"".formatted(open.service()));
+      report(guest, "it may not use the service \"%s\"".formatted(offer.resolve(open.service())));
       refuse(guest, open, on, answer, Refusal.NOT_ALLOWED);
     } else if (!guest.services.has(open.service())) {
       events.onProblem(
-          "%s asked for the service \"%s\", but this bridge offers %s"
-              .formatted(guest, open.service(), guest.services));
+          "%s asked for the service \"%s\", but this bridge offers %s%s"
+              .formatted(
+                  guest,
+                  open.service(),
+                  guest.services,
+                  open.service().isEmpty()
+                      ? ". Add a --service without a name for brokers whose --listen names none"
+                      : ""));
       refuse(guest, open, on, answer, Refusal.NO_SUCH_SERVICE);
     } else if (phase != Phase.CLOSED) { // after close, the tunnel ends without an answer
       String service = guest.services.resolve(open.service());

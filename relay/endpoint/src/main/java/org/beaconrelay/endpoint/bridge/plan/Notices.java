@@ -5,7 +5,6 @@ import java.util.Set;
 import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.tunnel.BridgeNotice;
-import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.endpoint.tunnel.v2.SharedBridgeTunnel;
 
 /// Tells each broker whether the bridge is full for it, and which services cannot be reached. So a
@@ -43,9 +42,7 @@ final class Notices {
   void tell(Guest guest) {
     if (guest.isAdmitted() && guest.tunnel() instanceof SharedBridgeTunnel tunnel) {
       BridgeNotice notice =
-          new BridgeNotice(
-              !plan.rooms.hasRoomFor(guest.quota()),
-              new ServiceOffer(unreachable.stream().filter(guest.services::has).toList()));
+          new BridgeNotice(!plan.rooms.hasRoomFor(guest.quota()), guest.services.only(unreachable));
       if (!notice.equals(guest.notice)) {
         guest.notice = notice;
         tunnel.tell(notice);

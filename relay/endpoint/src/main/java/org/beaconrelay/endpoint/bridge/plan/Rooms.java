@@ -214,7 +214,11 @@ final class Rooms {
     BrokerQuota quota = guest.quota();
     for (Iterator<Request> all = quota.waiting.iterator(); all.hasNext(); ) {
       Request request = all.next();
-      if (request.guest.session == guest.session && services.has(request.service)) {
+      // An earlier broker calls the default service by the empty name.
+      boolean isMeant =
+          services.names().contains(request.service)
+              || services.names().contains(request.open.service());
+      if (request.guest.session == guest.session && isMeant) {
         all.remove();
         plan.refuse(request, Refusal.TOO_MANY);
       }

@@ -1,0 +1,215 @@
+package org.beaconrelay.endpoint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.beaconrelay.endpoint.EndpointFixture.IDENTITIES;
+import static org.beaconrelay.endpoint.EndpointFixture.WAIT;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
+import org.beaconrelay.endpoint.bridge.AccessEvent;
+import org.beaconrelay.endpoint.bridge.Bridge;
+import org.beaconrelay.endpoint.bridge.BrokerRules;
+import org.beaconrelay.endpoint.bridge.NamedService;
+import org.beaconrelay.endpoint.bridge.ServiceAddress;
+import org.beaconrelay.endpoint.broker.Broker;
+import org.beaconrelay.endpoint.broker.Listener;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
+import org.beaconrelay.protocol.Role;
+import org.beaconrelay.testing.Patience;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// A service without a name beside named ones.
+final class DefaultServiceIT {
+  private static final int FIRST = 1;
+  private static final int DB = 2;
+
+  private final List<AutoCloseable> parts = new ArrayList<>();
+  private final RelayFixture relay = keep(RelayFixture.withoutProof());
+  private final TestServer first = keep(saying(FIRST));
+  private final TestServer db = keep(saying(DB));
+  private final String port = String.valueOf(first.address().port());
+  private final RecordingObserver bridgeSaid = new RecordingObserver();
+  private final RecordingObserver brokerSaid = new RecordingObserver();
+  private final Queue<AccessEvent.What> log = new ConcurrentLinkedQueue<>();
+
+  DefaultServiceIT() throws Exception {}
+
+  private <T extends AutoCloseable> T keep(T part) {
+    parts.add(part);
+    return part;
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    for (AutoCloseable part : parts.reversed()) {
+      part.close();
+    }
+  }
+
+  private static TestServer saying(int number) throws IOException {
+    return TestServer.start(
+        socket -> {
+          socket.getOutputStream().write(number);
+          TestServer.readAll(socket);
+        });
+  }
+
+  private static NamedService tcp(String name, TestServer server) {
+    return new NamedService(name, new ServiceAddress.Tcp(server.address()));
+  }
+
+  /// The default service is not the first in the order of names.
+  private void startBridge(String... allowed) throws Exception {
+    startBridge(List.of(tcp("db", db), tcp("", first), tcp("0", db)), 10, allowed);
+  }
+
+  private void startBridge(List<NamedService> services, int maxConnections, String... allowed)
+      throws Exception {
+    Bridge.Settings settings =
+        EndpointFixture.bridgeSettings(
+                List.of(relay.address()),
+                relay.trust(),
+                IDENTITIES.bridgeIdentity(),
+                services,
+                null,
+                2,
+                maxConnections)
+            .with(IDENTITIES.bridgeIdentity(), _ -> new BrokerRules.Guest("a", Set.of(allowed)));
+    keep(Bridge.prepare(settings, bridgeSaid, event -> log.add(event.what()))).startListening();
+    bridgeSaid.awaitReady();
+  }
+
+  private Broker broker(TunnelVersion version, String... services) throws IOException {
+    InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    Broker.Settings settings =
+        EndpointFixture.brokerSettings(
+            List.of(relay.address()),
+            relay.trust(),
+            IDENTITIES.brokerIdentity(),
+            Stream.of(services).map(name -> new Listener(anyPort, name)).toList(),
+            WAIT,
+            1,
+            10);
+    return keep(Broker.start(settings, brokerSaid, version, new HashMap<>()));
+  }
+
+  private static int call(Broker broker, int listener) throws IOException {
+    try (Socket caller = new Socket()) {
+      caller.connect(broker.listeners().get(listener).address());
+      return caller.getInputStream().read();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(TunnelVersion.class)
+  void isReachedWithoutANameAndByItsPort(TunnelVersion version) throws Exception {
+    startBridge();
+    Broker broker = broker(version, "", port, "db");
+
+    assertThat(List.of(call(broker, 0), call(broker, 1), call(broker, 2)))
+        .containsExactly(FIRST, FIRST, DB);
+    assertThat(broker.status().serviceFaults()).isEmpty();
+    assertThat(log)
+        .filteredOn(AccessEvent.Opened.class::isInstance)
+        .extracting("service")
+        .containsExactlyInAnyOrder(port, port, "db");
+  }
+
+  @Test
+  void getsNoCallerOfAnUnknownService() throws Exception {
+    startBridge();
+    Broker broker = broker(TunnelVersion.NEWEST, "mail");
+
+    assertThatThrownBy(() -> call(broker, 0)).isInstanceOf(SocketException.class);
+    assertThat(first.accepted()).isZero();
+  }
+
+  @Test
+  void isClosedToABrokerThatIsLimitedToOthers() throws Exception {
+    startBridge("db", "0");
+    Broker broker = broker(TunnelVersion.NEWEST, "", port);
+
+    assertThatThrownBy(() -> call(broker, 0)).isInstanceOf(SocketException.class);
+    assertThatThrownBy(() -> call(broker, 1)).isInstanceOf(SocketException.class);
+    assertThat(first.accepted()).isZero();
+    assertThat(log).extracting("reason").containsOnly("not_allowed");
+    bridgeSaid.awaitProblem("it may not use the service \"%s\"".formatted(port));
+  }
+
+  @Test
+  void aBrokerThatIsLimitedToOneOtherServiceGetsThatOne() throws Exception {
+    startBridge("db");
+
+    assertThat(call(broker(TunnelVersion.NEWEST, ""), 0)).isEqualTo(DB);
+  }
+
+  @Test
+  void isOpenToABrokerWhoseLimitHasItsPort() throws Exception {
+    startBridge("0", port);
+
+    assertThat(call(broker(TunnelVersion.NEWEST, ""), 0)).isEqualTo(FIRST);
+  }
+
+  @Test
+  void theStatusOfABrokerTellsItsLossFromThatOfOthers() throws Exception {
+    startBridge();
+    Broker broker = broker(TunnelVersion.NEWEST, "", "db");
+
+    db.close();
+    assertThatThrownBy(() -> call(broker, 1)).isInstanceOf(SocketException.class);
+    awaitFaults(broker, "no bridge reaches the service \"db\" of --listen");
+
+    first.close();
+    assertThatThrownBy(() -> call(broker, 0)).isInstanceOf(SocketException.class);
+    awaitFaults(
+        broker,
+        "no bridge reaches its service",
+        "no bridge reaches the service \"db\" of --listen");
+  }
+
+  private static void awaitFaults(Broker broker, String... faults) {
+    Patience.until(
+        WAIT,
+        List.of(faults).toString(),
+        () -> broker.status().serviceFaults().equals(List.of(faults)));
+  }
+
+  @Test
+  void aBridgeWithAFurtherServiceIsNoProblemForABroker() throws Exception {
+    startBridge();
+    startBridge(List.of(tcp("", first)), 10);
+    Broker broker = broker(TunnelVersion.NEWEST, "");
+
+    Patience.until(WAIT, "both bridges are known", () -> broker.status().bridges().size() == 2);
+    assertThat(brokerSaid.problems()).noneMatch(problem -> problem.contains("other services"));
+  }
+
+  @Test
+  void anEarlierBrokerWithdrawsItsCallersByTheEmptyName() throws Exception {
+    startBridge(List.of(tcp("db", db), tcp("", first)), 1);
+    RawPeer broker =
+        keep(RawPeer.connect(relay, Role.BROKER, IDENTITIES.broker(), TunnelVersion.V3.alpn()));
+    broker.greet();
+
+    broker.send(
+        RawPeer.open(1, 0),
+        RawPeer.open(2, 0),
+        RawPeer.frame(RawPeer.NOTICE, 2, (byte) 0, (byte) 2, (byte) 'd', (byte) 'b'));
+
+    assertThat(broker.await(RawPeer.REFUSED).number()).isEqualTo(2);
+  }
+}

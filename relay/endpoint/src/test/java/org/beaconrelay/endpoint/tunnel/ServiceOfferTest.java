@@ -1,0 +1,43 @@
+package org.beaconrelay.endpoint.tunnel;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.Unpooled;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.beaconrelay.endpoint.session.ProtocolException;
+import org.junit.jupiter.api.Test;
+
+/// The default service on the wire, where earlier brokers read a set of names.
+final class ServiceOfferTest {
+  private static final ServiceOffer OFFER =
+      new ServiceOffer(new TreeSet<>(List.of("1", "8", "d")), "8");
+
+  private static ServiceOffer read(byte[] bytes) throws ProtocolException {
+    return ServiceOffer.read(Unpooled.wrappedBuffer(bytes));
+  }
+
+  @Test
+  void anEmptyNameFollowsThatOfTheDefault() throws ProtocolException {
+    assertThat(OFFER.toBytes()).containsExactly(1, '1', 1, '8', 0, 1, 'd');
+    assertThat(read(OFFER.toBytes())).isEqualTo(OFFER).hasToString("1, 8 (default), d");
+    assertThat(OFFER.resolve("")).isEqualTo("8");
+  }
+
+  @Test
+  void anOnlyServiceIsOfferedAsByEarlierBridges() {
+    assertThat(OFFER.limitedTo(Set.of("8")).toBytes()).containsExactly(1, '8');
+  }
+
+  @Test
+  void aNoticeNamesTheDefaultAsEarlierBrokersKnowIt() {
+    assertThat(OFFER.only(Set.of("8")).toBytes()).containsExactly(1, '8', 0);
+    assertThat(OFFER.only(Set.of("d")).toBytes()).containsExactly(1, 'd');
+  }
+
+  @Test
+  void anEmptyNameAtTheStartMarksNoOther() throws ProtocolException {
+    assertThat(read(new byte[] {0, 1, 'd'})).isEqualTo(new ServiceOffer(List.of("", "d")));
+  }
+}
