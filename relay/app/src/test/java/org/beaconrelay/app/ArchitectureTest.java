@@ -146,8 +146,8 @@ final class ArchitectureTest {
           entry(
               CHECK,
               List.of(
-                  ENROL, BRIDGE, BROKER, DIAL, TLS, NET, V1, TUNNEL, SESSION, MACHINE, PKI, CLIENT,
-                  PROTOCOL, NETTY)),
+                  ENROL, BRIDGE, BROKER, DIAL, TLS, NET, V1, V2, TUNNEL, SESSION, MACHINE, PKI,
+                  CLIENT, PROTOCOL, NETTY)),
           entry(STORE, List.of(OPTIONS, VALUES, TERMINAL, ENROL, TLS, PKI, JACKSON)),
           entry(LOG, List.of(LINK, SERVER, BRIDGE, PKI, PROTOCOL, JACKSON, "io.netty.util")),
           entry(

@@ -351,6 +351,23 @@ final class CheckIT {
   }
 
   @Test
+  void eachOfTwoBridgesWithDifferentServices() throws Exception {
+    List<String> both = List.of("bridge", relayOption(), pinOption(), identity("two"));
+    run(join(both, "--service=a=" + vault.address())).awaitReady();
+    run(join(both, "--service=%s,b=%s".formatted(plain.address(), plain.address()))).awaitReady();
+    String pods = "--invite=" + Outcome.of("invite", identity("two"), "pods", "--reusable").out();
+
+    CheckResult result = check(pods.strip(), "--listen=127.0.0.1:0=a,127.0.0.1:0=b").assertPasses();
+
+    assertThat(result.hops("ok")).containsOnlyOnce("proof", "enrolment");
+    assertThat(result.objects())
+        .filteredOn(line -> "service".equals(line.get("hop")))
+        .hasSize(3)
+        .allSatisfy(line -> assertThat(line.get("result")).endsWith("beacon-tunnel/3"))
+        .allSatisfy(line -> assertThat(line.get("bridge")).matches("[0-9a-f]{8}"));
+  }
+
+  @Test
   void serviceTls() throws Exception {
     check(invitation, "--tls-name=other.test", storeCa())
         .assertFails(UNAVAILABLE, "service-tls", "other.test", "--tls-name");
@@ -450,6 +467,20 @@ final class CheckIT {
         .containsExactly("configuration", "name", "tcp", "outer-tls", "service", "service-tls");
     assertThat(result.hops("skip")).containsExactly("certificate", "proof");
     assertThat(folder.resolve("new-bridge")).doesNotExist();
+  }
+
+  @Test
+  void besideABridgeTheDefaultServiceIsCalledByItsPort() throws Exception {
+    CheckResult result =
+        check(
+            relayOption(),
+            pinOption(),
+            identity("bridge"),
+            "--service=%s,plain=%s".formatted(vault.address(), plain.address()),
+            "--tls-name=%d=vault.test".formatted(vault.listener().getLocalPort()),
+            storeCa());
+
+    assertThat(result.assertPasses().hops("ok")).endsWith("service", "service-tls", "service");
   }
 
   @Test

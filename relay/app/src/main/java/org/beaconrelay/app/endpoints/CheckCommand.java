@@ -1,8 +1,12 @@
 package org.beaconrelay.app.endpoints;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.beaconrelay.app.options.CheckOptions;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionFlags;
@@ -26,6 +30,17 @@ import picocli.CommandLine.ParseResult;
 
 /// `beacon check`: tests each hop from a broker to the service, and prints the roots of trust.
 public final class CheckCommand implements Subcommand {
+  private final PackagedFiles packaged;
+
+  public CheckCommand() {
+    this(PackagedFiles.FOLDER);
+  }
+
+  /// @param folder has the configuration files of the packages
+  CheckCommand(Path folder) {
+    this.packaged = new PackagedFiles(folder);
+  }
+
   @Override
   public CommandSpec spec() {
     CommandSpec spec = CommandSpec.wrapWithoutInspection(this).name("check");
@@ -38,7 +53,8 @@ public final class CheckCommand implements Subcommand {
             "Takes the options, variables and file of 'beacon broker', and prints a line for",
             "each hop, with what to change if it fails. Then it prints the roots of trust. It",
             "listens nowhere, writes no file, and does not use up an invitation.",
-            "With the options of 'beacon bridge', it tests the relay's TLS and the services.")
+            "With the options of 'beacon bridge', it tests the relay's TLS and the services.",
+            "Without options, it reads broker.conf or else bridge.conf in /etc/beacon.")
         .footer(
             "  beacon check --config /etc/beacon/broker.conf",
             "  beacon check --identity /var/lib/beacon --tls-name vault.example.com")
@@ -62,8 +78,14 @@ public final class CheckCommand implements Subcommand {
   @Override
   public int run(ParseResult arguments, Terminal terminal) {
     OptionValues values = OptionFlags.read(CheckOptions.ALL, arguments, terminal.environment());
+    List<Path> files = packaged.meantBy(values);
+    if (!files.isEmpty()) {
+      Map<String, String> environment = new HashMap<>(terminal.environment());
+      environment.put(OptionSet.CONFIG.variable(), files.getFirst().toString());
+      values = OptionFlags.read(CheckOptions.ALL, arguments, environment);
+    }
     boolean isJson = values.get(CheckOptions.JSON);
-    Report report = check(values);
+    Report report = check(values, files);
     if (isJson) {
       CheckOutput.printJson(report, terminal);
     } else {
@@ -72,11 +94,14 @@ public final class CheckCommand implements Subcommand {
     return exitCodeOf(report);
   }
 
-  private static Report check(OptionValues values) {
+  /// @param files see [PackagedFiles#meantBy]
+  private static Report check(OptionValues values, List<Path> files) {
     Duration timeout = values.get(CheckOptions.TIMEOUT);
     boolean isOnlyConfiguration = values.get(OptionSet.CHECK_CONFIG);
-    PathCheck.Subject subject = CheckConfig.read(values);
-    List<Section> sections = new ArrayList<>(List.of(configuration(values)));
+    // Without the file, every required option would be reported as missing.
+    boolean isUnreadable = !files.isEmpty() && !Files.isReadable(files.getFirst());
+    PathCheck.Subject subject = isUnreadable ? null : CheckConfig.read(values);
+    List<Section> sections = new ArrayList<>(List.of(configuration(values, files)));
     if (subject == null || !values.problems().isEmpty() || isOnlyConfiguration) {
       return new Report(sections, List.of());
     }
@@ -92,7 +117,7 @@ public final class CheckCommand implements Subcommand {
     return new Report(sections, roots);
   }
 
-  private static Section configuration(OptionValues values) {
+  private static Section configuration(OptionValues values, List<Path> files) {
     List<Line> lines = new ArrayList<>();
     values.problems().lines().forEach(problem -> lines.add(line(Status.FAIL, problem)));
     values.warnings().stream()
@@ -103,7 +128,21 @@ public final class CheckCommand implements Subcommand {
     if (lines.isEmpty()) {
       lines.add(line(Status.OK, "valid"));
     }
+    if (!files.isEmpty()) {
+      lines.addFirst(packageLine(files));
+    }
     return new Section(CheckConfig.isOfBridge(values) ? "bridge" : "broker", lines);
+  }
+
+  private static Line packageLine(List<Path> files) {
+    String result = "the options are from " + files.getFirst();
+    if (!Files.isReadable(files.getFirst())) {
+      return new Line(
+          Hop.CONFIGURATION, "", Status.FAIL, 0, result, "Run it as root, or give it options");
+    }
+    return line(
+        Status.OK,
+        files.size() == 1 ? result : result + ". For " + files.getLast() + ", add --as bridge");
   }
 
   private static Line line(Status status, String result) {

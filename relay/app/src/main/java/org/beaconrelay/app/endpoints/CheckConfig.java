@@ -114,7 +114,9 @@ final class CheckConfig {
     }
     List<NamedService> services = config.settings().services();
     for (String name : names.hosts().keySet()) {
-      if (!name.isEmpty() && services.stream().noneMatch(service -> service.name().equals(name))) {
+      if (!name.isEmpty()
+          && services.stream()
+              .noneMatch(service -> BridgeCheck.nameOf(service, services).equals(name))) {
         values.refuse(CheckOptions.TLS_NAMES, "--service has no service with the name " + name);
       }
     }

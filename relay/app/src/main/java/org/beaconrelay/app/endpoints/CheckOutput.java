@@ -107,6 +107,7 @@ final class CheckOutput {
     return JsonText.object(
         "section", safe(section.title()),
         "hop", line.hop().label(),
+        "bridge", line.bridge(),
         "service", safe(line.service()),
         "status", nameOf(line.status()),
         "time_ms", line.timeMs(),

@@ -70,10 +70,18 @@ public final class BridgeCheck {
     ServiceHops hops = new ServiceHops(settings.names(), roots);
     for (NamedService service : settings.services()) {
       hops.check(
-          service.name(), () -> connect(service), "connected to " + service.address(), lines);
+          nameOf(service, settings.services()),
+          () -> connect(service),
+          "connected to " + service.address(),
+          lines);
     }
     sections.add(new Section("services", lines.toList()));
     return sections;
+  }
+
+  /// What the lines and `--tls-name` call one of the services of a bridge.
+  public static String nameOf(NamedService service, List<NamedService> all) {
+    return all.size() == 1 ? service.name() : service.offeredName();
   }
 
   private ByteStream connect(NamedService service) throws BrokenHop {

@@ -4,19 +4,23 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLException;
 import org.beaconrelay.client.RejectedException;
 import org.beaconrelay.endpoint.dial.DialledLink;
 import org.beaconrelay.endpoint.dial.Replica;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.EndpointLoops;
+import org.beaconrelay.endpoint.net.ServiceProbe;
 import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.endpoint.tunnel.v1.ProbeTunnel;
 import org.beaconrelay.protocol.BridgeTag;
+import org.beaconrelay.protocol.EnrolmentMark;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.protocol.Role;
 
@@ -30,7 +34,8 @@ record BridgeHops(RelayHops relay, Duration pairingTimeout, boolean requirePostQ
           + " clocks";
 
   /// A tunnel whose bridge has accepted the broker.
-  record Accepted(ProbeTunnel tunnel, ServiceOffer offer) implements AutoCloseable {
+  record Accepted(ServiceProbe tunnel, TunnelVersion version, ServiceOffer offer)
+      implements AutoCloseable {
     @Override
     public void close() {
       tunnel.retire();
@@ -38,8 +43,27 @@ record BridgeHops(RelayHops relay, Duration pairingTimeout, boolean requirePostQ
     }
   }
 
-  /// Tests all hops from this host to a bridge.
-  Accepted open(Replica replica, EndpointIdentity identity, Lines lines) throws BrokenHop {
+  /// Tests the hops from this host to the proof, and asks the relay which bridges wait.
+  ///
+  /// @return what to ask for in [#open]; only [BridgeTag#NONE] if the relay names no bridge
+  List<BridgeTag> list(Replica replica, EndpointIdentity identity, Lines lines) throws BrokenHop {
+    try (DialledLink link = relay.open(replica, identity, lines)) {
+      List<Integer> tags = link.list().tags();
+      lines.ok(Hop.PROOF, proofOf(link));
+      return tags.isEmpty()
+          ? List.of(BridgeTag.NONE)
+          : tags.stream().sorted(Integer::compareUnsigned).map(BridgeTag::of).toList();
+    } catch (IOException e) {
+      if (RejectedException.isOfTag(e, BridgeTag.LIST)) {
+        return List.of(BridgeTag.NONE); // a relay of 0.1.0, which has not looked at the proof
+      }
+      throw new BrokenHop(Hop.PROOF, e, adviceOn(e));
+    }
+  }
+
+  /// Tests the hops from the relay to a bridge, on a new link.
+  Accepted open(Replica replica, BridgeTag tag, EndpointIdentity identity, Lines lines)
+      throws BrokenHop {
     // First, so that the bridge does not wait for the handshake meanwhile.
     EndToEndTls endToEnd =
         new EndToEndTls(
@@ -48,10 +72,10 @@ record BridgeHops(RelayHops relay, Duration pairingTimeout, boolean requirePostQ
             InstantSource.system(),
             false,
             requirePostQuantum,
-            TunnelVersion.V1); // later versions answer OPEN before they dial the service
-    DialledLink link = relay.open(replica, identity, lines);
+            EnrolmentMark.isOn(identity.certificate()) ? TunnelVersion.V1 : TunnelVersion.NEWEST);
+    DialledLink link = relay.open(replica, identity, new Lines());
     try {
-      pair(link, lines);
+      pair(link, tag, lines);
       return secure(link, endToEnd, lines);
     } catch (BrokenHop e) {
       link.close();
@@ -61,28 +85,39 @@ record BridgeHops(RelayHops relay, Duration pairingTimeout, boolean requirePostQ
 
   // ---- the relay
 
-  private void pair(DialledLink link, Lines lines) throws BrokenHop {
+  private void pair(DialledLink link, BridgeTag tag, Lines lines) throws BrokenHop {
     CompletableFuture<Void> waiting = new CompletableFuture<>();
     try {
-      link.awaitPaired(BridgeTag.NONE, pairingTimeout.toMillis(), () -> waiting.complete(null));
+      link.awaitPaired(tag, pairingTimeout.toMillis(), () -> waiting.complete(null));
     } catch (IOException e) {
       boolean isAlone =
           e instanceof RejectedException rejected && rejected.reason() == RejectReason.WAIT_TIMEOUT;
       if (!isAlone && !waiting.isDone()) {
-        throw new BrokenHop(Hop.PROOF, e, adviceOn(e));
+        throw new BrokenHop(lines.has(Hop.PROOF) ? Hop.PAIRING : Hop.PROOF, e, adviceOn(e));
       }
-      lines.addUntimed(Hop.PROOF, proofOf(link));
+      addProof(link, lines);
       throw isAlone
           ? new BrokenHop(
               Hop.PAIRING,
-              "no bridge waits at this address",
+              lines.bridge().isEmpty()
+                  ? "no bridge waits at this address"
+                  : "bridge %s no longer waits at this address".formatted(lines.bridge()),
               "Check that the bridge runs, that it has this relay in its --relay, and that it has"
                   + " the same bridge CA. Run `beacon check` beside it")
           : new BrokenHop(Hop.PAIRING, e, adviceOn(e));
     }
-    lines.addUntimed(Hop.PROOF, proofOf(link));
+    addProof(link, lines);
     lines.ok(
-        Hop.PAIRING, "paired with one bridge. If there are several, the others are not tested");
+        Hop.PAIRING,
+        lines.bridge().isEmpty()
+            ? "paired with one bridge by chance. If there are several, the others are not tested"
+            : "paired with bridge " + lines.bridge());
+  }
+
+  private static void addProof(DialledLink link, Lines lines) {
+    if (!lines.has(Hop.PROOF)) {
+      lines.addUntimed(Hop.PROOF, proofOf(link));
+    }
   }
 
   private static String proofOf(DialledLink link) {
@@ -111,11 +146,17 @@ record BridgeHops(RelayHops relay, Duration pairingTimeout, boolean requirePostQ
 
   private static Accepted secure(DialledLink link, EndToEndTls endToEnd, Lines lines)
       throws BrokenHop {
-    ProbeTunnel tunnel =
+    AtomicReference<TunnelVersion> version = new AtomicReference<>();
+    DialledLink.TunnelFactory probes =
+        secured -> {
+          version.set(secured.version());
+          return secured.version().isShared()
+              ? new SharedProbe(link.channel(), secured.version())
+              : new ProbeTunnel(link.channel());
+        };
+    ServiceProbe tunnel =
         BrokenHop.unless(
-            Hop.END_TO_END,
-            TLS_ADVICE,
-            () -> (ProbeTunnel) link.secure(endToEnd, _ -> new ProbeTunnel(link.channel())));
+            Hop.END_TO_END, TLS_ADVICE, () -> (ServiceProbe) link.secure(endToEnd, probes));
     String secured =
         "the bridge has a certificate of the bridge CA; keys by "
             + String.join(", ", EndToEndTls.countKeyExchanges(List.of(link.channel())).keySet());
@@ -123,7 +164,7 @@ record BridgeHops(RelayHops relay, Duration pairingTimeout, boolean requirePostQ
       ServiceOffer offer = tunnel.awaitOffer(OFFER_TIMEOUT);
       lines.ok(Hop.END_TO_END, secured);
       lines.ok(Hop.ACCESS, "the bridge accepts this broker");
-      return new Accepted(tunnel, offer);
+      return new Accepted(tunnel, Objects.requireNonNull(version.get()), offer);
     } catch (SSLException e) { // in TLS 1.3, the server rejects a client after its handshake
       throw new BrokenHop(Hop.END_TO_END, e, TLS_ADVICE);
     } catch (IOException e) {
@@ -131,10 +172,14 @@ record BridgeHops(RelayHops relay, Duration pairingTimeout, boolean requirePostQ
       throw new BrokenHop(
           Hop.ACCESS,
           e,
-          e instanceof DeniedException
-              ? "`beacon brokers` at the bridge lists the brokers, and `beacon invite` invites one"
-              : "See the bridge's log. It may be unable to read its list of brokers, or this broker"
-                  + " may have reached --max-tunnels-per-broker");
+          switch (e) {
+            case DeniedException _ ->
+                "`beacon brokers` at the bridge lists the brokers, and `beacon invite` invites one";
+            case SharedProbe.StoppingException _ -> "Try again when it has restarted";
+            default ->
+                "See the bridge's log. It may be unable to read its list of brokers, or this broker"
+                    + " may have reached --max-tunnels-per-broker";
+          });
     }
   }
 }

@@ -13,12 +13,13 @@ import org.beaconrelay.endpoint.check.Report.Section;
 import org.beaconrelay.endpoint.dial.Replica;
 import org.beaconrelay.endpoint.enrol.BrokerMembership;
 import org.beaconrelay.endpoint.net.ByteStream;
+import org.beaconrelay.endpoint.net.ServiceProbe;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
-import org.beaconrelay.endpoint.tunnel.v1.ProbeTunnel;
+import org.beaconrelay.protocol.BridgeTag;
 import org.jspecify.annotations.Nullable;
 
-/// Walks the path of a broker, from its certificate to each service.
+/// Walks the path of a broker, from its certificate to each service of each bridge.
 ///
 /// **Thread:** confined to one; blocks.
 public final class BrokerCheck {
@@ -26,8 +27,8 @@ public final class BrokerCheck {
   private static final Duration SERVICE_TIMEOUT = Duration.ofSeconds(10);
 
   /// @param invited null if the broker has certificate files; the check does not change it
-  /// @param used the services of its listeners, with the empty name for the only one. Empty if it
-  ///   is not known which it uses.
+  /// @param used the services of its listeners, with the empty name for the default one. Empty if
+  ///   it is not known which it uses.
   /// @param pairingTimeout how long to wait for a bridge at each address; at least 1 ms
   public record Settings(
       RelayRoute route,
@@ -43,6 +44,7 @@ public final class BrokerCheck {
   private final BrokerCredentials credentials;
   private final BridgeHops bridges;
   private final ServiceHops services;
+  private final List<Visit> visits = new ArrayList<>();
 
   BrokerCheck(Settings settings, EventLoopGroup loops, TrustRoots roots) {
     this.settings = settings;
@@ -63,13 +65,20 @@ public final class BrokerCheck {
     } catch (BrokenHop e) {
       own.fail(e);
     }
-    List<Hop> hops =
-        new ArrayList<>(List.of(Hop.OUTER_TLS, Hop.PROOF, Hop.PAIRING, Hop.END_TO_END, Hop.ACCESS));
-    hops.addAll(hopsWithCertificate());
+    List<Hop> hops = new ArrayList<>(List.of(Hop.OUTER_TLS, Hop.PROOF));
+    hops.addAll(hopsOfBridge());
     EachAddress.Walk walk = credentials.isUsable(now) ? this::walk : this::walkWithoutCertificate;
     List<Section> sections = new ArrayList<>(List.of(new Section("identity", own.toList())));
     sections.addAll(new EachAddress(settings.route(), hops, walk).sections());
-    return sections;
+    boolean isTimeUp = Thread.currentThread().isInterrupted();
+    return new Verdict(visits, settings.used(), settings.names().services(), isTimeUp)
+        .applyTo(sections);
+  }
+
+  private List<Hop> hopsOfBridge() {
+    return Stream.concat(
+            Stream.of(Hop.PAIRING, Hop.END_TO_END, Hop.ACCESS), hopsWithCertificate().stream())
+        .toList();
   }
 
   private List<Hop> hopsWithCertificate() {
@@ -81,10 +90,27 @@ public final class BrokerCheck {
   }
 
   private void walk(Replica replica, Lines lines) throws BrokenHop {
-    try (Accepted bridge = bridges.open(replica, credentials.identity(), lines)) {
+    for (BridgeTag tag : bridges.list(replica, credentials.identity(), lines)) {
+      lines.beginBridge(tag.value() == BridgeTag.UNTAGGED ? "" : BridgeTag.format(tag.value()));
+      ServiceOffer offer = null;
+      boolean isAccepted = false;
+      try {
+        offer = visit(replica, tag, lines);
+        isAccepted = true;
+      } catch (BrokenHop e) {
+        lines.fail(e);
+        lines.skipRestOfBridge(hopsOfBridge(), "");
+      }
+      visits.add(new Visit(replica, lines.bridge(), isAccepted, offer, lines.ofBridge()));
+    }
+  }
+
+  /// @return null if the broker has no certificate with which to get the offer
+  private @Nullable ServiceOffer visit(Replica replica, BridgeTag tag, Lines lines)
+      throws BrokenHop {
+    try (Accepted bridge = bridges.open(replica, tag, credentials.identity(), lines)) {
       if (!credentials.isInvitation()) {
-        checkServices(bridge, lines);
-        return;
+        return checkServices(bridge, lines);
       }
       if (!credentials.mayEnrol()) {
         if (credentials.isOneTimeInvitation()) {
@@ -95,76 +121,37 @@ public final class BrokerCheck {
                   + " the --identity of the broker that has used it. Another broker with it, or a"
                   + " restart of one without --identity, locks both out");
         }
-        lines.skipRest(
+        lines.skipRestOfBridge(
             hopsWithCertificate(),
             "That needs the broker's certificate, and asking for one here could lock the broker"
                 + " out");
-        return;
+        return null;
       }
       credentials.enrol(bridge);
     }
     lines.ok(Hop.ENROLMENT, "the reusable invitation got a certificate, only in memory");
-    try (Accepted bridge = bridges.open(replica, credentials.identity(), new Lines())) {
-      checkServices(bridge, lines);
+    Lines unshown = new Lines();
+    unshown.beginBridge(lines.bridge());
+    try (Accepted bridge = bridges.open(replica, tag, credentials.identity(), unshown)) {
+      return checkServices(bridge, lines);
     }
   }
 
-  private void checkServices(Accepted bridge, Lines lines) {
+  /// The [Verdict] decides later whether the offer is enough.
+  private ServiceOffer checkServices(Accepted bridge, Lines lines) {
     ServiceOffer offer = bridge.offer();
-    try {
-      requireOffered(offer);
-      lines.ok(Hop.OFFER, offer.toString());
-    } catch (BrokenHop e) {
-      lines.fail(e);
-    }
+    lines.ok(Hop.OFFER, offer.names().isEmpty() ? "no service" : offer.toString());
+    String connected = "the bridge has connected, through " + bridge.version().alpn();
     for (String service : offer.names()) {
-      services.check(
-          service, () -> connect(bridge.tunnel(), service), "the bridge has connected", lines);
-      if (!service.isEmpty() && !isUsed(service, offer)) {
-        lines.excuse(service, "No --listen of this broker leads to this service");
-      }
+      services.check(service, () -> connect(bridge.tunnel(), service), connected, lines);
     }
+    return offer;
   }
 
-  private boolean isUsed(String service, ServiceOffer offer) {
-    return settings.used().isEmpty()
-        || settings.names().hosts().containsKey(service)
-        || settings.used().stream()
-            .anyMatch(name -> offer.has(name) && offer.resolve(name).equals(service));
-  }
-
-  private void requireOffered(ServiceOffer offer) throws BrokenHop {
-    String advice =
-        "Compare it with --service at the bridge, and with the services that `beacon brokers` lists"
-            + " for this broker";
-    if (offer.names().isEmpty()) {
-      throw new BrokenHop(Hop.OFFER, "the bridge offers this broker no service", advice);
-    }
-    if (settings.used().contains("") && !offer.has("")) {
-      throw new BrokenHop(
-          Hop.OFFER,
-          "--listen names no service, but the bridge offers several: " + offer,
-          "Write --listen ADDRESS=NAME");
-    }
-    List<String> missing =
-        Stream.concat(settings.used().stream(), settings.names().services().stream())
-            .filter(name -> !offer.has(name))
-            .distinct()
-            .sorted()
-            .toList();
-    if (!missing.isEmpty()) {
-      throw new BrokenHop(
-          Hop.OFFER,
-          "--listen or --tls-name wants %s, but the bridge offers %s"
-              .formatted(String.join(", ", missing), offer),
-          advice);
-    }
-  }
-
-  private static ByteStream connect(ProbeTunnel tunnel, String service) throws BrokenHop {
+  private static ByteStream connect(ServiceProbe tunnel, String service) throws BrokenHop {
     try {
       return tunnel.connect(service, SERVICE_TIMEOUT);
-    } catch (ProbeTunnel.RefusedException e) {
+    } catch (ServiceProbe.RefusedException e) {
       throw new BrokenHop(
           Hop.SERVICE,
           e,

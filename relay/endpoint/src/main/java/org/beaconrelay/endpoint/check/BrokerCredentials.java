@@ -10,6 +10,7 @@ import org.beaconrelay.endpoint.check.Report.Kind;
 import org.beaconrelay.endpoint.enrol.BrokerMembership;
 import org.beaconrelay.endpoint.pki.Validity;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
+import org.beaconrelay.endpoint.tunnel.v1.ProbeTunnel;
 import org.beaconrelay.protocol.EnrolmentMark;
 import org.jspecify.annotations.Nullable;
 
@@ -107,6 +108,7 @@ final class BrokerCredentials {
   /// Gets a certificate that exists only in memory, and makes it the [#identity].
   void enrol(BridgeHops.Accepted bridge) throws BrokenHop {
     BrokerMembership copy = Objects.requireNonNull(disposable, "this would lock a broker out");
+    ProbeTunnel tunnel = (ProbeTunnel) bridge.tunnel(); // an invitation gets no other version
     identity =
         BrokenHop.unless(
             Hop.ENROLMENT,
@@ -114,9 +116,8 @@ final class BrokerCredentials {
             () -> {
               copy.renew(
                   (_, request) ->
-                      bridge
-                          .tunnel()
-                          .certify(request.create(bridge.offer().acceptsNewKey()), CERTIFY_TIMEOUT),
+                      tunnel.certify(
+                          request.create(bridge.offer().acceptsNewKey()), CERTIFY_TIMEOUT),
                   InstantSource.system());
               return copy.identity(Instant.now());
             });

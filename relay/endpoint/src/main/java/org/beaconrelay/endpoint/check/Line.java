@@ -2,11 +2,19 @@ package org.beaconrelay.endpoint.check;
 
 /// The result for one hop. Its texts can contain what a peer has sent.
 ///
+/// @param bridge the tag of the bridge that it is about; empty if there is none, or the check could
+///   not choose one
 /// @param service the name of the service that it is about; otherwise empty
 /// @param result what was found, or why nothing was tested
 /// @param advice what to change; empty if there is nothing, or if `result` says it
 public record Line(
-    Hop hop, String service, Status status, long timeMs, String result, String advice) {
+    Hop hop,
+    String bridge,
+    String service,
+    Status status,
+    long timeMs,
+    String result,
+    String advice) {
   public enum Status {
     OK,
     /// Callers reach their service, but something deserves attention.
@@ -16,10 +24,20 @@ public record Line(
     SKIP
   }
 
+  /// A line that is about no bridge.
+  public Line(Hop hop, String service, Status status, long timeMs, String result, String advice) {
+    this(hop, "", service, status, timeMs, result, advice);
+  }
+
+  /// The same line with another outcome.
+  Line with(Status newStatus, String newResult, String newAdvice) {
+    return new Line(hop, bridge, service, newStatus, timeMs, newResult, newAdvice);
+  }
+
   /// The same line as a warning, if it has failed.
   ///
   /// @param why the failure does no harm
   Line excused(String why) {
-    return status == Status.FAIL ? new Line(hop, service, Status.WARN, timeMs, result, why) : this;
+    return status == Status.FAIL ? with(Status.WARN, result, why) : this;
   }
 }

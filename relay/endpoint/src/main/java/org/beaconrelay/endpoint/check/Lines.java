@@ -11,6 +11,31 @@ import org.beaconrelay.endpoint.check.Line.Status;
 final class Lines {
   private final List<Line> lines = new ArrayList<>();
   private long sinceNs = System.nanoTime();
+  private String bridge = "";
+
+  /// The index of the first line of the current bridge.
+  private int firstOfBridge;
+
+  /// The next lines are about another bridge.
+  ///
+  /// @param tag see [Line#bridge]
+  void beginBridge(String tag) {
+    bridge = tag;
+    firstOfBridge = lines.size();
+  }
+
+  String bridge() {
+    return bridge;
+  }
+
+  /// The lines since [#beginBridge].
+  List<Line> ofBridge() {
+    return List.copyOf(lines.subList(firstOfBridge, lines.size()));
+  }
+
+  boolean has(Hop hop) {
+    return lines.stream().anyMatch(line -> line.hop() == hop);
+  }
 
   void ok(Hop hop, String result) {
     add(hop, "", Status.OK, result, "");
@@ -18,7 +43,7 @@ final class Lines {
 
   /// Adds a hop that works, and leaves its time to the next line: one answer has ended both.
   void addUntimed(Hop hop, String result) {
-    lines.add(new Line(hop, "", Status.OK, 0, result, ""));
+    lines.add(new Line(hop, bridge, "", Status.OK, 0, result, ""));
   }
 
   void warn(Hop hop, String result, String advice) {
@@ -41,34 +66,36 @@ final class Lines {
   ///
   /// @param why the reason, which only the first one gives; may be empty
   void skipRest(List<Hop> planned, String why) {
+    skip(planned.stream().filter(hop -> !has(hop)).toList(), why);
+  }
+
+  /// The same for the current bridge.
+  void skipRestOfBridge(List<Hop> planned, String why) {
+    List<Hop> done = ofBridge().stream().map(Line::hop).toList();
+    skip(planned.stream().filter(hop -> !done.contains(hop)).toList(), why);
+  }
+
+  private void skip(List<Hop> hops, String why) {
     String reason = why;
-    for (Hop hop : planned) {
-      if (lines.stream().noneMatch(line -> line.hop() == hop)) {
-        add(hop, "", Status.SKIP, "not tested", reason);
-        reason = "";
-      }
+    for (Hop hop : hops) {
+      add(hop, "", Status.SKIP, "not tested", reason);
+      reason = "";
     }
   }
 
   void add(Hop hop, String service, Status status, String result, String advice) {
     long nowNs = System.nanoTime();
     long timeMs = status == Status.SKIP ? 0 : TimeUnit.NANOSECONDS.toMillis(nowNs - sinceNs);
-    lines.add(new Line(hop, service, status, timeMs, result, advice));
+    lines.add(new Line(hop, bridge, service, status, timeMs, result, advice));
     sinceNs = nowNs;
   }
 
-  /// Turns the line of a hop into a warning, because it has shown less than it seems to.
+  /// Turns the current bridge's line of a hop into a warning, because it has shown less than it
+  /// seems to.
   void doubt(Hop hop, String result, String advice) {
-    lines.replaceAll(
-        line ->
-            line.hop() == hop
-                ? new Line(hop, "", Status.WARN, line.timeMs(), result, advice)
-                : line);
-  }
-
-  /// See [Line#excused].
-  void excuse(String service, String why) {
-    lines.replaceAll(line -> line.service().equals(service) ? line.excused(why) : line);
+    lines
+        .subList(firstOfBridge, lines.size())
+        .replaceAll(line -> line.hop() == hop ? line.with(Status.WARN, result, advice) : line);
   }
 
   List<Line> toList() {

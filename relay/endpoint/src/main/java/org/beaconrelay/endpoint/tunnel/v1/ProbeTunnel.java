@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.beaconrelay.endpoint.net.ByteStream;
 import org.beaconrelay.endpoint.net.ReceivedBytes;
+import org.beaconrelay.endpoint.net.ServiceProbe;
 import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.endpoint.session.ProtocolException;
 import org.beaconrelay.endpoint.session.RefuseReason;
@@ -21,38 +22,19 @@ import org.beaconrelay.endpoint.tunnel.OpenRequest;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.jspecify.annotations.Nullable;
 
-/// The broker's end of a tunnel that has no callers, and finds out whether the bridge reaches its
-/// services. It sends OPEN and PING: the bridge answers with REFUSED, or with the PONG of this
-/// number when the service is connected. Until then, its PONG has the number before.
+/// Probes with `beacon-tunnel/1`. It sends OPEN and PING: the bridge answers with REFUSED, or with
+/// the PONG of this number when the service is connected. Until then, its PONG has the number
+/// before.
 ///
 /// The earliest bridges send the PONG of this number at once. There, only an answer of the service
 /// counts, or that no REFUSED comes.
 ///
 /// **Thread:** one uses the public methods, and blocks; the state is confined to the event loop.
-public final class ProbeTunnel extends FrameHandler {
-  /// How long a service gets to end a connection by itself.
-  private static final Duration END_TIMEOUT = Duration.ofSeconds(1);
-
+public final class ProbeTunnel extends FrameHandler implements ServiceProbe {
   /// Longer than a bridge tries to connect.
   private static final Duration REFUSAL_TIMEOUT = Duration.ofSeconds(6);
 
   private static final Duration RESET_TIMEOUT = Duration.ofSeconds(5);
-
-  /// The bridge has not connected to a service.
-  public static final class RefusedException extends IOException {
-    private static final long serialVersionUID = 1L;
-
-    private final RefuseReason reason;
-
-    private RefusedException(RefuseReason reason) {
-      super(reason.text());
-      this.reason = reason;
-    }
-
-    public RefuseReason reason() {
-      return reason;
-    }
-  }
 
   private final TunnelState state = new TunnelState();
   private final CompletableFuture<ServiceOffer> offer = new CompletableFuture<>();
@@ -64,7 +46,7 @@ public final class ProbeTunnel extends FrameHandler {
     super(channel);
   }
 
-  /// See [BrokerTunnel#offer].
+  @Override
   public ServiceOffer awaitOffer(Duration atMost) throws IOException {
     return Waits.await(offer, atMost);
   }
@@ -75,9 +57,7 @@ public final class ProbeTunnel extends FrameHandler {
     return Waits.await(certificates, atMost);
   }
 
-  /// Waits until the bridge has connected to a service. Close the result before the next call.
-  ///
-  /// @throws RefusedException if the bridge says that it has not
+  @Override
   public ByteStream connect(String service, Duration atMost) throws IOException {
     Connection first = start(service, atMost);
     if (first.isConfirmed) {
@@ -288,7 +268,6 @@ public final class ProbeTunnel extends FrameHandler {
 
   // ---- the end
 
-  /// Ends the tunnel.
   @Override
   public void retire() {
     execute(

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
 
 /// The messages of a shared tunnel. Each has a [FrameHeader].
-enum SharedFrame {
+public enum SharedFrame {
   /// The first frame of each end. The broker names the sessions that it wants to continue, the
   /// bridge the one that the tunnel belongs to. The number is the tag of the bridge, or 0.
   HELLO,
@@ -49,7 +49,7 @@ enum SharedFrame {
   NOTICE;
 
   /// The number of a PING that is a mark: see [PathLimit].
-  static final int MARK = 2;
+  public static final int MARK = 2;
 
   /// The number of a NOTICE that has a [BridgeNotice].
   static final int OF_BRIDGE = 1;
@@ -64,10 +64,10 @@ enum SharedFrame {
 
   /// Offset and confirmed offset, each 32 bits, in front of the bytes of DATA, and in END, RESET
   /// and REFUSED.
-  static final int OFFSETS_LENGTH = 8;
+  public static final int OFFSETS_LENGTH = 8;
 
   /// The frames that a version knows.
-  static SharedFrame[] of(TunnelVersion version) {
+  public static SharedFrame[] of(TunnelVersion version) {
     return version == TunnelVersion.V2 ? Arrays.copyOf(values(), REWIND.ordinal()) : values();
   }
 }

@@ -19,6 +19,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import org.beaconrelay.endpoint.net.ByteStream;
 import org.beaconrelay.endpoint.net.EndpointLoops;
+import org.beaconrelay.endpoint.net.ServiceProbe;
 import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.endpoint.session.ProtocolException;
 import org.beaconrelay.endpoint.session.RefuseReason;
@@ -96,7 +97,7 @@ final class ProbeTunnelTest {
     send(FrameType.REFUSED, 1, UNREACHABLE);
 
     assertThatThrownBy(() -> Waits.await(connecting, PATIENCE))
-        .isInstanceOf(ProbeTunnel.RefusedException.class);
+        .isInstanceOf(ServiceProbe.RefusedException.class);
   }
 
   @Test

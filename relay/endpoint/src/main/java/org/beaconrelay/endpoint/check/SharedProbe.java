@@ -1,0 +1,373 @@
+package org.beaconrelay.endpoint.check;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
+import org.beaconrelay.endpoint.net.ByteStream;
+import org.beaconrelay.endpoint.net.ErrorText;
+import org.beaconrelay.endpoint.net.ReceivedBytes;
+import org.beaconrelay.endpoint.net.ServiceProbe;
+import org.beaconrelay.endpoint.net.Waits;
+import org.beaconrelay.endpoint.session.ProtocolException;
+import org.beaconrelay.endpoint.session.RefuseReason;
+import org.beaconrelay.endpoint.tunnel.DeniedException;
+import org.beaconrelay.endpoint.tunnel.DenyReason;
+import org.beaconrelay.endpoint.tunnel.FrameHeader;
+import org.beaconrelay.endpoint.tunnel.FrameReader;
+import org.beaconrelay.endpoint.tunnel.OpenRequest;
+import org.beaconrelay.endpoint.tunnel.ServiceOffer;
+import org.beaconrelay.endpoint.tunnel.v2.SharedFrame;
+import org.jspecify.annotations.Nullable;
+
+/// Probes with `beacon-tunnel/2` or `/3`, in a session of its own. OPENED comes before the bridge
+/// dials the service, and proves nothing. So the probe sends END behind OPEN, and waits until the
+/// service has answered or taken that END. Version 3 then confirms it, and version 2 raises the
+/// limit.
+///
+/// It sends no more than a TLS handshake, which fits into the first limit of both versions.
+///
+/// **Thread:** one uses the methods of [ServiceProbe]; the state is confined to the event loop.
+final class SharedProbe extends ChannelInboundHandlerAdapter
+    implements ServiceProbe, FrameReader.Sink<SharedFrame> {
+  /// How far a service may send. More than any TLS handshake needs.
+  private static final long LIMIT_BYTES = 256 << 10;
+
+  /// The bridge takes no new callers.
+  static final class StoppingException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    private StoppingException() {
+      super("the bridge stops, and takes no new callers");
+    }
+  }
+
+  private final Channel channel;
+  private final TunnelVersion version;
+  private final FrameReader<SharedFrame> reader;
+  private final long startNs = System.nanoTime();
+  private final CompletableFuture<ServiceOffer> accepted = new CompletableFuture<>();
+
+  /// One or two for each service.
+  private final Map<Integer, Connection> connections = new HashMap<>();
+
+  private ServiceOffer offer = ServiceOffer.NONE;
+  private boolean hasSession;
+  private long arrivedBytes;
+  private @Nullable Connection receiving;
+  private @Nullable IOException failure;
+
+  SharedProbe(Channel channel, TunnelVersion version) {
+    this.channel = channel;
+    this.version = version;
+    this.reader =
+        new FrameReader<>(
+            SharedFrame.of(version), SharedFrame.DATA, SharedFrame.OFFSETS_LENGTH, this);
+  }
+
+  @Override
+  public Channel channel() {
+    return channel;
+  }
+
+  @Override
+  public ServiceOffer awaitOffer(Duration atMost) throws IOException {
+    execute(() -> send(SharedFrame.HELLO, 0, Unpooled.EMPTY_BUFFER));
+    return Waits.await(accepted, atMost);
+  }
+
+  /// The result begins another connection when it is first written to.
+  @Override
+  public ByteStream connect(String service, Duration atMost) throws IOException {
+    try (Connection first = new Connection(service)) {
+      execute(
+          () -> {
+            first.open();
+            first.end();
+          });
+      Waits.await(first.connected, atMost);
+    }
+    return new Connection(service);
+  }
+
+  private final class Connection implements ByteStream {
+    final CompletableFuture<Void> connected = new CompletableFuture<>();
+
+    /// Complete when the bridge has sent its last frame.
+    final CompletableFuture<Void> over = new CompletableFuture<>();
+
+    final ReceivedBytes bytes = new ReceivedBytes();
+    private final String service;
+
+    /// 0 until it is opened.
+    int number;
+
+    long received;
+    long firstLimit = Long.MAX_VALUE;
+    private int sent;
+    private boolean hasEnded;
+    private boolean isReset;
+
+    Connection(String service) {
+      this.service = service;
+    }
+
+    void open() {
+      if (failure != null) {
+        stop(failure);
+      } else if (number == 0) {
+        number = connections.size() + 1;
+        connections.put(number, this);
+        send(
+            SharedFrame.OPEN,
+            number,
+            Unpooled.buffer()
+                .writeInt(1) // attempt
+                .writeLong(0) // received
+                .writeLong(LIMIT_BYTES)
+                .writeInt(1) // oldest
+                .writeByte(0) // flags
+                .writeBytes(new OpenRequest(service, null).toBytes()));
+      }
+    }
+
+    @Override
+    public void write(byte[] data) {
+      execute(
+          () -> {
+            open();
+            if (!over.isDone()) {
+              send(SharedFrame.DATA, number, positions().writeBytes(data));
+              sent += data.length;
+            }
+          });
+    }
+
+    @Override
+    public byte[] read(Duration atMost) throws IOException {
+      return bytes.take(atMost);
+    }
+
+    /// Ends it with a FIN, because services log a reset as an error.
+    @Override
+    public void close() throws IOException {
+      execute(this::end);
+      try {
+        Waits.await(over, END_TIMEOUT);
+      } catch (SocketTimeoutException _) {
+        execute(this::reset); // the service keeps its direction open
+      }
+    }
+
+    void end() {
+      if (number == 0) {
+        over.complete(null);
+      } else if (!hasEnded) {
+        sendLast(SharedFrame.END);
+      }
+    }
+
+    void reset() {
+      if (!isReset) {
+        isReset = true;
+        sendLast(SharedFrame.RESET);
+      }
+    }
+
+    private void sendLast(SharedFrame type) {
+      send(type, number, positions());
+      sent++;
+      hasEnded = true;
+    }
+
+    private ByteBuf positions() {
+      return Unpooled.buffer().writeInt(sent).writeInt((int) received);
+    }
+
+    void confirm() {
+      send(
+          SharedFrame.CONFIRM,
+          number,
+          Unpooled.buffer().writeLong(received).writeLong(LIMIT_BYTES));
+    }
+
+    void onLastFrame(IOException meaning) {
+      received++;
+      confirm();
+      stop(meaning);
+    }
+
+    void stop(IOException reason) {
+      connected.completeExceptionally(reason);
+      bytes.end(reason);
+      over.complete(null);
+    }
+  }
+
+  private void execute(Runnable action) {
+    channel.eventLoop().execute(action);
+  }
+
+  private void send(SharedFrame type, int number, ByteBuf payload) {
+    if (failure == null) {
+      int length = payload.readableBytes();
+      ByteBuf frame = FrameHeader.newBuffer(FrameHeader.LENGTH + length);
+      channel.writeAndFlush(
+          FrameHeader.write(frame, type, length, number).writeBytes(payload),
+          channel.voidPromise());
+    }
+  }
+
+  // ---- received from the bridge
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object message) throws IOException {
+    ByteBuf in = (ByteBuf) message;
+    try {
+      if (failure == null) {
+        reader.read(in);
+      }
+    } finally {
+      in.release();
+    }
+    if (hasSession) {
+      accepted.complete(offer); // only now, because a STOP comes in the TLS record of the HELLO
+    }
+  }
+
+  @Override
+  public void onFrame(SharedFrame type, int number, ByteBuf in) throws IOException {
+    if (!channel.isWritable()) {
+      throw new ProtocolException("the bridge does not read the answers to its frames");
+    }
+    switch (type) {
+      case SERVICES -> offer = ServiceOffer.read(in);
+      case HELLO -> hasSession = true;
+      case PING -> onPing(number);
+      case DENIED -> throw new DeniedException("this broker", DenyReason.of(in.readByte()));
+      case STOP -> throw new StoppingException();
+      case QUIT -> throw new EOFException("the bridge ended the session");
+      case PONG, ARRIVED, NOTICE, CLOSE, ABORTING -> {} // the connections of a probe go on
+      default -> onConnectionFrame(type, number, in);
+    }
+  }
+
+  private void onPing(int number) {
+    ByteBuf answer = Unpooled.buffer();
+    if (number == SharedFrame.MARK && version != TunnelVersion.V2) {
+      if (receiving != null) {
+        receiving.confirm();
+      }
+      answer.writeLong(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs));
+    }
+    send(SharedFrame.PONG, number, answer);
+  }
+
+  private void onConnectionFrame(SharedFrame type, int number, ByteBuf in) throws IOException {
+    Connection connection = connections.get(number);
+    if (connection == null) {
+      throw new ProtocolException("the bridge sent %s for an unknown connection".formatted(type));
+    }
+    switch (type) {
+      case OPENED -> connection.firstLimit = in.skipBytes(Integer.BYTES + Long.BYTES).readLong();
+      case CONFIRM -> {
+        long confirmed = in.readLong();
+        if (version == TunnelVersion.V2 ? in.readLong() > connection.firstLimit : confirmed > 0) {
+          connection.connected.complete(null);
+        }
+      }
+      case DATA -> {
+        connection.connected.complete(null);
+        receiving = connection;
+      }
+      case END, RESET -> {
+        connection.connected.complete(null);
+        connection.onLastFrame(
+            type == SharedFrame.END
+                ? new EOFException("the service closed the connection")
+                : new IOException("the service reset the connection"));
+      }
+      case REFUSED ->
+          connection.onLastFrame(
+              new RefusedException(
+                  RefuseReason.of(in.skipBytes(SharedFrame.OFFSETS_LENGTH).readByte())));
+      case GONE, REWIND ->
+          connection.stop(new IOException("the bridge has no room for the connection"));
+      default ->
+          throw new ProtocolException(
+              "the bridge sent %s, which only a broker sends".formatted(type));
+    }
+  }
+
+  @Override
+  public void onData(ByteBuf part) {
+    try {
+      int length = part.readableBytes();
+      if (receiving != null) {
+        receiving.received += length;
+        receiving.bytes.add(part);
+      }
+      if (version == TunnelVersion.V2) {
+        arrivedBytes += length;
+        send(SharedFrame.ARRIVED, 0, Unpooled.buffer().writeLong(arrivedBytes));
+      }
+    } finally {
+      part.release();
+    }
+  }
+
+  // ---- the end
+
+  @Override
+  public void retire() {
+    execute(() -> fail(new EOFException("the check has closed the tunnel")));
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    if (event == ChannelInputShutdownEvent.INSTANCE) {
+      channelInactive(context);
+    }
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext context) {
+    fail(new EOFException("the bridge closed the tunnel"));
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable problem) {
+    Throwable cause = ErrorText.withoutDecoder(problem);
+    fail(cause instanceof IOException known ? known : new IOException(ErrorText.of(cause), cause));
+  }
+
+  private void fail(IOException problem) {
+    if (failure != null) {
+      return;
+    }
+    failure = problem;
+    accepted.completeExceptionally(problem);
+    connections.values().forEach(connection -> connection.stop(problem));
+    if (hasSession && channel.isWritable()) {
+      // Without QUIT, the session would count against the limits of this broker for a minute.
+      ByteBuf quit = FrameHeader.newBuffer(FrameHeader.LENGTH);
+      channel
+          .writeAndFlush(FrameHeader.write(quit, SharedFrame.QUIT, 0, 0))
+          .addListener(ChannelFutureListener.CLOSE);
+    } else {
+      channel.close();
+    }
+  }
+}

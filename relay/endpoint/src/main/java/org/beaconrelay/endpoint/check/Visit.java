@@ -1,0 +1,43 @@
+package org.beaconrelay.endpoint.check;
+
+import java.util.List;
+import org.beaconrelay.endpoint.dial.Replica;
+import org.beaconrelay.endpoint.tunnel.ServiceOffer;
+import org.jspecify.annotations.Nullable;
+
+/// What the check has found at one bridge, through one address of a relay.
+///
+/// @param bridge see [Line#bridge]
+/// @param offer null if the check has not got that far
+/// @param isAccepted whether no hop in front of the services has failed
+record Visit(
+    Replica replica,
+    String bridge,
+    boolean isAccepted,
+    @Nullable ServiceOffer offer,
+    List<Line> lines) {
+  /// Whether a broker can avoid this bridge. It gets one without a tag by chance.
+  boolean canBeAvoided() {
+    return !bridge.isEmpty();
+  }
+
+  /// @param name as in `--listen`
+  boolean offers(String name) {
+    return offer != null && offer.has(name);
+  }
+
+  /// Whether callers that ask this bridge for `name` get `service`.
+  boolean leadsTo(String name, String service) {
+    return offer != null && offer.has(name) && offer.resolve(name).equals(service);
+  }
+
+  /// Whether the bridge has connected to the service that it has for `name`.
+  boolean reaches(String name) {
+    return lines.stream()
+        .anyMatch(
+            line ->
+                line.hop() == Hop.SERVICE
+                    && line.status() == Line.Status.OK
+                    && leadsTo(name, line.service()));
+  }
+}
