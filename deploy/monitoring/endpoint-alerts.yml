@@ -73,3 +73,21 @@ groups:
         annotations:
           summary: The certificate of {{ $labels.instance }} expires soon, and was not renewed in time
           description: It cannot open connections then. Its log says what to do.
+
+      - alert: BeaconBrokerListOld
+        expr: beacon_bridge_broker_list_age_seconds > 30
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: Revocations do not reach the bridge {{ $labels.instance }}
+          description: It cannot read its list of brokers, so it may serve revoked ones. beacon status shows the reason.
+
+      - alert: BeaconInvitationEnds
+        # Less than 7 days are left, and less than a fifth of its lifetime.
+        expr: beacon_endpoint_invitation_expiry_timestamp_seconds - time() < clamp_max(beacon_endpoint_invitation_lifetime_seconds / 5, 7 * 86400)
+        labels:
+          severity: warning
+        annotations:
+          summary: "A reusable invitation ends soon: {{ or $labels.broker $labels.instance }}"
+          description: Its brokers lose access then. Run beacon invite NAME --again --valid 365d, and give them the output.

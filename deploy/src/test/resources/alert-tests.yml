@@ -144,3 +144,21 @@ tests:
           - { labels: '{alertname="BeaconEndpointRefusesCallers"}', value: 1 }
           - { labels: '{alertname="BeaconEndpointResetsConnections"}', value: 1 }
           - { labels: '{alertname="BeaconEndpointCertificateExpires"}', value: 1 }
+
+  - name: one bridge has an old list, and one yearly invitation ends within a week
+    interval: 1m
+    input_series:
+      - *relay
+      - { series: 'beacon_bridge_broker_list_age_seconds{instance="cut-off"}', values: 0+60x30 }
+      - { series: 'beacon_bridge_broker_list_age_seconds{instance="healthy"}', values: 4x30 }
+      - { series: 'beacon_endpoint_invitation_expiry_timestamp_seconds{broker="ends"}', values: 500000x30 }
+      - { series: 'beacon_endpoint_invitation_lifetime_seconds{broker="ends"}', values: 31536000x30 }
+      - { series: 'beacon_endpoint_invitation_expiry_timestamp_seconds{broker="lasts"}', values: 700000x30 }
+      - { series: 'beacon_endpoint_invitation_lifetime_seconds{broker="lasts"}', values: 31536000x30 }
+      - { series: 'beacon_endpoint_invitation_expiry_timestamp_seconds{broker="hourly"}', values: 3600x30 }
+      - { series: 'beacon_endpoint_invitation_lifetime_seconds{broker="hourly"}', values: 3600x30 }
+    promql_expr_test:
+      - <<: *firing
+        exp_samples:
+          - { labels: '{alertname="BeaconBrokerListOld"}', value: 1 }
+          - { labels: '{alertname="BeaconInvitationEnds"}', value: 1 }

@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.beaconrelay.app.admin.EndpointMetrics;
 import org.beaconrelay.app.admin.Metric;
+import org.beaconrelay.app.admin.PartMetrics;
 import org.beaconrelay.app.admin.ProcessMetrics;
 import org.beaconrelay.app.admin.RelayMetrics;
 import org.beaconrelay.protocol.RejectReason;
@@ -33,7 +34,7 @@ final class MonitoringFilesTest {
 
   /// The names that queries can use.
   private static Set<String> names() {
-    return Stream.of(ProcessMetrics.ALL, RelayMetrics.ALL, EndpointMetrics.ALL)
+    return Stream.of(ProcessMetrics.ALL, RelayMetrics.ALL, EndpointMetrics.ALL, PartMetrics.ALL)
         .<Metric<?>>flatMap(List::stream)
         .flatMap(
             metric ->
@@ -110,7 +111,8 @@ final class MonitoringFilesTest {
     Set<String> missing = names();
     missing.removeAll(metrics(panels()));
     missing.removeIf(name -> name.endsWith("_sum") || name.endsWith("_count"));
-    missing.removeIf(name -> name.startsWith("beacon_endpoint_"));
+    missing.removeIf(
+        name -> name.startsWith("beacon_endpoint_") || name.startsWith("beacon_bridge_"));
     assertThat(missing)
         .containsExactlyInAnyOrder(
             "beacon_accept_pauses_total",

@@ -7,8 +7,12 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import org.beaconrelay.app.options.BrokerOptions;
+import org.beaconrelay.app.options.OptionSet;
+import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.endpoint.enrol.BridgeFolder;
 import org.junit.jupiter.api.Test;
@@ -78,6 +82,24 @@ final class SecretsTest {
   void inAFile(String line) throws Exception {
     Path file = Files.writeString(folder.resolve("broker.properties"), line);
     assertHidden(Outcome.of("broker", "--config", file.toString()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "proxy=http://user:hunter2@host:3128, true",
+    "invite=beacon1_hunter2, true",
+    "proxy=http://host:3128, false",
+    "invite=@/etc/beacon/invitation, false"
+  })
+  void warnsOfAConfigurationWithASecretThatEverybodyCanRead(String line, boolean warns)
+      throws Exception {
+    Path file = Files.writeString(folder.resolve("bridge.conf"), line);
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+    List<String> warnings =
+        new OptionValues(BrokerOptions.ALL, Map.of(OptionSet.CONFIG, file.toString()), Map.of())
+            .warnings();
+    assertThat(warnings).hasSize(warns ? 1 : 0).noneMatch(text -> text.contains("hunter2"));
   }
 
   @Test

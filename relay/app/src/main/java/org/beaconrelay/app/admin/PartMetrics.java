@@ -31,7 +31,8 @@ public record PartMetrics(Supplier<IdentityStatus> identity, @Nullable AccessLog
           counter(
               "beacon_bridge_access_log_lost_total",
               "",
-              "With --access-log: lines that could not be written.",
+              "With --access-log: lines that could not be written, or exceeded the share of a"
+                  + " broker.",
               parts -> Stream.ofNullable(parts.log).map(log -> new Sample(log.dropped()))),
           gauge(
               "beacon_endpoint_invitation_expiry_timestamp_seconds",

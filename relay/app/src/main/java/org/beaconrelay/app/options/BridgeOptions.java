@@ -25,8 +25,8 @@ public final class BridgeOptions {
   public static final Option<List<NamedService>> SERVICES =
       ALL.addRequired(CONNECTIONS, "service", ServiceAddresses.SERVICE.list())
           .help(
-              "Service that brokers can reach: `HOST:PORT` or `unix:PATH`. Several services need"
-                  + " names, as in `vault=127.0.0.1:8200`.");
+              "Service that brokers can reach: `HOST:PORT` or `unix:PATH`. All but one need a"
+                  + " name, as in `vault=127.0.0.1:8200`.");
 
   public static final Option<Integer> POOL =
       ALL.add(CONNECTIONS, "pool", ValueType.count(1, 1_000), 4)

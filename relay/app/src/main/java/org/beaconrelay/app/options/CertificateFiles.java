@@ -8,6 +8,7 @@ import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.endpoint.pki.CertificateFile;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
@@ -49,7 +50,7 @@ public record CertificateFiles(Path chain, Path key) {
     PrivateKey key =
         keyFile == null ? null : values.readFile(keyOption, keyFile, PrivateKeyFile::read);
     if (keyFile != null) {
-      warnIfReadableByOthers(values, "private key", keyFile);
+      warnIfReadableByOthers(values::warn, "private key", keyFile);
     }
     if (chainFile == null || keyFile == null || chain == null || key == null) {
       return null;
@@ -81,13 +82,13 @@ public record CertificateFiles(Path chain, Path key) {
   /// Warns if every user of the host can read a secret: the file itself, and its directory.
   ///
   /// @param secret what is in the file
-  public static void warnIfReadableByOthers(OptionValues values, String secret, Path file) {
+  public static void warnIfReadableByOthers(Consumer<String> warnings, String secret, Path file) {
     try {
       Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
       if (Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)
           && Files.getPosixFilePermissions(directory)
               .contains(PosixFilePermission.OTHERS_EXECUTE)) {
-        values.warn(
+        warnings.accept(
             "every user of this host can read the %s %s: run chmod o-rwx %2$s"
                 .formatted(secret, file));
       }

@@ -27,7 +27,7 @@ public final class InvitationText {
       return value;
     }
     String text = read(file);
-    CertificateFiles.warnIfReadableByOthers(values, "invitation", file);
+    CertificateFiles.warnIfReadableByOthers(values::warn, "invitation", file);
     return text;
   }
 

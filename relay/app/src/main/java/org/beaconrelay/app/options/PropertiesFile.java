@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.Quoted;
 import org.beaconrelay.app.values.BadValueException;
@@ -16,6 +17,9 @@ import org.beaconrelay.endpoint.pki.TextEncoding;
 
 /// Reads options from the file of `--config`.
 final class PropertiesFile {
+  /// An invitation, or a URL with a password. The same options can also name a file or a host.
+  private static final Pattern SECRET = Pattern.compile("beacon1_|:.*@");
+
   private final OptionSet options;
   private final Path path;
   private final Problems problems;
@@ -86,6 +90,9 @@ final class PropertiesFile {
     if (entry.hasOddEscape()) {
       warnings.accept(
           place + ": a backslash there is not part of the value. Write \\\\ where it should be");
+    }
+    if (option.type().isSecret() && SECRET.matcher(entry.value()).find()) {
+      CertificateFiles.warnIfReadableByOthers(warnings, "value of %s in".formatted(key), path);
     }
     Setting setting = new Setting(entry.value(), "file", place);
     Setting earlier = settings.get(option);

@@ -163,7 +163,7 @@ public final class StoreConfig {
     if (file == null) {
       return null;
     }
-    CertificateFiles.warnIfReadableByOthers(values, kind, file);
+    CertificateFiles.warnIfReadableByOthers(values::warn, kind, file);
     return Credential.ofFile(option.flag(), file);
   }
 }

@@ -21,7 +21,7 @@ public record Report(List<Section> sections, List<TrustRoot> roots) {
 
   /// Something that the path relies on.
   ///
-  /// @param sha256 of its certificate, or of the program's jar
+  /// @param sha256 of its certificate, or of the program
   /// @param note which one it is
   public record TrustRoot(Kind kind, String sha256, String note) {}
 

@@ -99,8 +99,9 @@ final class Enrolments implements BeforeEachCallback, AfterEachCallback {
   /// In the store, the restore gets a new version, as with `bao kv rollback`.
   Backup backUp() throws IOException {
     if (form == Form.STORE) {
-      Map<String, String> fields = store.read("brokers").fields();
-      return () -> store.write("brokers", fields, store.read("brokers").version());
+      Map<String, String> fields = Objects.requireNonNull(store.read("brokers")).fields();
+      return () ->
+          store.write("brokers", fields, Objects.requireNonNull(store.read("brokers")).version());
     }
     Map<Path, String> files = new HashMap<>();
     for (Path file : records()) {

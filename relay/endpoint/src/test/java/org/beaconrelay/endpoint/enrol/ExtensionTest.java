@@ -55,13 +55,13 @@ final class ExtensionTest {
     assertThat(pod.offer(next, site.now)).isTrue();
     assertThat(pod.renewalTime()).isBefore(site.now);
     site.renew(pod);
-    assertThat(endOf(pod.certificate())).isEqualTo(site.now.plus(Enrolments.LIFETIME));
+    assertThat(endOf(certificateOf(pod, site.now))).isEqualTo(site.now.plus(Enrolments.LIFETIME));
     assertThat(pod.reusableInvitation()).isEqualTo(next.certificate());
     assertThat(pod.offer(next, site.now)).isFalse();
 
     BrokerMembership ofOldCopy = BrokerMembership.open(null, first, site.now);
     site.renew(ofOldCopy);
-    assertThat(endOf(ofOldCopy.certificate())).isEqualTo(site.now.plus(FIRST));
+    assertThat(endOf(certificateOf(ofOldCopy, site.now))).isEqualTo(site.now.plus(FIRST));
   }
 
   @Test
@@ -70,7 +70,7 @@ final class ExtensionTest {
     pod.offer(site.folder().inviteAgain("pods", longer), site.now);
     site.folder().inviteAgain("pods", Duration.ofHours(1));
     site.renew(pod);
-    assertThat(endOf(pod.certificate())).isEqualTo(site.now.plus(longer));
+    assertThat(endOf(certificateOf(pod, site.now))).isEqualTo(site.now.plus(longer));
     assertThat(site.folder().all().getFirst().invitedUntil()).isEqualTo(site.now.plus(longer));
   }
 

@@ -6,6 +6,7 @@ import static org.beaconrelay.endpoint.enrol.Enrolments.certificateOf;
 
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.TreeSet;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.junit.jupiter.api.Test;
@@ -27,7 +28,7 @@ final class RestoreTest {
     assertDenied(DenyReason.REVOKED, () -> site.bridge().admit(broker));
     site.folder().refresh();
     assertThat(site.folder().takeUndoneRevocations()).containsExactly("broker");
-    assertThat(site.another().find(BridgeIdentity.idOf(broker)).denied())
+    assertThat(Objects.requireNonNull(site.another().find(BridgeIdentity.idOf(broker))).denied())
         .isEqualTo(DenyReason.REVOKED);
     site.folder().refresh();
     assertThat(site.folder().takeUndoneRevocations()).isEmpty();

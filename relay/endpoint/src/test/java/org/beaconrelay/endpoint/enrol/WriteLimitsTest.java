@@ -81,7 +81,7 @@ final class WriteLimitsTest {
     for (int i = 0; i < 100; i++) {
       BrokerMembership pod = BrokerMembership.open(null, pods, site.now);
       renew(pod);
-      assertThat(pod.certificate().getNotAfter().toInstant())
+      assertThat(certificateOf(pod, site.now).getNotAfter().toInstant())
           .isAfterOrEqualTo(site.now.plus(Enrolments.LIFETIME).minus(Duration.ofHours(1)));
       site.pass(Duration.ofMinutes(1));
     }
