@@ -114,9 +114,10 @@ final class EndpointProcess implements EndpointObserver {
     Signals.onSecondStop(started.endpoint()::close);
     Endpoint endpoint = started.endpoint();
     IdentityKeeper keeper =
-        started.identity() == null
-            ? null
-            : IdentityKeeper.start(config, started.identity(), this, terminal);
+        started.identity() == null ? null : IdentityKeeper.start(config, started.identity(), this);
+    if (keeper != null) {
+      InvitationWarnings.start(keeper.identity(), terminal);
+    }
     ConfigFile file = config.values().configFile();
     if (file != null) {
       reloader.watchOptions(file.path(), () -> file.requireApplied(role));

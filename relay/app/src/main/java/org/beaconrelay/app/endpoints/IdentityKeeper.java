@@ -68,8 +68,7 @@ final class IdentityKeeper implements FileWatch.Reader {
 
   /// Starts to renew the certificate.
   static IdentityKeeper start(
-      EndpointConfig config, KeptIdentity identity, EndpointObserver observer, Terminal terminal) {
-    InvitationWarnings.start(identity, terminal);
+      EndpointConfig config, KeptIdentity identity, EndpointObserver observer) {
     IdentityKeeper keeper = new IdentityKeeper(config, identity, observer);
     keeper.threads.forEach(Thread::start);
     return keeper;

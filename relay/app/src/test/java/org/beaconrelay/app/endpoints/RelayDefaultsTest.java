@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import org.beaconrelay.app.admin.IdentityStatus;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.EndpointOptions;
@@ -95,6 +96,11 @@ final class RelayDefaultsTest {
     IdentityKeeper.start(
         config(values, Role.BROKER),
         new KeptIdentity() {
+          @Override
+          public IdentityStatus status() {
+            return IdentityStatus.NONE;
+          }
+
           @Override
           public Instant renewalTime() {
             return used.isDone() ? Instant.now().plus(Duration.ofDays(1)) : Instant.MIN;
