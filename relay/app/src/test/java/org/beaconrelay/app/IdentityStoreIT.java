@@ -267,6 +267,8 @@ final class IdentityStoreIT {
       Patience.until(PATIENCE, "the connection ends", () -> !CountingService.answers(open, 1));
     }
     broker.awaitErr("--store-max-age");
+    Patience.until(
+        PATIENCE, "it leaves the relay", () -> status(admin).contains("waiting links  0"));
     assertThat(List.of(probe(admin, "/livez"), probe(admin, "/readyz"))).containsExactly(200, 503);
 
     Files.writeString(folder.resolve("token"), vault("token create -policy=beacon -field=token"));
@@ -275,6 +277,22 @@ final class IdentityStoreIT {
       assertThat(CountingService.answers(later, 1)).isTrue();
     }
     assertThat(status(admin)).doesNotContain("\nproblem");
+  }
+
+  /// A relay pairs the newest link, which is that of the bridge that has started last.
+  @Test
+  void aBrokerEnrolsAtAnotherBridgeIfOneIsCutOffFromTheStore() throws Exception {
+    succeed("store", "create");
+    startBridge(withStore("bridge")).awaitReady();
+    String invitation = succeed("invite", "pods", "--reusable");
+    Files.writeString(folder.resolve("other"), token);
+    BeaconProcess cutOff = startAsService("other");
+    cutOff.awaitReady();
+    Files.writeString(folder.resolve("other"), "withdrawn");
+    try (Socket caller = CountingService.connect(startBroker(invitation).awaitReady().address())) {
+      assertThat(CountingService.answers(caller, 1)).isTrue();
+    }
+    cutOff.awaitErr("cannot issue a certificate");
   }
 
   @Test

@@ -113,13 +113,25 @@ record BrokerConfig(
             (observer, handOver) -> {
               keep();
               Broker broker = listen(observer, handOver.sockets());
+              EnrolledBroker enrolled =
+                  membership == null ? null : new EnrolledBroker(broker, membership);
+              if (enrolled != null
+                  && !enrolled
+                      .membership()
+                      .identity(Instant.now())
+                      .chain()
+                      .equals(settings.identity().chain())) {
+                enrolled.use(
+                    endpoint); // another process has saved a certificate since the options were
+                // read
+              }
               return new EndpointProcess.Running(
                   () ->
                       new KeyValueLine("ready")
                           .add("listen", BrokerOptions.LISTEN.type().format(broker.listeners()))
                           .add("relay", endpoint.relayText()),
                   broker,
-                  membership == null ? null : new EnrolledBroker(broker, membership));
+                  enrolled);
             });
   }
 

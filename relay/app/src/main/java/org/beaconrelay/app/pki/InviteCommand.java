@@ -112,6 +112,11 @@ public final class InviteCommand extends IdentityCommand {
     terminal.inform(
         "broker %s can enrol until %s"
             .formatted(name, invitation.certificate().getNotAfter().toInstant()));
+    if (again && hasValid) {
+      terminal.inform(
+          "the earlier copy still ends at its own time. Give this one to every broker, and restart"
+              + " those of version 0.2.0 or earlier: they do not read their file again");
+    }
     return ExitCode.OK;
   }
 }

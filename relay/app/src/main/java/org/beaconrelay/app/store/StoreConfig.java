@@ -51,7 +51,7 @@ public final class StoreConfig {
     if (hasLogin(values)) {
       return engine(values, method(values), COMMAND_TIMEOUT);
     }
-    Credential token = StoreShell.token(values.environment());
+    Credential token = StoreShell.token(values);
     if (token == null) {
       values.refuse(
           StoreOptions.ADDRESS, NO_LOGIN + ". Or run `bao login`, or set BAO_TOKEN or VAULT_TOKEN");

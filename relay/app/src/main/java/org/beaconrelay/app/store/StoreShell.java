@@ -5,6 +5,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.beaconrelay.app.options.CertificateFiles;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.StoreOptions;
@@ -24,16 +25,19 @@ public final class StoreShell {
   private StoreShell() {}
 
   /// @return null if the shell has none
-  static @Nullable Credential token(Map<String, String> environment) {
+  static @Nullable Credential token(OptionValues values) {
+    Map<String, String> environment = values.environment();
     String variable = variable("TOKEN", environment);
     if (variable != null) {
       return Credential.ofVariable(variable, environment.getOrDefault(variable, ""));
     }
     try {
       Path file = Path.of(environment.getOrDefault("HOME", ""), TOKEN_FILE);
-      return file.isAbsolute() && Files.exists(file)
-          ? Credential.ofFile("~/" + TOKEN_FILE, file)
-          : null;
+      if (!file.isAbsolute() || !Files.exists(file)) {
+        return null;
+      }
+      CertificateFiles.warnIfReadableByOthers(values::warn, "token", file);
+      return Credential.ofFile("~/" + TOKEN_FILE, file);
     } catch (InvalidPathException _) {
       return null; // no file can be there
     }

@@ -3,7 +3,6 @@ package org.beaconrelay.app.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -16,6 +15,7 @@ import java.net.URI;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -200,7 +200,7 @@ final class KvEngineTest {
     List<Long> times = new ArrayList<>();
     for (int i = 0; i < seconds; i++, nowNs += TimeUnit.SECONDS.toNanos(1)) {
       requests.clear();
-      catchThrowable(() -> engine.read("x"));
+      assertThatThrownBy(() -> engine.read("x")).isInstanceOf(IOException.class);
       if (requests.contains("login")) {
         times.add(TimeUnit.NANOSECONDS.toSeconds(nowNs));
       }
@@ -295,6 +295,8 @@ final class KvEngineTest {
     String store = "--identity-store=http://127.0.0.1:" + server.getAddress().getPort();
     assertThat(ca(Map.of(), store, "--store-token-file=" + token).err())
         .contains("can read the token");
+    Files.copy(token, folder.resolve(".vault-token"), StandardCopyOption.COPY_ATTRIBUTES);
+    assertThat(ca(Map.of("HOME", folder.toString()), store).err()).contains("can read the token");
     assertThat(
             Outcome.of(
                     "bridge",

@@ -21,6 +21,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.ExtendedSSLSession;
@@ -202,17 +203,18 @@ final class StoreNodesTest {
     Node node = new Node("127.0.0.1");
     Path ca = Files.writeString(folder.resolve("ca"), certificate.certificatePem());
     KvEngine engine =
-        StoreConfig.ofCommand(
-            new OptionValues(
-                BridgeOptions.ALL,
-                Map.of(
-                    StoreOptions.ADDRESS,
-                    "https://127.0.0.1:" + port,
-                    StoreOptions.SERVER_NAME,
-                    NAME,
-                    StoreOptions.CA,
-                    ca.toString()),
-                Map.of("VAULT_TOKEN", "token")));
+        Objects.requireNonNull(
+            StoreConfig.ofCommand(
+                new OptionValues(
+                    BridgeOptions.ALL,
+                    Map.of(
+                        StoreOptions.ADDRESS,
+                        "https://127.0.0.1:" + port,
+                        StoreOptions.SERVER_NAME,
+                        NAME,
+                        StoreOptions.CA,
+                        ca.toString()),
+                    Map.of("VAULT_TOKEN", "token"))));
     assertThat(engine.read("x")).isNotNull();
     node.server.stop(0);
     createCertificate();

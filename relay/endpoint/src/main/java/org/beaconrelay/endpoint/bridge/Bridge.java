@@ -229,7 +229,7 @@ public final class Bridge implements Endpoint {
   }
 
   private Duration lookUp() {
-    List<Replica> replicas = relays.lookUp();
+    List<Replica> replicas = settings.brokers().servesNobody() ? List.of() : relays.lookUp();
     plan.onRoutes(replicas);
     relays.reportNews();
     return replicas.isEmpty() ? FIRST_LOOKUP_INTERVAL : LOOKUP_INTERVAL;

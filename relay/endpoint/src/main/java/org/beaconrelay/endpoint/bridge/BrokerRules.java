@@ -24,6 +24,12 @@ public interface BrokerRules {
     return false;
   }
 
+  /// Whether every broker is denied at the moment. Then the bridge keeps no link at a relay, so
+  /// that brokers meet another bridge. Does not block.
+  default boolean servesNobody() {
+    return false;
+  }
+
   /// Admits a broker. Its certificate is checked again while it is connected.
   ///
   /// @throws DeniedException if the broker is not served

@@ -111,6 +111,7 @@ public final class Broker implements Endpoint {
   private final CallerListeners listeners;
   private final TunnelVersion newest;
   private final Relays relays;
+  private final EnrolmentChoice enrolments = new EnrolmentChoice();
   private final Reachability bridge;
   private final BrokerDialler dialler;
   private final MemoryBudget memory = Buffers.newBudget();
@@ -255,13 +256,19 @@ public final class Broker implements Endpoint {
 
   private EnrolmentSearch newEnrolmentSearch(EndpointIdentity enrolment, RelayTrust trust)
       throws IOException {
-    return new EnrolmentSearch(newAccess(enrolment, trust), relays, bridge, loops.next());
+    return new EnrolmentSearch(
+        newAccess(enrolment, trust), relays, bridge, enrolments, loops.next());
   }
 
-  private static byte[] ask(BrokerTunnel tunnel, Request request) throws IOException {
+  private byte[] ask(BrokerTunnel tunnel, Request request) throws IOException {
     try {
       boolean acceptsNewKey = tunnel.offer().resultNow().acceptsNewKey();
-      return Waits.await(tunnel.certify(request.create(acceptsNewKey)), CERTIFY_TIMEOUT);
+      byte[] answer = Waits.await(tunnel.certify(request.create(acceptsNewKey)), CERTIFY_TIMEOUT);
+      enrolments.onSuccess();
+      return answer;
+    } catch (IOException e) {
+      enrolments.onFailure();
+      throw e;
     } finally {
       tunnel.retire();
     }

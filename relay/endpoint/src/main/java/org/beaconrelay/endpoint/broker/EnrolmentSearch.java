@@ -6,6 +6,7 @@ import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
@@ -33,14 +34,17 @@ final class EnrolmentSearch {
   private final Access access;
   private final Relays relays;
   private final Reachability bridge;
+  private final EnrolmentChoice choice;
   private final ChannelLoop loop;
   private final Routes routes = new Routes(ThreadLocalRandom.current());
 
   /// @param bridge gets a failure if no bridge waits at any relay
-  EnrolmentSearch(Access access, Relays relays, Reachability bridge, EventLoop loop) {
+  EnrolmentSearch(
+      Access access, Relays relays, Reachability bridge, EnrolmentChoice choice, EventLoop loop) {
     this.access = access;
     this.relays = relays;
     this.bridge = bridge;
+    this.choice = choice;
     this.loop = new ChannelLoop(loop);
   }
 
@@ -94,12 +98,20 @@ final class EnrolmentSearch {
     // A relay that hangs costs ten seconds, so those with a tunnel go first.
     Set<PeerStatus.Peer> working = Relays.count(bridge.links()).keySet();
     untried.sort(comparing(replica -> !working.contains(replica.peer())));
+    if (choice.hasFailed()) {
+      Collections.shuffle(untried); // a bridge that works may wait only at another relay
+    }
     while (!untried.isEmpty() && !Thread.currentThread().isInterrupted()) {
       List<Replica> tried = List.copyOf(untried); // all have failed if `connect` throws
       try (BrokerLink link = BrokerLink.connect(access, relays, loop.netty(), tried)) {
         tried = List.of(link.replica());
-        pair(link, waitMs, untried.size() == 1);
-        return link.secure(new EnrolmentTunnel(), EnrolmentSearch::refuseShared);
+        BridgeTag tag = choice.hasFailed() ? choice.next(listAt(link.replica())) : BridgeTag.NONE;
+        if (tag.equals(BridgeTag.NONE)) {
+          pair(link, waitMs, untried.size() == 1);
+        } else {
+          link.pair(tag, Math.min(waitMs, Timeouts.PAIRING_HEAD_START_MS), () -> {});
+        }
+        return secure(link);
       } catch (IOException e) {
         untried.removeAll(tried);
         tried.forEach(replica -> routes.onFailure(replica, e, loop.nowMs()));
@@ -107,6 +119,23 @@ final class EnrolmentSearch {
       }
     }
     return null;
+  }
+
+  private List<Integer> listAt(Replica replica) {
+    try {
+      return BrokerLink.list(access, loop.netty(), replica).tags();
+    } catch (IOException _) {
+      return List.of(); // an earlier relay has no list, and other failures show in the pairing
+    }
+  }
+
+  private @Nullable BrokerTunnel secure(BrokerLink link) throws IOException {
+    try {
+      return link.secure(new EnrolmentTunnel(), EnrolmentSearch::refuseShared);
+    } catch (IOException e) {
+      choice.onFailure();
+      throw e;
+    }
   }
 
   /// @param isLast whether there is no other relay where the bridge could wait

@@ -47,6 +47,8 @@ final class RelayProbe {
     Relays relays = new Relays(SILENT, HostNames::resolve);
     relays.use(settings.relays(), settings.proxies());
     Reachability bridge = new Reachability(new PeerStatus.Peer("bridge", "", ""), SILENT);
-    new EnrolmentSearch(access, relays, bridge, loops.next()).findOnce().retire();
+    new EnrolmentSearch(access, relays, bridge, new EnrolmentChoice(), loops.next())
+        .findOnce()
+        .retire();
   }
 }

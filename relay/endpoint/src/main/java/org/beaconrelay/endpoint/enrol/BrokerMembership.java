@@ -101,10 +101,13 @@ public final class BrokerMembership {
   /// See [#offer].
   private @Nullable Invitation offered;
 
+  private SequencedMap<String, String> relayBeforeOffer;
+
   private BrokerMembership(@Nullable Path directory, boolean isFromFile, State state) {
     this.directory = directory;
     this.isFromFile = isFromFile;
     this.state = state;
+    this.relayBeforeOffer = state.issuedRelay();
   }
 
   /// Loads the identity from the directory, or creates one from the invitation. A new invitation
@@ -354,7 +357,7 @@ public final class BrokerMembership {
   /// @return false if it is the one in use
   /// @throws PkiException if it is not valid now, or needs a restart
   public boolean offer(Invitation invitation, Instant now) throws IOException, PkiException {
-    offered = null;
+    withdrawOffer();
     if (originOf(invitation).equals(state.origin())) {
       return false;
     }
@@ -365,10 +368,19 @@ public final class BrokerMembership {
     }
     requireValid(invitation, now);
     offered = invitation;
+    relayBeforeOffer = state.issuedRelay();
     if (!invitation.relay().equals(state.issuedRelay())) {
       save(state.withIssuedRelay(invitation.relay()));
     }
     return true;
+  }
+
+  private void withdrawOffer() throws IOException {
+    Invitation withdrawn = offered;
+    offered = null;
+    if (withdrawn != null && withdrawn.relay().equals(nextRelay())) {
+      save(state.withIssuedRelay(relayBeforeOffer));
+    }
   }
 
   // ---- certificates

@@ -96,6 +96,11 @@ public final class InvitedBrokers implements BrokerRules {
   // ---- access
 
   @Override
+  public boolean servesNobody() {
+    return identity.isTooOld();
+  }
+
+  @Override
   public Guest admit(X509Certificate certificate) throws IOException {
     InvitedBroker broker = lookUp(BridgeIdentity.idOf(certificate));
     DenyReason reason = broker.denied();
@@ -222,6 +227,10 @@ public final class InvitedBrokers implements BrokerRules {
     String hash = broker.reusable() ? "" : hashOf(key);
     if (!broker.reusable() && !mayUse(broker, shown, hash)) {
       return broker.withDenied(DenyReason.TWO_KEYS);
+    }
+    Instant shownEnd = shown.getNotAfter().toInstant();
+    if (broker.reusable() && shownEnd.isAfter(broker.invitedUntil())) {
+      return use(broker.withInvitedUntil(shownEnd), shown, key); // a restore has lost its extension
     }
     Instant wanted = wantedEnd(broker, shown);
     return broker.key().equals(hash) && isLateEnough(broker.certifiedUntil(), wanted)

@@ -124,6 +124,23 @@ final class ExtensionTest {
   }
 
   @Test
+  void itsRelayIsForgottenWithIt() throws Exception {
+    site.folder().setRelay(Map.of("relay", "next.example.com:443"));
+    pod.offer(site.folder().inviteAgain("pods", YEAR), site.now);
+    pod.offer(first, site.now);
+    assertThat(pod.nextRelay()).isNull();
+  }
+
+  @Test
+  void aRenewalBringsBackAnExtensionThatARestoreHasLost() throws Exception {
+    Enrolments.Backup backup = site.backUp();
+    pod.offer(site.folder().inviteAgain("pods", YEAR), site.now);
+    backup.restore();
+    site.renew(pod);
+    assertThat(site.another().all().getFirst().invitedUntil()).isEqualTo(site.now.plus(YEAR));
+  }
+
+  @Test
   void aRestartFindsTheNewCopyInTheDirectory(@TempDir Path directory) throws Exception {
     BrokerMembership broker = BrokerMembership.open(directory, first, site.now);
     broker.keep();
