@@ -29,8 +29,7 @@ public final class AccessLog extends RecordLog<AccessEvent> implements Consumer<
       LogProblems problems) {
     RefusalLimit refusals = new RefusalLimit();
     BrokerShares shares =
-        new BrokerShares(
-            settings.linesPerBroker(), capacity, settings.retention(), target::freeBytes, clock);
+        new BrokerShares(settings.linesPerBroker(), capacity, target::disk, clock);
     AccessLines lines =
         new AccessLines(settings.address(), refusals, shares, problems::dropped, clock);
     return new AccessLog(capacity, target, refusals, shares, lines, clock, problems);

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.beaconrelay.endpoint.bridge.AccessEvent;
 import org.jspecify.annotations.Nullable;
 
@@ -19,9 +19,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** any; no method waits for I/O.
 final class BrokerShares {
-  /// With more free space than this, the disk limits nobody.
-  static final long AMPLE_BYTES = 1L << 30;
-
   /// Further brokers share one account, under an empty name.
   static final int MAX_BROKERS = 4_096;
 
@@ -70,11 +67,8 @@ final class BrokerShares {
     long usedAtMs;
     int queued;
 
-    /// At least the lines that are still in files.
-    long kept;
-
-    /// Those of them that are removed when the present retention period ends.
-    long expiring;
+    /// An estimate of its part of the files. See [#fitToFiles].
+    double keptBytes;
 
     Account(String broker) {
       this.broker = broker;
@@ -83,29 +77,20 @@ final class BrokerShares {
 
   private final int linesPerDay;
   private final int queueCapacity;
-  private final Retention retention;
-  private final LongSupplier freeBytes;
+  private final Supplier<DiskSpace> disk;
   private final InstantSource clock;
   private final Map<String, Account> accounts = new HashMap<>();
   private int queued;
   private long omittedLines;
   private long intervalBegunMs;
-  private long retentionBegunMs;
 
   /// @param linesPerDay of one broker; 0 = no limit
-  /// @param freeBytes on the disk of the log; must not block
-  BrokerShares(
-      int linesPerDay,
-      int queueCapacity,
-      Retention retention,
-      LongSupplier freeBytes,
-      InstantSource clock) {
+  /// @param disk must not block
+  BrokerShares(int linesPerDay, int queueCapacity, Supplier<DiskSpace> disk, InstantSource clock) {
     this.linesPerDay = linesPerDay;
     this.queueCapacity = queueCapacity;
-    this.retention = retention;
-    this.freeBytes = freeBytes;
+    this.disk = disk;
     this.clock = clock;
-    this.retentionBegunMs = clock.millis();
   }
 
   /// Counts a line. If it may be written, [#release] must follow when it leaves the queue.
@@ -117,7 +102,7 @@ final class BrokerShares {
     Limit limit = limitOf(account);
     if (limit == null) {
       account.used += linesPerDay == 0 ? 0 : 1;
-      account.kept++;
+      account.keptBytes += LinkLines.MAX_BYTES;
       account.queued++;
       queued++;
     } else {
@@ -151,7 +136,9 @@ final class BrokerShares {
     if (linesPerDay > 0 && account.used + 1 > linesPerDay) {
       return Limit.RATE;
     }
-    if (freeBytes.getAsLong() < Math.min(AMPLE_BYTES, account.kept * LinkLines.MAX_BYTES)) {
+    DiskSpace space = disk.get();
+    if (space.isNearlyFull()
+        && space.freeBytes() < Math.min(account.keptBytes, (double) space.logBytes())) {
       return Limit.DISK;
     }
     return account.queued >= queueCapacity - queued ? Limit.QUEUE : null;
@@ -186,24 +173,27 @@ final class BrokerShares {
       return List.of();
     }
     intervalBegunMs = nowMs;
-    boolean hasExpired = nowMs >= retention.dueMs(retentionBegunMs);
-    if (hasExpired) {
-      retentionBegunMs = nowMs;
-    }
+    fitToFiles();
     List<Omitted> due = new ArrayList<>();
     for (Account account : accounts.values()) {
       due.addAll(account.omitted.values());
       account.omitted.clear();
       refill(account);
-      if (hasExpired) {
-        account.kept -= account.expiring;
-        account.expiring = account.kept;
-      }
     }
     if (accounts.size() > MAX_BROKERS / 2) {
       accounts.values().removeIf(account -> account.used == 0 && account.queued == 0);
     }
     return due;
+  }
+
+  /// Shrinks all estimates by the same factor, so that they add up to the size of the files at
+  /// most. Most lines are shorter than estimated, and files are removed, also by the operator.
+  private void fitToFiles() {
+    double logBytes = (double) disk.get().logBytes();
+    double sum = accounts.values().stream().mapToDouble(account -> account.keptBytes).sum();
+    if (sum > logBytes) {
+      accounts.values().forEach(account -> account.keptBytes *= logBytes / sum);
+    }
   }
 
   /// The number of sums that [#takeDue] has not returned yet.

@@ -21,9 +21,9 @@ interface LineTarget extends AutoCloseable {
   /// @return when to call it again, in milliseconds since 1970
   long maintain() throws IOException;
 
-  /// The free space of its disk, as far as it is known. Any thread; does not block.
-  default long freeBytes() {
-    return Long.MAX_VALUE;
+  /// Its disk, as far as it is known. Any thread; does not block.
+  default DiskSpace disk() {
+    return DiskSpace.UNKNOWN;
   }
 
   @Override

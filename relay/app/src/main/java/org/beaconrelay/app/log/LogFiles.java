@@ -55,6 +55,12 @@ record LogFiles(Path file) {
     return found;
   }
 
+  /// The size of FILE and the rotated files. One that is removed meanwhile counts as empty.
+  long sizeBytes() throws IOException {
+    return file.toFile().length()
+        + listRotated().stream().mapToLong(each -> each.path().toFile().length()).sum();
+  }
+
   /// Identifies a file independently of its name.
   static Object key(Path path) throws IOException {
     Object key = Files.readAttributes(path, BasicFileAttributes.class).fileKey();

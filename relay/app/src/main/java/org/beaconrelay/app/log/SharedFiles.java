@@ -20,6 +20,7 @@ final class SharedFiles implements LineTarget {
     void run() throws IOException;
   }
 
+  private final LogFiles names;
   private final Path lockFile;
   private final RollingFiles files;
   private final InstantSource clock;
@@ -27,10 +28,11 @@ final class SharedFiles implements LineTarget {
   private long dueMs;
   private volatile boolean shouldRemove;
   private boolean removes;
-  private volatile long freeBytes = Long.MAX_VALUE;
+  private volatile DiskSpace disk = DiskSpace.UNKNOWN;
   private long measuredSecond;
 
   SharedFiles(Path file, RollingFiles files, InstantSource clock) {
+    this.names = new LogFiles(file);
     this.lockFile = file.resolveSibling(file.getFileName() + ".lock");
     this.files = files;
     this.clock = clock;
@@ -43,8 +45,8 @@ final class SharedFiles implements LineTarget {
   }
 
   @Override
-  public long freeBytes() {
-    return freeBytes;
+  public DiskSpace disk() {
+    return disk;
   }
 
   @Override
@@ -73,13 +75,21 @@ final class SharedFiles implements LineTarget {
     return dueMs;
   }
 
-  private void measureDisk() {
+  private void measureDisk() throws IOException {
     long second = clock.instant().getEpochSecond();
     if (second != measuredSecond) {
+      boolean isNewMinute = second / 60 != measuredSecond / 60;
       measuredSecond = second;
       File folder = lockFile.toFile().getParentFile();
-      // Some file systems report no size. If the folder is gone, the next write says so.
-      freeBytes = folder.getTotalSpace() == 0 ? Long.MAX_VALUE : folder.getUsableSpace();
+      DiskSpace now =
+          new DiskSpace(folder.getTotalSpace(), folder.getUsableSpace(), disk.logBytes());
+      if (now.totalBytes() == 0) {
+        // Some file systems report no size. If the folder is gone, the next write says so.
+        now = DiskSpace.UNKNOWN;
+      } else if (isNewMinute || now.isNearlyFull()) { // there can be hundreds of files
+        now = new DiskSpace(now.totalBytes(), now.freeBytes(), names.sizeBytes());
+      }
+      disk = now;
     }
   }
 

@@ -256,15 +256,21 @@ final class AccessLogTest {
   }
 
   @Test
-  void knowsTheFreeSpaceOfItsDisk() throws Exception {
+  void knowsItsDiskAndTheSizeOfItsFiles() throws Exception {
     SharedFiles files = files();
+    write(files);
+    long lineBytes = folder.resolve("log").toFile().length();
+    clock.advance(Duration.ofHours(1));
+    write(files);
+    clock.advance(Duration.ofMinutes(1));
     files.maintain();
-    assertThat(files.freeBytes()).isBetween(1L, folder.toFile().getTotalSpace());
+    assertThat(files.disk().freeBytes()).isBetween(1L, folder.toFile().getTotalSpace());
+    assertThat(files.disk().logBytes()).isEqualTo(2 * lineBytes);
   }
 
   private void write(SharedFiles files) throws IOException {
     StringBuilder line = new StringBuilder();
-    BrokerShares shares = new BrokerShares(0, 1, Retention.DEFAULT, files::freeBytes, clock);
+    BrokerShares shares = new BrokerShares(0, 1, files::disk, clock);
     new AccessLines(Privacy.FULL, new RefusalLimit(), shares, () -> 0, clock)
         .append(line, event("broker", new AccessEvent.Certified()));
     files.write(files.startOfSpan(clock.millis()), line.toString().getBytes(UTF_8));

@@ -12,10 +12,19 @@ final class BrokerSharesTest {
   private static final AccessEvent.What OPENED = new AccessEvent.Opened(1, "db", null, 0);
 
   private final ManualClock clock = new ManualClock("2026-11-26T10:00:00Z");
-  private long freeBytes = Long.MAX_VALUE;
+  private long totalBytes = 1L << 40;
+
+  /// Of other programs.
+  private long otherBytes;
+
+  private long logBytes;
 
   private BrokerShares shares(int linesPerDay) {
-    return new BrokerShares(linesPerDay, 100, Retention.DEFAULT, () -> freeBytes, clock);
+    return new BrokerShares(
+        linesPerDay,
+        100,
+        () -> new DiskSpace(totalBytes, totalBytes - otherBytes - logBytes, logBytes),
+        clock);
   }
 
   private AccessEvent event(String broker, AccessEvent.What what) {
@@ -29,7 +38,7 @@ final class BrokerSharesTest {
       AccessEvent event = event(broker, OPENED);
       if (shares.take(event) == null) {
         shares.release(event);
-        freeBytes -= LinkLines.MAX_BYTES;
+        logBytes += LinkLines.MAX_BYTES;
         written++;
       }
     }
@@ -56,22 +65,41 @@ final class BrokerSharesTest {
 
   @Test
   void theDefaultHasRoomForAMillionConnections() {
-    freeBytes = 3 * BrokerShares.AMPLE_BYTES;
+    otherBytes = totalBytes - (3L << 30);
     assertThat(write(shares(AccessLog.DEFAULT_LINES_PER_BROKER), "busy", 2_000_001))
         .isEqualTo(2_000_000);
   }
 
   @Test
-  void oneBrokerTakesHalfOfASmallDiskUntilItsLinesAreRemoved() {
-    freeBytes = 999L * LinkLines.MAX_BYTES;
+  void oneBrokerTakesNineTenthsOfASmallDiskUntilItsLinesAreRemoved() {
+    totalBytes = 1_000L * LinkLines.MAX_BYTES;
+    BrokerShares shares = shares(0);
+    for (int i = 0; i < 3; i++) {
+      assertThat(write(shares, "noisy", 5_000)).isEqualTo(901);
+      assertThat(shares.take(event("noisy", OPENED))).isEqualTo(Limit.DISK);
+      logBytes = 0;
+    }
+  }
+
+  @Test
+  void oneBrokerTakesHalfOfWhatIsLeftOnANearlyFullDisk() {
+    otherBytes = totalBytes - 999L * LinkLines.MAX_BYTES;
     BrokerShares shares = shares(0);
     assertThat(write(shares, "noisy", 5_000)).isEqualTo(500);
-    assertThat(shares.take(event("noisy", OPENED))).isEqualTo(Limit.DISK);
     assertThat(write(shares, "quiet", 200)).isEqualTo(200);
-    pass(shares, Retention.DEFAULT.atMost());
-    assertThat(write(shares, "noisy", 1)).isZero();
-    pass(shares, Retention.DEFAULT.atMost());
-    assertThat(write(shares, "noisy", 1)).isOne();
+    logBytes = 0;
+    assertThat(write(shares, "noisy", 5_000)).isEqualTo(500);
+  }
+
+  @Test
+  void removedLinesDoNotCountAgainstABrokerWhenAnotherFillsTheDisk() {
+    BrokerShares shares = shares(0);
+    write(shares, "steady", 5_000);
+    logBytes = 0;
+    pass(shares, Duration.ofMinutes(1));
+    otherBytes = totalBytes - 999L * LinkLines.MAX_BYTES;
+    assertThat(write(shares, "noisy", 5_000)).isEqualTo(500);
+    assertThat(write(shares, "steady", 200)).isEqualTo(200);
   }
 
   @Test
