@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Do not open the file a second time: closing that descriptor would release the lock (fcntl(2)).
 ///
-/// **Thread:** one at a time. **Owns:** the descriptor and a lock on the file.
+/// **Thread:** one at a time. **Owns:** the descriptors and their locks.
 final class OpenFile implements AutoCloseable {
   /// Symbolic links are not followed: removing the link later would leave the records behind.
   private static final Set<OpenOption> OPTIONS =
@@ -36,28 +36,33 @@ final class OpenFile implements AutoCloseable {
   private final FileChannel channel;
   private final Object key;
   private final @Nullable Instant firstClosed;
+  private @Nullable FileChannel guard;
 
-  private OpenFile(Path path, FileChannel channel) throws IOException {
+  private OpenFile(Path path, @Nullable Path guardFile) throws IOException {
     this.path = path;
-    this.channel = channel;
-    lock(channel);
-    key = LogFiles.key(path);
-    firstClosed = WrittenRecord.firstClosed(channel);
-    // Remove a partial line, which a killed process or a power failure may have left.
-    channel.truncate(channel.size() - WrittenRecord.partialLineBytes(channel));
+    this.channel = openChannel(path);
+    try {
+      lock(guardFile);
+      key = LogFiles.key(path);
+      firstClosed = WrittenRecord.firstClosed(channel);
+      // Remove a partial line, which a killed process or a power failure may have left.
+      channel.truncate(channel.size() - WrittenRecord.partialLineBytes(channel));
+    } catch (IOException e) {
+      close();
+      throw e;
+    }
   }
 
   /// Opens the file, or creates it readable only by its owner.
   ///
   /// @throws IOException if it contains anything else, which stays unchanged
   static OpenFile of(Path path) throws IOException {
-    FileChannel channel = openChannel(path);
-    try {
-      return new OpenFile(path, channel);
-    } catch (IOException e) {
-      channel.close();
-      throw e;
-    }
+    return new OpenFile(path, path.resolveSibling(path.getFileName() + ".writer"));
+  }
+
+  /// Like [#of], for a process that has FILE open, and so is the only writer.
+  static OpenFile ofRotated(Path path) throws IOException {
+    return new OpenFile(path, null);
   }
 
   static FileChannel openChannel(Path path) throws IOException {
@@ -65,17 +70,31 @@ final class OpenFile implements AutoCloseable {
   }
 
   /// Two relays with the same file would rename and remove each other's records.
-  private static void lock(FileChannel channel) throws IOException {
+  ///
+  /// Any reader can take a shared lock, and must not stop the log with it. Then this process takes
+  /// a shared one too. That keeps out an earlier version, which needs an exclusive one. Any other
+  /// relay comes the same way, and fails at `guardFile`, which readers cannot open.
+  private void lock(@Nullable Path guardFile) throws IOException {
     boolean locked;
     try {
-      // Any reader can take a shared lock, and must not stop the log with it.
-      locked = channel.tryLock() != null || channel.tryLock(0, Long.MAX_VALUE, true) != null;
+      locked =
+          channel.tryLock() != null
+              || (channel.tryLock(0, Long.MAX_VALUE, true) != null && lockGuard(guardFile));
     } catch (OverlappingFileLockException _) {
       locked = false; // locked by this process
     }
     if (!locked) {
       throw new IOException("another relay writes to it. Give each relay its own file");
     }
+  }
+
+  /// The file stays: after a removal, two processes could lock different files of this name.
+  private boolean lockGuard(@Nullable Path guardFile) throws IOException {
+    if (guardFile == null) {
+      return true;
+    }
+    guard = openChannel(guardFile);
+    return guard.tryLock() != null;
   }
 
   /// Time of the first record when the file was opened; null if it had none.
@@ -116,6 +135,12 @@ final class OpenFile implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    channel.close();
+    try {
+      channel.close();
+    } finally {
+      if (guard != null) {
+        guard.close();
+      }
+    }
   }
 }

@@ -107,7 +107,7 @@ final class RollingFiles implements LineTarget {
     if (access != null) {
       access.create(file, problems);
     }
-    return OpenFile.of(file);
+    return file.equals(files.file()) ? OpenFile.of(file) : OpenFile.ofRotated(file);
   }
 
   // ---- the current file

@@ -122,4 +122,41 @@ final class GroupAccessTest {
     }
     assertThat(Files.readAllLines(file)).hasSize(2);
   }
+
+  /// Locks belong to a process, so a second relay needs its own.
+  static final class SecondRelay {
+    public static void main(String[] args) throws IOException {
+      OpenFile.of(Path.of(args[0])).close();
+    }
+  }
+
+  private String outputOfSecondRelay() throws IOException {
+    Process second =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp",
+                System.getProperty("java.class.path"),
+                SecondRelay.class.getName(),
+                file.toString())
+            .redirectErrorStream(true)
+            .start();
+    return new String(second.getInputStream().readAllBytes(), US_ASCII);
+  }
+
+  @Test
+  @Needs("python3")
+  void theLockOfAReaderLetsNoSecondRelayIn() throws Exception {
+    log.close();
+    Process reader = lockAsReader();
+    try {
+      write(clock.instant());
+      assertThat(outputOfSecondRelay()).contains("another relay writes to it");
+      log.close();
+      assertThat(outputOfSecondRelay()).doesNotContain("Exception");
+      write(clock.instant());
+    } finally {
+      reader.destroyForcibly().waitFor();
+    }
+    assertThat(outputOfSecondRelay()).contains("another relay writes to it");
+  }
 }
