@@ -205,7 +205,7 @@ final class CheckBridgesIT {
 
     bridge(tcp("db", up));
     assertThat(faults(check("")))
-        .containsExactlyInAnyOrder("WARN service 0", "WARN offer", "WARN offer");
+        .containsExactlyInAnyOrder("WARN service 0", "FAIL offer", "FAIL offer");
   }
 
   // ---- earlier versions

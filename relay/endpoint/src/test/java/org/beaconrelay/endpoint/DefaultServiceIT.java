@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -73,11 +74,11 @@ final class DefaultServiceIT {
   }
 
   /// The default service is not the first in the order of names.
-  private void startBridge(String... allowed) throws Exception {
-    startBridge(List.of(tcp("db", db), tcp("", first), tcp("0", db)), 10, allowed);
+  private Bridge startBridge(String... allowed) throws Exception {
+    return startBridge(List.of(tcp("db", db), tcp("", first), tcp("0", db)), 10, allowed);
   }
 
-  private void startBridge(List<NamedService> services, int maxConnections, String... allowed)
+  private Bridge startBridge(List<NamedService> services, int maxConnections, String... allowed)
       throws Exception {
     Bridge.Settings settings =
         EndpointFixture.bridgeSettings(
@@ -89,11 +90,18 @@ final class DefaultServiceIT {
                 2,
                 maxConnections)
             .with(IDENTITIES.bridgeIdentity(), _ -> new BrokerRules.Guest("a", Set.of(allowed)));
-    keep(Bridge.prepare(settings, bridgeSaid, event -> log.add(event.what()))).startListening();
+    Bridge bridge = keep(Bridge.prepare(settings, bridgeSaid, event -> log.add(event.what())));
+    bridge.startListening();
     bridgeSaid.awaitReady();
+    return bridge;
   }
 
   private Broker broker(TunnelVersion version, String... services) throws IOException {
+    return broker(version, WAIT, services);
+  }
+
+  private Broker broker(TunnelVersion version, Duration wait, String... services)
+      throws IOException {
     InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     Broker.Settings settings =
         EndpointFixture.brokerSettings(
@@ -101,7 +109,7 @@ final class DefaultServiceIT {
             relay.trust(),
             IDENTITIES.brokerIdentity(),
             Stream.of(services).map(name -> new Listener(anyPort, name)).toList(),
-            WAIT,
+            wait,
             1,
             10);
     return keep(Broker.start(settings, brokerSaid, version, new HashMap<>()));
@@ -196,6 +204,82 @@ final class DefaultServiceIT {
 
     Patience.until(WAIT, "both bridges are known", () -> broker.status().bridges().size() == 2);
     assertThat(brokerSaid.problems()).noneMatch(problem -> problem.contains("other services"));
+  }
+
+  /// A broker whose listeners are the unnamed one and `db`, after its only bridge was replaced.
+  private Broker brokerAfterChangeTo(TunnelVersion version, NamedService... services)
+      throws Exception {
+    Bridge before = startBridge();
+    Broker broker = broker(version, Duration.ofSeconds(2), "", "db");
+    awaitAnswer(broker, 0, FIRST);
+    before.close();
+    startBridge(List.of(services), 10);
+    return broker;
+  }
+
+  private static void awaitAnswer(Broker broker, int listener, int expected) {
+    Patience.until(
+        WAIT,
+        "the service answers",
+        () -> {
+          try {
+            return call(broker, listener) == expected;
+          } catch (IOException _) {
+            return false; // no tunnel yet
+          }
+        });
+  }
+
+  @ParameterizedTest
+  @EnumSource(TunnelVersion.class)
+  void itsCallersDoNotGetTheServiceThatIsLeft(TunnelVersion version) throws Exception {
+    Broker broker = brokerAfterChangeTo(version, tcp("db", db));
+    awaitAnswer(broker, 1, DB);
+    int accepted = db.accepted();
+
+    assertThatThrownBy(() -> call(broker, 0)).isInstanceOf(SocketException.class);
+    assertThat(db.accepted()).isEqualTo(accepted);
+    brokerSaid.awaitProblem("the default service %s, but a bridge offers only db".formatted(port));
+    if (version == TunnelVersion.NEWEST) {
+      Patience.until(
+          WAIT,
+          "the status names the cause",
+          () -> broker.status().serviceFault("").contains("has the default service any more"));
+    }
+  }
+
+  @Test
+  void aNameThatLooksLikeAPortMakesNoDefault() throws Exception {
+    Broker broker = brokerAfterChangeTo(TunnelVersion.NEWEST, tcp("0", db));
+
+    assertThatThrownBy(() -> call(broker, 0)).isInstanceOf(SocketException.class);
+    brokerSaid.awaitProblem("but a bridge offers only 0");
+    assertThat(db.accepted()).isZero();
+  }
+
+  @Test
+  void itsCallersAvoidABridgeWithOnlyAnotherService() throws Exception {
+    startBridge();
+    startBridge(List.of(tcp("db", db)), 10);
+    Broker broker = broker(TunnelVersion.NEWEST, "");
+    Patience.until(WAIT, "both bridges are known", () -> broker.status().bridges().size() == 2);
+
+    for (int i = 0; i < 8; i++) {
+      assertThat(call(broker, 0)).isEqualTo(FIRST);
+    }
+    assertThat(log).noneMatch(AccessEvent.Refused.class::isInstance);
+  }
+
+  @Test
+  void canMoveToAnotherPort() throws Exception {
+    TestServer moved = keep(saying(3));
+    awaitAnswer(brokerAfterChangeTo(TunnelVersion.NEWEST, tcp("", moved), tcp("db", db)), 0, 3);
+  }
+
+  @Test
+  void canBecomeTheOnlyServiceAgainAtAnyPort() throws Exception {
+    TestServer moved = keep(saying(3));
+    awaitAnswer(brokerAfterChangeTo(TunnelVersion.NEWEST, tcp("", moved)), 0, 3);
   }
 
   @Test

@@ -303,7 +303,7 @@ public final class Broker implements Endpoint {
         "",
         relays.status(),
         List.of(bridge.status()),
-        plan.bridges().stream().map(Broker::statusOf).toList(),
+        plan.bridges().stream().map(this::statusOf).toList(),
         settings.listen().stream().map(Listener::service).distinct().toList(),
         Collections.emptySortedMap(),
         tunnels.size(),
@@ -318,12 +318,12 @@ public final class Broker implements Endpoint {
         dialler.access().endToEnd().expiring());
   }
 
-  private static BridgeStatus statusOf(BridgeReport bridge) {
+  private BridgeStatus statusOf(BridgeReport bridge) {
     return new BridgeStatus(
         bridge.tag() == BridgeTag.UNTAGGED ? "" : BridgeTag.format(bridge.tag()),
         stateOf(bridge),
         List.copyOf(bridge.offer().names()),
-        bridge.offer().has("") ? bridge.offer().resolve("") : null,
+        plan.defaultService().leadsTo("", bridge.offer()) ? bridge.offer().resolve("") : null,
         List.copyOf(bridge.notice().unreachable().names()),
         bridge.tunnels(),
         bridge.connections());

@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import org.beaconrelay.endpoint.broker.plan.BridgeReport;
 import org.beaconrelay.endpoint.broker.plan.BrokerCommands;
 import org.beaconrelay.endpoint.broker.plan.BrokerPlan;
+import org.beaconrelay.endpoint.broker.plan.DefaultService;
 import org.beaconrelay.endpoint.broker.plan.Dial;
 import org.beaconrelay.endpoint.dial.Relays;
 import org.beaconrelay.endpoint.dial.Replica;
@@ -24,6 +25,7 @@ import org.beaconrelay.endpoint.session.RefuseReason;
 import org.beaconrelay.endpoint.status.EventRecord;
 import org.beaconrelay.endpoint.status.Reachability;
 import org.beaconrelay.endpoint.tunnel.Call;
+import org.beaconrelay.endpoint.tunnel.OpenRequest;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.endpoint.tunnel.TunnelFailures;
 import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
@@ -175,22 +177,30 @@ final class BrokerDialler implements BrokerCommands, BrokerTunnel.Owner {
   }
 
   private void onAccepted(Channel tunnel, ServiceOffer offer) {
+    DefaultService defaultService = plan.get().defaultService();
+    defaultService.learn(offer);
     bridge.onLinkOpened(tunnel);
     ServiceOffer earlier = lastOffer.getAndSet(offer);
     boolean takesOnlyService =
         listeners.stream().anyMatch(listener -> listener.service().isEmpty());
-    if (takesOnlyService
-        && earlier != null
-        && !earlier.equals(offer)
-        && !earlier.hasSameDefault(offer)) {
-      events.onProblem(
-          "another bridge of this CA offers other services: %s instead of %s, and callers get either"
-                  .formatted(offer, earlier)
-              + " bridge. Name the service in --service and --listen");
+    if (takesOnlyService && earlier != null && !earlier.equals(offer)) {
+      reportChange(earlier, offer, defaultService);
     }
     if (listeners.stream().anyMatch(listener -> !offer.has(listener.service()))) {
       new ChannelLoop(tunnel.eventLoop())
           .schedule(Duration.ofMillis(Timeouts.QUICK_LIST_MS), () -> reportMissing(offer));
+    }
+  }
+
+  private void reportChange(
+      ServiceOffer earlier, ServiceOffer offer, DefaultService defaultService) {
+    if (defaultService.isMistakenBy(offer)) {
+      events.onProblem(defaultService.explain(offer));
+    } else if (!earlier.hasSameDefault(offer) && !defaultService.isMistakenBy(earlier)) {
+      events.onProblem(
+          "another bridge of this CA offers other services: %s instead of %s, and callers get either"
+                  .formatted(offer, earlier)
+              + " bridge. Name the service in --service and --listen");
     }
   }
 
@@ -208,6 +218,11 @@ final class BrokerDialler implements BrokerCommands, BrokerTunnel.Owner {
   }
 
   // ---- events of `beacon-tunnel/1`
+
+  @Override
+  public OpenRequest requestFor(Call call, ServiceOffer offer) {
+    return plan.get().defaultService().requestFor(call.request(), offer);
+  }
 
   @Override
   public void onIdle(BrokerTunnel tunnel) {

@@ -105,7 +105,7 @@ record Verdict(List<Visit> visits, Set<String> used, List<String> withTlsName, b
     }
     if (used.contains("") && offer.has("") && hasOtherDefault(offer.resolve(""))) {
       return line.with(
-          Status.WARN,
+          Status.FAIL,
           "%s. A --listen without a name leads to %s here, and to another service at another bridge"
               .formatted(offer, offer.resolve("")),
           "Name the service in --service and --listen");

@@ -111,6 +111,9 @@ public record EndpointStatus(
   public String serviceFault(String service) {
     boolean isOffered = bridges.stream().anyMatch(bridge -> bridge.offers(service));
     if (service.isEmpty()) {
+      if (!isOffered && bridges.stream().anyMatch(bridge -> bridge.services().size() == 1)) {
+        return "--listen names no service, and no bridge has the default service any more";
+      }
       return isOffered
           ? "no bridge reaches its service"
           : "--listen names no service, and no bridge has exactly one, or one without a name";

@@ -50,6 +50,7 @@ public final class BrokerPlan {
   private final BridgeSearch search;
   private final List<LoopRow> rows = new ArrayList<>();
   private final ActiveLoops activeLoops;
+  private final DefaultService defaultService = new DefaultService();
 
   private Phase phase = Phase.ENROLLING;
 
@@ -90,7 +91,7 @@ public final class BrokerPlan {
     PeerBudget budget = new PeerBudget(memory, Integer.MAX_VALUE);
     for (Loop each : loops) {
       LoopSessions.Plan plan = new LoopMessages(rows.size());
-      LoopSessions ofLoop = new LoopSessions(each, plan, budget, events, limits);
+      LoopSessions ofLoop = new LoopSessions(each, plan, budget, events, limits, defaultService);
       rows.add(new LoopRow(ofLoop, new SharedTunnels(ofLoop, dials, known, alarm)));
     }
     this.activeLoops = new ActiveLoops(rows);
@@ -115,6 +116,10 @@ public final class BrokerPlan {
   /// The bridges with which there is a session. Their connections are counted every second.
   public List<BridgeReport> bridges() {
     return bridges;
+  }
+
+  public DefaultService defaultService() {
+    return defaultService;
   }
 
   // ---- events

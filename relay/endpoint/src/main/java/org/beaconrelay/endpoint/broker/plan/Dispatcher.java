@@ -147,7 +147,7 @@ final class Dispatcher {
     }
     row.session.begin(
         caller.call.socket(),
-        caller.call.request().toBytes(),
+        row.defaultService.requestFor(caller.call.request(), row.offer).toBytes(),
         mayWait,
         reason -> onRefused(caller, row, mayWait ? nowMs : Alarm.NEVER, reason));
     if (!row.session.hasNumbers() || (mayWait && row.notice().isFull())) {
@@ -212,7 +212,7 @@ final class Dispatcher {
     for (SessionRow row : sessions) {
       if (!row.canBegin()) {
         row.offer.names().forEach(name -> lostMs.put(name, nowMs));
-        if (row.offer.has("")) {
+        if (row.offers("")) {
           lostMs.put("", nowMs);
         }
       }
@@ -224,7 +224,7 @@ final class Dispatcher {
     long nowMs = loop.nowMs();
     return nowMs < caller.deadlineMs
         && nowMs - lostMs.getOrDefault(caller.service(), Alarm.LONG_AGO) < Timeouts.RESUME_MS
-        && sessions.stream().noneMatch(row -> row.canBegin() && row.offer.has(caller.service()));
+        && sessions.stream().noneMatch(row -> row.canBegin() && row.offers(caller.service()));
   }
 
   /// Gives refused callers to other bridges. For those that have tried all, the plan looks for
@@ -282,11 +282,22 @@ final class Dispatcher {
     if (isLast || isClosed) {
       RefuseReason reason = caller.refusal;
       events.onClosed(
-          reason == null ? CallerRefusal.NO_BRIDGE : reason.countedAs(),
-          reason == null ? "the bridge that offers its service has gone" : reason.text());
+          reason == null ? CallerRefusal.NO_BRIDGE : reason.countedAs(), whyRefused(caller));
       socket.abort();
     } else if (!begin(caller)) {
       queue(caller);
     }
+  }
+
+  private String whyRefused(Caller caller) {
+    RefuseReason reason = caller.refusal;
+    if (caller.service().isEmpty() && (reason == null || reason == RefuseReason.UNKNOWN_SERVICE)) {
+      for (SessionRow row : sessions) {
+        if (row.defaultService.isMistakenBy(row.offer)) {
+          return row.defaultService.explain(row.offer);
+        }
+      }
+    }
+    return reason == null ? "the bridge that offers its service has gone" : reason.text();
   }
 }

@@ -12,7 +12,7 @@ enum Drawback {
   SERVICE_UNKNOWN;
 
   static Drawback of(SessionRow row, String service) {
-    if (!row.offer.has(service)) {
+    if (!row.offers(service)) {
       return SERVICE_UNKNOWN;
     }
     BridgeNotice notice = row.notice();

@@ -69,6 +69,7 @@ final class LoopSessions {
   private final Events events;
   private final Counters counters;
   private final Alarm alarm;
+  private final DefaultService defaultService;
 
   /// The oldest first.
   private final SequencedMap<SessionId, SessionRow> sessions = new LinkedHashMap<>();
@@ -93,7 +94,14 @@ final class LoopSessions {
   private int busyPercent;
   private boolean hasNewCallers;
 
-  LoopSessions(Loop loop, Plan plan, PeerBudget budget, Events events, BrokerLimits limits) {
+  LoopSessions(
+      Loop loop,
+      Plan plan,
+      PeerBudget budget,
+      Events events,
+      BrokerLimits limits,
+      DefaultService defaultService) {
+    this.defaultService = defaultService;
     this.loop = loop;
     this.plan = plan;
     this.budget = budget;
@@ -243,7 +251,11 @@ final class LoopSessions {
       if (row == null) {
         row =
             new SessionRow(
-                id, tunnel.tag(), new BrokerSession(version, loop, budget, events, counters), loop);
+                id,
+                tunnel.tag(),
+                new BrokerSession(version, loop, budget, events, counters),
+                loop,
+                defaultService);
         sessions.put(id, row);
       } else if (row.state == SessionRow.State.ENDED) {
         tunnel.close();

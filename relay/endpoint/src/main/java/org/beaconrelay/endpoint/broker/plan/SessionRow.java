@@ -36,6 +36,7 @@ final class SessionRow {
 
   final BrokerSession session;
   final TunnelGroup<SharedBrokerTunnel> tunnels;
+  final DefaultService defaultService;
   State state = State.OPEN;
 
   /// The services that the bridge has offered last.
@@ -60,11 +61,18 @@ final class SessionRow {
   /// Since when the session has had more tunnels than it needs.
   long surplusSinceMs = Alarm.NEVER;
 
-  SessionRow(SessionId id, int tag, BrokerSession session, Loop loop) {
+  SessionRow(
+      SessionId id, int tag, BrokerSession session, Loop loop, DefaultService defaultService) {
+    this.defaultService = defaultService;
     this.tag = tag;
     this.id = id;
     this.session = session;
     this.tunnels = new TunnelGroup<>(loop);
+  }
+
+  /// @param service as in `--listen`
+  boolean offers(String service) {
+    return defaultService.leadsTo(service, offer);
   }
 
   boolean takesCallers() {

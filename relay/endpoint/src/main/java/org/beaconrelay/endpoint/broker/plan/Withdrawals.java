@@ -66,7 +66,7 @@ final class Withdrawals {
         && wanted.stream()
             .anyMatch(
                 service ->
-                    full.offer.has(service)
+                    full.offers(service)
                         && full.offer.resolve(service).equals(name)
                         && Drawback.of(other, service) == Drawback.NONE);
   }

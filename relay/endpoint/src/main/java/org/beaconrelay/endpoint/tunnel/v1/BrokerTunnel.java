@@ -18,6 +18,7 @@ import org.beaconrelay.endpoint.tls.CertificateExpiry;
 import org.beaconrelay.endpoint.tunnel.Call;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
+import org.beaconrelay.endpoint.tunnel.OpenRequest;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.endpoint.tunnel.SingleTunnel;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,11 @@ public final class BrokerTunnel extends Tunnel implements SingleTunnel {
 
   /// Receives the events of a tunnel.
   public interface Owner {
+    /// What to ask of a bridge with this offer.
+    default OpenRequest requestFor(Call call, ServiceOffer offer) {
+      return call.request();
+    }
+
     /// The tunnel can carry the next connection.
     void onIdle(BrokerTunnel tunnel);
 
@@ -119,7 +125,7 @@ public final class BrokerTunnel extends Tunnel implements SingleTunnel {
     int number = state.open();
     use();
     side = next.socket();
-    byte[] request = next.request().toBytes();
+    byte[] request = owner.requestFor(next, offer.getNow(ServiceOffer.NONE)).toBytes();
     write(header(FrameType.OPEN, request.length, number).writeBytes(request));
     next.socket().attach(this);
     socket().loop().schedule(Timeouts.FIRST_BYTES, this::flushTunnel);
