@@ -18,6 +18,7 @@ import org.beaconrelay.server.splice.RunQueue;
 import org.beaconrelay.server.splice.Splice;
 import org.beaconrelay.server.splice.SpliceEnd;
 import org.beaconrelay.server.splice.SpliceEngine;
+import org.beaconrelay.server.splice.WorkMeter;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
@@ -83,7 +84,14 @@ public class SpliceBenchmark {
     pauses = new PauseQueue(() -> {});
     pipes = new PipePool(syscalls, runQueue, copy, PIPE_BYTES, 8 * PIPE_BYTES, 16);
     SpliceEngine engine =
-        new SpliceEngine(syscalls, pipes, runQueue, pauses, null, new Counters<>(Counter.class));
+        new SpliceEngine(
+            syscalls,
+            pipes,
+            runQueue,
+            pauses,
+            null,
+            new WorkMeter(() -> {}),
+            new Counters<>(Counter.class));
     splice =
         new Splice(
             engine,

@@ -29,10 +29,12 @@ final class AcceptBrake {
   }
 
   /// Whether no link should be accepted now.
-  boolean isOn() {
-    int pending = admission.pendingCount();
+  ///
+  /// @param arriving accepted links that wait for their shard, and will be pending then
+  boolean isOn(int arriving) {
+    int pending = arriving + admission.pendingCount();
     long nowNs = System.nanoTime();
-    if (pending < maxPending / 2 || crypto.isBusy()) {
+    if (pending < maxPending / 2 || arriving > 0 || crypto.isBusy()) {
       advancingNs = nowNs;
     }
     return pending >= maxPending && nowNs - advancingNs < GRACE_NS;

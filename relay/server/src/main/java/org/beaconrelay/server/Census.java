@@ -1,7 +1,7 @@
 package org.beaconrelay.server;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The open links, pairs and pipes of shards at one moment, counted one by one and compared with
 /// the shards' counters.
@@ -14,6 +14,7 @@ import java.util.List;
 /// @param refusedLinks rejected links that have up to a second to close
 /// @param onTheWay links in transit from one shard to another
 /// @param held pipes and their capacity
+/// @param loops one for each shard, in the order of their numbers
 /// @param faults the differences found; empty if there are none
 public record Census(
     int pendingLinks,
@@ -24,10 +25,13 @@ public record Census(
     int refusedLinks,
     int onTheWay,
     ShardStatus held,
+    List<LoopStatus> loops,
     List<String> faults) {
-  static final Census NOTHING = new Census(0, 0, 0, 0, 0, 0, 0, ShardStatus.NOTHING, List.of());
+  static final Census NOTHING =
+      new Census(0, 0, 0, 0, 0, 0, 0, ShardStatus.NOTHING, List.of(), List.of());
 
   public Census {
+    loops = List.copyOf(loops);
     faults = List.copyOf(faults);
   }
 
@@ -37,8 +41,6 @@ public record Census(
   }
 
   Census plus(Census other) {
-    List<String> all = new ArrayList<>(faults);
-    all.addAll(other.faults);
     return new Census(
         pendingLinks + other.pendingLinks,
         waitingLinks + other.waitingLinks,
@@ -48,10 +50,11 @@ public record Census(
         refusedLinks + other.refusedLinks,
         onTheWay + other.onTheWay,
         held.plus(other.held),
-        all);
+        Stream.concat(loops.stream(), other.loops.stream()).toList(),
+        Stream.concat(faults.stream(), other.faults.stream()).toList());
   }
 
   Census withFault(String fault) {
-    return plus(new Census(0, 0, 0, 0, 0, 0, 0, ShardStatus.NOTHING, List.of(fault)));
+    return plus(new Census(0, 0, 0, 0, 0, 0, 0, ShardStatus.NOTHING, List.of(), List.of(fault)));
   }
 }

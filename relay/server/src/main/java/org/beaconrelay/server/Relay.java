@@ -11,9 +11,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.logging.LogManager;
@@ -23,6 +25,7 @@ import org.beaconrelay.server.link.LinkObserver;
 import org.beaconrelay.server.link.LinkRecord;
 import org.beaconrelay.server.link.LinkWalk;
 import org.beaconrelay.server.link.RelayTools;
+import org.beaconrelay.server.link.Surveys;
 import org.beaconrelay.server.linux.Syscalls;
 import org.beaconrelay.server.linux.TcpSockets;
 import org.beaconrelay.server.metrics.Counter;
@@ -218,6 +221,11 @@ public final class Relay implements AutoCloseable {
     return tools.admission().sourceCount();
   }
 
+  /// The largest number of open links that one source address has.
+  public int mostLinksOfOneSource() {
+    return tools.admission().mostLinksOfOneSource();
+  }
+
   /// The value of a counter, summed over all shards.
   public long count(Counter counter) {
     return shards.stream().mapToLong(shard -> shard.counters().get(counter)).sum();
@@ -266,12 +274,13 @@ public final class Relay implements AutoCloseable {
     List<Future<Census>> asked = new ArrayList<>();
     for (Shard shard : shards) {
       long postedNs = System.nanoTime();
-      asked.add(post(shard, () -> shard.census(postedNs)));
+      CompletableFuture<Census> answer = new CompletableFuture<>();
+      submit(shard, () -> shard.census(postedNs, answer));
+      asked.add(answer);
     }
-    long dueNs = System.nanoTime() + atMost.toNanos();
     Census census = Census.NOTHING;
-    for (Future<Census> each : asked) {
-      census = census.plus(answer(each, dueNs));
+    for (int i = 0; i < shards.size(); i++) {
+      census = census.plus(awaitCensus(shards.get(i), asked.get(i), atMost));
     }
     int counted = openLinks();
     int found = census.links() + census.onTheWay();
@@ -284,29 +293,58 @@ public final class Relay implements AutoCloseable {
         : census;
   }
 
+  /// A shard that is busy and has many links takes long, but is not blocked while it goes on.
+  private static Census awaitCensus(Shard shard, Future<Census> answer, Duration atMost)
+      throws TimeoutException, InterruptedException {
+    while (true) {
+      long counted = shard.countedLinks();
+      try {
+        return answer(answer, atMost);
+      } catch (TimeoutException e) {
+        if (shard.countedLinks() == counted) {
+          throw e;
+        }
+      }
+    }
+  }
+
   private long closedCount() {
     return shards.stream().mapToLong(shard -> shard.closed().sum()).sum();
   }
 
-  /// Passes the record of every open link to a consumer. Neither many links nor a slow consumer
-  /// delay an event loop.
+  /// Passes to a consumer, once, the record of every link that is open now and still open at its
+  /// turn. Neither many links nor a slow consumer delay an event loop.
   ///
   /// @param consumer called on the calling thread
   /// @throws TimeoutException if a shard does not answer in time, because its event loop is blocked
   public void forEachLink(Duration atMost, Consumer<LinkRecord> consumer)
       throws TimeoutException, InterruptedException {
-    for (Shard shard : shards) {
-      LinkWalk walk = new LinkWalk();
-      try {
-        List<LinkRecord> some = ask(shard, atMost, () -> shard.beginWalk(walk, RECORDS_PER_BATCH));
-        while (!some.isEmpty()) {
-          some.forEach(consumer);
-          Thread.sleep(BATCH_PAUSE);
-          some = ask(shard, atMost, () -> shard.records(walk, RECORDS_PER_BATCH));
-        }
-      } finally {
-        end(shard, walk);
+    try (Surveys.Survey survey = tools.surveys().begin(atMost)) {
+      for (Shard shard : shards) {
+        walk(shard, survey, atMost, consumer);
       }
+      for (Shard shard : shards) {
+        ask(shard, atMost, () -> true); // links that were on their way have arrived then
+      }
+      survey.takeMoved(consumer);
+    }
+  }
+
+  private static void walk(
+      Shard shard, Surveys.Survey survey, Duration atMost, Consumer<LinkRecord> consumer)
+      throws TimeoutException, InterruptedException {
+    LinkWalk walk = new LinkWalk();
+    submit(shard, () -> shard.beginWalk(walk));
+    try {
+      for (boolean hasMore = true; hasMore; ) {
+        List<LinkRecord> some = new ArrayList<>();
+        hasMore = ask(shard, atMost, () -> shard.survey(walk, survey, RECORDS_PER_BATCH, some));
+        some.forEach(consumer);
+        survey.takeMoved(consumer);
+        Thread.sleep(hasMore ? BATCH_PAUSE : Duration.ZERO);
+      }
+    } finally {
+      end(shard, walk);
     }
   }
 
@@ -318,17 +356,18 @@ public final class Relay implements AutoCloseable {
   /// @return whether all links are closed
   /// @throws InterruptedException if the thread is interrupted while it waits
   public boolean drain() throws InterruptedException {
-    shards.forEach(shard -> await(shard, shard::drain));
     long startNs = System.nanoTime();
+    awaitAll(Shard::drain);
+    long drainedNs = System.nanoTime();
     Duration timeout = settings.timeouts().drain();
     if (timeout.isZero()) {
       while (hasOpenPairs()) {
         Thread.sleep(DRAIN_POLL);
       }
-      awaitNoLinks(startNs + REJECTION_TIME.toNanos());
+      awaitNoLinks(drainedNs + REJECTION_TIME.toNanos());
     } else {
       awaitNoLinks(startNs + timeout.minus(HALF_CLOSE_LEAD_TIME).toNanos());
-      shards.forEach(shard -> await(shard, shard::endToBridges));
+      awaitAll(Shard::endToBridges);
       awaitNoLinks(startNs + timeout.toNanos());
     }
     return openLinks() == 0;
@@ -355,8 +394,8 @@ public final class Relay implements AutoCloseable {
     if (replicas != null) {
       await(shards.getFirst(), replicas::stop);
     }
-    shards.forEach(shard -> await(shard, shard::stop));
-    // Links in transit between shards have arrived by now.
+    awaitAll(Shard::stop);
+    // Links that are still on their way arrive first, because a shard runs actions in order.
     shards.forEach(shard -> await(shard, shard::closeTimers));
     tools.crypto().close(); // before the loops, which take its results
     loops.close();
@@ -372,24 +411,39 @@ public final class Relay implements AutoCloseable {
 
   private static <T> T ask(Shard shard, Duration atMost, Supplier<T> question)
       throws TimeoutException, InterruptedException {
-    return answer(post(shard, question), System.nanoTime() + atMost.toNanos());
+    FutureTask<T> task = new FutureTask<>(question::get);
+    submit(shard, task);
+    return answer(task, atMost);
   }
 
-  private static <T> Future<T> post(Shard shard, Supplier<T> question) throws TimeoutException {
+  private static void submit(Shard shard, Runnable action) throws TimeoutException {
     try {
-      return CompletableFuture.supplyAsync(question, shard::execute);
+      shard.execute(action);
     } catch (RejectedExecutionException _) {
       throw new TimeoutException("the relay has stopped");
     }
   }
 
-  private static <T> T answer(Future<T> future, long dueNs)
+  private static <T> T answer(Future<T> future, Duration atMost)
       throws TimeoutException, InterruptedException {
     try {
-      return future.get(dueNs - System.nanoTime(), TimeUnit.NANOSECONDS);
+      return future.get(atMost.toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException e) {
       throw new IllegalStateException(e.getCause());
     }
+  }
+
+  /// Lets all shards do a task of several steps at the same time, and waits for that.
+  ///
+  /// @param task gets what it has to run at its end
+  private void awaitAll(BiConsumer<Shard, Runnable> task) {
+    List<CompletableFuture<Boolean>> ends = new ArrayList<>();
+    for (Shard shard : shards) {
+      CompletableFuture<Boolean> end = new CompletableFuture<>();
+      await(shard, () -> task.accept(shard, () -> end.complete(true)));
+      ends.add(end);
+    }
+    ends.forEach(CompletableFuture::join);
   }
 
   /// Waits until a shard has run an action, even if the calling thread is interrupted.

@@ -51,14 +51,15 @@ final class RemotePairing implements RemoteRendezvous.Hops {
   private final Offers offers;
   private final LongSupplier pairIds;
   private final Consumer<Waiting> findAgain;
+  private final Consumer<Pair> place;
   private final RemoteRendezvous remote;
   private final TcpSockets sockets = new TcpSockets();
   private final Set<HopOpening> openings = new HashSet<>();
   private final Deadline retryDue;
-  private boolean stopped;
 
   /// @param pairIds creates the ids of new pairs
   /// @param findAgain looks for a local counterpart, or lets a broker link wait again
+  /// @param place starts a new pair on some shard
   RemotePairing(
       PairTools pairs,
       Rendezvous rendezvous,
@@ -67,7 +68,8 @@ final class RemotePairing implements RemoteRendezvous.Hops {
       Counters<Counter> counters,
       Timings timings,
       LongSupplier pairIds,
-      Consumer<Waiting> findAgain) {
+      Consumer<Waiting> findAgain,
+      Consumer<Pair> place) {
     this.pairs = pairs;
     this.io = pairs.io();
     this.rendezvous = rendezvous;
@@ -77,6 +79,7 @@ final class RemotePairing implements RemoteRendezvous.Hops {
     this.offers = offers;
     this.pairIds = pairIds;
     this.findAgain = findAgain;
+    this.place = place;
     this.remote = new RemoteRendezvous(rendezvous, this);
     this.retryDue = new Deadline(remote::retry);
   }
@@ -197,7 +200,7 @@ final class RemotePairing implements RemoteRendezvous.Hops {
     } else {
       counters.increment(Counter.HOPS_PAIRED);
       timings.get(Timing.HOP).record(System.nanoTime() - startNs);
-      Pair.join(pairs, pairId, broker, new Hop(io, fd, budget::closeHop));
+      place.accept(Pair.join(pairs, pairId, broker, new Hop(io, fd, budget::closeHop)));
     }
   }
 
@@ -228,7 +231,7 @@ final class RemotePairing implements RemoteRendezvous.Hops {
   ///   offer
   void onHop(int fd, Offer offer) {
     Waiting bridge = (Waiting) offer.place().waiter();
-    if (stopped || !offer.place().isWaiting()) {
+    if (rendezvous.isDraining() || !offer.place().isWaiting()) {
       refuse(fd);
       return;
     }
@@ -246,7 +249,7 @@ final class RemotePairing implements RemoteRendezvous.Hops {
       return;
     }
     timings.get(Timing.WAIT).record(System.nanoTime() - bridge.link().phaseStartNs());
-    Pair.join(pairs, pairId, bridge, new Hop(io, fd, budget::closeHop));
+    place.accept(Pair.join(pairs, pairId, bridge, new Hop(io, fd, budget::closeHop)));
   }
 
   private void refuse(int fd) {
@@ -264,9 +267,9 @@ final class RemotePairing implements RemoteRendezvous.Hops {
     budget.closeHop();
   }
 
-  /// Closes the hops that are not part of a pair. Later ones are refused.
+  /// Closes the hops that are not part of a pair. Drain the [Rendezvous] first, so that no others
+  /// follow.
   void stop() {
-    stopped = true;
     openings.forEach(
         opening -> {
           opening.close();

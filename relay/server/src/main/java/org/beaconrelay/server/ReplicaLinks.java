@@ -17,6 +17,9 @@ import org.beaconrelay.server.transport.Acceptor;
 ///
 /// **Thread:** any.
 public final class ReplicaLinks {
+  /// A replica that leaves takes all its entries along. A shard changes this many in one step.
+  private static final int BATCH = 1024;
+
   private final Router router;
   private final Offers offers;
   private final HopIntake intake;
@@ -76,7 +79,11 @@ public final class ReplicaLinks {
         .forEach(
             (shard, some) -> {
               try {
-                shard.execute(() -> change.accept(shard.remote(), some));
+                for (int from = 0; from < some.size(); from += BATCH) {
+                  List<RemoteBridge> batch =
+                      some.subList(from, Math.min(some.size(), from + BATCH));
+                  shard.executeInTurn(() -> change.accept(shard.remote(), batch));
+                }
               } catch (RejectedExecutionException _) {
                 // The relay has stopped.
               }

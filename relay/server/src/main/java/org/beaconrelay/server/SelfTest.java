@@ -21,6 +21,7 @@ import org.beaconrelay.server.splice.RunQueue;
 import org.beaconrelay.server.splice.Splice;
 import org.beaconrelay.server.splice.SpliceEnd;
 import org.beaconrelay.server.splice.SpliceEngine;
+import org.beaconrelay.server.splice.WorkMeter;
 import org.jspecify.annotations.Nullable;
 
 /// Checks at start, with a pair on loopback, that the kernel lets this process use splice(2). A
@@ -96,6 +97,7 @@ public final class SelfTest {
                 runQueue,
                 new PauseQueue(() -> {}),
                 null,
+                new WorkMeter(() -> {}),
                 new Counters<>(Counter.class)),
             Splice.Listener.none(), // the test polls the flow
             SpliceEnd.unwatched(bridgeFd),

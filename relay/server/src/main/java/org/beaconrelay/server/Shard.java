@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.beaconrelay.protocol.Announce;
 import org.beaconrelay.protocol.BridgeList;
@@ -34,6 +36,7 @@ import org.beaconrelay.server.link.Pair;
 import org.beaconrelay.server.link.PairTools;
 import org.beaconrelay.server.link.RelayTools;
 import org.beaconrelay.server.link.ShardIo;
+import org.beaconrelay.server.link.Surveys;
 import org.beaconrelay.server.link.Waiting;
 import org.beaconrelay.server.linux.PackedAddress;
 import org.beaconrelay.server.linux.TcpInfo;
@@ -58,9 +61,10 @@ import org.jspecify.annotations.Nullable;
 /// An event loop with its links, pairs, pipes and counters. Start reading here: the methods are in
 /// the order in which a link passes them.
 ///
-/// Shards share only the count of open links, the limits by source address and the total byte rate.
+/// A link can meet three shards: one for its handshake, the owner of its info_hash, which only
+/// matches, and one with little load for its pair. The [Balancer] can move the pair again.
 ///
-/// **Thread:** that of its loop, except the constructor and [#execute].
+/// **Thread:** that of its loop, except where a method says otherwise.
 final class Shard implements Acceptor.Handler, LinkOwner {
   private static final Logger LOGGER = System.getLogger(Shard.class.getName());
 
@@ -84,18 +88,34 @@ final class Shard implements Acceptor.Handler, LinkOwner {
   private final PairTools pairTools;
   private final AcceptBrake brake;
   private final Counters<CloseReason> closed = new Counters<>(CloseReason.class);
-  private final LinkList links = new LinkList();
+  private final LinkList links;
+  private final ShardLoad load = new ShardLoad();
+  private final Balancer balancer;
   private final SplittableRandom pairIds = new SplittableRandom(new SecureRandom().nextLong());
   private final @Nullable RemotePairing remote;
   private final Deadline forgetDue = new Deadline(this::forgetSources);
+  private final Turns turns;
+
+  /// The questions that the next [#census] answers, and whether one is under way.
+  private final List<CompletableFuture<Census>> censusQuestions = new ArrayList<>();
+
+  private boolean isCounting;
+  private final AtomicLong countedLinks = new AtomicLong();
+
+  /// Links that were handed over to other shards, less those that were taken over.
   private int onTheWay;
+
+  private boolean endsToBridges;
   private boolean stopped;
 
   Shard(RelayTools relay, Router router, EventLoop loop) {
     this.router = router;
     RelaySettings settings = relay.settings();
-    this.linkTools = LinkTools.create(loop, this, relay.observer());
+    this.linkTools = LinkTools.create(loop, this, relay.surveys(), relay.observer());
     this.io = linkTools.io();
+    this.links = linkTools.links();
+    this.balancer = new Balancer(io, router, load, this::move);
+    this.turns = new Turns(loop);
     this.budget = relay.budget();
     this.admission = relay.admission();
     this.offers = relay.offers();
@@ -111,11 +131,12 @@ final class Shard implements Acceptor.Handler, LinkOwner {
             settings.engine(),
             settings.limits(),
             relay.totalRates(),
+            balancer.meter(),
             io.onBug());
     this.openingTools =
         new OpeningTools(
             io, settings, access, relay.proofVerifier(), relay.crypto(), counters, timings);
-    this.pairTools = new PairTools(io, splices, timeouts);
+    this.pairTools = new PairTools(linkTools, splices, timeouts, () -> load.addPairs(-1));
     this.brake = new AcceptBrake(admission, relay.crypto(), settings.limits().maxPending());
     this.remote =
         offers == null
@@ -128,12 +149,23 @@ final class Shard implements Acceptor.Handler, LinkOwner {
                 counters,
                 timings,
                 pairIds::nextLong,
-                broker -> findCounterpart(broker, 0));
+                broker -> findCounterpart(broker, 0),
+                this::place);
   }
 
-  /// Runs an action on the shard's thread.
+  /// Runs an action on the shard's thread. Any thread.
   void execute(Runnable action) {
     io.loop().execute(action);
+  }
+
+  /// Like [#execute], for many actions: see [Turns].
+  void executeInTurn(Runnable action) {
+    turns.execute(action);
+  }
+
+  /// Any thread.
+  ShardLoad load() {
+    return load;
   }
 
   /// Whether the calling thread is the shard's own. Methods that only this thread may call assert
@@ -142,7 +174,7 @@ final class Shard implements Acceptor.Handler, LinkOwner {
     return io.loop().isCurrentThread();
   }
 
-  // ---- 1. a link is accepted
+  // ---- 1. a link is accepted, and goes to a shard for its handshake
 
   @Override
   public boolean hasRoom() {
@@ -151,7 +183,7 @@ final class Shard implements Acceptor.Handler, LinkOwner {
 
   @Override
   public boolean isBusy() {
-    return brake.isOn();
+    return brake.isOn(router.arrivingLinks());
   }
 
   @Override
@@ -163,7 +195,28 @@ final class Shard implements Acceptor.Handler, LinkOwner {
   public void onAccepted(int fd, PackedAddress source) {
     assert isOwnThread();
     counters.increment(Counter.LINKS_OPENED);
-    Link.accept(linkTools, openingTools, links, fd, source, budget.open());
+    boolean withinLimit = budget.open();
+    // To read a plain announce costs less than to wake another shard.
+    Shard target = openingTools.hasHandshake() ? router.forLink() : this;
+    if (target == this) {
+      open(fd, source, withinLimit);
+      return;
+    }
+    onTheWay++;
+    target.load.addArrivingLinks(1);
+    target.execute(
+        () -> {
+          target.onTheWay--;
+          target.open(fd, source, withinLimit);
+          target.load.addArrivingLinks(-1); // now it counts as pending
+        });
+  }
+
+  private void open(int fd, PackedAddress source, boolean withinLimit) {
+    if (openingTools.hasHandshake()) {
+      balancer.meter().onHandshake();
+    }
+    Link.accept(linkTools, openingTools, fd, source, withinLimit);
   }
 
   // ---- 2. it has announced, and moves to the shard that owns its info_hash
@@ -175,17 +228,17 @@ final class Shard implements Acceptor.Handler, LinkOwner {
     long waitNs = timeouts.waitNs(announce.waitMs());
     Waiting waiting = Waiting.begin(link, announce, tag, hash);
     Shard owner = router.owner(hash);
-    if (owner == this) {
+    if (owner == this || stopped) {
       findCounterpart(waiting, waitNs);
     } else {
-      link.leave(links);
+      link.leave();
       onTheWay++;
       owner.execute(() -> owner.onRouted(waiting, waitNs));
     }
   }
 
   private void onRouted(Waiting waiting, long waitNs) {
-    waiting.link().join(links, linkTools);
+    waiting.link().join(linkTools);
     onTheWay--;
     try {
       findCounterpart(waiting, waitNs);
@@ -298,7 +351,7 @@ final class Shard implements Acceptor.Handler, LinkOwner {
     long nowNs = System.nanoTime();
     timings.get(Timing.WAIT).record(nowNs - counterpart.link().phaseStartNs());
     timings.get(Timing.PAIRING).record(nowNs - arriving.link().phaseStartNs());
-    Pair.join(pairTools, pairId, arriving, counterpart);
+    place(Pair.join(pairTools, pairId, arriving, counterpart));
     return true;
   }
 
@@ -312,12 +365,70 @@ final class Shard implements Acceptor.Handler, LinkOwner {
     return remote;
   }
 
-  // ---- 4. it is closed
+  // ---- 4. its pair runs on a shard with little load
+
+  private void place(Pair pair) {
+    Shard target = router.forPair(this);
+    target.load.addPairs(1);
+    if (target == this) {
+      run(pair);
+    } else {
+      handOver(pair, target);
+    }
+  }
+
+  /// Another shard is about to move a pair here. Any thread.
+  void expectPair() {
+    execute(balancer::onExpected);
+  }
+
+  /// Moves a pair that is held.
+  private void move(Pair pair, Shard target) {
+    if (!stopped) { // else it is about to be reset here
+      counters.increment(Counter.PAIRS_MOVED);
+      load.addPairs(-1);
+      target.load.addPairs(1);
+      handOver(pair, target);
+    }
+  }
+
+  private void handOver(Pair pair, Shard target) {
+    pair.leave();
+    onTheWay += pair.links();
+    target.execute(() -> target.onPairArrived(pair));
+  }
+
+  private void onPairArrived(Pair pair) {
+    assert isOwnThread();
+    onTheWay -= pair.links();
+    pair.join(pairTools);
+    run(pair);
+  }
+
+  /// A pair that was on its way has missed what the shards did with all their links meanwhile.
+  private void run(Pair pair) {
+    try {
+      if (stopped) {
+        pair.end(CloseReason.STOPPED);
+        return;
+      }
+      pair.start();
+      if (endsToBridges) {
+        pair.endToBridge();
+      }
+    } catch (RuntimeException | AssertionError e) {
+      onBug(e);
+      if (pair.isOpen()) {
+        pair.end(CloseReason.BUG);
+      }
+    }
+  }
+
+  // ---- 5. it is closed
 
   @Override
   public void onClosed(Link link, CloseReason reason) {
     assert isOwnThread();
-    links.remove(link);
     if (admission.leave(link, System.nanoTime()) && !forgetDue.isScheduled()) {
       io.deadlines().schedule(forgetDue, FORGET_NS);
     }
@@ -340,39 +451,39 @@ final class Shard implements Acceptor.Handler, LinkOwner {
   // ---- the relay stops
 
   /// Rejects new and waiting links. Pairs continue.
-  void drain() {
+  ///
+  /// @param onEnd runs when no link waits any more
+  void drain(Runnable onEnd) {
     assert isOwnThread();
     access.drain();
-    for (WaitingLink waiting : rendezvous.drain()) {
-      linkOf(waiting).reject(RejectReason.DRAINING);
-    }
+    rendezvous.drain();
+    LinkSteps.begin(io, links, Link::drain, onEnd);
   }
 
-  /// Ends the direction from broker to bridge of every pair.
-  void endToBridges() {
+  /// Ends the direction from broker to bridge of every pair, also of those that arrive later.
+  void endToBridges(Runnable onEnd) {
     assert isOwnThread();
-    LinkWalk walk = new LinkWalk();
-    links.begin(walk);
-    for (Link link = walk.advance(); link != null; link = walk.advance()) {
-      link.endToBridge();
-    }
-    links.end(walk);
+    endsToBridges = true;
+    LinkSteps.begin(io, links, Link::endToBridge, onEnd);
   }
 
-  /// Resets every open link, and every link that arrives later.
-  void stop() {
+  /// Resets every open link, and every link that arrives later. It hands none over any more.
+  void stop(Runnable onEnd) {
     assert isOwnThread();
     access.drain();
+    rendezvous.drain();
     stopped = true;
-    Link link = links.first();
-    while (link != null) {
-      link.stop();
-      link = links.first();
-    }
     if (remote != null) {
       remote.stop();
     }
-    splices.stop();
+    LinkSteps.begin(
+        io,
+        links,
+        Link::stop,
+        () -> {
+          splices.stop();
+          onEnd.run();
+        });
   }
 
   /// Closes the timers. Call it when no link can arrive any more.
@@ -403,39 +514,74 @@ final class Shard implements Acceptor.Handler, LinkOwner {
   }
 
   /// Counts the links, pairs and bytes of the shard one by one, and compares them with its
-  /// counters.
+  /// counters. That takes several steps, but the result is that of one moment.
   ///
   /// @param postedNs the time at which the call was submitted, by [System#nanoTime]
-  Census census(long postedNs) {
+  void census(long postedNs, CompletableFuture<Census> answer) {
     timings.get(Timing.LOOP_DELAY).record(System.nanoTime() - postedNs);
+    censusQuestions.add(answer);
+    countIfAsked();
+  }
+
+  private void countIfAsked() {
+    if (isCounting || censusQuestions.isEmpty()) {
+      return;
+    }
+    isCounting = true;
+    List<CompletableFuture<Census>> asked = List.copyOf(censusQuestions);
+    censusQuestions.clear();
+    ShardStatus held = status();
     ShardAudit.Books books =
         new ShardAudit.Books(
             counters.get(Counter.LINKS_OPENED) - onTheWay - closed.sum(),
             onTheWay,
             splices.openPairs(),
             splices.endedBytes(),
-            splices.movedBytes());
-    return ShardAudit.take(LinkTally.of(links), status(), books);
+            splices.movedBytes(),
+            io.syscalls().threadCpuNs());
+    LinkTally tally = links.beginTally();
+    LinkSteps.begin(
+        io,
+        links,
+        link -> {
+          links.count(link);
+          countedLinks.setRelease(countedLinks.getPlain() + 1);
+        },
+        () -> {
+          links.endTally();
+          isCounting = false;
+          Census census = ShardAudit.take(tally, held, books);
+          asked.forEach(answer -> answer.complete(census));
+          countIfAsked();
+        });
   }
 
-  /// Starts a walk over the open links and returns the first records. Call [#endWalk] afterwards.
-  List<LinkRecord> beginWalk(LinkWalk walk, int atMost) {
+  /// Grows while a [#census] is under way. Any thread.
+  long countedLinks() {
+    return countedLinks.get();
+  }
+
+  /// Starts a walk over the open links. Call [#endWalk] afterwards.
+  void beginWalk(LinkWalk walk) {
     assert isOwnThread();
     links.begin(walk);
-    return records(walk, atMost);
   }
 
-  /// The next records of a walk, or an empty list at its end.
-  List<LinkRecord> records(LinkWalk walk, int atMost) {
-    List<LinkRecord> records = new ArrayList<>(atMost);
-    Link link = null;
-    while (records.size() < atMost && (link = walk.advance()) != null) {
-      LinkRecord record = link.toRecord();
+  /// Visits the next links of a walk, and adds the records that a survey lacks.
+  ///
+  /// @return false at the end of the walk
+  boolean survey(LinkWalk walk, Surveys.Survey survey, int atMost, List<LinkRecord> records) {
+    for (int left = atMost; left > 0; left--) {
+      Link link = walk.advance();
+      if (link == null) {
+        return false;
+      }
+      LinkRecord record = survey.report(link);
       if (record != null) {
         records.add(record);
       }
     }
-    return records;
+    return true;
   }
 
   void endWalk(LinkWalk walk) {

@@ -13,9 +13,10 @@ final class ShardAudit {
   ///   or handed over
   /// @param onTheWay links handed over to other shards, less those taken over; may be negative
   /// @param pairs pairs opened, less those closed
-  /// @param endedBytes bytes delivered by closed pairs
+  /// @param endedBytes see [org.beaconrelay.server.splice.ShardSplices#endedBytes]
   /// @param movedBytes bytes delivered by all pairs
-  record Books(long links, int onTheWay, int pairs, long endedBytes, long movedBytes) {}
+  /// @param cpuNs see [LoopStatus]
+  record Books(long links, int onTheWay, int pairs, long endedBytes, long movedBytes, long cpuNs) {}
 
   private final List<String> faults = new ArrayList<>();
 
@@ -44,6 +45,7 @@ final class ShardAudit {
         found.rejected,
         books.onTheWay(),
         held,
+        List.of(new LoopStatus(links, found.pairs, books.movedBytes(), books.cpuNs())),
         faults);
   }
 

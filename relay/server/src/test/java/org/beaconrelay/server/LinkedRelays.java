@@ -4,6 +4,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.beaconrelay.server.rendezvous.Liveness;
 import org.beaconrelay.server.replicas.Offer;
 import org.beaconrelay.server.replicas.Offers;
@@ -56,8 +57,13 @@ record LinkedRelays(TestRelay one, TestRelay other) implements AutoCloseable {
   }
 
   static LinkedRelays start() throws RelayStartException {
-    TestRelay one = TestRelay.start(settings -> settings.replicas = true);
-    TestRelay other = TestRelay.start(settings -> settings.replicas = true);
+    return start(_ -> {});
+  }
+
+  /// @param change modifies the settings of both
+  static LinkedRelays start(Consumer<TestSettings> change) throws RelayStartException {
+    TestRelay one = TestRelay.start(change.andThen(settings -> settings.replicas = true));
+    TestRelay other = TestRelay.start(change.andThen(settings -> settings.replicas = true));
     tell(one.relay().replicas(), other.relay().replicas());
     tell(other.relay().replicas(), one.relay().replicas());
     return new LinkedRelays(one, other);

@@ -19,10 +19,10 @@ import org.beaconrelay.server.admission.Admission;
 import org.beaconrelay.server.link.AccessRules;
 import org.beaconrelay.server.link.CloseReason;
 import org.beaconrelay.server.link.Link;
-import org.beaconrelay.server.link.LinkList;
 import org.beaconrelay.server.link.LinkOwner;
 import org.beaconrelay.server.link.LinkTools;
 import org.beaconrelay.server.link.OpeningTools;
+import org.beaconrelay.server.link.Surveys;
 import org.beaconrelay.server.linux.Loopback;
 import org.beaconrelay.server.linux.PackedAddress;
 import org.beaconrelay.server.linux.Readiness;
@@ -51,7 +51,7 @@ final class RejectionTest {
   @Test
   void discardsOnePortionBetweenTwoPolls() throws Exception {
     RelaySettings settings = new TestSettings().toSettings();
-    LinkTools tools = LinkTools.create(new DrivenLoop(), new Owner(), null);
+    LinkTools tools = LinkTools.create(new DrivenLoop(), new Owner(), new Surveys(), null);
     Counters<Counter> counters = new Counters<>(Counter.class);
     AccessRules access =
         new AccessRules(settings.access(), new Admission(9, 9, 9, 9), KeyedHash.random(), counters);
@@ -62,7 +62,6 @@ final class RejectionTest {
       Link.accept(
           tools,
           new OpeningTools(tools.io(), settings, access, null, crypto, counters, new Timings()),
-          new LinkList(),
           connection.fd(),
           PackedAddress.of(InetAddress.getLoopbackAddress(), 1),
           false);

@@ -3,17 +3,16 @@ package org.beaconrelay.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.beaconrelay.server.ShardAudit.Books;
-import org.beaconrelay.server.link.LinkList;
 import org.beaconrelay.server.link.LinkTally;
 import org.junit.jupiter.api.Test;
 
 /// The faults that the audit of a shard reports, here for a shard without links. Integration tests
 /// check that a correct shard has none.
 final class ShardAuditTest {
-  private static final Books NOTHING = new Books(0, 0, 0, 0, 0);
+  private static final Books NOTHING = new Books(0, 0, 0, 0, 0, 0);
 
   private Census take(ShardStatus held, Books books) {
-    return ShardAudit.take(LinkTally.of(new LinkList()), held, books);
+    return ShardAudit.take(new LinkTally(), held, books);
   }
 
   private Census take(Books books) {
@@ -23,18 +22,18 @@ final class ShardAuditTest {
   @Test
   void acceptsAnEmptyShard() {
     assertThat(take(NOTHING).faults()).isEmpty();
-    assertThat(take(new Books(0, 3, 0, 70, 70)).faults()).isEmpty();
+    assertThat(take(new Books(0, 3, 0, 70, 70, 0)).faults()).isEmpty();
   }
 
   @Test
   void reportsAMissingLink() {
-    assertThat(take(new Books(1, 0, 0, 0, 0)).faults())
+    assertThat(take(new Books(1, 0, 0, 0, 0, 0)).faults())
         .containsExactly("open links: 0 found, 1 counted");
   }
 
   @Test
   void reportsAMissingPair() {
-    assertThat(take(new Books(0, 0, 1, 0, 0)).faults())
+    assertThat(take(new Books(0, 0, 1, 0, 0, 0)).faults())
         .containsExactly("pairs: 0 found, 1 counted");
   }
 
@@ -52,13 +51,13 @@ final class ShardAuditTest {
 
   @Test
   void reportsAWrongByteCount() {
-    assertThat(take(new Books(0, 0, 0, 6, 7)).faults())
+    assertThat(take(new Books(0, 0, 0, 6, 7, 0)).faults())
         .containsExactly("delivered bytes: 6 found, 7 counted");
   }
 
   @Test
   void addsUp() {
-    Census sum = take(new Books(1, 2, 0, 0, 0)).plus(take(new Books(0, -2, 0, 1, 0)));
+    Census sum = take(new Books(1, 2, 0, 0, 0, 0)).plus(take(new Books(0, -2, 0, 1, 0, 0)));
     assertThat(sum.onTheWay()).isZero();
     assertThat(sum.faults()).hasSize(2);
   }

@@ -20,7 +20,8 @@ final class SelfAuditTest {
             if (faults == null) {
               throw new TimeoutException("stuck");
             }
-            return new Census(0, 0, 0, 0, 0, 0, 0, new ShardStatus(0, 0, 0, 0, 0), faults);
+            return new Census(
+                0, 0, 0, 0, 0, 0, 0, new ShardStatus(0, 0, 0, 0, 0), List.of(), faults);
           },
           () -> nowNs);
 

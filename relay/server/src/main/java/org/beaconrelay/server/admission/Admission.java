@@ -33,6 +33,7 @@ public final class Admission {
   private final TokenBucket announces;
   private final TokenBucket notices = new TokenBucket(NOTICES_PER_SECOND);
   private final SourceTable accounts = new SourceTable();
+  private final LinkCounts linkCounts = new LinkCounts();
   private int pendingCount;
   private final Queue<SourceAccount> idle = new ArrayDeque<>();
 
@@ -73,7 +74,7 @@ public final class Admission {
     Refusal refusal = refusalOf(account, nowNs);
     if (refusal == null) {
       account.announcesFullNs = announces.afterTaking(account.announcesFullNs, nowNs);
-      account.links++;
+      linkCounts.onOpened(account.links++);
       account.pending++;
       pendingCount++;
       link.account = account;
@@ -134,7 +135,7 @@ public final class Admission {
     SourceAccount account = link.account;
     if (account != null) {
       link.account = null;
-      account.links--;
+      linkCounts.onClosed(--account.links);
       queueIfIdle(account, nowNs);
     }
     forgetSome(nowNs);
@@ -208,6 +209,11 @@ public final class Admission {
   /// The number of links that have not announced yet, or are being rejected.
   public synchronized int pendingCount() {
     return pendingCount;
+  }
+
+  /// The largest number of links that one source has.
+  public synchronized int mostLinksOfOneSource() {
+    return linkCounts.most();
   }
 
   /// The number of sources that have an account.

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 public final class Hop implements PairEnd, ReadyListener {
   private static final int ALWAYS = Readiness.END_OF_STREAM | Readiness.EDGE_TRIGGERED;
 
-  private final ShardIo io;
   private final int fd;
   private final Runnable onClosed;
+  private ShardIo io;
   private int watchedFor = Readiness.READABLE;
   private @Nullable Role role;
   private @Nullable Pair pair;
@@ -30,10 +30,27 @@ public final class Hop implements PairEnd, ReadyListener {
   }
 
   /// @param linkRole the role of the link at the other replica
-  void join(Pair joined, Role linkRole) {
+  void setPair(Pair joined, Role linkRole) {
     pair = joined;
     role = linkRole;
+  }
+
+  @Override
+  public void startWatching() {
     watch = io.loop().watch(fd, watchedFor | ALWAYS, this);
+  }
+
+  @Override
+  public void leave() {
+    if (watch != null) {
+      watch.release();
+      watch = null;
+    }
+  }
+
+  @Override
+  public void join(LinkTools shard) {
+    io = shard.io();
   }
 
   private Pair pair() {
@@ -69,7 +86,11 @@ public final class Hop implements PairEnd, ReadyListener {
 
   @Override
   public void close(CloseReason reason) {
-    Objects.requireNonNull(watch).close();
+    if (watch == null) {
+      io.syscalls().close(fd);
+    } else {
+      watch.close();
+    }
     onClosed.run();
   }
 

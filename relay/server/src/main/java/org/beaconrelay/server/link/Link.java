@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// One endpoint's TCP connection to the relay, from accept to close. What it does at the moment is
 /// its [Phase].
 ///
-/// **Thread:** confined to one shard at a time: first the one that accepted it, then the one that
-/// pairs links of its info_hash. **Owns:** its socket.
+/// **Thread:** confined to one shard at a time: one for its handshake, then the one that matches
+/// links of its info_hash, then those on which its pair runs. **Owns:** its socket.
 public final class Link extends LimitedLink implements ReadyListener {
   /// The events that are always reported, whatever the link waits for.
   private static final int ALWAYS = Readiness.END_OF_STREAM | Readiness.EDGE_TRIGGERED;
@@ -39,6 +39,12 @@ public final class Link extends LimitedLink implements ReadyListener {
   @Nullable Link previous;
   @Nullable Link next;
 
+  /// See [LinkList#beginTally].
+  boolean tallyMark;
+
+  /// See [Surveys].
+  int surveyMarks;
+
   private Link(LinkTools tools, int fd, PackedAddress source) {
     this.tools = tools;
     this.fd = fd;
@@ -49,14 +55,10 @@ public final class Link extends LimitedLink implements ReadyListener {
   ///
   /// @param withinLimit whether the relay has room for it; if not, the link is rejected
   public static void accept(
-      LinkTools tools,
-      OpeningTools openings,
-      LinkList links,
-      int fd,
-      PackedAddress source,
-      boolean withinLimit) {
+      LinkTools tools, OpeningTools openings, int fd, PackedAddress source, boolean withinLimit) {
     Link link = new Link(tools, fd, source);
-    links.add(link);
+    link.surveyMarks = tools.surveys().marksOfNewLink();
+    tools.links().add(link);
     try {
       // Before Linux 5.14 this fails, and the buffer keeps its usual size.
       int _ = link.syscalls().fixReceiveBuffer(fd, Waiting.EARLY_KERNEL_BYTES);
@@ -77,6 +79,7 @@ public final class Link extends LimitedLink implements ReadyListener {
       throw new IllegalStateException(
           "%s cannot follow %s".formatted(nameOf(following), nameOf(current)));
     }
+    beforeChange();
     unschedule();
     current.end();
     phase = following;
@@ -97,16 +100,25 @@ public final class Link extends LimitedLink implements ReadyListener {
     return phaseStartNs;
   }
 
-  /// Stops watching the socket, so that another shard can take the link over.
-  public void leave(LinkList links) {
+  /// Call it before anything changes that a [LinkTally] counts.
+  void beforeChange() {
+    tools.links().count(this);
+  }
+
+  /// Stops watching the socket, so that another shard can take the link over. It must have no
+  /// deadline.
+  public void leave() {
+    assert deadline == null;
+    beforeChange();
     stopWatching();
-    links.remove(this);
+    tools.links().remove(this);
   }
 
   /// Takes the link over from another shard.
-  public void join(LinkList links, LinkTools owner) {
+  public void join(LinkTools owner) {
     tools = owner;
-    links.add(this);
+    owner.links().add(this);
+    owner.surveys().onMoved(this);
   }
 
   // ---- ending
@@ -141,6 +153,7 @@ public final class Link extends LimitedLink implements ReadyListener {
     if (last == null) {
       throw new IllegalStateException("the link is closed already");
     }
+    beforeChange();
     LinkObserver observer = tools.observer();
     LinkRecord record =
         observer == null ? null : toRecord(last, System.currentTimeMillis(), reason);
@@ -155,6 +168,7 @@ public final class Link extends LimitedLink implements ReadyListener {
     if (certificates != null) {
       certificates.leave();
     }
+    tools.links().remove(this);
     tools.owner().onClosed(this, reason);
     if (observer != null && record != null) {
       observer.onClosed(record);
@@ -165,6 +179,14 @@ public final class Link extends LimitedLink implements ReadyListener {
   public void endToBridge() {
     if (phase instanceof Paired paired) {
       paired.pair().endToBridge();
+    }
+  }
+
+  /// Rejects the link if a counterpart could find it, because the relay drains. One that is being
+  /// paired with a link at another replica is rejected if that fails.
+  public void drain() {
+    if (phase instanceof Waiting waiting && waiting.place().isWaiting()) {
+      reject(RejectReason.DRAINING);
     }
   }
 

@@ -11,7 +11,14 @@ public final class LinkList {
   private final List<LinkWalk> walks = new ArrayList<>(0);
   private @Nullable Link first;
 
+  /// The count that is under way, if any.
+  private @Nullable LinkTally tally;
+
+  /// The [Link#tallyMark] of the links that this count has seen, or that came after its start.
+  private boolean mark;
+
   void add(Link link) {
+    link.tallyMark = mark;
     link.previous = null;
     link.next = first;
     if (first != null) {
@@ -20,8 +27,9 @@ public final class LinkList {
     first = link;
   }
 
-  public void remove(Link link) {
-    for (LinkWalk walk : walks) {
+  void remove(Link link) {
+    for (int i = 0; i < walks.size(); i++) {
+      LinkWalk walk = walks.get(i);
       if (walk.next == link) {
         walk.next = link.next;
       }
@@ -49,8 +57,26 @@ public final class LinkList {
     walks.remove(walk);
   }
 
-  /// The first link, or null if there is none.
-  public @Nullable Link first() {
-    return first;
+  /// Starts to count the links as they are now. Pass each one to [#count], in as many steps as
+  /// needed, and then call [#endTally]. A link that changes before its turn is counted first.
+  public LinkTally beginTally() {
+    if (tally != null) {
+      throw new IllegalStateException("a count is under way");
+    }
+    mark = !mark;
+    tally = new LinkTally();
+    return tally;
+  }
+
+  /// Counts a link, unless no count needs it.
+  public void count(Link link) {
+    if (tally != null && link.tallyMark != mark) {
+      link.tallyMark = mark;
+      tally.count(link);
+    }
+  }
+
+  public void endTally() {
+    tally = null;
   }
 }

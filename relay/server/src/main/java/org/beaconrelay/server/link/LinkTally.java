@@ -3,9 +3,9 @@ package org.beaconrelay.server.link;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.server.splice.Flow;
 
-/// Counts the open links of a shard one by one, to verify its counters.
+/// Counts the open links of a shard one by one, to verify its counters: see [LinkList#beginTally].
 ///
-/// **Thread:** shard-confined; call it between two wake-ups.
+/// **Thread:** shard-confined.
 public final class LinkTally {
   /// Links that have no accepted announce yet.
   public int opening;
@@ -37,16 +37,7 @@ public final class LinkTally {
   /// Bytes that the open pairs have delivered.
   public long deliveredBytes;
 
-  /// Counts all links. It takes some nanoseconds per link.
-  public static LinkTally of(LinkList links) {
-    LinkTally tally = new LinkTally();
-    for (Link link = links.first(); link != null; link = link.next) {
-      tally.count(link);
-    }
-    return tally;
-  }
-
-  private void count(Link link) {
+  void count(Link link) {
     switch (link.phase()) {
       case Opening _ -> opening++;
       case Waiting phase -> {

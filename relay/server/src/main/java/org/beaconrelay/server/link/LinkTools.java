@@ -9,9 +9,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param owner the shard itself, as links see it
 /// @param observer receives the records of closed links; if null, none are created
-public record LinkTools(ShardIo io, LinkOwner owner, @Nullable LinkObserver observer) {
-  public static LinkTools create(EventLoop loop, LinkOwner owner, @Nullable LinkObserver observer) {
+public record LinkTools(
+    ShardIo io, LinkOwner owner, LinkList links, Surveys surveys, @Nullable LinkObserver observer) {
+  public static LinkTools create(
+      EventLoop loop, LinkOwner owner, Surveys surveys, @Nullable LinkObserver observer) {
     ShardIo io = new ShardIo(loop, new Syscalls(), new Deadlines(loop, owner::onBug), owner::onBug);
-    return new LinkTools(io, owner, observer);
+    return new LinkTools(io, owner, new LinkList(), surveys, observer);
   }
 }

@@ -74,6 +74,11 @@ public final class OpeningTools {
     return outerTls != null;
   }
 
+  /// Whether links have a handshake that takes work: outer TLS or a proof. Any thread.
+  public boolean hasHandshake() {
+    return outerTls != null || verifier != null;
+  }
+
   /// The outer TLS of a new link, or null if the relay has none.
   ///
   /// @param onProgress is run on the shard's thread when another thread has done its part

@@ -1,11 +1,10 @@
 package org.beaconrelay.server.link;
 
+import java.time.Duration;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.server.linux.Errno;
-import org.beaconrelay.server.settings.TimeoutSettings;
 import org.beaconrelay.server.splice.Flow;
-import org.beaconrelay.server.splice.ShardSplices;
 import org.beaconrelay.server.splice.Splice;
 import org.beaconrelay.server.time.Deadline;
 import org.beaconrelay.server.time.Deadlines;
@@ -13,13 +12,10 @@ import org.beaconrelay.server.time.Deadlines;
 /// A bridge link and a broker link whose bytes are exchanged until both are closed
 /// (docs/protocol.md, section 8).
 ///
-/// **Thread:** shard-confined.
+/// **Thread:** confined to one shard at a time.
 public final class Pair implements Splice.Listener {
   private static final long NEVER = SilenceWatch.NEVER;
 
-  private final ShardSplices splices;
-  private final Deadlines deadlines;
-  private final TimeoutSettings timeouts;
   private final long id;
   private final InfoHash infoHash;
   private final long pairedMs = System.currentTimeMillis();
@@ -28,37 +24,37 @@ public final class Pair implements Splice.Listener {
   private final Splice splice;
   private final SilenceWatch silence;
   private final Deadline deadline = new Deadline(this::onDeadline);
+  private PairTools tools;
   private long halfClosedNs;
 
   private Pair(PairTools tools, long id, InfoHash infoHash, PairEnd bridge, PairEnd broker) {
-    this.splices = tools.splices();
-    this.deadlines = tools.io().deadlines();
-    this.timeouts = tools.timeouts();
+    this.tools = tools;
     this.id = id;
     this.infoHash = infoHash;
     this.bridge = bridge;
     this.broker = broker;
-    this.splice = new Splice(splices.engine(), this, bridge, broker, deadlines.nowNs());
-    this.silence = new SilenceWatch(tools.io().syscalls(), timeouts.user(), bridge, broker);
+    this.splice = new Splice(tools.splices().engine(), this, bridge, broker, Deadlines.clockNs());
+    this.silence = new SilenceWatch(tools.io().syscalls(), tools.timeouts().user(), bridge, broker);
+    tools.splices().onPairOpened();
   }
 
-  /// Joins two links that have received PAIRED, and starts to move their bytes.
+  /// Joins two links that have received PAIRED. Call [#start] or [#leave] next.
   ///
   /// @param id the id in the PAIRED frames
-  public static void join(PairTools tools, long id, Waiting one, Waiting other) {
+  public static Pair join(PairTools tools, long id, Waiting one, Waiting other) {
     InfoHash infoHash = one.infoHash();
     Paired bridge = Paired.begin(one.role() == Role.BRIDGE ? one : other);
     Paired broker = Paired.begin(one.role() == Role.BRIDGE ? other : one);
     Pair pair = new Pair(tools, id, infoHash, bridge, broker);
-    bridge.join(pair);
-    broker.join(pair);
-    pair.start();
+    bridge.setPair(pair);
+    broker.setPair(pair);
+    return pair;
   }
 
   /// Joins a link that has received PAIRED with a link at another replica.
   ///
   /// @param hop the connection to that replica
-  public static void join(PairTools tools, long id, Waiting waiting, Hop hop) {
+  public static Pair join(PairTools tools, long id, Waiting waiting, Hop hop) {
     InfoHash infoHash = waiting.infoHash();
     Role role = waiting.role();
     Paired link = Paired.begin(waiting);
@@ -66,21 +62,23 @@ public final class Pair implements Splice.Listener {
         role == Role.BRIDGE
             ? new Pair(tools, id, infoHash, link, hop)
             : new Pair(tools, id, infoHash, hop, link);
-    link.join(pair);
-    hop.join(pair, role.counterpart());
-    pair.start();
+    link.setPair(pair);
+    hop.setPair(pair, role.counterpart());
+    return pair;
   }
 
-  private void start() {
-    splices.onPairOpened();
-    silence.begin(deadlines.nowNs());
+  /// Starts to move bytes on this shard.
+  public void start() {
+    bridge.startWatching();
+    broker.startWatching();
+    silence.begin(Deadlines.clockNs());
     scheduleNext();
-    splice.start(deadlines.nowNs());
+    splice.start(Deadlines.clockNs());
   }
 
   /// Reports the readiness of one end's socket.
   void onReady(Role end, int readiness) {
-    long nowNs = deadlines.nowNs();
+    long nowNs = Deadlines.clockNs();
     if (silence.begin(nowNs)) {
       scheduleNext();
     }
@@ -91,11 +89,51 @@ public final class Pair implements Splice.Listener {
     }
   }
 
+  @Override
+  public void beforeRun() {
+    countingEnd().link().beforeChange();
+  }
+
+  // ---- moving to another shard
+
+  /// See [Splice#holdWhenEmpty].
+  public void holdWhenEmpty(Runnable action) {
+    splice.holdWhenEmpty(action);
+  }
+
+  public boolean isHeld() {
+    return splice.isHeld();
+  }
+
+  /// Takes back [#holdWhenEmpty].
+  public void stay() {
+    splice.release(Deadlines.clockNs());
+  }
+
+  /// Leaves this shard: before its start, or while it is held.
+  public void leave() {
+    bridge.leave();
+    broker.leave();
+    tools.io().deadlines().cancel(deadline);
+    splice.leave();
+    tools.splices().onPairLeft(splice.deliveredBytes());
+  }
+
+  /// Comes to another shard. Call it on that one's thread, and then [#start] or [#end]. Timeouts go
+  /// on as before, because all shards have the same clock.
+  public void join(PairTools shard) {
+    tools = shard;
+    splice.moveTo(shard.splices().engine(), Deadlines.clockNs());
+    shard.splices().onPairArrived(splice.deliveredBytes());
+    bridge.join(shard.links());
+    broker.join(shard.links());
+  }
+
   // ---- how it ends
 
   /// Ends the direction from broker to bridge with a FIN, because the relay stops soon.
-  void endToBridge() {
-    splice.endToBridge(deadlines.nowNs());
+  public void endToBridge() {
+    splice.endToBridge(Deadlines.clockNs());
   }
 
   @Override
@@ -133,7 +171,7 @@ public final class Pair implements Splice.Listener {
   }
 
   /// Resets both ends.
-  void end(CloseReason reason) {
+  public void end(CloseReason reason) {
     splice.close();
     finish();
     bridge.reset(reason);
@@ -141,20 +179,24 @@ public final class Pair implements Splice.Listener {
   }
 
   private void finish() {
-    deadlines.cancel(deadline);
-    splices.onPairEnded(splice.toBroker().deliveredBytes() + splice.toBridge().deliveredBytes());
+    tools.io().deadlines().cancel(deadline);
+    tools.splices().onPairEnded(splice.deliveredBytes());
+    tools.onEnded().run();
   }
 
   // ---- timeouts
 
   private void onDeadline() {
-    long nowNs = deadlines.nowNs();
+    long nowNs = Deadlines.clockNs();
     if (halfCloseDueNs() <= nowNs) {
       end(CloseReason.HALF_CLOSE_TIMEOUT);
     } else if (idleDueNs() <= nowNs) {
       end(CloseReason.IDLE_TIMEOUT);
     } else {
-      Role dead = silence.dueNs() <= nowNs ? silence.check(nowNs, splice.lastMovedNs()) : null;
+      Role dead =
+          silence.dueNs() <= nowNs
+              ? silence.check(tools.io().syscalls(), nowNs, splice.lastMovedNs())
+              : null;
       if (dead == null) {
         scheduleNext();
       } else {
@@ -170,21 +212,32 @@ public final class Pair implements Splice.Listener {
   private void scheduleNext() {
     long dueNs = Math.min(silence.dueNs(), Math.min(idleDueNs(), halfCloseDueNs()));
     if (dueNs != NEVER) {
-      deadlines.scheduleAt(deadline, dueNs);
+      tools.io().deadlines().scheduleAt(deadline, dueNs);
     }
   }
 
   private long idleDueNs() {
-    return timeouts.idle().isZero() ? NEVER : splice.lastMovedNs() + timeouts.idle().toNanos();
+    Duration idle = tools.timeouts().idle();
+    return idle.isZero() ? NEVER : splice.lastMovedNs() + idle.toNanos();
   }
 
   private long halfCloseDueNs() {
-    return timeouts.halfClose().isZero() || !splice.isHalfClosed()
+    Duration halfClose = tools.timeouts().halfClose();
+    return halfClose.isZero() || !splice.isHalfClosed()
         ? NEVER
-        : Math.max(halfClosedNs, splice.lastMovedNs()) + timeouts.halfClose().toNanos();
+        : Math.max(halfClosedNs, splice.lastMovedNs()) + halfClose.toNanos();
   }
 
   // ---- status
+
+  public boolean isOpen() {
+    return !splice.hasEnded();
+  }
+
+  /// The number of its ends that are links of this relay.
+  public int links() {
+    return bridge instanceof Paired && broker instanceof Paired ? 2 : 1;
+  }
 
   long id() {
     return id;
@@ -202,7 +255,11 @@ public final class Pair implements Splice.Listener {
   /// Whether [LinkTally] counts the pair at this end, so that each pair is counted once. The other
   /// end can be a hop.
   boolean isCountedBy(Paired end) {
-    return end == (bridge instanceof Paired ? bridge : broker);
+    return end == countingEnd();
+  }
+
+  private Paired countingEnd() {
+    return bridge instanceof Paired link ? link : (Paired) broker;
   }
 
   /// The bytes that come from one end.

@@ -6,6 +6,15 @@ import org.beaconrelay.server.splice.SpliceEnd;
 ///
 /// **Thread:** shard-confined.
 public interface PairEnd extends SpliceEnd {
+  /// Starts to watch the socket.
+  void startWatching();
+
+  /// Leaves its shard, and stops watching the socket.
+  void leave();
+
+  /// Comes to another shard. Call it on that one's thread.
+  void join(LinkTools shard);
+
   /// Closes the socket: what was sent before is still delivered.
   void close(CloseReason reason);
 

@@ -4,4 +4,11 @@ import org.beaconrelay.server.settings.TimeoutSettings;
 import org.beaconrelay.server.splice.ShardSplices;
 
 /// What the pairs of a shard share.
-public record PairTools(ShardIo io, ShardSplices splices, TimeoutSettings timeouts) {}
+///
+/// @param onEnded runs when a pair has ended on this shard
+public record PairTools(
+    LinkTools links, ShardSplices splices, TimeoutSettings timeouts, Runnable onEnded) {
+  public ShardIo io() {
+    return links.io();
+  }
+}

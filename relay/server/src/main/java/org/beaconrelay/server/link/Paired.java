@@ -20,12 +20,15 @@ public final class Paired implements Phase, PairEnd {
   public static Paired begin(Waiting waiting) {
     Paired paired = new Paired(waiting.link(), waiting.role());
     waiting.link().enter(paired);
-    waiting.link().startWatching();
     return paired;
   }
 
-  void join(Pair joined) {
+  void setPair(Pair joined) {
     pair = joined;
+  }
+
+  Link link() {
+    return link;
   }
 
   Pair pair() {
@@ -68,6 +71,21 @@ public final class Paired implements Phase, PairEnd {
   }
 
   // ---- as an end of the pair
+
+  @Override
+  public void startWatching() {
+    link.startWatching();
+  }
+
+  @Override
+  public void leave() {
+    link.leave();
+  }
+
+  @Override
+  public void join(LinkTools shard) {
+    link.join(shard);
+  }
 
   @Override
   public int fd() {

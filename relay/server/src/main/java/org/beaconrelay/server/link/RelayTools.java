@@ -29,6 +29,7 @@ public record RelayTools(
     @Nullable ProofVerifier proofVerifier,
     CryptoThreads crypto,
     TotalRates totalRates,
+    Surveys surveys,
     @Nullable Offers offers) {
 
   public static RelayTools create(RelaySettings settings, @Nullable LinkObserver observer) {
@@ -46,6 +47,7 @@ public record RelayTools(
         settings.listen().requireProof() ? new ProofVerifier(InstantSource.system()) : null,
         new CryptoThreads(settings.engine().eventLoops()),
         TotalRates.of(limits),
+        new Surveys(),
         settings.hops() == null ? null : new Offers());
   }
 }

@@ -16,7 +16,6 @@ final class SilenceWatch {
   static final long NEVER = Long.MAX_VALUE;
   private static final long NS_PER_MS = 1_000_000;
 
-  private final Syscalls syscalls;
   private final Duration limit;
   private final PairEnd bridge;
   private final PairEnd broker;
@@ -26,7 +25,6 @@ final class SilenceWatch {
   private long dueNs = NEVER;
 
   SilenceWatch(Syscalls syscalls, Duration limit, PairEnd bridge, PairEnd broker) {
-    this.syscalls = syscalls;
     this.limit = limit;
     this.bridge = bridge;
     this.broker = broker;
@@ -62,9 +60,9 @@ final class SilenceWatch {
   ///
   /// @param lastMovedNs when the pair last moved a byte
   /// @return the dead end, or null
-  @Nullable Role check(long nowNs, long lastMovedNs) {
-    bridgePeer = check(bridge, bridgePeer);
-    brokerPeer = check(broker, brokerPeer);
+  @Nullable Role check(Syscalls syscalls, long nowNs, long lastMovedNs) {
+    bridgePeer = check(syscalls, bridge, bridgePeer);
+    brokerPeer = check(syscalls, broker, brokerPeer);
     if (bridgePeer != null || brokerPeer != null || lastMovedNs > lastCheckNs) {
       schedule(nowNs);
     } else {
@@ -78,7 +76,7 @@ final class SilenceWatch {
   }
 
   /// @return what to keep of the end, or null if no bytes wait for it
-  private @Nullable SilentPeer check(PairEnd end, @Nullable SilentPeer known) {
+  private @Nullable SilentPeer check(Syscalls syscalls, PairEnd end, @Nullable SilentPeer known) {
     ByteBuffer info = syscalls.rawTcpInfo(end.fd(), SilentPeer.INFO_BYTES);
     if (info == null || !SilentPeer.hasUnanswered(info)) {
       return null;

@@ -138,6 +138,11 @@ public final class Waiting implements Phase, Waiter {
     return info.isUnanswered() ? Liveness.SUSPECT : Liveness.ALIVE;
   }
 
+  @Override
+  public void beforeTableChange() {
+    link.beforeChange();
+  }
+
   public Link link() {
     return link;
   }

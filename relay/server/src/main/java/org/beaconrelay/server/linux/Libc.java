@@ -53,6 +53,7 @@ final class Libc {
   private static final MethodHandle POLL = link("poll");
   private static final MethodHandle TIMERFD_CREATE = link("timerfd_create");
   private static final MethodHandle TIMERFD_SETTIME = link("timerfd_settime");
+  private static final MethodHandle CLOCK_GETTIME = link("clock_gettime");
   private static final MethodHandle SOCKET = link("socket");
   private static final MethodHandle BIND = link("bind");
   private static final MethodHandle LISTEN = link("listen");
@@ -124,6 +125,15 @@ final class Libc {
   /// C: `ssize_t send(int fd, const void*, size_t, int flags)`
   int send(int fd, long sourceAddress, long lengthBytes, int flags) {
     return call(SEND, fd, sourceAddress, lengthBytes, flags, 0, 0);
+  }
+
+  /// C: `int clock_gettime(clockid_t, struct timespec*)`
+  int clockGetTime(int clock, MemorySegment time) {
+    try {
+      return call(CLOCK_GETTIME, clock, time.address(), 0);
+    } finally {
+      Reference.reachabilityFence(time);
+    }
   }
 
   /// C: `int shutdown(int fd, int how)`

@@ -3,6 +3,7 @@ package org.beaconrelay.server.linux;
 import static java.lang.foreign.MemorySegment.NULL;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import java.lang.foreign.Arena;
@@ -27,6 +28,7 @@ public final class Syscalls {
   private static final int MSG_TRUNC = 0x20;
   private static final int MSG_DONTWAIT = 0x40;
   private static final int MSG_NOSIGNAL = 0x4000;
+  private static final int CLOCK_THREAD_CPUTIME_ID = 3;
   private static final int SHUT_WR = 1;
   private static final int SOL_SOCKET = 1;
   private static final int SO_ERROR = 4;
@@ -248,6 +250,13 @@ public final class Syscalls {
   public int takeError(int socketFd) {
     int result = socketOption(socketFd, SOL_SOCKET, SO_ERROR, Integer.BYTES);
     return result < 0 ? result : scratch.get(JAVA_INT, 0);
+  }
+
+  /// The processor time of the calling thread: clock_gettime(2). 0 if a sandbox refuses that.
+  public long threadCpuNs() {
+    return libc.clockGetTime(CLOCK_THREAD_CPUTIME_ID, scratch) < 0
+        ? 0
+        : scratch.get(JAVA_LONG, 0) * 1_000_000_000L + scratch.get(JAVA_LONG, Long.BYTES);
   }
 
   /// The kernel's state of a connection: TCP_INFO.

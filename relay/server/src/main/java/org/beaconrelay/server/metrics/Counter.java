@@ -8,6 +8,8 @@ public enum Counter {
   PAIRS_OPENED,
   /// Pairs closed.
   PAIRS_CLOSED,
+  /// How often a running pair has moved to an event loop with less load.
+  PAIRS_MOVED,
   /// Pairs of a broker here and a bridge at another replica.
   HOPS_PAIRED,
   /// Hops to a bridge link that no longer waited.

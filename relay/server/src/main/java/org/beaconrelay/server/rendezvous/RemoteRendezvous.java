@@ -62,7 +62,7 @@ public final class RemoteRendezvous {
   ///
   /// @param link a broker link here, or a bridge link elsewhere
   public void match(WaitingLink link) {
-    if (!link.isWaiting()) {
+    if (!link.isWaiting() || local.isDraining()) {
       return;
     }
     if (link.role() == Role.BROKER) {

@@ -1,6 +1,5 @@
 package org.beaconrelay.server.rendezvous;
 
-import java.util.List;
 import java.util.Set;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.protocol.Role;
@@ -80,12 +79,12 @@ public final class Rendezvous {
   ///
   /// @return null if there is none
   @Nullable WaitingLink takeBroker(WaitingLink bridge) {
-    return take(brokers, bridge);
+    return draining ? null : take(brokers, bridge);
   }
 
   /// Whether a broker link waits here that a bridge link could be paired with.
   boolean hasBroker(WaitingLink bridge) {
-    return liveliest(brokers.newest(bridge), bridge) != null;
+    return !draining && liveliest(brokers.newest(bridge), bridge) != null;
   }
 
   /// Adds the tags of the bridge links with the info_hash of `link`, up to the size of a list.
@@ -100,14 +99,14 @@ public final class Rendezvous {
     }
   }
 
-  /// Removes all waiting links, and rejects every later announce.
-  ///
-  /// @return the removed links
-  public List<WaitingLink> drain() {
+  /// Rejects every later announce, and pairs no link any more. The waiting links stay until they
+  /// are withdrawn.
+  public void drain() {
     draining = true;
-    List<WaitingLink> removed = bridges.removeAll();
-    removed.addAll(brokers.removeAll());
-    return removed;
+  }
+
+  public boolean isDraining() {
+    return draining;
   }
 
   /// The number of waiting links.

@@ -4,4 +4,7 @@ package org.beaconrelay.server.rendezvous;
 public interface Waiter {
   /// The current state of the connection. Called when a counterpart is looked for.
   Liveness liveness();
+
+  /// The link is about to be added to a table, or removed from it.
+  default void beforeTableChange() {}
 }

@@ -44,8 +44,8 @@ final class Pump {
   /// Whether the pipe pool has offered this pump a free pipe after a wait.
   boolean offeredPipe;
 
-  private final SpliceEngine engine;
-  private final @Nullable Throttle throttle;
+  private SpliceEngine engine;
+  private @Nullable Throttle throttle;
   private int grantedBytes = Integer.MAX_VALUE;
   private @Nullable Pipe pipe;
   private boolean pipesScarce;
@@ -116,6 +116,9 @@ final class Pump {
   }
 
   private boolean mayFill(long deliveredBefore, long nowNs) {
+    if (splice.holdIfWanted()) {
+      return false;
+    }
     if (pauseDue) {
       pauseDue = false;
       if (engine.pauses().pauseUnlessAlone(this)) {
@@ -281,6 +284,15 @@ final class Pump {
     if (queue == null) {
       offerPipeToNext();
     }
+  }
+
+  /// Continues on another shard. Call [#close] on the old one first, with an empty pipe.
+  void moveTo(SpliceEngine next, @Nullable Throttle limit) {
+    if (limit != null && throttle != null) {
+      limit.continueFrom(throttle);
+    }
+    engine = next;
+    throttle = limit;
   }
 
   /// Releases the pipe and leaves all queues, in any state of the flow.

@@ -41,6 +41,7 @@ public final class ShardSplices {
       EngineSettings engineSettings,
       LimitSettings limits,
       TotalRates totalRates,
+      WorkMeter meter,
       Consumer<Throwable> onBug) {
     this.deadlines = deadlines;
     this.pauseEnd = new Alarm(loop, this::endPauses, onBug);
@@ -57,6 +58,7 @@ public final class ShardSplices {
             runQueue,
             new PauseQueue(() -> pauseEnd.set(PAUSE_NS)),
             newRates(rateTick, limits, totalRates),
+            meter,
             counters);
   }
 
@@ -97,7 +99,15 @@ public final class ShardSplices {
   /// Counts a new pair.
   public void onPairOpened() {
     engine.counters().increment(Counter.PAIRS_OPENED);
+    onPairArrived(0);
+  }
+
+  /// Counts a pair that has come from another shard.
+  ///
+  /// @param deliveredBytes by the pair so far, in both directions together
+  public void onPairArrived(long deliveredBytes) {
     openPairs++;
+    endedBytes -= deliveredBytes;
     if (!trimDue.isScheduled()) {
       deadlines.schedule(trimDue, TRIM_NS);
     }
@@ -108,6 +118,13 @@ public final class ShardSplices {
   /// @param deliveredBytes by the pair, in both directions together
   public void onPairEnded(long deliveredBytes) {
     engine.counters().increment(Counter.PAIRS_CLOSED);
+    onPairLeft(deliveredBytes);
+  }
+
+  /// Counts a pair that goes to another shard.
+  ///
+  /// @param deliveredBytes by the pair so far, in both directions together
+  public void onPairLeft(long deliveredBytes) {
     openPairs--;
     endedBytes += deliveredBytes;
   }
@@ -116,7 +133,8 @@ public final class ShardSplices {
     return openPairs;
   }
 
-  /// Bytes delivered by pairs that have ended.
+  /// Bytes delivered by pairs that have ended or left, less those that open pairs have delivered on
+  /// other shards.
   public long endedBytes() {
     return endedBytes;
   }

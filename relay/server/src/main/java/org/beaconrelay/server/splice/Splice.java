@@ -3,18 +3,22 @@ package org.beaconrelay.server.splice;
 import org.beaconrelay.server.linux.Errno;
 import org.beaconrelay.server.linux.Readiness;
 import org.beaconrelay.server.metrics.Counter;
+import org.jspecify.annotations.Nullable;
 
 /// A running pair: two sockets and a flow in each direction.
 ///
 /// **Thread:** data plane, shard-confined. **Owns:** the leased pipes, but not the sockets, which
-/// belong to the links.
+/// belong to the links. It can move to another shard: see [#holdWhenEmpty].
 public final class Splice {
-  /// Receives the events of a splice, each at most once.
+  /// Receives the events of a splice.
   public interface Listener {
-    /// One flow has ended and its FIN was passed on.
+    /// Bytes may move now.
+    default void beforeRun() {}
+
+    /// One flow has ended and its FIN was passed on. At most once.
     void onHalfClosed(long nowNs);
 
-    /// Both flows have ended, or one has failed. No more bytes are moved.
+    /// Both flows have ended, or one has failed. No more bytes are moved. At most once.
     void onEnded();
 
     /// A listener that ignores all events.
@@ -32,7 +36,11 @@ public final class Splice {
   /// Limits the work for a broker that sends faster than its data can be discarded.
   private static final int MAX_DISCARDS = 64;
 
-  private final SpliceEngine engine;
+  // The work of this splice, for the WorkMeter.
+  long workBytes;
+  int workInterval;
+
+  private SpliceEngine engine;
   private final Listener listener;
   private final SpliceEnd bridge;
   private final SpliceEnd broker;
@@ -41,6 +49,11 @@ public final class Splice {
   private long lastMovedNs;
   private boolean halfClosed;
   private boolean ended;
+
+  /// See [#holdWhenEmpty].
+  private @Nullable Runnable onHeld;
+
+  private boolean held;
 
   /// Whether the broker may still send, although its direction was ended by [#endToBridge]. Its
   /// data is discarded until it sends a FIN: if a socket is closed with unread data, the kernel
@@ -62,7 +75,7 @@ public final class Splice {
         new Pump(this, engine, broker, bridge, rates == null ? null : rates.toBridge(nowNs));
   }
 
-  /// Starts to move bytes, first the early data that waits in the kernel.
+  /// Starts to move bytes, first those that wait in the kernel. Also after [#moveTo].
   public void start(long nowNs) {
     run(nowNs);
   }
@@ -143,12 +156,14 @@ public final class Splice {
   }
 
   private void run(long nowNs) {
+    listener.beforeRun();
     long toBrokerBytes = toBroker.run(nowNs);
     // A failed system call clears the error of the socket. After that, a reset looks like a FIN.
     long toBridgeBytes = toBroker.flow.state() == Flow.State.FAILED ? 0 : toBridge.run(nowNs);
     long movedBytes = toBrokerBytes + toBridgeBytes;
     if (movedBytes > 0) {
       lastMovedNs = nowNs;
+      engine.meter().onMoved(this, movedBytes);
       if (toBrokerBytes > 0) {
         toBridge.onReverseTraffic();
       }
@@ -168,6 +183,7 @@ public final class Splice {
     if (!ended) {
       watch(bridge, bridge.watchedFor() | awaited(toBroker, toBridge));
       watch(broker, broker.watchedFor() | awaited(toBridge, toBroker));
+      holdIfWanted();
     }
   }
 
@@ -189,9 +205,74 @@ public final class Splice {
   public void close() {
     if (!ended) {
       ended = true;
-      toBroker.close();
-      toBridge.close();
+      leave();
     }
+  }
+
+  // ---- moving to another shard
+
+  /// Stops filling at the next moment at which both pipes are empty, because they belong to this
+  /// shard. Until then, both directions go on: one of them may wait for the other.
+  ///
+  /// @param action runs then, at most once, and possibly in the middle of a step or of this call
+  public void holdWhenEmpty(Runnable action) {
+    onHeld = action;
+    holdIfWanted();
+  }
+
+  /// @return whether no pipe may be filled
+  boolean holdIfWanted() {
+    Runnable action = onHeld;
+    if (action != null && toBroker.flow.inPipeBytes() == 0 && toBridge.flow.inPipeBytes() == 0) {
+      onHeld = null;
+      held = true;
+      action.run();
+    }
+    return held;
+  }
+
+  public boolean isHeld() {
+    return held && !ended;
+  }
+
+  /// Takes back [#holdWhenEmpty], and continues if it is held.
+  public void release(long nowNs) {
+    onHeld = null;
+    if (isHeld()) {
+      held = false;
+      run(nowNs);
+    }
+  }
+
+  /// Leaves the queues of this shard. Call it before the start, or while it is held.
+  public void leave() {
+    toBroker.close();
+    toBridge.close();
+    engine.meter().forget(this);
+  }
+
+  /// Comes to another shard. Call it on that one's thread, after [#leave].
+  public void moveTo(SpliceEngine next, long nowNs) {
+    engine = next;
+    held = false;
+    RateLimiter rates = next.rates();
+    toBroker.moveTo(next, rates == null ? null : rates.toBroker(nowNs));
+    toBridge.moveTo(next, rates == null ? null : rates.toBridge(nowNs));
+  }
+
+  // ---- status
+
+  public Listener listener() {
+    return listener;
+  }
+
+  public boolean hasEnded() {
+    return ended;
+  }
+
+  /// Bytes delivered in both directions together.
+  public long deliveredBytes() {
+    return toBroker.flow.deliveredBytes() + toBridge.flow.deliveredBytes();
   }
 
   /// The flow from bridge to broker.

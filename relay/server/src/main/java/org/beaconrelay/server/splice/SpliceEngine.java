@@ -19,4 +19,5 @@ public record SpliceEngine(
     RunQueue runQueue,
     PauseQueue pauses,
     @Nullable RateLimiter rates,
+    WorkMeter meter,
     Counters<Counter> counters) {}

@@ -38,6 +38,12 @@ final class Throttle {
     this.filledNs = nowNs;
   }
 
+  /// Takes over the bucket that the flow had on another shard.
+  void continueFrom(Throttle earlier) {
+    tokenBytes = earlier.tokenBytes;
+    filledNs = earlier.filledNs;
+  }
+
   /// The bytes that the flow may read now. If it returns 0, the pump is queued and will be resumed.
   int grantBytes(Pump pump, long nowNs) {
     long grant = Integer.MAX_VALUE;

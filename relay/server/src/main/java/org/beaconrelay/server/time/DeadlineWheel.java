@@ -84,6 +84,13 @@ public final class DeadlineWheel {
   /// Runs the actions that are due. An action may schedule and cancel any deadline, including its
   /// own.
   public void expire(long nowNs) {
+    expire(nowNs, Integer.MAX_VALUE);
+  }
+
+  /// Runs at most so many of these actions.
+  ///
+  /// @return whether others are still due
+  boolean expire(long nowNs, int atMost) {
     long tick = nowNs >> TICK_SHIFT;
     // After a long pause, one round visits every slot; more rounds are not needed.
     long firstTick = Math.max(lastTick + 1, tick - SLOTS + 1);
@@ -92,11 +99,12 @@ public final class DeadlineWheel {
       moveDue(slotOf(passed), nowNs);
     }
     Deadline due = slots[DUE];
-    while (due != null) {
+    for (int left = atMost; due != null && left > 0; left--) {
       cancel(due);
       due.expire();
       due = slots[DUE];
     }
+    return due != null;
   }
 
   private void moveDue(int slot, long nowNs) {

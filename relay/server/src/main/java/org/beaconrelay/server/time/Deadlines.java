@@ -11,6 +11,9 @@ public final class Deadlines {
   /// All shards use the same origin, because they share the state of rate limits.
   private static final long ORIGIN_NS = System.nanoTime();
 
+  /// The actions that run before the loop serves its descriptors again. Most of them close a link.
+  private static final int BATCH = 128;
+
   private final DeadlineWheel wheel = new DeadlineWheel(clockNs());
   private final Alarm wakeUp;
   private long wakeUpNs = DeadlineWheel.NEVER;
@@ -53,10 +56,11 @@ public final class Deadlines {
 
   private void onWakeUp() {
     wakeUpNs = DeadlineWheel.NEVER;
+    boolean areDue = false;
     try {
-      wheel.expire(nowNs());
+      areDue = wheel.expire(nowNs(), BATCH);
     } finally {
-      wakeUpBy(wheel.nextLookNs());
+      wakeUpBy(areDue ? nowNs() : wheel.nextLookNs());
     }
   }
 

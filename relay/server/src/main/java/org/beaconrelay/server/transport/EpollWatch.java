@@ -1,7 +1,6 @@
 package org.beaconrelay.server.transport;
 
 import io.netty.channel.IoEvent;
-import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoRegistration;
 import io.netty.channel.epoll.EpollIoEvent;
 import io.netty.channel.epoll.EpollIoHandle;
@@ -11,16 +10,22 @@ import org.jspecify.annotations.Nullable;
 
 /// A descriptor that Netty's epoll loop watches.
 final class EpollWatch extends NettyWatch implements EpollIoHandle {
-  private @Nullable IoRegistration registration;
+  /// Netty finds no registration under this number, so it removes none: see [EpollLoop].
+  private static final FileDescriptor NO_DESCRIPTOR = new FileDescriptor(Integer.MAX_VALUE);
 
-  private EpollWatch(int fd, ReadyListener listener) {
+  private final EpollLoop loop;
+  private @Nullable IoRegistration registration;
+  private boolean staysInTable;
+
+  private EpollWatch(EpollLoop loop, int fd, ReadyListener listener) {
     super(fd, listener);
+    this.loop = loop;
   }
 
   /// See [EventLoop#watch].
-  static EpollWatch begin(IoEventLoop loop, int fd, int readiness, ReadyListener listener) {
-    EpollWatch watch = new EpollWatch(fd, listener);
-    watch.registration = NettyEventLoop.register(loop, watch);
+  static EpollWatch begin(EpollLoop loop, int fd, int readiness, ReadyListener listener) {
+    EpollWatch watch = new EpollWatch(loop, fd, listener);
+    watch.registration = NettyEventLoop.register(loop.loop, watch);
     watch.watchFor(readiness);
     return watch;
   }
@@ -34,7 +39,7 @@ final class EpollWatch extends NettyWatch implements EpollIoHandle {
 
   @Override
   public FileDescriptor fd() {
-    return this;
+    return staysInTable ? NO_DESCRIPTOR : this;
   }
 
   @Override
@@ -49,17 +54,30 @@ final class EpollWatch extends NettyWatch implements EpollIoHandle {
 
   @Override
   public void close() {
+    if (hasEnded()) {
+      return; // Netty closes all handles in its table when the loop stops
+    }
     try {
       closeDescriptor();
     } finally {
       // Cancel after the close, which has removed the descriptor from the epoll set. That saves a
       // system call.
-      registration().cancel();
+      cancel();
     }
   }
 
   @Override
   public void release() {
+    cancel();
+  }
+
+  private void cancel() {
+    end();
+    boolean stays = !loop.removes(intValue());
+    if (stays && isOpen()) {
+      registration().submit(EpollIoOps.NONE); // removes it from the epoll set
+    }
+    staysInTable = stays;
     registration().cancel();
   }
 }

@@ -15,7 +15,6 @@ final class IoUringWatch extends NettyWatch {
   private final PollGroup group;
   private final byte slot;
   private boolean polling;
-  private boolean closed;
   private int readiness;
   private long pollId;
 
@@ -55,14 +54,14 @@ final class IoUringWatch extends NettyWatch {
     }
     polling = more;
     dispatch(result < 0 ? Readiness.ERROR : result);
-    if (!polling && !closed) {
+    if (!polling && !hasEnded()) {
       beginPoll();
     }
   }
 
   @Override
   public void close() {
-    if (closed) {
+    if (hasEnded()) {
       return; // Netty closes all handles when the loop stops
     }
     release();
@@ -72,7 +71,7 @@ final class IoUringWatch extends NettyWatch {
   @Override
   public void release() {
     endPoll();
-    closed = true;
+    end();
     group.remove(slot);
   }
 }

@@ -27,12 +27,7 @@ public enum Transport {
 
     @Override
     EventLoop wrap(IoEventLoop loop) {
-      return new NettyEventLoop(loop) {
-        @Override
-        public Watch watch(int fd, int readiness, ReadyListener listener) {
-          return EpollWatch.begin(loop, fd, readiness, listener);
-        }
-      };
+      return new EpollLoop(loop);
     }
   },
 

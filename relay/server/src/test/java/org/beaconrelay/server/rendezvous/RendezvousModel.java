@@ -173,8 +173,9 @@ final class RendezvousModel {
       past.addAll(there);
       there.clear();
     }
-    List<WaitingLink> drained = rendezvous.drain();
-    require(drained.size() == expected.size() && expected.containsAll(drained), drained.size());
+    rendezvous.drain();
+    require(rendezvous.waitingCount() == expected.size(), rendezvous.waitingCount());
+    expected.forEach(rendezvous::withdraw);
     draining = true;
   }
 

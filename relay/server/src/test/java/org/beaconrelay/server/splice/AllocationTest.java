@@ -55,6 +55,7 @@ final class AllocationTest {
                   runQueue,
                   new PauseQueue(() -> {}),
                   rates,
+                  new WorkMeter(() -> {}),
                   new Counters<>(Counter.class)),
               Splice.Listener.none(),
               SpliceEnd.unwatched(bridge.fd()),

@@ -29,7 +29,13 @@ final class PumpTest {
   private final PipePool pipes = new PipePool(syscalls, runQueue, false, PIPE_BYTES, 64 << 20, 8);
   private final SpliceEngine engine =
       new SpliceEngine(
-          syscalls, pipes, runQueue, new PauseQueue(() -> {}), null, new Counters<>(Counter.class));
+          syscalls,
+          pipes,
+          runQueue,
+          new PauseQueue(() -> {}),
+          null,
+          new WorkMeter(() -> {}),
+          new Counters<>(Counter.class));
   private final int sinkFd = TestLibc.open("/dev/null");
   private int sourceFd = -1;
 

@@ -21,6 +21,7 @@ final class Pumps {
             runQueue,
             new PauseQueue(() -> {}),
             null,
+            new WorkMeter(() -> {}),
             new Counters<>(Counter.class));
   }
 

@@ -48,6 +48,7 @@ final class ShardSplicesTest {
               new EngineSettings(transport, 1, DataPath.SPLICE, 1 << 16, 1 << 20, 8),
               limits,
               TotalRates.of(limits),
+              new WorkMeter(() -> {}),
               onBug);
       loop.beforeEachPoll(() -> polls++);
       Alarm event =

@@ -59,7 +59,9 @@ final class SpliceRig implements AutoCloseable {
         pairBytesPerSecond > 0 || total != null
             ? new RateLimiter(() -> tickRequested(), pairBytesPerSecond, total, total)
             : null;
-    engine = new SpliceEngine(syscalls, pipes, runQueue, pauses, rates, counters);
+    engine =
+        new SpliceEngine(
+            syscalls, pipes, runQueue, pauses, rates, new WorkMeter(() -> {}), counters);
   }
 
   /// Creates a rig with enough pipes.

@@ -1,0 +1,43 @@
+package org.beaconrelay.server;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+import org.beaconrelay.server.transport.EventLoop;
+
+/// Runs actions on an event loop, in order, and lets it serve its descriptors between them. With
+/// [EventLoop#execute], many actions would run without a break.
+///
+/// **Thread:** any.
+final class Turns {
+  private final EventLoop loop;
+
+  /// Belongs to the loop's thread.
+  private final Queue<Runnable> waiting = new ArrayDeque<>();
+
+  Turns(EventLoop loop) {
+    this.loop = loop;
+  }
+
+  void execute(Runnable action) {
+    loop.execute(
+        () -> {
+          if (waiting.isEmpty()) {
+            loop.executeAfterPoll(this::runSome);
+          }
+          waiting.add(action);
+        });
+  }
+
+  private void runSome() {
+    long begunNs = System.nanoTime();
+    try {
+      do {
+        waiting.remove().run();
+      } while (!waiting.isEmpty() && System.nanoTime() - begunNs < LinkSteps.STEP_NS);
+    } finally {
+      if (!waiting.isEmpty()) {
+        loop.executeAfterPoll(this::runSome);
+      }
+    }
+  }
+}
