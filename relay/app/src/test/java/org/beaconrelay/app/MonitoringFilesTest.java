@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.beaconrelay.app.admin.EndpointMetrics;
 import org.beaconrelay.app.admin.Metric;
+import org.beaconrelay.app.admin.PartMetrics;
 import org.beaconrelay.app.admin.ProcessMetrics;
 import org.beaconrelay.app.admin.RelayMetrics;
 import org.beaconrelay.protocol.RejectReason;
@@ -33,7 +34,7 @@ final class MonitoringFilesTest {
 
   /// The names that queries can use.
   private static Set<String> names() {
-    return Stream.of(ProcessMetrics.ALL, RelayMetrics.ALL, EndpointMetrics.ALL)
+    return Stream.of(ProcessMetrics.ALL, RelayMetrics.ALL, EndpointMetrics.ALL, PartMetrics.ALL)
         .<Metric<?>>flatMap(List::stream)
         .flatMap(
             metric ->
@@ -110,16 +111,19 @@ final class MonitoringFilesTest {
     Set<String> missing = names();
     missing.removeAll(metrics(panels()));
     missing.removeIf(name -> name.endsWith("_sum") || name.endsWith("_count"));
-    missing.removeIf(name -> name.startsWith("beacon_endpoint_"));
+    missing.removeIf(
+        name -> name.startsWith("beacon_endpoint_") || name.startsWith("beacon_bridge_"));
     assertThat(missing)
         .containsExactlyInAnyOrder(
             "beacon_accept_pauses_total",
             "beacon_bugs_total",
             "beacon_certificate_expiry_timestamp_seconds",
+            "beacon_config_applied",
             "beacon_event_loops",
             "beacon_heap_limit_bytes",
             "beacon_pipes_limit",
             "beacon_replicas_enabled",
+            "beacon_restart_pending",
             "beacon_self_audit_failures_total",
             "beacon_self_audits_total",
             "beacon_spliced_bytes_total",

@@ -12,10 +12,11 @@ import org.beaconrelay.app.admin.HandOver;
 import org.beaconrelay.app.admin.IdentityStatus;
 import org.beaconrelay.app.admin.PartMetrics;
 import org.beaconrelay.app.log.AccessLog;
+import org.beaconrelay.app.options.ConfigFile;
 import org.beaconrelay.app.supervisor.ExpiryWarnings;
-import org.beaconrelay.app.supervisor.FileWatch;
 import org.beaconrelay.app.supervisor.Notifier;
 import org.beaconrelay.app.supervisor.Predecessor;
+import org.beaconrelay.app.supervisor.Reloader;
 import org.beaconrelay.app.supervisor.Signals;
 import org.beaconrelay.app.supervisor.Succession;
 import org.beaconrelay.app.terminal.ExitCode;
@@ -58,6 +59,7 @@ final class EndpointProcess implements EndpointObserver {
   private final EndpointConfig config;
   private final Terminal terminal;
   private final Notifier notifier;
+  private final Reloader reloader;
   private final RepeatedProblems problems;
   private final @Nullable AccessLog log;
   private @Nullable AdminPort adminPort;
@@ -79,6 +81,7 @@ final class EndpointProcess implements EndpointObserver {
     this.config = config;
     this.terminal = terminal;
     this.notifier = new Notifier(terminal);
+    this.reloader = new Reloader(notifier, terminal);
     this.problems = new RepeatedProblems(terminal::complain, System::nanoTime);
   }
 
@@ -114,12 +117,14 @@ final class EndpointProcess implements EndpointObserver {
         started.identity() == null
             ? null
             : IdentityKeeper.start(config, started.identity(), this, terminal);
-    FileWatch.start(
+    ConfigFile file = config.values().configFile();
+    if (file != null) {
+      reloader.watchOptions(file.path(), () -> file.requireApplied(role));
+    }
+    reloader.start(
         keeper == null
             ? List.of(CertificateRenewal.watch(config, endpoint, terminal))
-            : keeper.watches(terminal),
-        notifier,
-        terminal);
+            : keeper.watches(terminal));
     try {
       takeCallers(endpoint, handOver);
     } catch (IOException e) {
@@ -132,6 +137,7 @@ final class EndpointProcess implements EndpointObserver {
     if (log != null) {
       log.setInCharge(true);
     }
+    reloader.takeCharge();
     succession = Succession.of(role, new Replaceable(endpoint, keeper), adminPort, terminal);
     if (succession != null) {
       succession.listen();
@@ -171,7 +177,7 @@ final class EndpointProcess implements EndpointObserver {
       admin =
           new EndpointAdmin(
               started.endpoint(), build, new PartMetrics(started::identityStatus, log));
-      admin.start(adminPort, succession);
+      admin.start(adminPort, succession, reloader);
     }
     // Do not wait for a relay: systemd would stop a bridge whose relay is down.
     notifier.ready("not connected to a relay yet", started.endpoint()::responds);
@@ -211,6 +217,7 @@ final class EndpointProcess implements EndpointObserver {
       }
       endpoint.stopListening();
       notifier.leave();
+      reloader.leave();
       if (log != null) {
         log.setInCharge(false);
       }

@@ -7,6 +7,7 @@ import static org.beaconrelay.app.options.OptionGroup.LIMITS;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.beaconrelay.app.log.AccessLog;
 import org.beaconrelay.app.log.Destination;
 import org.beaconrelay.app.log.Privacy;
 import org.beaconrelay.app.log.Retention;
@@ -24,8 +25,8 @@ public final class BridgeOptions {
   public static final Option<List<NamedService>> SERVICES =
       ALL.addRequired(CONNECTIONS, "service", ServiceAddresses.SERVICE.list())
           .help(
-              "Service that brokers can reach: `HOST:PORT` or `unix:PATH`. Several services need"
-                  + " names, as in `vault=127.0.0.1:8200`.");
+              "Service that brokers can reach: `HOST:PORT` or `unix:PATH`. All but one need a"
+                  + " name, as in `vault=127.0.0.1:8200`.");
 
   public static final Option<Integer> POOL =
       ALL.add(CONNECTIONS, "pool", ValueType.count(1, 1_000), 4)
@@ -92,6 +93,16 @@ public final class BridgeOptions {
   public static final Option<Duration> RETENTION =
       ALL.add(OptionGroup.ACCESS_LOG, "retention", LogOptions.RETENTION, Retention.DEFAULT.atMost())
           .help("Maximum age of a line in a log file. `0` or `off` keeps lines forever.");
+
+  public static final Option<Integer> MAX_LOG_LINES_PER_BROKER =
+      ALL.add(
+              OptionGroup.ACCESS_LOG,
+              "max-log-lines-per-broker",
+              ValueType.count(1, 1_000_000_000).orOff(0),
+              AccessLog.DEFAULT_LINES_PER_BROKER)
+          .help(
+              "Lines of one broker in a day; a connection has two. Further ones are only added up,"
+                  + " once a minute. `0` or `off` sets no limit.");
 
   private BridgeOptions() {}
 }
