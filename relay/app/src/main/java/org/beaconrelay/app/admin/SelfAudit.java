@@ -27,14 +27,19 @@ final class SelfAudit {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int MAX_IN_A_ROW = 2;
 
-  /// How long a result is reused, so that frequent scrapes do not keep event loops busy.
+  /// How long a result is reused at least, so that frequent scrapes do not keep event loops busy.
   static final Duration CACHE_TIME = Duration.ofMillis(200);
+
+  /// With many links, a result is reused for so many times as long as its audit took.
+  private static final int CACHE_FACTOR = 10;
+
+  private static final Duration MAX_CACHE_TIME = Duration.ofSeconds(4);
 
   private final CensusSource source;
   private final LongSupplier nanoTime;
   private final ReentrantLock lock = new ReentrantLock();
   private @Nullable Census latest;
-  private long latestNs;
+  private long freshUntilNs;
   private long audits;
   private long failures;
   private int failuresInARow;
@@ -53,9 +58,12 @@ final class SelfAudit {
   @Nullable Census census() throws InterruptedException {
     lock.lockInterruptibly();
     try {
-      if (latest == null || nanoTime.getAsLong() - latestNs >= CACHE_TIME.toNanos()) {
+      long begunNs = nanoTime.getAsLong();
+      if (latest == null || begunNs - freshUntilNs >= 0) {
         latest = takeCensus();
-        latestNs = nanoTime.getAsLong();
+        long endNs = nanoTime.getAsLong();
+        long wantedNs = CACHE_FACTOR * (endNs - begunNs);
+        freshUntilNs = endNs + Math.clamp(wantedNs, CACHE_TIME.toNanos(), MAX_CACHE_TIME.toNanos());
       }
       return latest;
     } finally {

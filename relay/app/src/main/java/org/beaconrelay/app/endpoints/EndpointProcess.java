@@ -14,6 +14,7 @@ import org.beaconrelay.app.admin.PartMetrics;
 import org.beaconrelay.app.log.AccessLog;
 import org.beaconrelay.app.options.ConfigFile;
 import org.beaconrelay.app.supervisor.ExpiryWarnings;
+import org.beaconrelay.app.supervisor.FullCollections;
 import org.beaconrelay.app.supervisor.Notifier;
 import org.beaconrelay.app.supervisor.Predecessor;
 import org.beaconrelay.app.supervisor.Reloader;
@@ -146,6 +147,7 @@ final class EndpointProcess implements EndpointObserver {
     if (succession != null) {
       succession.start();
     }
+    FullCollections.start(() -> 0);
     ExpiryWarnings.keepGiving(
         () -> endpoint.status().expiring(),
         keeper == null

@@ -59,10 +59,11 @@ public final class ConnectionLog extends RecordLog<LinkRecord> implements LinkOb
 
   /// Creates a log. It queues records until it is started.
   ///
+  /// @param maxLinks the queue has room for so many records, because all links can close at once
   /// @param listener receives what failed, and why, at most once a minute; it may block
   /// @return null if the log is off
   public static @Nullable ConnectionLog of(
-      LogSettings settings, BiConsumer<String, IOException> listener) {
+      LogSettings settings, int maxLinks, BiConsumer<String, IOException> listener) {
     InstantSource clock = InstantSource.system();
     LogProblems problems = new LogProblems(listener, System::nanoTime);
     LineTarget target =
@@ -73,7 +74,7 @@ public final class ConnectionLog extends RecordLog<LinkRecord> implements LinkOb
       return null;
     }
     return new ConnectionLog(
-        CAPACITY,
+        Math.max(CAPACITY, maxLinks),
         target,
         new LinkLines(settings.address(), settings.hash(), new Pseudonyms(clock)),
         new PortChecks(settings.retention().span()),

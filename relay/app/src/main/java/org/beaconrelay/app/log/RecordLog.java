@@ -16,8 +16,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** any. [#add] is lock-free. One thread writes the lines, another reports problems.
 public abstract sealed class RecordLog<R> permits ConnectionLog, AccessLog {
-  /// Capacity of the queue in records: a few megabytes of heap.
+  /// The least capacity of the queue in records: a few megabytes of heap.
   static final int CAPACITY = 16_384;
+
+  /// At a stop, a disk counts as slow if it takes fewer records than this in the given time.
+  private static final int MIN_PROGRESS = 4_096;
 
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
 
@@ -90,13 +93,17 @@ public abstract sealed class RecordLog<R> permits ConnectionLog, AccessLog {
     return problems.dropped();
   }
 
-  /// Writes the queued records and stops. Records that cannot be written in time are dropped.
+  /// Writes the queued records and stops. It waits again and again while many are written, and then
+  /// drops the rest.
   public void stop(Duration atMost) throws InterruptedException {
     boolean hasStarted = started.await(atMost.toMillis(), TimeUnit.MILLISECONDS);
     writer.stop();
     if (hasStarted) {
       LockSupport.unpark(writing);
-      writing.join(atMost);
+      long before;
+      do {
+        before = written();
+      } while (!writing.join(atMost) && written() - before >= MIN_PROGRESS);
     }
     int left = unwritten();
     if (left > 0) {

@@ -172,7 +172,7 @@ public final class RelayOptions {
               LIMITS,
               "max-links",
               ValueType.count(2, Integer.MAX_VALUE),
-              "derived from the descriptor limit and the heap")
+              "derived from the descriptor limit and the memory")
           .help("Open links. Further links are rejected with RELAY_FULL.");
 
   public static final Option<Integer> MAX_LINKS_PER_ADDRESS =

@@ -203,7 +203,8 @@ final class RelayConfigReader {
 
   private int maxLinks(DescriptorPlan plan, int eventLoops) {
     int withinHeap = HeapNeeds.maxLinks(host.heapBytes());
-    int maxLinks = values.get(RelayOptions.MAX_LINKS, Math.min(plan.maxLinks(), withinHeap));
+    int withinMemory = HeapNeeds.defaultMaxLinks(host.heapBytes(), host.limits().memoryBytes());
+    int maxLinks = values.get(RelayOptions.MAX_LINKS, Math.min(plan.maxLinks(), withinMemory));
     if (maxLinks > plan.maxLinks()) {
       values.refuse(RelayOptions.MAX_LINKS, tooManyLinks(maxLinks, plan, eventLoops));
     } else if (maxLinks > withinHeap) {

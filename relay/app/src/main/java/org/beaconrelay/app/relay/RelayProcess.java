@@ -23,6 +23,7 @@ import org.beaconrelay.app.options.LogDestinations;
 import org.beaconrelay.app.options.RelayOptions;
 import org.beaconrelay.app.supervisor.ExpiryWarnings;
 import org.beaconrelay.app.supervisor.FileWatch;
+import org.beaconrelay.app.supervisor.FullCollections;
 import org.beaconrelay.app.supervisor.Notifier;
 import org.beaconrelay.app.supervisor.Predecessor;
 import org.beaconrelay.app.supervisor.Reloader;
@@ -35,6 +36,7 @@ import org.beaconrelay.app.values.Durations;
 import org.beaconrelay.app.version.BuildInfo;
 import org.beaconrelay.cluster.Cluster;
 import org.beaconrelay.server.Addresses;
+import org.beaconrelay.server.HeapNeeds;
 import org.beaconrelay.server.Relay;
 import org.beaconrelay.server.RelayStartException;
 import org.beaconrelay.server.SelfTest;
@@ -69,6 +71,7 @@ public final class RelayProcess {
     this.log =
         ConnectionLog.of(
             config.log(),
+            settings.limits().maxLinks(),
             (what, why) ->
                 terminal.warn("connection log: %s: %s".formatted(what, IoProblems.text(why))));
   }
@@ -110,6 +113,7 @@ public final class RelayProcess {
       succession.start();
     }
     // After `ready`, to not delay it.
+    FullCollections.start(() -> HeapNeeds.usualBytesFor(relay.openLinks() + unwrittenRecords()));
     HostWarnings.of(config, Host.readSomaxconn()).forEach(terminal::warn);
     RelayIdentity identity = config.tls().identity();
     ExpiryWarnings.keepGiving(
@@ -117,6 +121,10 @@ public final class RelayProcess {
         config.tls().expiryAdvice(),
         terminal);
     return ExitCode.OK;
+  }
+
+  private int unwrittenRecords() {
+    return log == null ? 0 : log.unwritten();
   }
 
   private KeyValueLine startLine() {

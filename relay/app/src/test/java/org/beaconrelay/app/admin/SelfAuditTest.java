@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 final class SelfAuditTest {
   private @Nullable List<String> faults = List.of();
   private long nowNs;
+  private long auditNs;
 
   private final SelfAudit audit =
       new SelfAudit(
@@ -20,6 +21,7 @@ final class SelfAuditTest {
             if (faults == null) {
               throw new TimeoutException("stuck");
             }
+            nowNs += auditNs;
             return new Census(
                 0, 0, 0, 0, 0, 0, 0, new ShardStatus(0, 0, 0, 0, 0), List.of(), faults);
           },
@@ -43,6 +45,18 @@ final class SelfAuditTest {
     assertLiveAndReady(true, true);
     assertThat(audit.audits()).isEqualTo(1);
     assertThat(audit.failures()).isZero();
+  }
+
+  @Test
+  void takesATenthOfTheTimeAtMost() throws Exception {
+    auditNs = 300_000_000;
+    audit(List.of());
+    nowNs += 10 * auditNs - 1;
+    audit.census();
+    assertThat(audit.audits()).isEqualTo(1);
+    nowNs++;
+    audit.census();
+    assertThat(audit.audits()).isEqualTo(2);
   }
 
   @Test

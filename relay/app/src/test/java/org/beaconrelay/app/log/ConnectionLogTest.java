@@ -4,15 +4,18 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class ConnectionLogTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -164,6 +167,24 @@ final class ConnectionLogTest {
     log.stop(Duration.ofMillis(1));
     assertThat(log.written()).isZero();
     assertThat(log.dropped()).isEqualTo(5);
+  }
+
+  @Test
+  void losesNoRecordWhenAllLinksCloseAtOnce(@TempDir Path folder) throws InterruptedException {
+    int links = 3 * RecordLog.CAPACITY;
+    LogSettings settings =
+        new LogSettings(
+            new Destination.Files(folder.resolve("log")),
+            Privacy.FULL,
+            Privacy.FULL,
+            Retention.DEFAULT);
+    ConnectionLog log = Objects.requireNonNull(ConnectionLog.of(settings, links, this::report));
+    for (int i = 0; i < links; i++) {
+      log.onClosed(Links.closed(Instant.now()));
+    }
+    log.start();
+    log.stop(PATIENCE);
+    assertThat(log.written()).isEqualTo(links);
   }
 
   @Test

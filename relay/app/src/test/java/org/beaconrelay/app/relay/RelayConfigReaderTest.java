@@ -436,6 +436,14 @@ final class RelayConfigReaderTest {
     assertThat(parse().settings().limits().maxLinks()).isEqualTo(HeapNeeds.maxLinks(HEAP_BYTES));
   }
 
+  @ParameterizedTest
+  @CsvSource({"512, 384, 181888", "4096, 3072, 524288", "65536, 4096, 4186112"})
+  void followsTheMemory(long memoryMib, long heapMib, int maxLinks) {
+    HostLimits limits = new HostLimits(1 << 30, 1 << 20, 16_384, false, memoryMib << 20);
+    host = new Host(limits, heapMib << 20, 4, false, () -> null);
+    assertThat(parse().settings().limits().maxLinks()).isEqualTo(maxLinks);
+  }
+
   @Test
   void derivesABudgetThatIsEnoughForAllEventLoops() {
     host =

@@ -23,12 +23,16 @@ final class EpollLoop extends NettyEventLoop {
 
   @Override
   public Watch watch(int fd, int readiness, ReadyListener listener) {
+    onAdded(fd);
+    return EpollWatch.begin(this, fd, readiness, listener);
+  }
+
+  void onAdded(int fd) {
     int word = fd / Long.SIZE;
     if (word >= inTable.length) {
       inTable = Arrays.copyOf(inTable, 2 * word + 1);
     }
     inTable[word] |= 1L << fd;
-    return EpollWatch.begin(this, fd, readiness, listener);
   }
 
   /// Decides about the registration of a watch that ends.

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.beaconrelay.testing.Seeded;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -41,6 +42,23 @@ final class AdmissionTest {
 
   private void leave(LimitedLink link) {
     boolean _ = admission.leave(link, nowNs);
+  }
+
+  @Test
+  void knowsTheMostLinksOfOneSource(Random random) {
+    List<List<LimitedLink>> sources =
+        Stream.<List<LimitedLink>>generate(ArrayList::new).limit(4).toList();
+    for (int step = 0; step < 2_000; step++) {
+      int source = random.nextInt(sources.size());
+      List<LimitedLink> links = sources.get(source);
+      if (links.isEmpty() || random.nextInt(2_000) > step) {
+        links.add(enters(source));
+      } else {
+        leave(links.removeLast());
+      }
+      assertThat(admission.mostLinksOfOneSource())
+          .isEqualTo(sources.stream().mapToInt(List::size).max().orElseThrow());
+    }
   }
 
   @Test

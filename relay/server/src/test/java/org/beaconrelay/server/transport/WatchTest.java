@@ -6,14 +6,17 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.beaconrelay.server.linux.Loopback;
 import org.beaconrelay.server.linux.Readiness;
+import org.beaconrelay.server.linux.Syscalls;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -139,6 +142,29 @@ final class WatchTest {
     assertThat(former).allSatisfy(each -> assertThat(each.events).hasValue(0));
     assertThat(present).allSatisfy(each -> assertThat(each.events).hasValue(1));
     releaseAll(loop, present);
+  }
+
+  /// The first ones stay in Netty's table: see [EpollLoop].
+  @Test
+  void aWatchInFrontOfManyOthersEndsAndBeginsAgain() throws Exception {
+    EventLoop loop = start(Transport.EPOLL);
+    List<Watched> many = watchMany(loop);
+    Watched first = many.getFirst();
+    int fd = first.connection.fd();
+    Syscalls syscalls = new Syscalls();
+    // The test's own ends of the connections would leave gaps.
+    on(loop, () -> IntStream.range(fd + 1, fd + MANY).forEach(((EpollLoop) loop)::onAdded));
+    assertThat(((EpollLoop) loop).removes(fd)).isFalse();
+
+    on(loop, () -> first.watch().release());
+    first.receive();
+    many.getLast().receive();
+    many.getLast().awaitReady();
+    assertThat(first.events).hasValue(0);
+    first.begin(loop).awaitReady();
+    releaseAll(loop, many);
+    Objects.requireNonNull(loops).close();
+    assertThat(syscalls.unreadBytes(fd)).as("the loop's end leaves it open").isOne();
   }
 
   @ParameterizedTest
