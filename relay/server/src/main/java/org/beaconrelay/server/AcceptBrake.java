@@ -32,11 +32,11 @@ final class AcceptBrake {
   ///
   /// @param arriving accepted links that wait for their shard, and will be pending then
   boolean isOn(int arriving) {
-    int pending = arriving + admission.pendingCount();
+    int pending = admission.pendingCount();
     long nowNs = System.nanoTime();
-    if (pending < maxPending / 2 || arriving > 0 || crypto.isBusy()) {
+    if (pending < maxPending / 2 || crypto.isBusy()) {
       advancingNs = nowNs;
     }
-    return pending >= maxPending && nowNs - advancingNs < GRACE_NS;
+    return pending + arriving >= maxPending && nowNs - advancingNs < GRACE_NS;
   }
 }

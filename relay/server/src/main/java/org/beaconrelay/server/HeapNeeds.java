@@ -13,8 +13,8 @@ public final class HeapNeeds {
   /// With garbage, links may take this much before a full collection is worth its pause.
   private static final long LINK_WITH_GARBAGE_BYTES = 700;
 
-  /// A link takes about 5 KiB, most of it in the kernel. The rest is for the bytes on their way.
-  private static final long MEMORY_PER_LINK_BYTES = 8 << 10;
+  /// What an idle link takes, most of it in the kernel.
+  private static final long MEMORY_PER_LINK_BYTES = 5 << 10;
 
   /// What earlier versions allowed on every host.
   private static final int MIN_DEFAULT_LINKS = 181_888;

@@ -11,12 +11,15 @@ import java.util.concurrent.Future;
 import org.beaconrelay.protocol.Announce;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.server.metrics.Counter;
+import org.beaconrelay.server.transport.TlsServer;
 import org.beaconrelay.testing.InfoHashes;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.TestCertificates;
 import org.beaconrelay.testing.TestLink;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A relay that gets more links at once than it can serve.
 @Tag("slow")
@@ -35,14 +38,37 @@ final class AcceptBrakeIT {
   }
 
   @Test
-  void rejectsNoLinkWhileItServesOthers() throws Exception {
+  void refusesNewLinksAtOnceWhileOthersStall() throws Exception {
+    TlsServer identity = TestIdentity.make("relay");
+    List<TestLink> links = new ArrayList<>();
+    try (TestRelay relay =
+        TestRelay.start(
+            settings -> {
+              settings.outerTls = () -> identity;
+              settings.eventLoops = 4;
+              settings.maxPending = MAX_PENDING;
+              settings.handshakeTimeout = Duration.ofMinutes(5);
+            })) {
+      for (int i = 0; i < MAX_PENDING + 400; i++) {
+        links.add(relay.connect());
+      }
+      relay.awaitRecords(400);
+      for (TestLink link : links) {
+        link.close();
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 4})
+  void rejectsNoLinkWhileItServesOthers(int loops) throws Exception {
     BlockingIdentity identity =
         new BlockingIdentity(TestCertificates.ca(wanted -> wanted.keyUsage = 0));
     try (TestRelay relay =
             TestRelay.start(
                 settings -> {
                   settings.outerTls = identity;
-                  settings.eventLoops = 1;
+                  settings.eventLoops = loops;
                   settings.maxPending = MAX_PENDING;
                 });
         ExecutorService endpoints = Executors.newVirtualThreadPerTaskExecutor()) {

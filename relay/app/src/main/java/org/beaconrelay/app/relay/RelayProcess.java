@@ -71,7 +71,7 @@ public final class RelayProcess {
     this.log =
         ConnectionLog.of(
             config.log(),
-            settings.limits().maxLinks(),
+            Math.min(settings.limits().maxLinks(), HeapNeeds.maxLinks(config.host().heapBytes())),
             (what, why) ->
                 terminal.warn("connection log: %s: %s".formatted(what, IoProblems.text(why))));
   }

@@ -10,17 +10,20 @@ import java.util.function.LongSupplier;
 ///
 /// **Thread:** confined to one.
 public final class FullCollections {
-  /// Up to this size, garbage stays.
+  /// Up to this size, or a third of a smaller heap, garbage stays.
   static final long MIN_BYTES = 128L << 20;
 
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
+  private final long minBytes;
   private final LongSupplier usedBytes;
   private final LongSupplier allowedBytes;
   private final Runnable collector;
   private long liveBytes;
 
-  FullCollections(LongSupplier usedBytes, LongSupplier allowedBytes, Runnable collector) {
+  FullCollections(
+      long maxBytes, LongSupplier usedBytes, LongSupplier allowedBytes, Runnable collector) {
+    this.minBytes = Math.min(MIN_BYTES, maxBytes / 3);
     this.usedBytes = usedBytes;
     this.allowedBytes = allowedBytes;
     this.collector = collector;
@@ -33,7 +36,8 @@ public final class FullCollections {
   public static void start(LongSupplier allowedBytes) {
     Runtime jvm = Runtime.getRuntime();
     FullCollections collections =
-        new FullCollections(() -> jvm.totalMemory() - jvm.freeMemory(), allowedBytes, System::gc);
+        new FullCollections(
+            jvm.maxMemory(), () -> jvm.totalMemory() - jvm.freeMemory(), allowedBytes, System::gc);
     Thread.ofPlatform()
         .daemon()
         .name("beacon-heap")
@@ -48,7 +52,7 @@ public final class FullCollections {
 
   void collectIfDue() {
     // Half as much again as was alive last time, so that each collection is worth its pause.
-    long limitBytes = Math.max(MIN_BYTES, Math.max(allowedBytes.getAsLong(), liveBytes / 2 * 3));
+    long limitBytes = Math.max(minBytes, Math.max(allowedBytes.getAsLong(), liveBytes / 2 * 3));
     if (usedBytes.getAsLong() > limitBytes) {
       collector.run();
       liveBytes = usedBytes.getAsLong();

@@ -437,7 +437,7 @@ final class RelayConfigReaderTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"512, 384, 181888", "4096, 3072, 524288", "65536, 4096, 4186112"})
+  @CsvSource({"512, 384, 181888", "4096, 3072, 838860", "65536, 4096, 4186112"})
   void followsTheMemory(long memoryMib, long heapMib, int maxLinks) {
     HostLimits limits = new HostLimits(1 << 30, 1 << 20, 16_384, false, memoryMib << 20);
     host = new Host(limits, heapMib << 20, 4, false, () -> null);

@@ -11,6 +11,7 @@ final class FullCollectionsTest {
   private int count;
   private final FullCollections collections =
       new FullCollections(
+          4L << 30,
           () -> liveBytes + garbageBytes,
           () -> allowedBytes,
           () -> {
@@ -28,6 +29,12 @@ final class FullCollectionsTest {
   void aSmallServiceKeepsLittleGarbage() {
     assertThat(countAfterGarbage(FullCollections.MIN_BYTES)).isZero();
     assertThat(countAfterGarbage(1)).isOne();
+  }
+
+  @Test
+  void aSmallContainerKeepsLess() {
+    new FullCollections(96 << 20, () -> 33 << 20, () -> 0, () -> count++).collectIfDue();
+    assertThat(count).isOne();
   }
 
   @Test
