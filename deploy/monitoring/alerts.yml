@@ -92,7 +92,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} has 90 % of its maximum number of links"
-          description: Links over the limit are rejected with RELAY_FULL. Raise the descriptor limit, or add a replica.
+          description: Links over the limit are rejected with RELAY_FULL. Raise the descriptor limit or the memory, as beacon doctor shows, or add a replica.
 
       - alert: BeaconRelayFull
         expr: rate(beacon_refusals_total{reason="relay_full"}[5m]) > 0
@@ -101,7 +101,17 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} rejects links because it is full"
-          description: Raise the descriptor limit, or add a replica.
+          description: Raise the descriptor limit or the memory, as beacon doctor shows, or add a replica.
+
+      - alert: BeaconRelaySourceNearlyFull
+        # With --max-links-per-address off, the second metric is absent.
+        expr: beacon_busiest_source_links / beacon_source_links_limit > 0.9
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: One source address has 90 % of the links that {{ $labels.instance }} allows it
+          description: Links over the limit are rejected with ADDRESS_LIMIT. If many endpoints share an address, raise --max-links-per-address. Behind a proxy, set --proxy-protocol-from. beacon disclose shows the addresses.
 
       - alert: BeaconRelayDescriptorsScarce
         expr: process_open_fds{job="beacon-relay"} / process_max_fds{job="beacon-relay"} > 0.9 or rate(beacon_accept_pauses_total[5m]) > 0
@@ -120,6 +130,16 @@ groups:
         annotations:
           summary: Pairs wait for pipes at {{ $labels.instance }}
           description: Many readers are slower than their writers. Raise --pipe-budget, fs.pipe-user-pages-soft or the descriptor limit.
+
+      - alert: BeaconRelayEventLoopSaturated
+        # One alert for a relay, however many of its loops are busy.
+        expr: max by (job, instance) (rate(beacon_event_loop_cpu_seconds_total[5m])) > 0.9
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: An event loop of {{ $labels.instance }} uses more than 90 % of a core
+          description: Its pairs cannot go faster. beacon status shows each loop. If all are busy, add cores or a replica. If only one is, a single pair fills it, which --byte-rate-per-pair can limit.
 
       - alert: BeaconRelayEventLoopLate
         expr: histogram_quantile(0.99, sum by (instance, le) (rate(beacon_event_loop_delay_seconds_bucket[10m]))) > 0.1

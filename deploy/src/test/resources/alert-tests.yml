@@ -126,6 +126,47 @@ tests:
       - { series: 'beacon_waiting_brokers{job="beacon-relay",instance="a"}', values: 2x30 }
     promql_expr_test: [*silent]
 
+  - name: two event loops are saturated beside an idle one
+    interval: 1m
+    input_series:
+      - *relay
+      - { series: 'beacon_event_loop_cpu_seconds_total{job="beacon-relay",instance="a",loop="0"}', values: 0+57x30 }
+      - { series: 'beacon_event_loop_cpu_seconds_total{job="beacon-relay",instance="a",loop="1"}', values: 0+59x30 }
+      - { series: 'beacon_event_loop_cpu_seconds_total{job="beacon-relay",instance="a",loop="2"}', values: 0+1x30 }
+    promql_expr_test:
+      - <<: *firing
+        exp_samples: [{ labels: '{alertname="BeaconRelayEventLoopSaturated"}', value: 1 }]
+
+  - name: the event loops share more than a core, and one has a burst
+    interval: 1m
+    input_series:
+      - *relay
+      - { series: 'beacon_event_loop_cpu_seconds_total{job="beacon-relay",instance="a",loop="0"}', values: 0+45x30 }
+      - { series: 'beacon_event_loop_cpu_seconds_total{job="beacon-relay",instance="a",loop="1"}', values: 0+45x30 }
+      - { series: 'beacon_event_loop_cpu_seconds_total{job="beacon-relay",instance="a",loop="2"}', values: 0x17 60+60x12 }
+    promql_expr_test: [*silent]
+
+  - name: one source is near its limit
+    interval: 1m
+    input_series:
+      - *relay
+      - { series: 'beacon_busiest_source_links{job="beacon-relay",instance="a"}', values: 3800x30 }
+      - { series: 'beacon_source_links_limit{job="beacon-relay",instance="a"}', values: 4096x30 }
+    promql_expr_test:
+      - <<: *firing
+        exp_samples: [{ labels: '{alertname="BeaconRelaySourceNearlyFull"}', value: 1 }]
+
+  - name: one source has room, one has a burst, and one has no limit
+    interval: 1m
+    input_series:
+      - *relay
+      - { series: 'beacon_busiest_source_links{job="beacon-relay",instance="a"}', values: 3600x30 }
+      - { series: 'beacon_source_links_limit{job="beacon-relay",instance="a"}', values: 4096x30 }
+      - { series: 'beacon_busiest_source_links{job="beacon-relay",instance="b"}', values: 10x20 4096x9 }
+      - { series: 'beacon_source_links_limit{job="beacon-relay",instance="b"}', values: 4096x30 }
+      - { series: 'beacon_busiest_source_links{job="beacon-relay",instance="c"}', values: 100000x30 }
+    promql_expr_test: [*silent]
+
   - name: a broker is gone, and a bridge has every other problem
     interval: 1m
     input_series:

@@ -38,11 +38,14 @@ import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.TestLink;
 import org.beaconrelay.testing.TestPair;
 import org.beaconrelay.testing.Tools;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// The admin port of the packaged relay.
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
@@ -184,6 +187,53 @@ final class AdminIT {
   }
 
   @Test
+  void showsTheLoadOfEachLoop() throws Exception {
+    try (RelayJar relay = relay("--event-loops", "9");
+        TestPair pair = TestPair.open(relay.address())) {
+      assertThat(metrics(relay).get("beacon_pair_moves_total")).isZero();
+      pair.broker().send(new byte[1000]);
+      pair.bridge().receive(1000);
+      Patience.until(
+          PATIENCE, "the load is measured", () -> statusText(relay).contains("loops 0-7"));
+      assertThat(statusText(relay))
+          .containsPattern("\nloops 0-7 +CPU( +\\d+%){8}\nloop 8 +CPU +\\d+%\n");
+      Metrics metrics = metrics(relay);
+      assertThat(sum(metrics, "beacon_event_loop_pairs{")).isEqualTo(1);
+      for (int loop = 0; loop < 9; loop++) {
+        String label = "{loop=\"%d\"}".formatted(loop);
+        assertThat(metrics.get("beacon_event_loop_bytes_total" + label))
+            .isEqualTo(1000 * metrics.get("beacon_event_loop_pairs" + label));
+        assertThat(metrics.get("beacon_event_loop_cpu_seconds_total" + label))
+            .isPositive()
+            .isLessThan(metrics.get("process_cpu_seconds_total"));
+      }
+    }
+  }
+
+  private static String statusText(RelayJar relay) {
+    return Outcome.of("status", "--admin=" + relay.admin().getAuthority()).out();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5, 5, 2 links of at most 5", "off, , '2 links, no limit'"})
+  void showsTheBusiestSource(String option, @Nullable Double limit, String text) throws Exception {
+    InetAddress shared = InetAddress.getLoopbackAddress();
+    try (RelayJar relay = relay("--max-links-per-address", option, "--handshake-timeout", "2m")) {
+      try (TestLink _ = TestLink.connectFrom(shared, relay.address());
+          TestLink _ = TestLink.connectFrom(shared, relay.address());
+          TestPair _ = TestPair.open(relay.address())) {
+        Patience.until(
+            PATIENCE, "all links are open", () -> sum(metricsNow(relay), "beacon_links{") == 4);
+        assertThat(value(relay, "beacon_busiest_source_links")).isEqualTo(2);
+        assertThat(metrics(relay).samples().get("beacon_source_links_limit")).isEqualTo(limit);
+        assertThat(statusText(relay)).contains("\nbusiest source " + text + "\n");
+      }
+      Patience.until(
+          PATIENCE, "no source has links", () -> value(relay, "beacon_busiest_source_links") == 0);
+    }
+  }
+
+  @Test
   void countsCopiedBytes() throws Exception {
     try (RelayJar relay = relay("--data-path", "copy");
         TestPair pair = TestPair.open(relay.address())) {
@@ -249,6 +299,7 @@ final class AdminIT {
               "direction",
               "port",
               "result",
+              "loop",
               "le");
     }
   }

@@ -162,6 +162,40 @@ final class AdminPageIT {
     }
   }
 
+  @Test
+  void showsSixtyFourLoopsOnOneScreenAndWhatIsNearlyFull() throws Exception {
+    try (RelayJar relay =
+            RelayJar.readyWithAdmin(folder, "--event-loops", "64", "--max-links-per-address", "1");
+        TestPair _ = TestPair.open(relay.address());
+        Browser browser = show(relay, "--window-size=1400,900")) {
+      assertThat(text(browser, "limits")).contains("links of the busiest source\t1\t1\t");
+      assertThat(text(browser, "concerns"))
+          .isEqualTo("One source address has 1 of at most 1 links (--max-links-per-address).");
+      browser.await("document.getElementById('loops-about').innerText.includes('on average')");
+      assertThat(text(browser, "loops"))
+          .containsPattern("loop 63\\s+\\d+%")
+          .containsOnlyOnce("1 pair");
+      assertThat(browser.evaluate("document.getElementById('loops').offsetHeight < innerHeight"))
+          .isEqualTo("true");
+
+      // A shared host cannot promise a loop a whole core, so the page gets a changed status.
+      browser.evaluate(
+          """
+          (real => { window.fetch = async (path, options) => {
+            const now = await (await real(path, options)).json();
+            if (now.loops) [now.loops[7].cpu_percent, now.busiest_source.limit] = [95, null];
+            return Response.json(now);
+          }})(fetch)\
+          """);
+      browser.await("document.querySelector('#loops .bad')?.innerText.startsWith('loop 7')");
+      assertThat(text(browser, "concerns"))
+          .isEqualTo("1 of 64 event loops uses more than 90% of a core.");
+      assertThat(text(browser, "loops-about")).contains("95% on loop 7");
+      assertThat(text(browser, "limits")).contains("links of the busiest source\t1\toff\t");
+      assertThat(browser.console()).isEmpty();
+    }
+  }
+
   /// In the language of the United States, times have 12 hours by default.
   @Test
   void showsTimesWith24HoursAndTheirZone() throws Exception {

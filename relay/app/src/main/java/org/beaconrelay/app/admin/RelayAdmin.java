@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeoutException;
 import org.beaconrelay.server.Census;
 import org.beaconrelay.server.Relay;
 
@@ -17,15 +18,22 @@ public final class RelayAdmin extends ServiceAdmin {
   private final RelayFacts facts;
   private final SelfAudit audit;
   private final RecentFailures failures;
+  private final RecentLoad load = new RecentLoad(System::nanoTime);
 
   public RelayAdmin(Relay relay, RelayFacts facts) {
     super(facts.build(), facts.openFiles());
     this.relay = relay;
     this.facts = facts;
-    this.audit = new SelfAudit(relay::census, System::nanoTime);
+    this.audit = new SelfAudit(this::takeCensus, System::nanoTime);
     this.failures = new RecentFailures(relay::closedCount, InstantSource.system());
     add("/disclose", new DisclosurePage(relay::forEachLink, facts.log()::unwritten)::answer);
     add("/explain", new TrustReport(relay, facts)::answer);
+  }
+
+  private Census takeCensus(Duration atMost) throws TimeoutException, InterruptedException {
+    Census census = relay.census(atMost);
+    load.add(census.loops());
+    return census;
   }
 
   /// Starts to answer requests, and to audit the relay regularly.
@@ -80,14 +88,16 @@ public final class RelayAdmin extends ServiceAdmin {
     Census census = audit.census();
     return census == null
         ? Response.text(503, "an event loop does not respond")
-        : new RelayReport(relay, facts, census, notReadyReasons()).json(audit, failures, service());
+        : report(census).json(audit, failures, service());
   }
 
   @Override
   Response text() throws InterruptedException {
     Census census = audit.census();
-    return census == null
-        ? Response.text(503, EVENT_LOOP_HANGS)
-        : new RelayReport(relay, facts, census, notReadyReasons()).text(service());
+    return census == null ? Response.text(503, EVENT_LOOP_HANGS) : report(census).text(service());
+  }
+
+  private RelayReport report(Census census) {
+    return new RelayReport(relay, facts, census, load.loads(), notReadyReasons());
   }
 }

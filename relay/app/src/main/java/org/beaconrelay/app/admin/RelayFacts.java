@@ -6,6 +6,7 @@ import java.util.function.Supplier;
 import org.beaconrelay.app.version.BuildInfo;
 import org.beaconrelay.cluster.Cluster;
 import org.beaconrelay.cluster.MemberStatus;
+import org.beaconrelay.server.settings.LimitSettings;
 import org.beaconrelay.server.settings.RelaySettings;
 import org.jspecify.annotations.Nullable;
 
@@ -28,5 +29,11 @@ public record RelayFacts(
   /// The other replicas.
   List<MemberStatus> members() {
     return cluster == null ? List.of() : cluster.members();
+  }
+
+  /// `--max-links-per-address`, or null if it is off.
+  @Nullable Integer maxLinksPerSource() {
+    int most = settings.limits().maxLinksPerAddress();
+    return most == LimitSettings.OFF ? null : most;
   }
 }

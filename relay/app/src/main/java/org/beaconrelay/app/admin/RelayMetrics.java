@@ -4,10 +4,13 @@ import static org.beaconrelay.app.admin.Metric.counter;
 import static org.beaconrelay.app.admin.Metric.gauge;
 
 import java.util.List;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.beaconrelay.app.admin.Metric.Sample;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.server.Census;
+import org.beaconrelay.server.LoopStatus;
 import org.beaconrelay.server.Relay;
 import org.beaconrelay.server.admission.Refusal;
 import org.beaconrelay.server.link.CloseReason;
@@ -62,6 +65,17 @@ public record RelayMetrics(Relay relay, Census census, RelayFacts facts, SelfAud
               "beacon_links_limit",
               "Maximum number of open links.",
               now -> now.facts.settings().limits().maxLinks()),
+          gauge(
+              "beacon_busiest_source_links",
+              "Open links of the source address that has the most.",
+              now -> now.relay.mostLinksOfOneSource()),
+          gauge(
+              "beacon_source_links_limit",
+              "",
+              "Maximum number of open links of one source address. Absent with"
+                  + " --max-links-per-address off.",
+              now ->
+                  Stream.ofNullable(now.facts.maxLinksPerSource()).map(most -> new Sample(most))),
           count("beacon_pairs_opened_total", "Opened pairs.", Counter.PAIRS_OPENED),
           count("beacon_pairs_closed_total", "Closed pairs.", Counter.PAIRS_CLOSED),
           gauge("beacon_pairs", "Open pairs.", now -> now.census.pairs()),
@@ -133,6 +147,25 @@ public record RelayMetrics(Relay relay, Census census, RelayFacts facts, SelfAud
               "beacon_event_loops",
               "Event loops, each with one thread.",
               now -> now.facts.settings().engine().eventLoops()),
+          counter(
+              "beacon_event_loop_cpu_seconds_total",
+              "loop",
+              "User and system CPU time of each event loop. At a rate of 1, the loop is saturated.",
+              now -> now.eachLoop(loop -> loop.cpuNs() / 1e9)),
+          gauge(
+              "beacon_event_loop_pairs",
+              "loop",
+              "Open pairs on each event loop.",
+              now -> now.eachLoop(LoopStatus::pairs)),
+          counter(
+              "beacon_event_loop_bytes_total",
+              "loop",
+              "Bytes that each event loop has delivered, in both directions.",
+              now -> now.eachLoop(loop -> (double) loop.movedBytes())),
+          count(
+              "beacon_pair_moves_total",
+              "How often a busy pair has moved to an event loop with less load.",
+              Counter.PAIRS_MOVED),
           gauge(
               "beacon_replicas",
               "Replicas that act as one relay and are connected, this one included. 1 without"
@@ -202,6 +235,12 @@ public record RelayMetrics(Relay relay, Census census, RelayFacts facts, SelfAud
               now -> now.audit.failures()),
           count(
               "beacon_bugs_total", "Links closed because of a defect in the relay.", Counter.BUGS));
+
+  private Stream<Sample> eachLoop(ToDoubleFunction<LoopStatus> value) {
+    List<LoopStatus> loops = census.loops();
+    return IntStream.range(0, loops.size())
+        .mapToObj(i -> new Sample(value.applyAsDouble(loops.get(i)), String.valueOf(i)));
+  }
 
   private static Metric<RelayMetrics> count(String key, String doc, Counter counter) {
     return counter(key, doc, now -> now.relay.count(counter));

@@ -12,11 +12,13 @@ import java.util.SequencedMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.beaconrelay.app.admin.RecentLoad.Load;
 import org.beaconrelay.app.supervisor.ServiceState;
 import org.beaconrelay.app.terminal.JsonText;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.server.Addresses;
 import org.beaconrelay.server.Census;
+import org.beaconrelay.server.LoopStatus;
 import org.beaconrelay.server.Relay;
 import org.beaconrelay.server.link.CloseReason;
 import org.beaconrelay.server.metrics.Counter;
@@ -26,8 +28,12 @@ import org.beaconrelay.server.settings.EngineSettings;
 
 /// The status of a relay, for programs and for people. It has no links.
 ///
+/// @param loads one for each event loop; empty if they are not measured yet
 /// @param reasons why it is not ready; empty if it is
-record RelayReport(Relay relay, RelayFacts facts, Census census, List<String> reasons) {
+record RelayReport(
+    Relay relay, RelayFacts facts, Census census, List<Load> loads, List<String> reasons) {
+  private static final int LOOPS_PER_LINE = 8;
+
   // ---- for programs
 
   /// `/status`: the data of the status page. The format may change with the page. For stable names,
@@ -45,6 +51,10 @@ record RelayReport(Relay relay, RelayFacts facts, Census census, List<String> re
             links(),
             "pairs",
             pairs(),
+            "busiest_source",
+            object("links", relay.mostLinksOfOneSource(), "limit", facts.maxLinksPerSource()),
+            "loops",
+            IntStream.range(0, census.loops().size()).mapToObj(this::loop).toList(),
             "replicas",
             members(),
             "bytes",
@@ -94,7 +104,22 @@ record RelayReport(Relay relay, RelayFacts facts, Census census, List<String> re
     return object(
         "open", census.pairs(),
         "opened", relay.count(Counter.PAIRS_OPENED),
-        "closed", relay.count(Counter.PAIRS_CLOSED));
+        "closed", relay.count(Counter.PAIRS_CLOSED),
+        "moves", relay.count(Counter.PAIRS_MOVED));
+  }
+
+  private Map<String, Object> loop(int number) {
+    LoopStatus loop = census.loops().get(number);
+    Load load = loads.isEmpty() ? null : loads.get(number);
+    return object(
+        "links",
+        loop.links(),
+        "pairs",
+        loop.pairs(),
+        "cpu_percent",
+        load == null ? null : load.cpuPercent(),
+        "bytes_per_second",
+        load == null ? null : load.bytesPerSecond());
   }
 
   private List<SequencedMap<String, Object>> members() {
@@ -216,7 +241,7 @@ record RelayReport(Relay relay, RelayFacts facts, Census census, List<String> re
               ? "1 link waits, because no bridge with its info_hash is here"
               : alone + " links wait, because their bridge is not here");
     }
-    return text.add(
+    text.add(
             "listens on",
             relay.addresses().stream().map(Addresses::format).collect(Collectors.joining(", ")))
         .add("pairs", "%d open".formatted(census.pairs()))
@@ -225,8 +250,38 @@ record RelayReport(Relay relay, RelayFacts facts, Census census, List<String> re
             "%d waiting, %d open of at most %d"
                 .formatted(
                     census.waitingLinks(), census.links(), facts.settings().limits().maxLinks()))
-        .add("replicas", replicas())
-        .answer();
+        .add("busiest source", busiestSource())
+        .add("replicas", replicas());
+    addLoops(text);
+    return text.answer();
+  }
+
+  private String busiestSource() {
+    int links = relay.mostLinksOfOneSource();
+    Integer limit = facts.maxLinksPerSource();
+    return "%d %s%s"
+        .formatted(
+            links,
+            links == 1 ? "link" : "links",
+            limit == null ? ", no limit" : " of at most " + limit);
+  }
+
+  private void addLoops(StatusText text) {
+    text.add(
+        "event loops",
+        "%d; moves of busy pairs since the start: %d"
+            .formatted(census.loops().size(), relay.count(Counter.PAIRS_MOVED)));
+    if (loads.isEmpty()) {
+      text.add("loop CPU", "not measured yet");
+    }
+    for (int first = 0; first < loads.size(); first += LOOPS_PER_LINE) {
+      int end = Math.min(first + LOOPS_PER_LINE, loads.size());
+      text.add(
+          end - first == 1 ? "loop " + first : "loops %d-%d".formatted(first, end - 1),
+          loads.subList(first, end).stream()
+              .map(load -> "%4d%%".formatted(load.cpuPercent()))
+              .collect(Collectors.joining(" ", "CPU", "")));
+    }
   }
 
   private String replicas() {

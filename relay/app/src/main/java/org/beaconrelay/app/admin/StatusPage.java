@@ -29,6 +29,7 @@ final class StatusPage {
           "charts.js",
           "tables.js",
           "attention.js",
+          "loops.js",
           "links.js",
           "polling.js");
 

@@ -3,6 +3,8 @@
 const NEARLY_FULL = 0.9;
 const EXPIRES_SOON_MS = 30 * 86400e3;
 
+const isSaturated = loop => loop.cpu_percent > 100 * NEARLY_FULL;
+
 function failed(now, kind, singular, plural) {
   const failures = now.failures.filter(failure => failure.kind === kind).sort((one, other) => other.last_hour - one.last_hour);
   if (failures.length === 0) return [];
@@ -24,6 +26,12 @@ function concerns(now) {
   for (const [name, used, most] of [["links", now.links.open, now.links.limit], ["descriptors", now.descriptors.open, now.descriptors.limit]]) {
     if (used > NEARLY_FULL * most) list.push(`${number(used)} of at most ${number(most)} ${name} are in use.`);
   }
+  const source = now.busiest_source;
+  if (source.limit !== null && source.links > NEARLY_FULL * source.limit) {
+    list.push(`One source address has ${number(source.links)} of at most ${number(source.limit)} links (--max-links-per-address).`);
+  }
+  const saturated = now.loops.filter(isSaturated).length;
+  if (saturated > 0) list.push(`${saturated} of ${now.loops.length} event loops ${saturated === 1 ? "uses" : "use"} more than 90% of a core.`);
   const expires = now.relay.certificate_expires;
   if (expires < now.at + EXPIRES_SOON_MS) list.push(`The certificate expires at ${moment(expires)}.`);
   if (now.log.dropped > 0) list.push(`The connection log has lost ${number(now.log.dropped)} records.`);

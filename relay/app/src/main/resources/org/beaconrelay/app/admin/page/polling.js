@@ -19,7 +19,7 @@ async function poll() {
   try {
     const now = await ask("/status");
     remember(now);
-    [showState, showAttention, showTiles, showReplicas, drawAll, showLimits, showEnds, showTimes, showSeen, showSelf].forEach(show => show(now));
+    [showState, showAttention, showTiles, showReplicas, drawAll, showLimits, showLoops, showEnds, showTimes, showSeen, showSelf].forEach(show => show(now));
     const few = now.links.open <= FEW_LINKS;
     $("links-ask").hidden = few;
     setText("disclose", `Show all ${number(now.links.open)} links`);

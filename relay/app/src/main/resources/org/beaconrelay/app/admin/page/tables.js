@@ -27,24 +27,30 @@ function showReplicas(now) {
   );
 }
 
-function limit(label, used, most, write) {
+function meterOf(label, share) {
   const meter = element("meter");
   meter.min = 0;
   meter.max = 1;
   meter.high = 0.9;
   meter.low = 0.7;
   meter.optimum = 0;
-  meter.value = most > 0 ? Math.min(1, used / most) : 0;
+  meter.value = Math.min(1, share);
+  meter.setAttribute("aria-label", label);
+  return meter;
+}
+
+// Without a limit, `most` is null.
+function limit(label, used, most, write) {
   const share = cell();
   const text = most > 0 ? percent.format(used / most) : "–";
-  meter.setAttribute("aria-label", `${label}: ${text}`);
-  share.append(meter, " " + text);
-  return row(label, cell(write(used), "number"), cell(write(most), "number"), share);
+  share.append(meterOf(`${label}: ${text}`, most > 0 ? used / most : 0), " " + text);
+  return row(label, cell(write(used), "number"), cell(most === null ? "off" : write(most), "number"), share);
 }
 
 function showLimits(now) {
   fill("limits", [
     limit("links", now.links.open, now.links.limit, number),
+    limit("links of the busiest source", now.busiest_source.links, now.busiest_source.limit, number),
     limit("descriptors", now.descriptors.open, now.descriptors.limit, number),
     limit("pipes that hold bytes", now.pipes.leased, now.pipes.limit, number),
     limit("capacity of pipes", now.pipes.capacity_bytes, now.pipes.budget_bytes, bytes),
