@@ -173,7 +173,9 @@ final class ArchitectureTest {
           entry(VALUES, List.of(TERMINAL, CLUSTER, SERVER, SETTINGS, ENDPOINT)),
           entry(OPTIONS, List.of(VALUES, TERMINAL, LOG, CLUSTER, SETTINGS, ENDPOINT, PKI, PICOCLI)),
           entry(SUPERVISOR, List.of(VALUES, TERMINAL, SERVER, LINUX)),
-          entry(DOCTOR, List.of(VALUES, TERMINAL, CLUSTER, SERVER, SETTINGS, TRANSPORT, PICOCLI)),
+          entry(
+              DOCTOR,
+              List.of(VALUES, TERMINAL, CLUSTER, SERVER, LINUX, SETTINGS, TRANSPORT, PICOCLI)),
           entry(
               RELAY,
               List.of(

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.beaconrelay.app.doctor.LimitFindings.LoadBalancer;
-import org.beaconrelay.server.HeapNeeds;
+import org.beaconrelay.server.DescriptorPlan;
 import org.beaconrelay.server.HostLimits;
 import org.beaconrelay.server.SelfTest;
 import org.beaconrelay.server.settings.Keepalive;
@@ -30,7 +30,8 @@ record Diagnosis(
     @Nullable String spliceFault,
     @Nullable Integer somaxconn,
     @Nullable Integer ioUringDisabled,
-    boolean kernelTls) {
+    boolean kernelTls,
+    KernelLimits kernelLimits) {
   private static final Set<String> ARCHITECTURES = Set.of("amd64", "x86_64", "aarch64");
 
   /// Reads the facts about this host. Tests splice over loopback.
@@ -45,7 +46,8 @@ record Diagnosis(
         SelfTest.fault(),
         Host.readSomaxconn(),
         Host.number("/proc/sys/kernel/io_uring_disabled"),
-        hasKernelTls());
+        hasKernelTls(),
+        KernelLimits.read());
   }
 
   List<Finding> findings() {
@@ -65,28 +67,45 @@ record Diagnosis(
         spliceFault == null
             ? Finding.ok("splice", "self-test passed", "relayed bytes stay in the kernel")
             : Finding.fail("splice", spliceFault, "allow splice(2), or run with --data-path copy"));
-    findings.add(ioUring());
+    String ioUringFault = host.ioUringProbe().get();
+    findings.add(ioUring(ioUringFault));
     // Always ok. Listed because people who know kTLS may expect that Beacon needs it.
     findings.add(
         Finding.ok(
             "kTLS",
             kernelTls ? "loaded" : "not loaded",
             "not needed: Beacon does not use kernel TLS"));
-    long heapBytes = host.heapBytes();
-    findings.add(checks.descriptors(host.cores(), HeapNeeds.maxLinks(heapBytes)));
+    Finding descriptors = checks.descriptors(host.cores(), host.roomForLinks());
+    findings.add(descriptors);
     findings.add(checks.pipeSize());
     findings.add(checks.pipePages(limits.wantedPipeBudgetBytes()));
     findings.add(LimitFindings.acceptQueue(somaxconn));
     for (LoadBalancer loadBalancer : LoadBalancer.values()) {
       findings.add(LimitFindings.keepalive(Keepalive.DEFAULT, loadBalancer));
     }
-    findings.add(checks.memory(heapBytes));
+    findings.add(checks.memory(host.heapBytes()));
+    if (descriptors.status() != Finding.Status.FAIL) {
+      findings.addAll(atScale(ioUringFault == null ? Transport.IO_URING : Transport.EPOLL));
+    }
     return List.copyOf(findings);
   }
 
+  /// For the default of `--max-links`.
+  private List<Finding> atScale(Transport transport) {
+    HostLimits limits = host.limits();
+    int links =
+        Math.min(
+            DescriptorPlan.of(limits.openFiles(), host.cores()).maxLinks(), host.roomForLinks());
+    ScaleFindings checks = new ScaleFindings(kernelLimits, limits.memoryBytes(), links);
+    List<Finding> findings = new ArrayList<>();
+    findings.add(checks.linkMemory());
+    findings.add(checks.filesPerProcess(host.cores(), host.roomForLinks()));
+    findings.addAll(checks.sysctls(transport));
+    return findings;
+  }
+
   /// A relay without io_uring uses epoll, so it is not a fault.
-  private Finding ioUring() {
-    String fault = host.ioUringProbe().get();
+  private Finding ioUring(@Nullable String fault) {
     if (fault == null) {
       return Finding.ok("io_uring", "available", "");
     }

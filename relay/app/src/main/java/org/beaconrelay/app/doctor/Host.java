@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Supplier;
+import org.beaconrelay.server.HeapNeeds;
 import org.beaconrelay.server.HostLimits;
 import org.beaconrelay.server.transport.Transport;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,11 @@ public record Host(
         Runtime.getRuntime().availableProcessors(),
         HostLimits.hasIpv6(),
         Transport.IO_URING::fault);
+  }
+
+  /// The default of `--max-links` if there are enough descriptors.
+  public int roomForLinks() {
+    return HeapNeeds.maxLinks(heapBytes);
   }
 
   /// net.core.somaxconn, or null if it cannot be read.

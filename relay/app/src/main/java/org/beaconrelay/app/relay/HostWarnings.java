@@ -3,10 +3,11 @@ package org.beaconrelay.app.relay;
 import java.util.ArrayList;
 import java.util.List;
 import org.beaconrelay.app.doctor.Finding;
+import org.beaconrelay.app.doctor.KernelLimits;
 import org.beaconrelay.app.doctor.LimitFindings;
 import org.beaconrelay.app.doctor.LimitFindings.LoadBalancer;
+import org.beaconrelay.app.doctor.ScaleFindings;
 import org.beaconrelay.app.options.RelayOptions;
-import org.beaconrelay.server.HeapNeeds;
 import org.beaconrelay.server.HostLimits;
 import org.beaconrelay.server.settings.RelaySettings;
 import org.jspecify.annotations.Nullable;
@@ -16,19 +17,30 @@ import org.jspecify.annotations.Nullable;
 final class HostWarnings {
   private HostWarnings() {}
 
+  /// With the limits of this host's kernel.
+  static List<String> of(RelayConfig config, @Nullable Integer somaxconn) {
+    return of(config, somaxconn, KernelLimits.read());
+  }
+
   /// Does not suggest more links or pipes to an operator who has set a number.
   ///
   /// @param somaxconn null if it cannot be read
-  static List<String> of(RelayConfig config, @Nullable Integer somaxconn) {
+  static List<String> of(RelayConfig config, @Nullable Integer somaxconn, KernelLimits kernel) {
     RelaySettings settings = config.settings();
     HostLimits limits = config.host().limits();
     long heapBytes = config.host().heapBytes();
     LimitFindings checks = new LimitFindings(limits);
     List<Finding> findings = new ArrayList<>();
-    if (!config.values().isGiven(RelayOptions.MAX_LINKS)) {
-      int withinHeap = HeapNeeds.maxLinks(heapBytes);
-      findings.add(checks.descriptors(settings.engine().eventLoops(), withinHeap));
+    ScaleFindings scale =
+        new ScaleFindings(kernel, limits.memoryBytes(), settings.limits().maxLinks());
+    if (config.values().isGiven(RelayOptions.MAX_LINKS)) {
+      // Not for the default, which exceeds the memory of every small relay.
+      findings.add(scale.linkMemory());
+    } else {
+      findings.add(
+          checks.descriptors(settings.engine().eventLoops(), config.host().roomForLinks()));
     }
+    findings.addAll(scale.sysctls(settings.engine().transport()));
     long budgetBytes = settings.engine().pipeBudgetBytes();
     if (!config.values().isGiven(RelayOptions.PIPE_BUDGET)) {
       findings.add(checks.pipePages(limits.wantedPipeBudgetBytes()));

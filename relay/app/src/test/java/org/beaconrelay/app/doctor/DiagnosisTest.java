@@ -23,6 +23,10 @@ import org.junit.jupiter.api.Test;
 final class DiagnosisTest {
   private static final HostLimits GOOD = new HostLimits(1 << 20, 1 << 20, 0, false, 8L << 30);
 
+  /// The defaults with systemd and 8 GiB.
+  private static final KernelLimits KERNEL =
+      new KernelLimits(1L << 20, Long.MAX_VALUE, 1_800_000L, null, 125_000L, 4096);
+
   private static Diagnosis facts(HostLimits limits) {
     return facts(limits, "amd64", null, null, 4096, 0);
   }
@@ -43,7 +47,8 @@ final class DiagnosisTest {
         spliceFault,
         somaxconn,
         ioUringDisabled,
-        false);
+        false,
+        KERNEL);
   }
 
   private static Finding find(Diagnosis facts, String what) {
@@ -93,7 +98,24 @@ final class DiagnosisTest {
             "keepalive",
             "keepalive",
             "keepalive",
-            "memory");
+            "memory",
+            "memory for links",
+            "fs.nr_open",
+            "fs.file-max",
+            "fs.epoll.max_user_watches",
+            "net.netfilter.nf_conntrack_max",
+            "net.ipv4.tcp_mem");
+  }
+
+  @Test
+  void checksTheKernelForTheLinksAndTheTransportOfARelay() {
+    String watches = "fs.epoll.max_user_watches";
+    HostLimits few = new HostLimits(1024, 1 << 20, 0, false, 8L << 30);
+    assertThat(find(facts(few, "amd64", null, null, 4096, 2), watches).advice())
+        .isEqualTo("enough for 564 links");
+    assertThat(find(facts(GOOD, "amd64", null, null, 4096, 2), watches).advice())
+        .isEqualTo("enough for 188416 links");
+    assertThat(find(facts(GOOD), watches).advice()).isEqualTo("does not apply to io_uring");
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.beaconrelay.app.doctor.Host;
+import org.beaconrelay.app.doctor.KernelLimits;
 import org.beaconrelay.app.options.Flags;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.RelayOptions;
@@ -15,11 +16,12 @@ final class HostWarningsTest {
   private static final HostLimits GOOD = new HostLimits(1 << 20, 1 << 20, 0, false, 8L << 30);
   private static final HostLimits POOR = new HostLimits(4096, 1 << 16, 16_384, false, 128L << 20);
 
-  private static List<String> warnings(
-      HostLimits limits, @Nullable Integer somaxconn, String... flags) {
+  private KernelLimits kernel = new KernelLimits(null, null, null, null, null, 4096);
+
+  private List<String> warnings(HostLimits limits, @Nullable Integer somaxconn, String... flags) {
     Host host = new Host(limits, 192L << 20, 2, false, () -> null);
     OptionValues values = Flags.values(RelayOptions.ALL, flags);
-    return HostWarnings.of(RelayConfigReader.read(values, host), somaxconn);
+    return HostWarnings.of(RelayConfigReader.read(values, host), somaxconn, kernel);
   }
 
   @Test
@@ -56,6 +58,27 @@ final class HostWarningsTest {
   void doesNotWarnOfDescriptorsWithExplicitMaxLinks() {
     HostLimits limits = new HostLimits(4096, 1 << 20, 0, false, 8L << 30);
     assertThat(warnings(limits, 4096, "--max-links", "100")).isEmpty();
+  }
+
+  @Test
+  void comparesTheKernelsLimitsWithMaxLinks() {
+    kernel = new KernelLimits(null, null, 100_000L, 65_536L, null, 4096);
+    assertThat(warnings(GOOD, 4096, "--max-links", "150000", "--transport", "epoll"))
+        .satisfiesExactly(
+            first -> assertThat(first).startsWith("host: fs.epoll.max_user_watches is 100000: "),
+            second -> assertThat(second).endsWith("nf_conntrack_max=300000, or --max-links 58255"));
+    assertThat(warnings(GOOD, 4096)).singleElement().asString().contains("nf_conntrack_max");
+    assertThat(warnings(GOOD, 4096, "--max-links", "58255", "--transport", "epoll")).isEmpty();
+  }
+
+  @Test
+  void warnsOfTheMemoryForLinksOnlyIfTheirNumberIsSet() {
+    HostLimits small = new HostLimits(1 << 20, 1 << 20, 0, false, 512L << 20);
+    assertThat(warnings(small, 4096)).isEmpty();
+    assertThat(warnings(small, 4096, "--max-links", "150000"))
+        .singleElement()
+        .asString()
+        .startsWith("host: memory for links is 829MiB: ");
   }
 
   @Test
