@@ -35,7 +35,7 @@ public record Host(
 
   /// The default of `--max-links` if there are enough descriptors.
   public int roomForLinks() {
-    return HeapNeeds.maxLinks(heapBytes);
+    return HeapNeeds.defaultMaxLinks(heapBytes, limits.memoryBytes());
   }
 
   /// net.core.somaxconn, or null if it cannot be read.

@@ -19,8 +19,8 @@ public record LimitFindings(HostLimits limits) {
   private static final int WANTED_SOMAXCONN = 4096;
   private static final long SCARCE_MEMORY_BYTES = 256L << 20;
 
-  /// @param withinHeap number of links that the heap has room for
-  public Finding descriptors(int eventLoops, int withinHeap) {
+  /// @param roomForLinks see [Host#roomForLinks]
+  public Finding descriptors(int eventLoops, int roomForLinks) {
     String what = "descriptor limit";
     int openFiles = limits.openFiles();
     String value = openFiles == Integer.MAX_VALUE ? "unlimited" : String.valueOf(openFiles);
@@ -30,18 +30,23 @@ public record LimitFindings(HostLimits limits) {
     } catch (IllegalArgumentException e) {
       return Finding.fail(what, value, String.valueOf(e.getMessage()));
     }
-    if (maxLinks >= withinHeap) {
+    if (maxLinks >= roomForLinks) {
       return Finding.ok(
-          what, value, "enough for the %d links that the heap has room for".formatted(withinHeap));
+          what,
+          value,
+          "enough for the %d links that a relay takes by default".formatted(roomForLinks));
     }
     String allows = "enough for %d links".formatted(maxLinks);
-    return openFiles >= COMFORTABLE_OPEN_FILES
-        ? Finding.ok(what, value, allows)
-        : Finding.warn(
-            what,
-            value,
-            "%s. The heap has room for %d: set LimitNOFILE=%d (ulimit -n) to allow them"
-                .formatted(allows, withinHeap, WANTED_OPEN_FILES));
+    if (openFiles >= COMFORTABLE_OPEN_FILES) {
+      return Finding.ok(what, value, allows);
+    }
+    int possible =
+        Math.min(roomForLinks, DescriptorPlan.of(WANTED_OPEN_FILES, eventLoops).maxLinks());
+    return Finding.warn(
+        what,
+        value,
+        "%s. To allow %d, set LimitNOFILE=%d (ulimit -n)"
+            .formatted(allows, possible, WANTED_OPEN_FILES));
   }
 
   public Finding pipeSize() {

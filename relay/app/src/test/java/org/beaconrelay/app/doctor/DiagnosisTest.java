@@ -131,11 +131,20 @@ final class DiagnosisTest {
             Finding.ok(
                 "descriptor limit",
                 "1048576",
-                "enough for the 188416 links that the heap has room for"));
+                "enough for the 188416 links that a relay takes by default"));
     HostLimits limits = new HostLimits(40_000, 1 << 20, 0, false, 8L << 30);
     assertThat(new LimitFindings(limits).descriptors(2, 30_000).status())
         .as("more descriptors would be of no use")
         .isEqualTo(Finding.Status.OK);
+  }
+
+  @Test
+  void promisesNoMoreLinksThanMemoryAndTheAdvisedDescriptorsAllow() {
+    HostLimits limits = new HostLimits(1024, 1 << 20, 0, false, 16L << 30);
+    int room = new Host(limits, 4L << 30, 2, true, () -> null).roomForLinks();
+    assertThat(room).isEqualTo(2_097_152);
+    assertThat(new LimitFindings(limits).descriptors(2, room).advice())
+        .contains("To allow 982644, set LimitNOFILE=1048576");
   }
 
   @Test
@@ -165,8 +174,7 @@ final class DiagnosisTest {
             Finding.warn(
                 "descriptor limit",
                 "1024",
-                "enough for 564 links. The heap has room for 188416: set LimitNOFILE=1048576"
-                    + " (ulimit -n) to allow them"));
+                "enough for 564 links. To allow 188416, set LimitNOFILE=1048576 (ulimit -n)"));
     assertThat(find(facts, "fs.pipe-max-size"))
         .isEqualTo(
             Finding.warn(

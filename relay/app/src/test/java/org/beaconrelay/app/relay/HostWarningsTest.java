@@ -34,8 +34,8 @@ final class HostWarningsTest {
   void warnsLikeDoctorExceptOfThePipeSize() {
     assertThat(warnings(POOR, 128))
         .containsExactly(
-            "host: descriptor limit is 4096: enough for 3444 links. The heap has room for 188416:"
-                + " set LimitNOFILE=1048576 (ulimit -n) to allow them",
+            "host: descriptor limit is 4096: enough for 3444 links. To allow 181888, set"
+                + " LimitNOFILE=1048576 (ulimit -n)",
             "host: net.core.somaxconn is 128: the kernel may drop new connections when many come"
                 + " at once. Set the sysctl net.core.somaxconn=4096",
             "host: memory is 128MiB: too little for a busy relay: use at least 256MiB");
