@@ -23,6 +23,10 @@ import org.junit.jupiter.api.Test;
 final class DiagnosisTest {
   private static final HostLimits GOOD = new HostLimits(1 << 20, 1 << 20, 0, false, 8L << 30);
 
+  /// The defaults with systemd and 8 GiB.
+  private static final KernelLimits KERNEL =
+      new KernelLimits(1L << 20, Long.MAX_VALUE, 1_800_000L, null, 125_000L, 4096);
+
   private static Diagnosis facts(HostLimits limits) {
     return facts(limits, "amd64", null, null, 4096, 0);
   }
@@ -43,7 +47,8 @@ final class DiagnosisTest {
         spliceFault,
         somaxconn,
         ioUringDisabled,
-        false);
+        false,
+        KERNEL);
   }
 
   private static Finding find(Diagnosis facts, String what) {
@@ -93,7 +98,24 @@ final class DiagnosisTest {
             "keepalive",
             "keepalive",
             "keepalive",
-            "memory");
+            "memory",
+            "memory for links",
+            "fs.nr_open",
+            "fs.file-max",
+            "fs.epoll.max_user_watches",
+            "net.netfilter.nf_conntrack_max",
+            "net.ipv4.tcp_mem");
+  }
+
+  @Test
+  void checksTheKernelForTheLinksAndTheTransportOfARelay() {
+    String watches = "fs.epoll.max_user_watches";
+    HostLimits few = new HostLimits(1024, 1 << 20, 0, false, 8L << 30);
+    assertThat(find(facts(few, "amd64", null, null, 4096, 2), watches).advice())
+        .isEqualTo("enough for 564 links");
+    assertThat(find(facts(GOOD, "amd64", null, null, 4096, 2), watches).advice())
+        .isEqualTo("enough for 188416 links");
+    assertThat(find(facts(GOOD), watches).advice()).isEqualTo("does not apply to io_uring");
   }
 
   @Test
@@ -109,11 +131,20 @@ final class DiagnosisTest {
             Finding.ok(
                 "descriptor limit",
                 "1048576",
-                "enough for the 188416 links that the heap has room for"));
+                "enough for the 188416 links that a relay takes by default"));
     HostLimits limits = new HostLimits(40_000, 1 << 20, 0, false, 8L << 30);
     assertThat(new LimitFindings(limits).descriptors(2, 30_000).status())
         .as("more descriptors would be of no use")
         .isEqualTo(Finding.Status.OK);
+  }
+
+  @Test
+  void promisesNoMoreLinksThanMemoryAndTheAdvisedDescriptorsAllow() {
+    HostLimits limits = new HostLimits(1024, 1 << 20, 0, false, 16L << 30);
+    int room = new Host(limits, 4L << 30, 2, true, () -> null).roomForLinks();
+    assertThat(room).isEqualTo(2_097_152);
+    assertThat(new LimitFindings(limits).descriptors(2, room).advice())
+        .contains("To allow 982644, set LimitNOFILE=1048576");
   }
 
   @Test
@@ -143,8 +174,7 @@ final class DiagnosisTest {
             Finding.warn(
                 "descriptor limit",
                 "1024",
-                "enough for 564 links. The heap has room for 188416: set LimitNOFILE=1048576"
-                    + " (ulimit -n) to allow them"));
+                "enough for 564 links. To allow 188416, set LimitNOFILE=1048576 (ulimit -n)"));
     assertThat(find(facts, "fs.pipe-max-size"))
         .isEqualTo(
             Finding.warn(
