@@ -1,10 +1,11 @@
 // million LINKS COMMAND...: starts a relay, opens links to it, and checks it. Runs in the machine of perf/million.
-// It is written in C because each instruction is emulated: a link costs five system calls, and four bytes.
+// It is written in C because each instruction is emulated: a link costs six system calls, and four bytes.
 #define _GNU_SOURCE
 #include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <glob.h>
+#include <netinet/tcp.h>
 #include <sched.h>
 #include <signal.h>
 #include <stdarg.h>
@@ -93,7 +94,9 @@ static int dial(int role, uint32_t hash) {
   uint8_t announce[48] = {'B', 'C', 'N', '1', 1, role};
   memcpy(announce + 8, &hash, sizeof hash);
   int link = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  need(link >= 0 && !bind(link, (void *)&from, sizeof from) && !connect(link, (void *)&to, sizeof to), "connect");
+  // The announce then carries the last ACK of the handshake, which saves a packet.
+  need(link >= 0 && !setsockopt(link, IPPROTO_TCP, TCP_QUICKACK, &(int){0}, sizeof(int)), "create a socket");
+  need(!bind(link, (void *)&from, sizeof from) && !connect(link, (void *)&to, sizeof to), "connect");
   need(send(link, announce, sizeof announce, MSG_NOSIGNAL) == sizeof announce, "announce");
   opened++;
   return link;
@@ -264,6 +267,7 @@ int main(int count, char **arguments) {
   signal(SIGALRM, on_alarm);
   alarm(PATIENCE_S);
   start(arguments + 2);
+  download("metrics"); // loads the code of the admin port
   long idle_kib = process_kib("VmRSS:"), idle_kernel_kib = kernel_kib();
   printf("        Linux %s; processors: %ld; machine: %ld MiB; idle relay: %ld MiB\n", system.release,
          sysconf(_SC_NPROCESSORS_ONLN), number("/proc/meminfo", "MemTotal:") / 1024, idle_kib / 1024);
