@@ -31,6 +31,10 @@ COMMANDS = {
         f"perf/compare --scenario churn {RELAYS} --preheat 40 --set warmup=1s --set rate=1000 --out {PICTURED[1]}",
         "perf/compare --scenario one-pair,churn --contender beacon,haproxy --rounds 3 --set duration=5s",
     ],
+    "compare-threads": [
+        "perf/compare --scenario saturation,bulk,messages --contender beacon,haproxy --threads 2 --bridge-cas 1"
+        " --rounds 7 --preheat 15 --set warmup=0.5s --set duration=2s",
+    ],
     "compare-chain": [
         "perf/compare --scenario connections,bulk --contender chain-beacon,chain-stunnel --rounds 5 --preheat 30"
         " --set warmup=1s --set duration=2s",

@@ -15,8 +15,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -28,6 +32,13 @@ public record MeasuredProcess(ProcessHandle main) {
   private static final int STATE = 3;
   private static final int INODE = 9;
   private static final String LISTENING = "0A";
+
+  /// The beginning of /proc/PID/task/TID/stat of an event loop: see proc_pid_stat(5).
+  private static final Pattern LOOP_STAT =
+      Pattern.compile(
+          "(?<id>\\d+) \\(beacon-shard-\\d+\\)(?: \\S+){11} (?<user>\\d+) (?<system>\\d+)");
+
+  private static final Duration TICK = Duration.ofMillis(10);
 
   /// Finds the process that listens at an address of this host.
   ///
@@ -79,6 +90,36 @@ public record MeasuredProcess(ProcessHandle main) {
 
   public Duration cpuTime() {
     return all().stream().map(CpuClock::of).reduce(Duration.ZERO, Duration::plus);
+  }
+
+  /// The CPU time of each event loop, by its thread's id. Empty unless this is a Beacon relay.
+  public Map<String, Duration> loopTimes() throws IOException {
+    Map<String, Duration> times = new TreeMap<>();
+    for (ProcessHandle process : all()) {
+      try (DirectoryStream<Path> threads =
+          Files.newDirectoryStream(folder(process).resolve("task"))) {
+        for (Path thread : threads) {
+          Matcher stat = LOOP_STAT.matcher(statOf(thread));
+          if (stat.lookingAt()) {
+            long ticks = Long.parseLong(stat.group("user")) + Long.parseLong(stat.group("system"));
+            times.put(stat.group("id"), TICK.multipliedBy(ticks));
+          }
+        }
+      }
+    }
+    return times;
+  }
+
+  /// @return empty if the thread has just ended, as those of Java's compiler do
+  private static String statOf(Path thread) throws IOException {
+    try {
+      return Files.readString(thread.resolve("stat"), StandardCharsets.ISO_8859_1);
+    } catch (IOException e) {
+      if (Files.exists(thread)) {
+        throw e;
+      }
+      return "";
+    }
   }
 
   /// The numbers of the cores on which it may run.

@@ -13,24 +13,31 @@ import org.beaconrelay.endpoint.tls.RelayTrust;
 ///
 /// **Owns:** the process.
 public record OwnRelay(RelayRun run) implements AutoCloseable {
-  /// All links of the generator have one source address.
+  /// All links of the generator have one source address, and may have one info_hash.
   public static final List<String> NO_LIMITS =
       List.of(
           "--max-links-per-address=off",
           "--max-pending-per-address=off",
-          "--announce-rate-per-address=off");
+          "--announce-rate-per-address=off",
+          "--max-waiting-per-hash=1024");
 
   /// Starts it with the launcher that has started this tool. From now on, this process has one core
   /// and the relay the others, so that neither takes time from the other.
   ///
   /// @param options without addresses
   public static OwnRelay start(List<String> options) throws IOException, InterruptedException {
+    return start(options, 1);
+  }
+
+  /// @param ownCores how many this process takes; the relay gets at least one
+  public static OwnRelay start(List<String> options, int ownCores)
+      throws IOException, InterruptedException {
     List<String> all = new ArrayList<>(NO_LIMITS);
     all.add("--admin=127.0.0.1:0");
     all.addAll(options);
     Program beacon = new Program(List.of(System.getProperty("perf.beacon", "beacon")));
     List<String> launcher = new ArrayList<>(endWithThisProcess());
-    launcher.addAll(divideCores());
+    launcher.addAll(divideCores(ownCores));
     return new OwnRelay(RelayRun.start(beacon, launcher, all));
   }
 
@@ -43,18 +50,20 @@ public record OwnRelay(RelayRun run) implements AutoCloseable {
   }
 
   /// @return the command that lets the relay run on its cores
-  private static List<String> divideCores() throws IOException, InterruptedException {
+  private static List<String> divideCores(int ownCores) throws IOException, InterruptedException {
     ProcessHandle self = ProcessHandle.current();
     List<String> cores = MeasuredProcess.coresOf(self).stream().map(String::valueOf).toList();
     if (cores.size() < 2) {
       return List.of();
     }
-    if (!succeeds("taskset", "-a", "-p", "-c", cores.getFirst(), String.valueOf(self.pid()))) {
+    int split = Math.min(ownCores, cores.size() - 1);
+    String own = String.join(",", cores.subList(0, split));
+    if (!succeeds("taskset", "-a", "-p", "-c", own, String.valueOf(self.pid()))) {
       Progress.say(
           "Generator and relay share their cores: taskset (util-linux) is missing, or has failed.");
       return List.of();
     }
-    return List.of("taskset", "-c", String.join(",", cores.subList(1, cores.size())));
+    return List.of("taskset", "-c", String.join(",", cores.subList(split, cores.size())));
   }
 
   private static boolean succeeds(String... command) throws InterruptedException {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.beaconrelay.perf.BridgeCas;
 import org.beaconrelay.perf.Progress;
 import org.beaconrelay.perf.ToolCommand;
 import org.beaconrelay.perf.load.LoadRunner;
@@ -19,6 +20,7 @@ import org.beaconrelay.perf.results.MeasuredRun;
 import org.beaconrelay.perf.results.MeasuredRuns;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `perf/compare`: runs the same scenarios against several relays in turns.
@@ -31,7 +33,7 @@ import picocli.CommandLine.Option;
 public final class CompareCommand extends ToolCommand {
   private static final Path PERF = Path.of(System.getProperty("perf.folder", "."));
 
-  /// The CPU core for all processes of a contender; empty if the machine has only one core.
+  /// The CPU core for all processes of a contender; empty if it shares all with the generator.
   private static final String CORE = System.getProperty("perf.relay-core", "");
 
   @Option(
@@ -84,6 +86,18 @@ public final class CompareCommand extends ToolCommand {
   @Option(names = "--out", paramLabel = "FILE", description = "Writes all figures as JSON.")
   private @Nullable Path out;
 
+  /// With more than one, perf/compare gives no core to anybody alone.
+  @Option(
+      names = "--threads",
+      paramLabel = "N",
+      defaultValue = "1",
+      description =
+          "Event loops of Beacon, and threads of HAProxy. With more than one, they share all cores"
+              + " with the generator. Default: 1")
+  private int threads;
+
+  @Mixin private BridgeCas bridgeCas = new BridgeCas();
+
   private final Map<String, Contender> running = new HashMap<>();
 
   static void main(String[] arguments) {
@@ -92,8 +106,9 @@ public final class CompareCommand extends ToolCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (rounds < 1 || preheatS < 0) {
-      throw new IllegalArgumentException("--rounds is 1 or more, and --preheat 0 or more");
+    if (rounds < 1 || threads < 1 || preheatS < 0) {
+      throw new IllegalArgumentException(
+          "--rounds and --threads are 1 or more, and --preheat 0 or more");
     }
     if (out != null) {
       requireWritable(out);
@@ -109,6 +124,10 @@ public final class CompareCommand extends ToolCommand {
     for (String name : contenders) {
       if (!name.equals(MeasuredRun.DIRECT) && !Files.isExecutable(script(name))) {
         throw new IllegalArgumentException("--contender %s: no %s".formatted(name, script(name)));
+      }
+      if (threads > 1 && !name.matches("direct|haproxy|beacon(-epoll|-io_uring|=.*)?")) {
+        throw new IllegalArgumentException(
+            "--contender %s: --threads works only with beacon and haproxy".formatted(name));
       }
       if (path != null && !name.equals(MeasuredRun.DIRECT) && !name.contains("chain-")) {
         throw new IllegalArgumentException(
@@ -171,8 +190,13 @@ public final class CompareCommand extends ToolCommand {
     }
     Contender relay = running.get(name);
     if (relay == null) {
-      List<String> launcher = CORE.isEmpty() ? List.of() : List.of("taskset", "-c", CORE);
-      relay = Contender.start(PERF.resolve("peers"), name, launcher, scenario.roundTrip());
+      List<String> launcher = new ArrayList<>(List.of("env", "PEER_THREADS=" + threads));
+      if (!CORE.isEmpty()) {
+        launcher.addAll(List.of("taskset", "-c", CORE));
+      }
+      relay =
+          Contender.start(
+              PERF.resolve("peers"), name, launcher, scenario.roundTrip(), bridgeCas.count());
       running.put(name, relay);
       if (preheatS > 0 && name.contains("beacon")) {
         var _ =

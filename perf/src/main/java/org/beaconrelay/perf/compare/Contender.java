@@ -44,6 +44,13 @@ public record Contender(
   public static Contender start(
       Path scripts, String name, List<String> launcher, Duration roundTrip)
       throws IOException, InterruptedException {
+    return start(scripts, name, launcher, roundTrip, RelayedPairs.TENANTS);
+  }
+
+  /// @param bridgeCas how many share the pairs through a Beacon relay
+  static Contender start(
+      Path scripts, String name, List<String> launcher, Duration roundTrip, int bridgeCas)
+      throws IOException, InterruptedException {
     Path script = scripts.resolve(words(name).getFirst()).toAbsolutePath();
     Path folder = Files.createTempDirectory("beacon-perf-");
     InetSocketAddress address = freeAddress();
@@ -52,9 +59,9 @@ public record Contender(
     PairSource pairs =
         switch (script.getFileName().toString()) {
           case "beacon-replicas" ->
-              new RelayedPairs(address, secondAddress, new RelayTrust.Plain());
+              new RelayedPairs(address, secondAddress, new RelayTrust.Plain(), bridgeCas);
           case String relay when relay.startsWith("beacon") ->
-              new RelayedPairs(address, address, new RelayTrust.Plain());
+              new RelayedPairs(address, address, new RelayTrust.Plain(), bridgeCas);
           default -> forwarded; // only Beacon's endpoints announce
         };
     List<String> command = new ArrayList<>(launcher);

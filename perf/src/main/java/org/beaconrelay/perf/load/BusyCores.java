@@ -21,9 +21,11 @@ record BusyCores(
 
   /// Why a load has not reached its rate.
   String limit() {
-    String text =
-        "The limit was %s: the generator kept %s busy"
-            .formatted(culprit(), share(generator, ofGenerator));
+    return "The limit was %s: %s".formatted(culprit(), describe());
+  }
+
+  String describe() {
+    String text = "the generator kept %s busy".formatted(share(generator, ofGenerator));
     if (!Double.isNaN(relay)) {
       text += ", the relay " + share(relay, ofRelay);
     }
@@ -37,7 +39,7 @@ record BusyCores(
     if (Double.isNaN(relay)) {
       return fills(generator, ofGenerator.size()) ? "the generator" : "the relay or the network";
     }
-    if (!Collections.disjoint(ofGenerator, ofRelay) && fills(generator + relay, ofRelay.size())) {
+    if (fillSharedCores()) {
       return (generator > relay ? "the generator" : "the relay") + ", on cores that both share";
     }
     // One thread of the generator can be its limit.
@@ -46,7 +48,11 @@ record BusyCores(
         : "the relay";
   }
 
-  private boolean fills(double busy, int cores) {
+  boolean fillSharedCores() {
+    return !Collections.disjoint(ofGenerator, ofRelay) && fills(generator + relay, ofRelay.size());
+  }
+
+  boolean fills(double busy, int cores) {
     return busy >= SATURATED * cores * (1 - stolenShare);
   }
 

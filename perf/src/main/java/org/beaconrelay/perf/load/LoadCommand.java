@@ -15,6 +15,7 @@ import org.beaconrelay.app.values.Pins;
 import org.beaconrelay.app.values.TypedText;
 import org.beaconrelay.endpoint.net.HostPort;
 import org.beaconrelay.endpoint.tls.RelayTrust;
+import org.beaconrelay.perf.BridgeCas;
 import org.beaconrelay.perf.Folders;
 import org.beaconrelay.perf.MeasuredProcess;
 import org.beaconrelay.perf.OwnRelay;
@@ -28,6 +29,7 @@ import org.beaconrelay.perf.results.MeasuredRun;
 import org.beaconrelay.perf.results.MeasuredRuns;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -82,6 +84,8 @@ public final class LoadCommand extends ToolCommand {
       description = "Writes the results to this file as JSON, for beacon plan.")
   private @Nullable Path out;
 
+  @Mixin private BridgeCas bridgeCas = new BridgeCas();
+
   static void main(String[] arguments) {
     System.exit(ToolCommand.run(new LoadCommand(), arguments));
   }
@@ -107,10 +111,16 @@ public final class LoadCommand extends ToolCommand {
   }
 
   private List<MeasuredRun> runOwn(Scenario scenario) throws IOException, InterruptedException {
+    int cas = bridgeCas.count();
     List<String> options = new ArrayList<>(RelayConfiguration.read(config).flags());
     if (scenario.load() != Scenario.Kind.ACCOUNTING) {
-      try (OwnRelay own = OwnRelay.start(options);
-          LoadedRelay loaded = LoadedRelay.of(own)) {
+      // A message costs the generator about as much as the relay, so it needs more cores to
+      // saturate it.
+      int cores = MeasuredProcess.coresOf(ProcessHandle.current()).size();
+      int generatorCores =
+          scenario.load() == Scenario.Kind.SATURATION ? Math.ceilDiv(2 * cores, 3) : 1;
+      try (OwnRelay own = OwnRelay.start(options, generatorCores);
+          LoadedRelay loaded = LoadedRelay.of(own, cas)) {
         return run(scenario, loaded);
       }
     }
@@ -118,7 +128,7 @@ public final class LoadCommand extends ToolCommand {
     String log = folder.resolve("connections.log").toString();
     options.add("--connection-log=" + log);
     try (OwnRelay own = OwnRelay.start(options);
-        LoadedRelay loaded = LoadedRelay.of(own)) {
+        LoadedRelay loaded = LoadedRelay.of(own, cas)) {
       return run(scenario.with(Map.of("log", log, "admin", own.admin())), loaded);
     } finally {
       Folders.delete(folder);
@@ -130,7 +140,7 @@ public final class LoadCommand extends ToolCommand {
     InetSocketAddress address = address(text);
     RelayTrust trust = trust();
     MeasuredProcess process = MeasuredProcess.listeningOn(address).orElse(null);
-    try (LoadedRelay loaded = LoadedRelay.at(address, trust, process)) {
+    try (LoadedRelay loaded = LoadedRelay.at(address, trust, process, bridgeCas.count())) {
       if (process == null) {
         Progress.say("The relay's process cannot be seen: CPU and memory are not measured.");
       }

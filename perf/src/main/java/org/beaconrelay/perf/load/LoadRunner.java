@@ -50,7 +50,7 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
               scenario.number("callers", 1, MAX_PAIRS),
               Path.of(scenario.text("log")),
               scenario.text("admin"));
-      case PAIRING, MESSAGES, BULK, MIXED, REQUESTS -> runLoad();
+      case PAIRING, MESSAGES, SATURATION, BULK, MIXED, REQUESTS -> runLoad();
     };
   }
 
@@ -85,6 +85,8 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
       loads.forEach(Load::measure);
       Duration cpuBefore = relay == null ? Duration.ZERO : relay.cpuTime();
       long memoryBefore = relay == null ? 0 : relay.memoryBytes();
+      boolean saturates = scenario.load() == Scenario.Kind.SATURATION;
+      Map<String, Duration> loopsBefore = saturates ? loopTimes() : Map.of();
       HostTime hostBefore = HostTime.read();
       Duration ownCpuBefore = MeasuredProcess.ownCpuTime();
       List<Long> doneBefore = loads.stream().map(Load::done).toList();
@@ -110,6 +112,12 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
           putCpu(figures, busy.relay() / rates.getFirst());
         }
       }
+      if (saturates) {
+        Saturation saturation = Saturation.between(loopsBefore, loopTimes(), seconds, busy);
+        figures.putAll(saturation.figures());
+        figures.put(Figure.PER_SECOND, rates.getFirst());
+        Progress.say(saturation.verdict());
+      }
       for (int i = 0; i < loads.size(); i++) {
         putMissed(figures, loads.get(i), rates.get(i), busy);
       }
@@ -127,6 +135,10 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
       IdleLinks.close(loads);
       IdleLinks.close(pairs);
     }
+  }
+
+  private Map<String, Duration> loopTimes() throws IOException {
+    return relay == null ? Map.of() : relay.loopTimes();
   }
 
   private BusyCores busyCores(
@@ -172,6 +184,11 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
         int size = scenario.number("size", MessageStream.MIN_BYTES, MAX_MESSAGE_BYTES);
         int rate = scenario.number("rate", 1, MAX_RATE);
         loads.add(new MessageLoad(open(pairs), rate, size));
+      }
+      case SATURATION -> {
+        int size = scenario.number("size", MessageStream.MIN_BYTES, MAX_MESSAGE_BYTES);
+        int threads = MeasuredProcess.coresOf(ProcessHandle.current()).size();
+        loads.add(new SaturationLoad(open(pairs), size, threads));
       }
       case BULK -> {
         BulkLoad.Directions directions = scenario.choice("directions", BulkLoad.Directions.class);

@@ -23,9 +23,9 @@ public record LoadedRelay(RelayedPairs pairs, @Nullable MeasuredProcess process)
     implements Closeable {
   /// @throws IOException if no pair can be opened there
   public static LoadedRelay at(
-      InetSocketAddress address, RelayTrust trust, @Nullable MeasuredProcess process)
+      InetSocketAddress address, RelayTrust trust, @Nullable MeasuredProcess process, int bridgeCas)
       throws IOException {
-    RelayedPairs pairs = new RelayedPairs(address, address, trust);
+    RelayedPairs pairs = new RelayedPairs(address, address, trust, bridgeCas);
     try {
       pairs.open().close();
       return new LoadedRelay(pairs, process);
@@ -40,7 +40,11 @@ public record LoadedRelay(RelayedPairs pairs, @Nullable MeasuredProcess process)
   }
 
   public static LoadedRelay of(OwnRelay relay) throws IOException {
-    return at(relay.address(), relay.trust(), relay.process());
+    return of(relay, RelayedPairs.TENANTS);
+  }
+
+  static LoadedRelay of(OwnRelay relay, int bridgeCas) throws IOException {
+    return at(relay.address(), relay.trust(), relay.process(), bridgeCas);
   }
 
   public MeasuredRun run(Scenario scenario) throws IOException, InterruptedException {

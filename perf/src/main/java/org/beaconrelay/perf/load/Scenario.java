@@ -27,6 +27,7 @@ public record Scenario(String name, Kind load, Map<String, String> settings) {
   public enum Kind {
     PAIRING("rate request reply warmup duration"),
     MESSAGES("pairs rate size warmup duration"),
+    SATURATION("pairs size warmup duration"),
     BULK("pairs directions warmup duration"),
     MIXED("pairs messages size pairings mbit warmup duration"),
     REQUESTS("callers connections interval size round-trip warmup duration"),

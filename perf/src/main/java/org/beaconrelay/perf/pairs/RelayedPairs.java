@@ -24,8 +24,9 @@ import org.beaconrelay.endpoint.tls.RelayTrust;
 ///
 /// **Owns:** the links that wait for a broker.
 public final class RelayedPairs implements PairSource {
-  /// So many share the pairs, which keeps each below `--max-waiting-per-hash`.
-  private static final int TENANTS = 8;
+  /// By default, so many bridge CAs share the pairs, which keeps each below
+  /// `--max-waiting-per-hash`.
+  public static final int TENANTS = 8;
 
   /// Links that only wait get another bridge CA after so many, for the same reason.
   private static final int WAITING_PER_TENANT = 100;
@@ -43,25 +44,32 @@ public final class RelayedPairs implements PairSource {
 
   /// @param bridgesAt the relay that bridges dial
   /// @param brokersAt the relay that brokers dial: the same, or a replica
-  public RelayedPairs(InetSocketAddress bridgesAt, InetSocketAddress brokersAt, RelayTrust trust)
+  /// @param bridgeCas how many share the pairs
+  public RelayedPairs(
+      InetSocketAddress bridgesAt, InetSocketAddress brokersAt, RelayTrust trust, int bridgeCas)
       throws IOException {
     this.bridgesAt = bridgesAt;
     this.brokersAt = brokersAt;
     this.trust = trust;
-    while (tenants.size() < TENANTS) {
+    while (tenants.size() < bridgeCas) {
       tenants.add(Tenant.create(trust));
     }
   }
 
-  /// What makes a pairing costly, for [MeasuredRun#settings]. It is known after the first pair.
+  /// What changes the cost of pairs, for [MeasuredRun#settings]. It is known after the first pair.
   public Map<String, String> settings() {
     return Map.of(
-        "tls", trust instanceof RelayTrust.Plain ? "off" : "on", "proof", hasProved ? "on" : "off");
+        "tls",
+        trust instanceof RelayTrust.Plain ? "off" : "on",
+        "proof",
+        hasProved ? "on" : "off",
+        "bridge-cas",
+        String.valueOf(tenants.size()));
   }
 
   @Override
   public Pending prepare() throws IOException {
-    Tenant tenant = tenants.get(Math.floorMod(prepared.getAndIncrement(), TENANTS));
+    Tenant tenant = tenants.get(Math.floorMod(prepared.getAndIncrement(), tenants.size()));
     GeneratorLink bridge = waiting(tenant);
     unpaired.add(bridge.channel());
     Thread.startVirtualThread(() -> awaitBroker(bridge));

@@ -20,7 +20,7 @@ final class Amounts {
       case PAIRING -> "pairings per second";
       case MESSAGES -> "messages per second";
       case BULK -> "Gbit/s";
-      case MIXED, REQUESTS, TRANSFERS, BUSY, ACCOUNTING ->
+      case SATURATION, MIXED, REQUESTS, TRANSFERS, BUSY, ACCOUNTING ->
           throw new IllegalArgumentException("not planned: " + kind);
     };
   }

@@ -77,7 +77,7 @@ record Cost(Scenario.Kind kind, List<Point> points) {
               run.figure(Figure.LINKS),
               Math.max(0, run.figure(Figure.PROCESS_MEMORY_EACH))
                   + run.figure(Figure.KERNEL_MEMORY_EACH));
-      case MIXED, REQUESTS, TRANSFERS, BUSY, ACCOUNTING -> Optional.empty();
+      case SATURATION, MIXED, REQUESTS, TRANSFERS, BUSY, ACCOUNTING -> Optional.empty();
     };
   }
 

@@ -17,6 +17,11 @@ public enum Figure {
   CPU_EACH("CPU each, us", "%.1f"),
   /// CPU time of the relay for each second.
   BUSY_CORES("busy cores", "%.3f"),
+  EVENT_LOOPS("event loops", "%.0f"),
+  SATURATED_LOOPS("saturated event loops", "%.0f"),
+  /// CPU time of a loop's thread, as a share of one core.
+  BUSIEST_LOOP("busiest event loop, %", "%.0f"),
+  IDLEST_LOOP("least busy event loop, %", "%.0f"),
   GENERATOR_CORES("busy cores of the generator", "%.3f"),
   /// The share of all cores that a hypervisor gave to other machines.
   STOLEN("steal time of the host, %", "%.0f"),

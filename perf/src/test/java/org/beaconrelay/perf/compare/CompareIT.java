@@ -110,6 +110,33 @@ final class CompareIT {
   }
 
   @Test
+  @Needs("haproxy")
+  void comparesSeveralThreads(@TempDir Path folder) throws IOException {
+    Path file = folder.resolve("result.json");
+    int exitCode =
+        ToolCommand.run(
+            new CompareCommand(),
+            "--scenario=saturation",
+            "--contender=beacon=" + Path.of("../beacon").toAbsolutePath() + ",haproxy",
+            "--threads=2",
+            "--bridge-cas=1",
+            "--rounds=1",
+            "--set=pairs=16",
+            "--set=warmup=0s",
+            "--set=duration=1s",
+            "--out=" + file);
+    assertThat(exitCode).isZero();
+    assertThat(MeasuredRuns.read(file).runs().getFirst().figures())
+        .containsEntry(Figure.EVENT_LOOPS, 2.0);
+  }
+
+  @Test
+  void refusesThreadsForAContenderThatHasOnlyOne() {
+    assertThat(ToolCommand.run(new CompareCommand(), "--contender=beacon,c", "--threads=2"))
+        .isEqualTo(64);
+  }
+
+  @Test
   void reportsWhyAContenderDoesNotStart(@TempDir Path folder) throws IOException {
     Path script = Files.writeString(folder.resolve("broken"), "#!/bin/sh\necho no such relay\n");
     assertThat(script.toFile().setExecutable(true)).isTrue();

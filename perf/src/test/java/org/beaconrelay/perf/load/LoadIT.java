@@ -15,6 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.beaconrelay.app.prove.Program;
 import org.beaconrelay.app.prove.RelayRun;
 import org.beaconrelay.perf.MeasuredProcess;
@@ -103,6 +106,42 @@ final class LoadIT {
   @Test
   void deliversMessages() throws Exception {
     assertThat(run("messages", "rate=1000", "pairs=7", "size=1000")).containsKey(Figure.P99);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {64, 65536})
+  void reportsTheLoopsOfARelayUnderFullLoad(int size) throws Exception {
+    Map<Figure, Double> figures = run("saturation", "pairs=16", "size=" + size, "duration=1s");
+    assertThat(figures).containsEntry(Figure.EVENT_LOOPS, 1.0).containsKey(Figure.SATURATED_LOOPS);
+    assertThat(figures.get(Figure.BUSIEST_LOOP)).isPositive();
+    assertThat(figures.get(Figure.PER_SECOND)).isPositive();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"--bridge-cas=1, 1", "--set=size=64, 8"})
+  void usesSoManyBridgeCas(String option, int count, @TempDir Path folder) throws Exception {
+    Path log = folder.resolve("log");
+    restartRelay(folder, "--connection-log '%s'".formatted(log));
+    assertThat(
+            load("saturation", option, "--set=pairs=16", "--set=warmup=0s", "--set=duration=0.1s"))
+        .isZero();
+    relay.started().destroy();
+    relay.started().waitFor();
+    Pattern hash = Pattern.compile("\"info_hash\":\"\\w+");
+    assertThat(hash.matcher(Files.readString(log)).results().map(MatchResult::group).distinct())
+        .hasSize(count + 1); // one is from the wait for the relay's start
+  }
+
+  @Test
+  void refusesToRunWithoutABridgeCa() {
+    assertThat(load("saturation", "--bridge-cas=0")).isEqualTo(64);
+  }
+
+  private int load(String... arguments) {
+    return ToolCommand.run(
+        new LoadCommand(),
+        Stream.concat(Stream.of(arguments), Stream.of("--relay=127.0.0.1:" + relay.port()))
+            .toArray(String[]::new));
   }
 
   @ParameterizedTest
@@ -195,7 +234,7 @@ final class LoadIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"pairing", "messages", "bulk"})
+  @ValueSource(strings = {"pairing", "messages", "saturation", "bulk"})
   void failsWhenTheRelayEnds(String scenario) {
     CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS)
         .execute(relay.process().main()::destroyForcibly);
