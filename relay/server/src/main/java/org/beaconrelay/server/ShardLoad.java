@@ -47,6 +47,6 @@ final class ShardLoad {
 
   /// Lower is better. Among equal loads the number decides, because idle pairs can become busy.
   long rankForPair() {
-    return ((long) permille() / CLASS_PERMILLE << Integer.SIZE) + pairs.get();
+    return (((long) permille() / CLASS_PERMILLE) << Integer.SIZE) + pairs.get();
   }
 }
