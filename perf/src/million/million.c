@@ -168,7 +168,7 @@ static void download(const char *page) {
   char command[128];
   alarm(PATIENCE_S);
   printf("...     /%s\n", page);
-  sprintf(command, ": >/tmp/%1$s; wget -q -T 0 -O /tmp/%1$s http://127.0.0.1:9443/%1$s", page);
+  sprintf(command, ": >/tmp/%1$s; wget -q -O /tmp/%1$s http://127.0.0.1:9443/%1$s", page);
   if (system(command)) check(false, "/%s has not answered in full", page);
 }
 
