@@ -89,7 +89,7 @@ public record ScaleFindings(KernelLimits kernel, long memoryBytes, int links) {
     }
     String effect =
         "TCP shrinks its buffers when they hold %dMiB, or %d of %d links have bytes queued"
-            .formatted(pages * kernel.pageBytes() >> 20, pages, links);
+            .formatted((pages * kernel.pageBytes()) >> 20, pages, links);
     long wanted = Math.min(links, memoryBytes / TCP_MEMORY_DIVISOR / kernel.pageBytes());
     return pages >= wanted / 2
         ? Finding.ok(what, value, effect)
