@@ -29,12 +29,14 @@ final class AcceptBrake {
   }
 
   /// Whether no link should be accepted now.
-  boolean isOn() {
+  ///
+  /// @param arriving accepted links that wait for their shard, and will be pending then
+  boolean isOn(int arriving) {
     int pending = admission.pendingCount();
     long nowNs = System.nanoTime();
     if (pending < maxPending / 2 || crypto.isBusy()) {
       advancingNs = nowNs;
     }
-    return pending >= maxPending && nowNs - advancingNs < GRACE_NS;
+    return pending + arriving >= maxPending && nowNs - advancingNs < GRACE_NS;
   }
 }
