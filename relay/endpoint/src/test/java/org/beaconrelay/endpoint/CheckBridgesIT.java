@@ -208,6 +208,13 @@ final class CheckBridgesIT {
         .containsExactlyInAnyOrder("WARN service 0", "FAIL offer", "FAIL offer");
   }
 
+  @Test
+  void theDefaultServiceCanHaveAnotherPortAtEachBridge() throws Exception {
+    bridge(tcp("", up));
+    bridge(tcp("", keep(TestServer.start(TestServer::readAll)).address()));
+    assertThat(faults(check(""))).containsExactly("WARN offer", "WARN offer");
+  }
+
   // ---- earlier versions
 
   @Test

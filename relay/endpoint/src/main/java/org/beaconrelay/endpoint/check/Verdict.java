@@ -103,11 +103,15 @@ record Verdict(List<Visit> visits, Set<String> used, List<String> withTlsName, b
               ? OFFER_ADVICE
               : OFFER_ADVICE + ". With 0.1.0, all bridges must offer the same services");
     }
-    if (used.contains("") && offer.has("") && hasOtherDefault(offer.resolve(""))) {
+    List<String> others = used.contains("") && offer.has("") ? otherDefaults(offer) : List.of();
+    if (!others.isEmpty()) {
+      // Each bridge can have the same service at another port.
+      boolean arePorts =
+          ServiceOffer.isPort(offer.resolve("")) && others.stream().allMatch(ServiceOffer::isPort);
       return line.with(
-          Status.FAIL,
-          "%s. A --listen without a name leads to %s here, and to another service at another bridge"
-              .formatted(offer, offer.resolve("")),
+          arePorts ? Status.WARN : Status.FAIL,
+          "%s. A --listen without a name leads to %s here, and to %s at another bridge"
+              .formatted(offer, offer.resolve(""), others.getFirst()),
           "Name the service in --service and --listen");
     }
     return line;
@@ -118,7 +122,12 @@ record Verdict(List<Visit> visits, Set<String> used, List<String> withTlsName, b
     return offer != null && !offer.names().isEmpty();
   }
 
-  private boolean hasOtherDefault(String service) {
-    return visits.stream().anyMatch(other -> other.offers("") && !other.leadsTo("", service));
+  /// What a listener without a name gets at other bridges, if that differs.
+  private List<String> otherDefaults(ServiceOffer own) {
+    return visits.stream()
+        .flatMap(visit -> Stream.ofNullable(visit.offer()))
+        .filter(offer -> offer.has("") && !offer.hasSameDefault(own))
+        .map(offer -> offer.resolve(""))
+        .toList();
   }
 }

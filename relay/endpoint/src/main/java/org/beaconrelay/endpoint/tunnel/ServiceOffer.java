@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.beaconrelay.endpoint.session.ProtocolException;
 
@@ -24,6 +25,7 @@ public record ServiceOffer(SortedSet<String> names, String defaultName) {
 
   public static final ServiceOffer NONE = new ServiceOffer(List.of());
 
+  private static final Pattern PORT = Pattern.compile("[0-9]{1,5}|unix");
   private static final String NEW_KEY = "new-key";
 
   /// For a tunnel that can only enrol. It has no service, but says that this bridge accepts a new
@@ -47,6 +49,11 @@ public record ServiceOffer(SortedSet<String> names, String defaultName) {
       return name;
     }
     return defaultName.isEmpty() ? names.first() : defaultName;
+  }
+
+  /// Whether a bridge could have given this name to a service without one.
+  public static boolean isPort(String name) {
+    return PORT.matcher(name).matches();
   }
 
   /// See [#ENROLMENT].

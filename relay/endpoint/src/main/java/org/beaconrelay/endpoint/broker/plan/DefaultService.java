@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.regex.Pattern;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 
@@ -17,15 +16,12 @@ import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 ///
 /// **Thread:** any.
 public final class DefaultService {
-  /// What a bridge calls a service without a name. It does not mark that one if it is the only one.
-  private static final Pattern PORT = Pattern.compile("[0-9]{1,5}|unix");
-
   /// @param name the latest that a bridge has marked; empty before the first
   /// @param namedLikePorts names that an operator has given, although they look like a port
   private record Known(String name, Set<String> namedLikePorts) {
     Known with(ServiceOffer marked) {
       Set<String> named = new HashSet<>(namedLikePorts); // bounded by the pattern
-      marked.names().stream().filter(PORT.asMatchPredicate()).forEach(named::add);
+      marked.names().stream().filter(ServiceOffer::isPort).forEach(named::add);
       named.remove(marked.defaultName());
       return new Known(marked.defaultName(), named);
     }
@@ -52,8 +48,7 @@ public final class DefaultService {
       return false;
     }
     String only = offer.resolve("");
-    return !only.isEmpty()
-        && (!PORT.matcher(only).matches() || known().namedLikePorts.contains(only));
+    return !only.isEmpty() && (!ServiceOffer.isPort(only) || known().namedLikePorts.contains(only));
   }
 
   /// Like [ServiceOffer#has], but false if the caller would get the wrong service.
@@ -73,7 +68,7 @@ public final class DefaultService {
   public String explain(ServiceOffer offer) {
     return ("a --listen without a name means the default service %s, but a bridge offers only %s,"
             + " and gets none of its callers. Give that bridge a --service without a name, or write"
-            + " --listen ADDRESS=NAME")
+            + " --listen ADDRESS=NAME. If it is the same service, restart this broker")
         .formatted(known().name, offer);
   }
 }
