@@ -118,8 +118,9 @@
               <skip>${io_uring.skip}</skip>
               <reportNameSuffix>io_uring</reportNameSuffix>
               <excludes>
-                <!-- No fuzz target has a transport. -->
+                <!-- These two have no transport. -->
                 <exclude>**/FuzzIT*</exclude>
+                <exclude>**/ManyLinksIT*</exclude>
                 <exclude>**/WakeUpAllocationIT*</exclude>
               </excludes>
             </configuration>

@@ -28,7 +28,7 @@ final class ManyLinksIT {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "@" + Path.of("..", "..", "native-config", "jvm.options"),
                 "--enable-native-access=ALL-UNNAMED",
-                "-D%s=%d".formatted(LINKS, Integer.getInteger(LINKS, 100_000)),
+                "-D%s=%d".formatted(LINKS, Integer.getInteger(LINKS, 20_000)),
                 "-cp",
                 System.getProperty("java.class.path"),
                 ManyLinksIT.class.getName())

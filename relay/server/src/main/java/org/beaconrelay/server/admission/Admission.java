@@ -74,7 +74,8 @@ public final class Admission {
     Refusal refusal = refusalOf(account, nowNs);
     if (refusal == null) {
       account.announcesFullNs = announces.afterTaking(account.announcesFullNs, nowNs);
-      linkCounts.onOpened(account.links++);
+      account.links++;
+      linkCounts.onChange(account.links - 1, account.links);
       account.pending++;
       pendingCount++;
       link.account = account;
@@ -135,7 +136,8 @@ public final class Admission {
     SourceAccount account = link.account;
     if (account != null) {
       link.account = null;
-      linkCounts.onClosed(--account.links);
+      account.links--;
+      linkCounts.onChange(account.links + 1, account.links);
       queueIfIdle(account, nowNs);
     }
     forgetSome(nowNs);

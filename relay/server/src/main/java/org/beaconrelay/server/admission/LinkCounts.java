@@ -1,29 +1,25 @@
 package org.beaconrelay.server.admission;
 
-import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 
 /// Knows the largest number of links that one source has, without a search.
 ///
 /// **Thread:** guarded by the lock of its [Admission].
 final class LinkCounts {
-  /// At index n, the number of sources with more than n links.
-  private int[] sourcesAbove = new int[16];
+  /// How many sources have so many links. A million links give 1,413 different numbers at most.
+  private final Map<Integer, Integer> sourcesByLinks = new HashMap<>();
 
   private int most;
 
-  /// @param before the links that the source had before this one
-  void onOpened(int before) {
-    if (before == sourcesAbove.length) {
-      sourcesAbove = Arrays.copyOf(sourcesAbove, 2 * before);
+  /// A source has one link more, or one less.
+  void onChange(int before, int after) {
+    sourcesByLinks.computeIfPresent(before, (_, sources) -> sources == 1 ? null : sources - 1);
+    if (after > 0) {
+      sourcesByLinks.merge(after, 1, Integer::sum);
     }
-    sourcesAbove[before]++;
-    most = Math.max(most, before + 1);
-  }
-
-  /// @param left the links that the source still has
-  void onClosed(int left) {
-    if (--sourcesAbove[left] == 0) {
-      most = left;
+    if (after > most || !sourcesByLinks.containsKey(most)) {
+      most = after;
     }
   }
 

@@ -30,7 +30,10 @@ public final class Link extends LimitedLink implements ReadyListener {
   private @Nullable PackedAddress proxiedDestination;
   private long phaseStartNs = System.nanoTime();
   private @Nullable Phase phase;
-  private int watchedFor = Readiness.READABLE;
+
+  /// READABLE and WRITABLE fit into a byte, which makes a link 8 bytes smaller.
+  private byte watchedFor = Readiness.READABLE;
+
   private @Nullable Watch watch;
   private @Nullable Deadline deadline;
   private VerifiedCertificates.@Nullable Entry certificates;
@@ -270,7 +273,7 @@ public final class Link extends LimitedLink implements ReadyListener {
   void watchFor(int readiness) {
     if (readiness != watchedFor && watch != null) {
       watch.watchFor(readiness | ALWAYS);
-      watchedFor = readiness;
+      watchedFor = (byte) readiness;
     }
   }
 

@@ -1,6 +1,7 @@
 package org.beaconrelay.server.transport;
 
 import io.netty.channel.IoEvent;
+import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoRegistration;
 import io.netty.channel.epoll.EpollIoEvent;
 import io.netty.channel.epoll.EpollIoHandle;
@@ -10,22 +11,21 @@ import org.jspecify.annotations.Nullable;
 
 /// A descriptor that Netty's epoll loop watches.
 final class EpollWatch extends NettyWatch implements EpollIoHandle {
-  /// Netty finds no registration under this number, so it removes none: see [EpollLoop].
+  /// Netty finds no registration under this number, so it removes none: see [EpollTable].
   private static final FileDescriptor NO_DESCRIPTOR = new FileDescriptor(Integer.MAX_VALUE);
 
-  private final EpollLoop loop;
+  /// Null after the end of a watch that stays in Netty's table.
   private @Nullable IoRegistration registration;
-  private boolean staysInTable;
 
-  private EpollWatch(EpollLoop loop, int fd, ReadyListener listener) {
+  private EpollWatch(int fd, ReadyListener listener) {
     super(fd, listener);
-    this.loop = loop;
   }
 
   /// See [EventLoop#watch].
-  static EpollWatch begin(EpollLoop loop, int fd, int readiness, ReadyListener listener) {
-    EpollWatch watch = new EpollWatch(loop, fd, listener);
-    watch.registration = NettyEventLoop.register(loop.loop, watch);
+  static EpollWatch begin(IoEventLoop loop, int fd, int readiness, ReadyListener listener) {
+    EpollWatch watch = new EpollWatch(fd, listener);
+    watch.registration = NettyEventLoop.register(loop, watch);
+    EpollTable.ofThisLoop().add(fd);
     watch.watchFor(readiness);
     return watch;
   }
@@ -39,7 +39,7 @@ final class EpollWatch extends NettyWatch implements EpollIoHandle {
 
   @Override
   public FileDescriptor fd() {
-    return staysInTable ? NO_DESCRIPTOR : this;
+    return hasEnded() && registration == null ? NO_DESCRIPTOR : this;
   }
 
   @Override
@@ -49,7 +49,9 @@ final class EpollWatch extends NettyWatch implements EpollIoHandle {
 
   @Override
   public void watchFor(int readiness) {
-    registration().submit(EpollIoOps.valueOf(readiness));
+    if (!hasEnded()) {
+      registration().submit(EpollIoOps.valueOf(readiness));
+    }
   }
 
   @Override
@@ -73,11 +75,13 @@ final class EpollWatch extends NettyWatch implements EpollIoHandle {
 
   private void cancel() {
     end();
-    boolean stays = !loop.removes(intValue());
-    if (stays && isOpen()) {
-      registration().submit(EpollIoOps.NONE); // removes it from the epoll set
+    IoRegistration ended = registration();
+    if (!EpollTable.ofThisLoop().removes(intValue())) {
+      if (isOpen()) {
+        ended.submit(EpollIoOps.NONE); // removes it from the epoll set
+      }
+      registration = null;
     }
-    staysInTable = stays;
-    registration().cancel();
+    ended.cancel();
   }
 }

@@ -27,7 +27,12 @@ public enum Transport {
 
     @Override
     EventLoop wrap(IoEventLoop loop) {
-      return new EpollLoop(loop);
+      return new NettyEventLoop(loop) {
+        @Override
+        public Watch watch(int fd, int readiness, ReadyListener listener) {
+          return EpollWatch.begin(loop, fd, readiness, listener);
+        }
+      };
     }
   },
 

@@ -144,7 +144,7 @@ final class WatchTest {
     releaseAll(loop, present);
   }
 
-  /// The first ones stay in Netty's table: see [EpollLoop].
+  /// The first ones stay in Netty's table: see [EpollTable].
   @Test
   void aWatchInFrontOfManyOthersEndsAndBeginsAgain() throws Exception {
     EventLoop loop = start(Transport.EPOLL);
@@ -153,8 +153,12 @@ final class WatchTest {
     int fd = first.connection.fd();
     Syscalls syscalls = new Syscalls();
     // The test's own ends of the connections would leave gaps.
-    on(loop, () -> IntStream.range(fd + 1, fd + MANY).forEach(((EpollLoop) loop)::onAdded));
-    assertThat(((EpollLoop) loop).removes(fd)).isFalse();
+    on(
+        loop,
+        () -> {
+          IntStream.range(fd + 1, fd + MANY).forEach(EpollTable.ofThisLoop()::add);
+          assertThat(EpollTable.ofThisLoop().removes(fd)).isFalse();
+        });
 
     on(loop, () -> first.watch().release());
     first.receive();
