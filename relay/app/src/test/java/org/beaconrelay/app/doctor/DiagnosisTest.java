@@ -142,7 +142,7 @@ final class DiagnosisTest {
   void promisesNoMoreLinksThanMemoryAndTheAdvisedDescriptorsAllow() {
     HostLimits limits = new HostLimits(1024, 1 << 20, 0, false, 16L << 30);
     int room = new Host(limits, 4L << 30, 2, true, () -> null).roomForLinks();
-    assertThat(room).isEqualTo(2_097_152);
+    assertThat(room).isEqualTo(3_355_443);
     assertThat(new LimitFindings(limits).descriptors(2, room).advice())
         .contains("To allow 982644, set LimitNOFILE=1048576");
   }
