@@ -2,6 +2,9 @@ package org.beaconrelay.perf.load;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.channels.ClosedSelectorException;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -10,6 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 import org.beaconrelay.perf.pairs.LimitException;
@@ -111,6 +115,19 @@ abstract class Load implements Closeable {
 
   final void fail(Exception e) {
     failure.completeExceptionally(e);
+  }
+
+  /// Passes each key that is ready to `onReady`. An error of the selector fails the load.
+  final void selectUntilClosed(Selector selector, Consumer<SelectionKey> onReady) {
+    try {
+      while (selector.isOpen()) {
+        selector.select(onReady);
+      }
+    } catch (IOException e) {
+      fail(e);
+    } catch (ClosedSelectorException _) {
+      // The load is closed.
+    }
   }
 
   final void stop() {

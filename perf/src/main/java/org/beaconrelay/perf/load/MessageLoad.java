@@ -1,7 +1,6 @@
 package org.beaconrelay.perf.load;
 
 import java.io.IOException;
-import java.nio.channels.ClosedSelectorException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.util.ArrayList;
@@ -54,15 +53,7 @@ final class MessageLoad extends Load {
   }
 
   private void receive() {
-    try {
-      while (selector.isOpen()) {
-        selector.select(this::receive);
-      }
-    } catch (IOException e) {
-      fail(e);
-    } catch (ClosedSelectorException _) {
-      // The load is closed.
-    }
+    selectUntilClosed(selector, this::receive);
   }
 
   private void receive(SelectionKey key) {

@@ -1,7 +1,6 @@
 package org.beaconrelay.perf.load;
 
 import java.io.IOException;
-import java.nio.channels.ClosedSelectorException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.util.ArrayList;
@@ -27,18 +26,8 @@ final class SaturationLoad extends Load {
       pairs.get(i).bridge().register(selectors.get(i % threads), SelectionKey.OP_READ, stream);
       stream.send(System.nanoTime());
     }
-    selectors.forEach(selector -> Thread.ofPlatform().daemon().start(() -> run(selector)));
-  }
-
-  private void run(Selector selector) {
-    try {
-      while (selector.isOpen()) {
-        selector.select(this::receive);
-      }
-    } catch (IOException e) {
-      fail(e);
-    } catch (ClosedSelectorException _) {
-      // The load is closed.
+    for (Selector selector : selectors) {
+      Thread.ofPlatform().daemon().start(() -> selectUntilClosed(selector, this::receive));
     }
   }
 
