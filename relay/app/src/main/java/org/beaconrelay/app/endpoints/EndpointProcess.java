@@ -22,6 +22,7 @@ import org.beaconrelay.app.supervisor.Signals;
 import org.beaconrelay.app.supervisor.Succession;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.KeyValueLine;
+import org.beaconrelay.app.terminal.LogLevel;
 import org.beaconrelay.app.terminal.Quoted;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.Durations;
@@ -275,6 +276,13 @@ final class EndpointProcess implements EndpointObserver {
   @Override
   public void onProblem(String problem) {
     problems.tell(problem);
+  }
+
+  @Override
+  public void onDecision(Supplier<String> decision) {
+    if (terminal.logLevel() == LogLevel.DEBUG) {
+      terminal.debug(Quoted.plain(decision.get()));
+    }
   }
 
   /// Ends the process itself, because a JVM exits with 143 after SIGTERM, which supervisors count

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.endpoint.bridge.Bridge;
@@ -66,6 +67,11 @@ final class RelayPublisher {
       @Override
       public void onProblem(String problem) {
         next.onProblem(problem);
+      }
+
+      @Override
+      public void onDecision(Supplier<String> decision) {
+        next.onDecision(decision);
       }
     };
   }

@@ -1,11 +1,20 @@
 package org.beaconrelay.endpoint.machine;
 
+import java.util.function.Supplier;
+
 /// Where state machines report to the operator.
 ///
 /// **Thread:** any.
 public interface Events {
   /// @param problem what failed and why, in one line
   void onProblem(String problem);
+
+  /// A state machine has decided something, or has learnt what it decides by. Not for single frames
+  /// of data.
+  ///
+  /// @param decision one line without a payload, session id, info_hash or address of a caller. It
+  ///   is built only if somebody reads it, and before this method returns.
+  void onDecision(Supplier<String> decision);
 
   /// A connection of a caller has begun.
   void onOpened();

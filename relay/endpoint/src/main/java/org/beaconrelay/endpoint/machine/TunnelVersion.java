@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 public enum TunnelVersion {
   /// One connection at a time (docs/protocol.md, section 11).
   V1,
-  /// Many connections, whose windows are promises (section 12).
+  /// Many connections, whose windows are promises (section 12.9).
   V2,
-  /// Many connections, whose windows can be taken back (section 12.1).
+  /// Many connections, whose windows can be taken back (section 12).
   V3;
 
   public static final TunnelVersion NEWEST = V3;

@@ -163,6 +163,7 @@ public abstract class Session {
   void beginMove(Connection connection) {
     if (movingMs.putIfAbsent(connection, loop.nowMs()) == null) {
       events.moves().onBegin();
+      events.onDecision(() -> "a connection waits for another tunnel");
     }
   }
 
@@ -170,7 +171,9 @@ public abstract class Session {
   void completeMove(Connection connection) {
     Long sinceMs = movingMs.remove(connection);
     if (sinceMs != null) {
-      events.moves().onComplete(loop.nowMs() - sinceMs);
+      long pauseMs = loop.nowMs() - sinceMs;
+      events.moves().onComplete(pauseMs);
+      events.onDecision(() -> "a connection continues in another tunnel after " + pauseMs + " ms");
     }
   }
 

@@ -1,5 +1,7 @@
 package org.beaconrelay.endpoint.status;
 
+import java.util.function.Supplier;
+
 /// Receives the events of an endpoint. No event names a caller or an info_hash.
 ///
 /// **Thread:** called on several threads concurrently.
@@ -19,4 +21,9 @@ public interface EndpointObserver {
   ///
   /// @param problem what failed and why, in one line
   void onProblem(String problem);
+
+  /// A line for the debug log. There can be several for each connection.
+  ///
+  /// @param decision reads the state of the calling thread: call it at once, or never
+  default void onDecision(Supplier<String> decision) {}
 }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 import org.beaconrelay.endpoint.machine.CallerRefusal;
 import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Loop;
@@ -91,6 +92,11 @@ public final class EventRecord implements EndpointObserver, Events {
   public void onProblem(String problem) {
     remember(problem);
     next.onProblem(problem);
+  }
+
+  @Override
+  public void onDecision(Supplier<String> decision) {
+    next.onDecision(decision);
   }
 
   private void remember(String problem) {

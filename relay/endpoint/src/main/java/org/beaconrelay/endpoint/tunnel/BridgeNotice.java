@@ -13,6 +13,14 @@ public record BridgeNotice(boolean isFull, ServiceOffer unreachable) {
   /// What holds until the first notice.
   public static final BridgeNotice NONE = new BridgeNotice(false, ServiceOffer.NONE);
 
+  /// What it says about the bridge, for messages.
+  public String text() {
+    String room = isFull ? "is full" : "has room";
+    return unreachable.names().isEmpty()
+        ? room
+        : room + ", and cannot reach these services: " + unreachable;
+  }
+
   public byte[] toBytes() {
     byte[] names = unreachable.toBytes();
     return ByteBuffer.allocate(1 + names.length).put((byte) (isFull ? 1 : 0)).put(names).array();

@@ -8,6 +8,11 @@ import org.jspecify.annotations.Nullable;
 public final class TunnelFailures {
   private TunnelFailures() {}
 
+  /// Why a tunnel has ended, for messages.
+  public static String text(@Nullable Throwable failure) {
+    return failure == null ? "the link was closed" : String.valueOf(failure.getMessage());
+  }
+
   /// Reports a denial or a protocol violation, and nothing else. For lost links, see
   /// [Events#onTunnelLost].
   public static void report(@Nullable Throwable failure, Events to) {

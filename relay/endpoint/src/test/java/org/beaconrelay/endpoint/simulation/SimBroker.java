@@ -1,7 +1,5 @@
 package org.beaconrelay.endpoint.simulation;
 
-import static java.util.Objects.requireNonNull;
-
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -109,7 +107,6 @@ final class SimBroker extends SimProcess implements BrokerCommands {
 
   @Override
   public Dialling dial(Dial dial) {
-    world.log(this, "dials %s for %s".formatted(dial.route(), dial.tag()));
     Link link = new Link(dial);
     link.dial();
     return link;
@@ -184,7 +181,6 @@ final class SimBroker extends SimProcess implements BrokerCommands {
 
     @Override
     void onFailure(IOException problem) {
-      world.log(process, "fails at %s: %s".formatted(relay, problem.getMessage()));
       dial.onFailure(
           isPaired ? new FalseBridgeException(relay, problem.toString(), null) : problem);
     }
@@ -200,17 +196,9 @@ final class SimBroker extends SimProcess implements BrokerCommands {
           () -> {
             TunnelSocket socket = new TunnelSocket(process, loop, end);
             SecuredLink link = new SecuredLink(socket, relay, version(), expiresWallMs);
-            socket.start(dial.onSharedTunnel(link, _ -> onAccepted(socket)));
+            socket.start(dial.onSharedTunnel(link, _ -> state = ""));
           });
       world.onHello.accept(SimBroker.this);
-    }
-
-    private void onAccepted(TunnelSocket socket) {
-      String tunnel =
-          "a tunnel through %s to %s".formatted(relay, requireNonNull(counterpart).process);
-      world.log(process, "has " + tunnel);
-      socket.whenClosed(() -> world.log(process, "has closed " + tunnel));
-      state = "";
     }
   }
 }

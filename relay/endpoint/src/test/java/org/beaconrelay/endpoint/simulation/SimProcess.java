@@ -5,6 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.beaconrelay.endpoint.machine.CallerRefusal;
 import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Loop;
@@ -173,6 +174,11 @@ abstract class SimProcess implements Events {
   }
 
   @Override
+  public void onDecision(Supplier<String> decision) {
+    world.log(this, decision.get()); // always built, so that each text is tried in every state
+  }
+
+  @Override
   public void onOpened() {}
 
   @Override
@@ -185,14 +191,12 @@ abstract class SimProcess implements Events {
 
   @Override
   public void onReset(ResetReason reason) {
-    world.log(this, "resets a connection: " + reason);
     resets.add(reason);
     world.excuses.checkReset(this, reason);
   }
 
   @Override
   public void onTunnelLost(Loop loop, Route route, String why) {
-    world.log(this, "lost a tunnel through %s: %s".formatted(route.name(), why));
     lostTunnels.add(why);
   }
 

@@ -175,6 +175,7 @@ public final class BridgePlan {
 
   /// A link was paired, but gets no tunnel.
   void onRejected(String why) {
+    events.onDecision(() -> "rejects a paired link: " + why);
     if (phase == Phase.SERVING) {
       events.onProblem("rejected a broker: " + why);
     }
@@ -239,6 +240,7 @@ public final class BridgePlan {
 
   /// Any thread.
   void refuse(Guest guest, OpenRequest open, Loop on, Answer answer, Refusal reason) {
+    events.onDecision(() -> reason.explain(guest, open));
     events.onRefused(reason.told.countedAs());
     accesses.onRefused(guest, open, reason);
     on.execute(() -> answer.onRefused(reason.told));

@@ -118,6 +118,13 @@ final class Guests {
     open.remove(guest);
     count = open.size();
     guest.quota().remove(guest);
+    plan.events.onDecision(
+        () ->
+            "the tunnel of %s through %s has ended: %s"
+                .formatted(
+                    guest,
+                    guest.link.route().name(),
+                    TunnelFailures.text(guest.tunnel().failure())));
     TunnelFailures.report(guest.tunnel().failure(), plan.events);
   }
 
@@ -186,6 +193,14 @@ final class Guests {
     guest.state = Guest.State.ADMITTED;
     guest.name = name;
     guest.services = enrols ? guest.services : offer.limitedTo(allowed);
+    plan.events.onDecision(
+        () ->
+            "admits %s through %s: %s, %s"
+                .formatted(
+                    guest,
+                    guest.link.route().name(),
+                    guest.link.version().alpn(),
+                    enrols ? "only to enrol" : accessOf(guest)));
     guest.tunnel().offer(enrols ? ServiceOffer.ENROLMENT : guest.services);
     plan.notices.tell(guest);
     // A bridge that stops still enrols: its links can be the newest at a relay for a minute.
@@ -195,6 +210,10 @@ final class Guests {
         plan.stepAside();
       }
     }
+  }
+
+  private static String accessOf(Guest guest) {
+    return guest.services.names().isEmpty() ? "no service" : "services: " + guest.services;
   }
 
   void onDenied(Guest guest, DeniedException denial) {
@@ -208,6 +227,7 @@ final class Guests {
       return;
     }
     plan.events.onProblem(String.valueOf(denial.getMessage()));
+    plan.events.onDecision(() -> "ends a tunnel: " + denial.getMessage());
     plan.accesses.onDenied(guest, denial);
     guest.tunnel().deny(denial.reason());
     plan.sessions.endAllOf(guest);

@@ -103,6 +103,7 @@ public final class LinkPool {
       permits--;
       WaitingLink link = new WaitingLink(plan, this, due.remove(), tag(nowMs), nowMs);
       dialling.add(link);
+      plan.events.onDecision(() -> "dials %s for a waiting link".formatted(route.name()));
       link.dialling = plan.commands.dial(link);
     }
   }
@@ -170,6 +171,8 @@ public final class LinkPool {
   void onWaiting(WaitingLink link) {
     if (link.state == WaitingLink.State.DIALLING && advance(link, WaitingLink.State.WAITING)) {
       waiting.add(link);
+      plan.events.onDecision(
+          () -> "links that wait at %s: %d".formatted(route.name(), waiting.size()));
       if (hasUntagged && !link.tag().equals(BridgeTag.NONE)) {
         hasUntagged = false;
         waiting.stream()
@@ -185,6 +188,7 @@ public final class LinkPool {
   void onPaired(WaitingLink link) {
     if (advance(link, WaitingLink.State.PAIRED)) {
       paired.add(link);
+      plan.events.onDecision(() -> "%s has paired a link".formatted(route.name()));
       reconcile(loop.nowMs());
     }
   }
@@ -194,6 +198,8 @@ public final class LinkPool {
     if (!advance(link, WaitingLink.State.DONE)) {
       return;
     }
+    plan.events.onDecision(
+        () -> "a link to %s has failed: %s".formatted(route.name(), problem.getMessage()));
     Backoff backoff = link.slot.backoff;
     if (RejectedException.isOfTag(problem, link.tag())) {
       untaggedUntilMs = loop.nowMs() + Timeouts.UNTAGGED_MS;

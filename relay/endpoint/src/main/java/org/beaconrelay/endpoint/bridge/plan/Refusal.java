@@ -1,21 +1,31 @@
 package org.beaconrelay.endpoint.bridge.plan;
 
 import org.beaconrelay.endpoint.session.RefuseReason;
+import org.beaconrelay.endpoint.tunnel.OpenRequest;
 
 /// Why a bridge did not make a connection, for its operator. The broker learns less.
 public enum Refusal {
-  /// The broker may not use this service.
-  NOT_ALLOWED(RefuseReason.UNKNOWN_SERVICE),
-  /// The broker may open no connection at the moment.
-  NO_ACCESS(RefuseReason.NOT_ALLOWED),
-  NO_SUCH_SERVICE(RefuseReason.UNKNOWN_SERVICE),
-  UNREACHABLE(RefuseReason.SERVICE_UNREACHABLE),
-  TOO_MANY(RefuseReason.TOO_MANY_CONNECTIONS),
-  STOPPING(RefuseReason.NOT_ALLOWED);
+  NOT_ALLOWED(RefuseReason.UNKNOWN_SERVICE, "the broker may not use this service"),
+  NO_ACCESS(RefuseReason.NOT_ALLOWED, "the broker may open no connection at the moment"),
+  NO_SUCH_SERVICE(RefuseReason.UNKNOWN_SERVICE, "this bridge has no such service"),
+  UNREACHABLE(RefuseReason.SERVICE_UNREACHABLE, "the service cannot be reached"),
+  TOO_MANY(RefuseReason.TOO_MANY_CONNECTIONS, "--max-connections leaves no room"),
+  STOPPING(RefuseReason.NOT_ALLOWED, "this process stops");
 
   final RefuseReason told;
+  private final String text;
 
-  Refusal(RefuseReason told) {
+  Refusal(RefuseReason told, String text) {
     this.told = told;
+    this.text = text;
+  }
+
+  /// The line for the debug log.
+  String explain(Guest guest, OpenRequest request) {
+    String service =
+        request.service().isEmpty()
+            ? "the default service"
+            : "the service \"%s\"".formatted(request.service());
+    return "refuses a connection of %s to %s: %s".formatted(guest, service, text);
   }
 }

@@ -105,6 +105,8 @@ final class Rooms {
       refuse(request);
     } else {
       reportFull("others wait");
+      events.onDecision(
+          () -> "queues a connection of %s: %d are open".formatted(request.guest, open.get()));
       request.number = count++;
       request.deadlineMs = nowMs + Timeouts.ROOM_MS;
       request.displacesMs = nowMs + Timeouts.DISPLACE_MS;
@@ -273,6 +275,7 @@ final class Rooms {
   private void onResult(Request request, @Nullable LocalSocket socket) {
     if (socket == null) {
       plan.loop.execute(() -> leave(request));
+      events.onDecision(() -> Refusal.UNREACHABLE.explain(request.guest, request.open));
       events.onRefused(CallerRefusal.SERVICE_UNREACHABLE);
       plan.accesses.onRefused(request.guest, request.open, Refusal.UNREACHABLE);
       request.answer.onRefused(RefuseReason.SERVICE_UNREACHABLE);

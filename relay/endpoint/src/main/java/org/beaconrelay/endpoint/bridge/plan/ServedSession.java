@@ -23,13 +23,20 @@ import org.beaconrelay.endpoint.tunnel.v2.TunnelGroup;
 /// **Thread:** its loop, except where a method says otherwise.
 final class ServedSession {
   enum State {
-    IN_USE,
+    IN_USE("is in use"),
     /// The session's connections have no tunnel, or only tunnels that have just begun to retire.
-    NEEDS_TUNNEL,
+    NEEDS_TUNNEL("has connections that need a tunnel"),
     /// The session has neither tunnels nor connections. It is kept for a while, because an OPEN can
     /// be in flight, and no connection may start twice.
-    UNUSED,
-    ENDED;
+    UNUSED("is unused"),
+    ENDED("has ended");
+
+    /// For the debug log.
+    final String text;
+
+    State(String text) {
+      this.text = text;
+    }
 
     boolean isInUse() {
       return this == IN_USE || this == NEEDS_TUNNEL;

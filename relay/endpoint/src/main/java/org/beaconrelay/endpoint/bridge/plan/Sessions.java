@@ -96,6 +96,8 @@ final class Sessions {
     }
     row.guest = guest;
     guest.session = row;
+    plan.events.onDecision(
+        () -> "%s %s a session".formatted(guest, continues ? "continues" : "begins"));
     row.served.add((SharedBridgeTunnel) guest.tunnel(), guest, row.id, continues);
   }
 
@@ -131,6 +133,7 @@ final class Sessions {
     Row row = requireNonNull(rows.get(id));
     inUse.addAndGet((state.isInUse() ? 1 : 0) - (row.state.isInUse() ? 1 : 0));
     row.state = state;
+    plan.events.onDecision(() -> "a session of %s %s".formatted(row.guest, state.text));
     needTunnel.remove(row);
     if (state == ServedSession.State.NEEDS_TUNNEL) {
       needTunnel.add(row);

@@ -86,7 +86,7 @@ public final class BrokerPlan {
     this.callers = new Callers(limits, events);
     this.dials = new Dials(loop, commands, limits, events, random, new DialResults(), alarm);
     this.singles = new SingleTunnels(limits);
-    this.known = new KnownBridges(random);
+    this.known = new KnownBridges(events, random);
     this.search = new BridgeSearch(dials, alarm);
     PeerBudget budget = new PeerBudget(memory, Integer.MAX_VALUE);
     for (Loop each : loops) {
@@ -225,7 +225,7 @@ public final class BrokerPlan {
         known.forgive(dial.metTag);
       }
       if (dial.tag().kind() == BridgeTag.Kind.VALUE && (single != null || dial.hasMissed())) {
-        known.shun(dial.tag().value(), nowMs + Timeouts.SHUN_MS);
+        known.backOff(dial.tag().value(), nowMs, "another bridge has answered to its tag");
       }
       if (dial.target.equals(BridgeTag.NONE)) {
         search.askSoon();
@@ -267,7 +267,7 @@ public final class BrokerPlan {
 
     /// Unless the denial is final, other bridges may serve this broker.
     private void onDenied(Dial dial, boolean isFinal, long nowMs) {
-      known.shun(dial.metTag, nowMs + Timeouts.SHUN_MS);
+      known.backOff(dial.metTag, nowMs, "it denies access");
       if (isFinal) {
         deniedUntilMs = nowMs + Timeouts.SLOW_RETRY_MS;
       }

@@ -20,15 +20,22 @@ import org.jspecify.annotations.Nullable;
 public final class Dial {
   enum Purpose {
     /// Callers or connections of an event loop need a shared tunnel.
-    URGENT,
+    URGENT("a tunnel is missing"),
     /// An event loop wants a tunnel to a further bridge.
-    FURTHER,
+    FURTHER("it has no tunnel to this bridge"),
     /// An event loop has a tunnel to a bridge, and wants one through another relay.
-    SPARE,
+    SPARE("it wants a tunnel through a second relay"),
     /// The bridge needs a tunnel for each connection.
-    SINGLE,
+    SINGLE("the bridge needs a tunnel for each connection"),
     /// The broker asks which bridges wait, and wants no tunnel.
-    LIST;
+    LIST("it looks for further bridges");
+
+    /// Why the broker dials, for the debug log.
+    final String reason;
+
+    Purpose(String reason) {
+      this.reason = reason;
+    }
 
     /// Whether no caller or connection waits for the dial.
     boolean isOptional() {
@@ -153,6 +160,18 @@ public final class Dial {
   /// @return the tunnel, which must get the events of the socket
   public SharedTunnel onSharedTunnel(SecuredLink link, Consumer<ServiceOffer> onAccepted) {
     return sessions.greet(this, link, onAccepted);
+  }
+
+  /// The name for the debug log.
+  @Override
+  public String toString() {
+    String wanted;
+    if (purpose == Purpose.LIST) {
+      wanted = "its list";
+    } else {
+      wanted = target.equals(BridgeTag.NONE) ? "any bridge" : KnownBridges.nameOf(target.value());
+    }
+    return route.name() + " for " + wanted;
   }
 
   void onGreeted(int tag) {

@@ -19,6 +19,7 @@ import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.Route;
 import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.SingleTunnel;
 import org.beaconrelay.protocol.BridgeList;
@@ -199,6 +200,7 @@ final class Dials {
     dial.overdueMs = nowMs + Timeouts.CONNECT_HEAD_START_MS;
     alarm.ringBy(dial.overdueMs);
     running.add(dial);
+    events.onDecision(() -> "dials %s: %s".formatted(dial, purpose.reason));
     dial.dialling = commands.dial(dial);
   }
 
@@ -216,6 +218,7 @@ final class Dials {
   }
 
   private void cancel(Dial dial) {
+    events.onDecision(() -> "cancels the dial of " + dial);
     running.remove(dial);
     requireNonNull(dial.dialling).cancel();
   }
@@ -278,6 +281,7 @@ final class Dials {
     dial.state = next;
     if (next == Dial.State.WAITING) {
       dial.waitingMs = loop.nowMs();
+      events.onDecision(() -> "waits at " + dial);
     } else {
       dial.overdueMs = loop.nowMs() + Timeouts.PAIRING_HEAD_START_MS;
     }
@@ -288,6 +292,7 @@ final class Dials {
       return;
     }
     long nowMs = loop.nowMs();
+    events.onDecision(() -> "the dial of %s has failed: %s".formatted(dial, problem.getMessage()));
     if (RejectedException.isOfTag(problem, dial.tag())) {
       routes.onTagRejected(dial.route(), nowMs);
     } else if (dial.purpose != Dial.Purpose.LIST) { // the next list comes soon enough
@@ -309,6 +314,8 @@ final class Dials {
 
   void onListed(Dial dial, BridgeList list) {
     if (running.remove(dial)) {
+      events.onDecision(
+          () -> "%s lists %s".formatted(dial.route().name(), KnownBridges.namesOf(list.tags())));
       owner.onListed(list);
     }
   }
@@ -317,6 +324,12 @@ final class Dials {
   void onSuccess(Dial dial, @Nullable SingleTunnel single) {
     running.remove(dial);
     routes.onSuccess(dial.route());
+    if (single != null) {
+      events.onDecision(
+          () ->
+              "has a tunnel through %s: %s"
+                  .formatted(dial.route().name(), TunnelVersion.V1.alpn()));
+    }
     IOException delay = problems.onSuccess(loop.nowMs());
     if (delay != null) {
       events.onProblem("delayed a connection: " + delay.getMessage());

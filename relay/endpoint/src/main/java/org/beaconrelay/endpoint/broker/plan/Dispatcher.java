@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.SequencedCollection;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.CallerRefusal;
 import org.beaconrelay.endpoint.machine.Events;
@@ -65,7 +66,12 @@ final class Dispatcher {
     }
   }
 
-  private record Choice(SessionRow row, Drawback drawback) {}
+  private record Choice(SessionRow row, Drawback drawback) {
+    @Override
+    public String toString() {
+      return "%s (%s, connections: %d)".formatted(row, drawback.text, row.session.size());
+    }
+  }
 
   private static final Comparator<Choice> BEST_FIRST =
       Comparator.comparing(Choice::drawback)
@@ -140,6 +146,7 @@ final class Dispatcher {
             && choices.get(1).drawback.compareTo(Drawback.FULL) <= 0
             && !budget.isTight();
     boolean mayWait = !hasAlternative && !caller.isLate(nowMs);
+    events.onDecision(() -> explain(choices));
     caller.begunMs = Math.min(caller.begunMs, nowMs);
     row.lastCaller = ++count;
     if (mayWait) {
@@ -154,6 +161,12 @@ final class Dispatcher {
       alarm.ringBy(nowMs);
     }
     return true;
+  }
+
+  private static String explain(List<Choice> choices) {
+    return choices.stream()
+        .map(Choice::toString)
+        .collect(Collectors.joining(", not to ", "gives a caller to ", ""));
   }
 
   /// The newest session of each bridge that can get the caller, the best first. Even a bridge that
@@ -182,6 +195,7 @@ final class Dispatcher {
 
   /// @param waitingSinceMs [Alarm#NEVER] if the connection was not allowed to wait for room
   private void onRefused(Caller caller, SessionRow by, long waitingSinceMs, RefuseReason reason) {
+    events.onDecision(() -> "%s has refused a caller: %s".formatted(by, reason.text()));
     boolean isFull = reason == RefuseReason.TOO_MANY_CONNECTIONS;
     if (isFull && waitingSinceMs == Alarm.NEVER) {
       caller.fullAt.add(by.tag);

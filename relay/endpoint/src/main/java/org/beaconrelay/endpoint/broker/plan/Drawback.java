@@ -5,11 +5,18 @@ import org.beaconrelay.endpoint.tunnel.v2.SharedTunnel;
 
 /// What speaks against giving a caller to a bridge, the least serious first.
 enum Drawback {
-  NONE,
-  FULL,
-  SILENT,
-  SERVICE_UNREACHABLE,
-  SERVICE_UNKNOWN;
+  NONE("ready"),
+  FULL("full"),
+  SILENT("silent"),
+  SERVICE_UNREACHABLE("cannot reach the service"),
+  SERVICE_UNKNOWN("does not offer the service");
+
+  /// The state of the bridge, for the debug log.
+  final String text;
+
+  Drawback(String text) {
+    this.text = text;
+  }
 
   static Drawback of(SessionRow row, String service) {
     if (!row.offers(service)) {

@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.beaconrelay.endpoint.machine.Alarm;
+import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.protocol.BridgeTag;
 
@@ -29,11 +31,24 @@ public final class KnownBridges {
     long shunnedUntilMs = Alarm.LONG_AGO;
   }
 
+  private final Events events;
   private final RandomGenerator random;
   private final Map<Integer, Row> rows = new LinkedHashMap<>();
 
-  KnownBridges(RandomGenerator random) {
+  KnownBridges(Events events, RandomGenerator random) {
+    this.events = events;
     this.random = random;
+  }
+
+  /// The name of a bridge in the debug log, with its tag as `beacon status` shows it.
+  static String nameOf(int tag) {
+    return tag == BridgeTag.UNTAGGED ? "a bridge without a tag" : "bridge " + BridgeTag.format(tag);
+  }
+
+  static String namesOf(List<Integer> tags) {
+    return tags.isEmpty()
+        ? "no bridge"
+        : tags.stream().map(KnownBridges::nameOf).collect(Collectors.joining(", "));
   }
 
   Set<Integer> all() {
@@ -65,11 +80,13 @@ public final class KnownBridges {
     row(tag).stops = tag != BridgeTag.UNTAGGED;
   }
 
-  /// Does not ask for a bridge before this time.
-  void shun(int tag, long untilMs) {
+  /// Does not ask for a bridge for a while.
+  void backOff(int tag, long nowMs, String why) {
     Row row = row(tag);
-    row.shunnedUntilMs = untilMs;
-    row.forgetMs = untilMs;
+    row.shunnedUntilMs = nowMs + Timeouts.SHUN_MS;
+    row.forgetMs = row.shunnedUntilMs;
+    events.onDecision(
+        () -> "avoids %s for %d s: %s".formatted(nameOf(tag), Timeouts.SHUN_MS / 1_000, why));
   }
 
   /// The broker has another certificate, which no bridge has denied yet.
@@ -83,6 +100,9 @@ public final class KnownBridges {
   }
 
   private Row row(int tag) {
+    if (!rows.containsKey(tag)) {
+      events.onDecision(() -> "has found " + nameOf(tag));
+    }
     return rows.computeIfAbsent(tag, _ -> new Row());
   }
 
@@ -105,6 +125,8 @@ public final class KnownBridges {
       }
       if (nowMs >= Math.max(row.forgetMs, row.shunnedUntilMs)) {
         rows.remove(entry.getKey());
+        events.onDecision(
+            () -> "forgets %s: there is no tunnel to it".formatted(nameOf(entry.getKey())));
       } else {
         nextMs = Math.min(nextMs, nowMs < row.shunnedUntilMs ? row.shunnedUntilMs : row.forgetMs);
       }

@@ -255,12 +255,17 @@ final class LoopSessions {
                 tunnel.tag(),
                 new BrokerSession(version, loop, budget, events, counters),
                 loop,
-                defaultService);
+                defaultService,
+                events);
         sessions.put(id, row);
       } else if (row.state == SessionRow.State.ENDED) {
         tunnel.close();
         return;
       }
+      events.onDecision(
+          () ->
+              "has a tunnel to %s: %s, %s"
+                  .formatted(this, version.alpn(), continues ? "same session" : "new session"));
       noteAnswer(wanted.subList(0, continues ? wanted.indexOf(row) : wanted.size()), row);
       endGreeting();
       session = row;
@@ -285,7 +290,7 @@ final class LoopSessions {
         if (!unknown.contains(other)) {
           other.keepWaiting(); // its turn can still come
         } else if (other.tag != BridgeTag.UNTAGGED) {
-          other.session.close(ResetReason.PEER_ENDED);
+          other.giveUp("it no longer knows the session");
         }
       }
     }
@@ -297,6 +302,9 @@ final class LoopSessions {
 
     @Override
     public void onRetiring(boolean relayStops) {
+      events.onDecision(
+          () ->
+              "retires the tunnel to %s%s".formatted(this, relayStops ? ": the relay stops" : ""));
       if (relayStops && leaveMs == Alarm.NEVER) {
         leaveMs = loop.nowMs() + Timeouts.OTHER_RELAY_MS;
         plan.onLost(tunnel.route());
@@ -310,6 +318,7 @@ final class LoopSessions {
 
     @Override
     public void onNotice() {
+      events.onDecision(() -> "%s %s".formatted(bridge(), tunnel.notice().text()));
       reconcileSoon();
     }
 
@@ -317,6 +326,7 @@ final class LoopSessions {
     public void onStop() {
       if (session != null && session.state == SessionRow.State.OPEN) {
         session.state = SessionRow.State.STOPPING;
+        events.onDecision(() -> bridge() + " stops, and gets no further callers");
         plan.onStop(session.tag);
       }
       reconcileSoon();
@@ -325,6 +335,7 @@ final class LoopSessions {
     @Override
     public void onQuit(ResetReason reason) {
       if (session != null) {
+        events.onDecision(() -> bridge() + " has ended the session");
         session.end(reason);
       }
     }
@@ -336,10 +347,24 @@ final class LoopSessions {
       TunnelFailures.report(failure, events);
       if (session == null) {
         failGreeting(failure);
-      } else if (failure != null) {
-        plan.onLost(tunnel.route());
+      } else {
+        events.onDecision(
+            () -> "the tunnel to %s has ended: %s".formatted(this, TunnelFailures.text(failure)));
+        if (failure != null) {
+          plan.onLost(tunnel.route());
+        }
       }
       reconcileSoon();
+    }
+
+    private String bridge() {
+      return KnownBridges.nameOf(tunnel.tag());
+    }
+
+    /// Where it leads, for the debug log.
+    @Override
+    public String toString() {
+      return bridge() + " through " + tunnel.route().name();
     }
 
     private void failGreeting(@Nullable IOException failure) {

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.beaconrelay.endpoint.machine.Alarm;
+import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.Route;
@@ -37,6 +38,7 @@ final class SessionRow {
   final BrokerSession session;
   final TunnelGroup<SharedBrokerTunnel> tunnels;
   final DefaultService defaultService;
+  private final Events events;
   State state = State.OPEN;
 
   /// The services that the bridge has offered last.
@@ -62,7 +64,13 @@ final class SessionRow {
   long surplusSinceMs = Alarm.NEVER;
 
   SessionRow(
-      SessionId id, int tag, BrokerSession session, Loop loop, DefaultService defaultService) {
+      SessionId id,
+      int tag,
+      BrokerSession session,
+      Loop loop,
+      DefaultService defaultService,
+      Events events) {
+    this.events = events;
     this.defaultService = defaultService;
     this.tag = tag;
     this.id = id;
@@ -153,8 +161,19 @@ final class SessionRow {
     if (nowMs < dueMs) {
       return dueMs;
     }
-    session.close(ResetReason.PEER_ENDED);
+    giveUp("only other bridges answer");
     return Alarm.NEVER;
+  }
+
+  /// Resets the connections of a session that has no tunnel.
+  void giveUp(String why) {
+    if (session.size() > 0) {
+      events.onDecision(
+          () ->
+              "gives up its connections to %s, because %s: %d"
+                  .formatted(this, why, session.size()));
+    }
+    session.close(ResetReason.PEER_ENDED);
   }
 
   /// Resets the session's connections, and ends its tunnels.
@@ -162,5 +181,11 @@ final class SessionRow {
     state = State.ENDED;
     session.close(reason);
     tunnels.all().forEach(SharedTunnel::close);
+  }
+
+  /// The name of its bridge.
+  @Override
+  public String toString() {
+    return KnownBridges.nameOf(tag);
   }
 }

@@ -22,6 +22,7 @@ import org.beaconrelay.endpoint.session.ProtocolException;
 import org.beaconrelay.endpoint.session.Session;
 import org.beaconrelay.endpoint.session.SessionTunnel;
 import org.beaconrelay.endpoint.tunnel.FrameReader;
+import org.beaconrelay.endpoint.tunnel.TunnelFailures;
 import org.beaconrelay.endpoint.tunnel.UnreadFrames;
 import org.jspecify.annotations.Nullable;
 
@@ -424,10 +425,8 @@ public abstract class SharedTunnel {
     }
     state = State.ENDED;
     if (session != null) {
-      IOException problem = failure;
       if (!isIdle()) {
-        String why = problem == null ? "the link was closed" : String.valueOf(problem.getMessage());
-        events.onTunnelLost(socket.loop(), route(), why);
+        events.onTunnelLost(socket.loop(), route(), TunnelFailures.text(failure));
       }
       requireNonNull(group).remove(this);
       session.onEnd(inSession);

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.beaconrelay.endpoint.RecordingObserver;
 import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.status.EventRecord;
 import org.junit.jupiter.api.Test;
 
 final class KnownBridgesTest {
-  private final KnownBridges known = new KnownBridges(new SplittableRandom(1));
+  private final KnownBridges known =
+      new KnownBridges(new EventRecord(new RecordingObserver()), new SplittableRandom(1));
 
   @Test
   void relaysCannotFillItOrDisplaceAConnectedBridge() {
