@@ -23,6 +23,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.testing.Patience;
@@ -129,6 +130,25 @@ final class SuccessionIT {
     assertEnds(bridge);
     assertEnds(broker);
     requests.assertNoneFailed();
+  }
+
+  /// A next process that is killed in the middle of a take-over has deleted that socket.
+  @Test
+  void aProcessThatHasLostItsSocketCanStillBeReplaced() throws Exception {
+    BeaconProcess first = startReady("relay");
+    Path socket;
+    try (Stream<Path> files = Files.list(folder.resolve("run-relay"))) {
+      socket =
+          files
+              .filter(file -> file.getFileName().toString().startsWith("successor."))
+              .findAny()
+              .orElseThrow();
+    }
+    Files.delete(socket);
+    Patience.until(PATIENCE, "the socket", () -> Files.exists(socket));
+
+    startReady("relay");
+    assertEnds(first);
   }
 
   @Test

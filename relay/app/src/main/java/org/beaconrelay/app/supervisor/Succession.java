@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.ServiceAddresses;
@@ -80,6 +81,9 @@ public final class Succession {
   private final EarlierProcesses earlier;
   private @Nullable DescriptorSocket listener;
   private volatile boolean isReplaced;
+
+  /// The next processes that are connected.
+  private final AtomicInteger successors = new AtomicInteger();
 
   private Succession(
       Path directory, String role, Service service, @Nullable Port admin, Terminal terminal) {
@@ -190,6 +194,7 @@ public final class Succession {
     try {
       while (!isReplaced && mayLive()) {
         earlier.endHung(terminal);
+        restoreFile();
         awaitSuccessor();
       }
       if (listener != null) {
@@ -206,6 +211,19 @@ public final class Succession {
     }
   }
 
+  /// The next process deletes the file just before it takes over. If it dies between the two, later
+  /// ones must still find this one.
+  private void restoreFile() {
+    if (listener != null && successors.get() == 0 && Files.notExists(file) && !isReplaced) {
+      listener.close();
+      listener = null;
+      listen();
+      if (isReplaced) {
+        removeFile(); // a stop has begun meanwhile
+      }
+    }
+  }
+
   private void awaitSuccessor() throws ErrnoException, InterruptedException {
     if (listener == null) {
       Thread.sleep(CHECK_INTERVAL);
@@ -213,6 +231,7 @@ public final class Succession {
     }
     DescriptorSocket successor = listener.accept(CHECK_INTERVAL);
     if (successor != null) {
+      successors.incrementAndGet();
       Thread.ofPlatform().daemon().name("beacon-successor").start(() -> serve(successor));
     }
   }
@@ -252,6 +271,7 @@ public final class Succession {
       Thread.currentThread().interrupt();
     }
     endSharing();
+    successors.decrementAndGet();
   }
 
   /// Otherwise another service of this user could get half of the connections. A port that was
