@@ -80,6 +80,7 @@ public final class Succession {
   private final Lease lease;
   private final EarlierProcesses earlier;
   private @Nullable DescriptorSocket listener;
+  private boolean hasWarned;
   private volatile boolean isReplaced;
 
   /// The next processes that are connected.
@@ -144,8 +145,16 @@ public final class Succession {
     try {
       Files.deleteIfExists(first);
       DescriptorSocket opened = DescriptorSocket.listen(first);
-      Files.setPosixFilePermissions(first, PosixFilePermissions.fromString("rw-------"));
-      Files.move(first, file, StandardCopyOption.ATOMIC_MOVE);
+      try {
+        Files.setPosixFilePermissions(first, PosixFilePermissions.fromString("rw-------"));
+        Files.move(first, file, StandardCopyOption.ATOMIC_MOVE);
+      } catch (IOException e) {
+        opened.close();
+        throw e;
+      }
+      if (listener != null) {
+        listener.close();
+      }
       listener = opened;
     } catch (IOException e) {
       warn(IoProblems.text(e));
@@ -155,7 +164,10 @@ public final class Succession {
   }
 
   private void warn(@Nullable String why) {
-    terminal.warn("no other process can take over at the next restart: " + why);
+    if (!hasWarned) { // it tries again each second
+      hasWarned = true;
+      terminal.warn("no other process can take over at the next restart: " + why);
+    }
   }
 
   /// Watches the earlier processes from now on. After [#listen], it also answers the next one.
@@ -215,8 +227,6 @@ public final class Succession {
   /// ones must still find this one.
   private void restoreFile() {
     if (listener != null && successors.get() == 0 && Files.notExists(file) && !isReplaced) {
-      listener.close();
-      listener = null;
       listen();
       if (isReplaced) {
         removeFile(); // a stop has begun meanwhile
@@ -269,9 +279,10 @@ public final class Succession {
       terminal.debug("the next process has ended: " + e.getMessage());
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
+    } finally {
+      successors.decrementAndGet();
     }
     endSharing();
-    successors.decrementAndGet();
   }
 
   /// Otherwise another service of this user could get half of the connections. A port that was
@@ -306,11 +317,14 @@ public final class Succession {
     if (!isReplaced) {
       removeFile();
       service.stopListening();
-      if (admin != null) {
-        admin.close();
+      try {
+        if (admin != null) {
+          admin.close();
+        }
+      } finally {
+        earlier.keepReporting(service::openConnections, terminal);
+        isReplaced = true;
       }
-      earlier.keepReporting(service::openConnections, terminal);
-      isReplaced = true;
     }
   }
 }
