@@ -108,7 +108,10 @@ final class BridgeLink implements BridgeCommands.Dialling {
         && !RejectedException.isOfTag(problem, plan.tag())) {
       relay.onFailure(ErrorText.of(problem));
     }
-    plan.onFailure(problem instanceof IOException known ? known : new IOException(problem));
+    plan.onFailure(
+        problem instanceof RejectedException rejected
+            ? rejected
+            : new IOException(ErrorText.of(problem), problem));
   }
 
   private ChannelHandler newTunnel(DialledLink link, SecuredLink secured) throws IOException {

@@ -69,6 +69,10 @@ final class BrokerLink implements AutoCloseable {
         DialledLink.connect(access.dialler(), loop, List.of(replica), (_, _) -> {})) {
       link.awaitReady();
       return link.list();
+    } catch (RejectedException e) {
+      throw e;
+    } catch (IOException e) {
+      throw new IOException(ErrorText.of(e), e);
     }
   }
 

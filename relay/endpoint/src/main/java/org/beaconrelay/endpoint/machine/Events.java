@@ -24,6 +24,7 @@ public interface Events {
   /// A broker has reset a caller, because there is no connection to the service.
   default void onClosed(CallerRefusal reason, String why) {
     onRefused(reason);
+    onDecision(() -> "refuses a caller: " + why);
     onProblem("closed a connection: " + why);
   }
 

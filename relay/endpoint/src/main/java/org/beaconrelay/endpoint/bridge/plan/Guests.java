@@ -118,14 +118,15 @@ final class Guests {
     open.remove(guest);
     count = open.size();
     guest.quota().remove(guest);
-    plan.events.onDecision(
-        () ->
-            "the tunnel of %s through %s has ended: %s"
-                .formatted(
-                    guest,
-                    guest.link.route().name(),
-                    TunnelFailures.text(guest.tunnel().failure())));
+    plan.events.onDecision(() -> explainEnd(guest));
     TunnelFailures.report(guest.tunnel().failure(), plan.events);
+  }
+
+  /// The failure of an unshared tunnel is a raw exception, whose message can have received bytes.
+  private static String explainEnd(Guest guest) {
+    String why = guest.isShared() ? ": " + TunnelFailures.text(guest.tunnel().failure()) : "";
+    return "the tunnel of %s through %s has ended%s"
+        .formatted(guest, guest.link.route().name(), why);
   }
 
   static void close(Guest guest) {

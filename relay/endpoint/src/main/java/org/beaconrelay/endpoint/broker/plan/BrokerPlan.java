@@ -190,6 +190,7 @@ public final class BrokerPlan {
 
   /// Any thread.
   public void onEnd(SingleTunnel tunnel) {
+    events.onDecision(() -> "a tunnel for single connections has ended");
     post(() -> singles.remove(tunnel));
   }
 
@@ -415,6 +416,7 @@ public final class BrokerPlan {
         row.callers++;
         row.sessions.begin(caller.call, caller.deadlineMs);
       } else if (singles.hasIdle()) {
+        events.onDecision(() -> "gives a caller a tunnel of its own");
         singles.begin(callers.next().call);
       } else {
         return false;
