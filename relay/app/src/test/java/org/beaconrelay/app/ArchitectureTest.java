@@ -46,7 +46,7 @@ final class ArchitectureTest {
   private static final String TUNNEL = ENDPOINT + ".tunnel";
   private static final String MACHINE = ENDPOINT + ".machine";
   private static final String V1 = TUNNEL + ".v1";
-  private static final String V2 = TUNNEL + ".v2";
+  private static final String SHARED = TUNNEL + ".shared";
   private static final String NET = ENDPOINT + ".net";
   private static final String TLS = ENDPOINT + ".tls";
   private static final String STATUS = ENDPOINT + ".status";
@@ -131,14 +131,14 @@ final class ArchitectureTest {
           entry(MACHINE, List.of(CLIENT, PROTOCOL, BUFFERS)),
           entry(SESSION, List.of(MACHINE, BUFFERS, "io.netty.util")),
           entry(TUNNEL, List.of(SESSION, MACHINE, BUFFERS)),
-          entry(V2, List.of(TUNNEL, SESSION, MACHINE, BUFFERS)),
-          entry(BRIDGE_PLAN, List.of(V2, TUNNEL, SESSION, MACHINE, CLIENT, PROTOCOL)),
-          entry(BROKER_PLAN, List.of(V2, TUNNEL, SESSION, MACHINE, CLIENT, PROTOCOL)),
+          entry(SHARED, List.of(TUNNEL, SESSION, MACHINE, BUFFERS)),
+          entry(BRIDGE_PLAN, List.of(SHARED, TUNNEL, SESSION, MACHINE, CLIENT, PROTOCOL)),
+          entry(BROKER_PLAN, List.of(SHARED, TUNNEL, SESSION, MACHINE, CLIENT, PROTOCOL)),
           entry(NET, List.of(TUNNEL, SESSION, MACHINE, PROTOCOL, NETTY)),
           entry(TLS, List.of(MACHINE, PKI, CLIENT, PROTOCOL, NETTY)),
           entry(STATUS, List.of(SESSION, MACHINE, PROTOCOL, NETTY)),
           entry(V1, List.of(TLS, NET, TUNNEL, SESSION, MACHINE, NETTY)),
-          entry(DIAL, List.of(STATUS, TLS, NET, V2, MACHINE, CLIENT, PROTOCOL, NETTY)),
+          entry(DIAL, List.of(STATUS, TLS, NET, SHARED, MACHINE, CLIENT, PROTOCOL, NETTY)),
           entry(ENDPOINT, List.of(STATUS, TLS)),
           entry(BRIDGE, withSharedByRoles(BRIDGE_PLAN)),
           entry(BROKER, withSharedByRoles(BROKER_PLAN)),
@@ -146,7 +146,7 @@ final class ArchitectureTest {
           entry(
               CHECK,
               List.of(
-                  ENROL, BRIDGE, BROKER, DIAL, TLS, NET, V1, V2, TUNNEL, SESSION, MACHINE, PKI,
+                  ENROL, BRIDGE, BROKER, DIAL, TLS, NET, V1, SHARED, TUNNEL, SESSION, MACHINE, PKI,
                   CLIENT, PROTOCOL, NETTY)),
           entry(STORE, List.of(OPTIONS, VALUES, TERMINAL, ENROL, TLS, NET, PKI, JACKSON)),
           entry(LOG, List.of(LINK, SERVER, BRIDGE, PKI, PROTOCOL, JACKSON, "io.netty.util")),
@@ -246,7 +246,7 @@ final class ArchitectureTest {
   /// Bridge and broker do not use each other.
   private static List<String> withSharedByRoles(String plan) {
     return List.of(
-        plan, ENDPOINT, DIAL, STATUS, TLS, NET, V1, V2, TUNNEL, SESSION, MACHINE, PKI, CLIENT,
+        plan, ENDPOINT, DIAL, STATUS, TLS, NET, V1, SHARED, TUNNEL, SESSION, MACHINE, PKI, CLIENT,
         PROTOCOL, NETTY);
   }
 
@@ -336,7 +336,7 @@ final class ArchitectureTest {
   /// The state machines of bridge and broker get their clock, threads and sockets from `machine`,
   /// so that the simulation can run them.
   @ParameterizedTest
-  @ValueSource(strings = {MACHINE, SESSION, TUNNEL, V2, BRIDGE_PLAN, BROKER_PLAN})
+  @ValueSource(strings = {MACHINE, SESSION, TUNNEL, SHARED, BRIDGE_PLAN, BROKER_PLAN})
   void usesNoChannelThreadLockOrClock(String pure) {
     check(
         noClasses()

@@ -15,8 +15,8 @@ import org.beaconrelay.endpoint.net.ErrorText;
 import org.beaconrelay.endpoint.status.EventRecord;
 import org.beaconrelay.endpoint.status.Reachability;
 import org.beaconrelay.endpoint.tls.EndToEndTls;
+import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
 import org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel;
-import org.beaconrelay.endpoint.tunnel.v2.SecuredLink;
 import org.beaconrelay.protocol.RejectReason;
 
 /// Takes one link of a bridge through its steps, on a virtual thread, and reports each to the plan.

@@ -20,9 +20,9 @@ import org.beaconrelay.endpoint.net.ChannelLoop;
 import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.endpoint.status.PeerStatus;
 import org.beaconrelay.endpoint.status.Reachability;
+import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
+import org.beaconrelay.endpoint.tunnel.shared.SharedTunnel;
 import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
-import org.beaconrelay.endpoint.tunnel.v2.SecuredLink;
-import org.beaconrelay.endpoint.tunnel.v2.SharedTunnel;
 import org.beaconrelay.protocol.BridgeTag;
 import org.jspecify.annotations.Nullable;
 

@@ -29,7 +29,7 @@ import org.beaconrelay.endpoint.tunnel.FrameHeader;
 import org.beaconrelay.endpoint.tunnel.FrameReader;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
-import org.beaconrelay.endpoint.tunnel.v2.SharedFrame;
+import org.beaconrelay.endpoint.tunnel.shared.SharedFrame;
 import org.jspecify.annotations.Nullable;
 
 /// Probes with `beacon-tunnel/2` or `/3`, in a session of its own. OPENED comes before the bridge

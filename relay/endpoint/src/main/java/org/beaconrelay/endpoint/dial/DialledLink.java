@@ -33,7 +33,7 @@ import org.beaconrelay.endpoint.net.TcpOptions;
 import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
-import org.beaconrelay.endpoint.tunnel.v2.SecuredLink;
+import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
 import org.beaconrelay.protocol.Announce;
 import org.beaconrelay.protocol.BridgeList;
 import org.beaconrelay.protocol.BridgeTag;

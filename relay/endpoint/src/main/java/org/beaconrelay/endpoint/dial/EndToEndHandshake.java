@@ -15,7 +15,7 @@ import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.ChannelSocket;
 import org.beaconrelay.endpoint.net.ErrorText;
 import org.beaconrelay.endpoint.tls.EndToEndTls;
-import org.beaconrelay.endpoint.tunnel.v2.SecuredLink;
+import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
 
 /// The last handler of a pipeline until the end-to-end handshake is done. Then the handler of a
 /// tunnel takes its place, before the first frame is read.

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.beaconrelay.endpoint.net.ErrorText;
 import org.beaconrelay.endpoint.status.EndpointStatus;
-import org.beaconrelay.endpoint.tunnel.v2.SharedTunnel;
+import org.beaconrelay.endpoint.tunnel.shared.SharedTunnel;
 
 /// Passes the events of a link's channel to its [SharedTunnel].
 ///

@@ -24,7 +24,7 @@ import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
-import org.beaconrelay.endpoint.tunnel.v2.SecuredLink;
+import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
 import org.beaconrelay.protocol.BridgeTag;
 import org.jspecify.annotations.Nullable;
 

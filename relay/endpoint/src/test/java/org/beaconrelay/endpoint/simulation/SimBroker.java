@@ -11,7 +11,7 @@ import org.beaconrelay.endpoint.broker.plan.FalseBridgeException;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.tunnel.Call;
 import org.beaconrelay.endpoint.tunnel.SingleTunnel;
-import org.beaconrelay.endpoint.tunnel.v2.SecuredLink;
+import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
 import org.beaconrelay.protocol.BridgeList;
 import org.beaconrelay.protocol.BridgeTag;
 

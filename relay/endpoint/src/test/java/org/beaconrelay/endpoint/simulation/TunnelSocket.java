@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
-import org.beaconrelay.endpoint.tunnel.v2.SharedTunnel;
+import org.beaconrelay.endpoint.tunnel.shared.SharedTunnel;
 import org.jspecify.annotations.Nullable;
 
 /// The socket of a tunnel, as TLS, [GracefulClose] and [SharedTunnelHandler] drive it.

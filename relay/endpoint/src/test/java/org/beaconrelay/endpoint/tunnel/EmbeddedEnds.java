@@ -23,11 +23,11 @@ import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.beaconrelay.endpoint.session.PeerBudget;
 import org.beaconrelay.endpoint.session.Session;
 import org.beaconrelay.endpoint.status.EventRecord;
-import org.beaconrelay.endpoint.tunnel.v2.SecuredLink;
-import org.beaconrelay.endpoint.tunnel.v2.SessionId;
-import org.beaconrelay.endpoint.tunnel.v2.SharedBridgeTunnel;
-import org.beaconrelay.endpoint.tunnel.v2.SharedBrokerTunnel;
-import org.beaconrelay.endpoint.tunnel.v2.TunnelGroup;
+import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
+import org.beaconrelay.endpoint.tunnel.shared.SessionId;
+import org.beaconrelay.endpoint.tunnel.shared.SharedBridgeTunnel;
+import org.beaconrelay.endpoint.tunnel.shared.SharedBrokerTunnel;
+import org.beaconrelay.endpoint.tunnel.shared.TunnelGroup;
 import org.jspecify.annotations.Nullable;
 
 /// Creates one end of a shared tunnel on an embedded channel, with one session and no plan.

@@ -18,9 +18,9 @@ import org.beaconrelay.endpoint.session.LocalSocket;
 import org.beaconrelay.endpoint.session.ProtocolException;
 import org.beaconrelay.endpoint.session.RefuseReason;
 import org.beaconrelay.endpoint.status.EventRecord;
+import org.beaconrelay.endpoint.tunnel.shared.SharedBridgeTunnel;
 import org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel;
 import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
-import org.beaconrelay.endpoint.tunnel.v2.SharedBridgeTunnel;
 import org.jspecify.annotations.Nullable;
 
 /// Whatever a peer sends, a tunnel of any version and role ignores it or ends with a message. It

@@ -18,8 +18,8 @@ import java.util.HexFormat;
 import java.util.List;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.DuplexEmbeddedChannel;
+import org.beaconrelay.endpoint.tunnel.shared.SharedBridgeTunnel;
 import org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel;
-import org.beaconrelay.endpoint.tunnel.v2.SharedBridgeTunnel;
 import org.junit.jupiter.api.Test;
 
 /// Compares a tunnel with its example in docs/protocol.md.

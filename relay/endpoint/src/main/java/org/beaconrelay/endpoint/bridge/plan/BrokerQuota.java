@@ -7,7 +7,7 @@ import java.util.SequencedSet;
 import java.util.Set;
 import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.beaconrelay.endpoint.session.PeerBudget;
-import org.beaconrelay.endpoint.tunnel.v2.SharedBridgeTunnel;
+import org.beaconrelay.endpoint.tunnel.shared.SharedBridgeTunnel;
 
 /// Limits what one broker uses of a bridge, so that it cannot keep other brokers out. All processes
 /// whose certificates have the same subject count as one broker.

@@ -12,8 +12,8 @@ import org.beaconrelay.endpoint.tunnel.BridgeNotice;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
-import org.beaconrelay.endpoint.tunnel.v2.SecuredLink;
-import org.beaconrelay.endpoint.tunnel.v2.SharedBridgeTunnel;
+import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
+import org.beaconrelay.endpoint.tunnel.shared.SharedBridgeTunnel;
 import org.jspecify.annotations.Nullable;
 
 /// The broker at the other end of one tunnel, and the access that its certificate gives it.

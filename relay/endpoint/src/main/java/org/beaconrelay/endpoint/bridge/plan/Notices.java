@@ -5,7 +5,7 @@ import java.util.Set;
 import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.tunnel.BridgeNotice;
-import org.beaconrelay.endpoint.tunnel.v2.SharedBridgeTunnel;
+import org.beaconrelay.endpoint.tunnel.shared.SharedBridgeTunnel;
 
 /// Tells each broker whether the bridge is full for it, and which services cannot be reached. So a
 /// broker with several bridges need not try this one first.

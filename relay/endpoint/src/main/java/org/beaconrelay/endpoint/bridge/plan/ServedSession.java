@@ -12,10 +12,10 @@ import org.beaconrelay.endpoint.session.RefuseReason;
 import org.beaconrelay.endpoint.tunnel.Answer;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
-import org.beaconrelay.endpoint.tunnel.v2.SessionId;
-import org.beaconrelay.endpoint.tunnel.v2.SharedBridgeTunnel;
-import org.beaconrelay.endpoint.tunnel.v2.SharedTunnel;
-import org.beaconrelay.endpoint.tunnel.v2.TunnelGroup;
+import org.beaconrelay.endpoint.tunnel.shared.SessionId;
+import org.beaconrelay.endpoint.tunnel.shared.SharedBridgeTunnel;
+import org.beaconrelay.endpoint.tunnel.shared.SharedTunnel;
+import org.beaconrelay.endpoint.tunnel.shared.TunnelGroup;
 
 /// A session of a bridge with one broker process, and its tunnels. It decides when the session
 /// ends.

@@ -14,8 +14,8 @@ import java.util.random.RandomGenerator;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.session.BridgeSession;
-import org.beaconrelay.endpoint.tunnel.v2.SessionId;
-import org.beaconrelay.endpoint.tunnel.v2.SharedBridgeTunnel;
+import org.beaconrelay.endpoint.tunnel.shared.SessionId;
+import org.beaconrelay.endpoint.tunnel.shared.SharedBridgeTunnel;
 
 /// The sessions of a bridge: which tunnel may continue which session, and on which event loop each
 /// session runs.

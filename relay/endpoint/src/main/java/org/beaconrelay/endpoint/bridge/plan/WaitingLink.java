@@ -6,9 +6,9 @@ import java.io.IOException;
 import java.util.function.Function;
 import org.beaconrelay.endpoint.machine.Route;
 import org.beaconrelay.endpoint.tunnel.AcceptedTunnel;
-import org.beaconrelay.endpoint.tunnel.v2.SecuredLink;
-import org.beaconrelay.endpoint.tunnel.v2.SharedBridgeTunnel;
-import org.beaconrelay.endpoint.tunnel.v2.SharedTunnel;
+import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
+import org.beaconrelay.endpoint.tunnel.shared.SharedBridgeTunnel;
+import org.beaconrelay.endpoint.tunnel.shared.SharedTunnel;
 import org.beaconrelay.protocol.BridgeTag;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package org.beaconrelay.endpoint.broker.plan;
 
 import org.beaconrelay.endpoint.tunnel.BridgeNotice;
-import org.beaconrelay.endpoint.tunnel.v2.SharedTunnel;
+import org.beaconrelay.endpoint.tunnel.shared.SharedTunnel;
 
 /// What speaks against giving a caller to a bridge, the least serious first.
 enum Drawback {

@@ -29,10 +29,10 @@ import org.beaconrelay.endpoint.tunnel.Call;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.endpoint.tunnel.TunnelFailures;
-import org.beaconrelay.endpoint.tunnel.v2.SecuredLink;
-import org.beaconrelay.endpoint.tunnel.v2.SessionId;
-import org.beaconrelay.endpoint.tunnel.v2.SharedBrokerTunnel;
-import org.beaconrelay.endpoint.tunnel.v2.SharedTunnel;
+import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
+import org.beaconrelay.endpoint.tunnel.shared.SessionId;
+import org.beaconrelay.endpoint.tunnel.shared.SharedBrokerTunnel;
+import org.beaconrelay.endpoint.tunnel.shared.SharedTunnel;
 import org.beaconrelay.protocol.BridgeTag;
 import org.jspecify.annotations.Nullable;
 

@@ -12,10 +12,10 @@ import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.session.BrokerSession;
 import org.beaconrelay.endpoint.tunnel.BridgeNotice;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
-import org.beaconrelay.endpoint.tunnel.v2.SessionId;
-import org.beaconrelay.endpoint.tunnel.v2.SharedBrokerTunnel;
-import org.beaconrelay.endpoint.tunnel.v2.SharedTunnel;
-import org.beaconrelay.endpoint.tunnel.v2.TunnelGroup;
+import org.beaconrelay.endpoint.tunnel.shared.SessionId;
+import org.beaconrelay.endpoint.tunnel.shared.SharedBrokerTunnel;
+import org.beaconrelay.endpoint.tunnel.shared.SharedTunnel;
+import org.beaconrelay.endpoint.tunnel.shared.TunnelGroup;
 import org.beaconrelay.protocol.BridgeTag;
 
 /// A session of a broker with one bridge process, and its tunnels.

@@ -3,6 +3,6 @@
 ///
 /// May use: `tunnel`, `session`, `machine`, buffers of Netty.
 @NullMarked
-package org.beaconrelay.endpoint.tunnel.v2;
+package org.beaconrelay.endpoint.tunnel.shared;
 
 import org.jspecify.annotations.NullMarked;

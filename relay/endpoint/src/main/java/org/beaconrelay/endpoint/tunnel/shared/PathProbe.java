@@ -1,4 +1,4 @@
-package org.beaconrelay.endpoint.tunnel.v2;
+package org.beaconrelay.endpoint.tunnel.shared;
 
 import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.Timeouts;

@@ -1,4 +1,4 @@
-package org.beaconrelay.endpoint.tunnel.v2;
+package org.beaconrelay.endpoint.tunnel.shared;
 
 import io.netty.buffer.ByteBuf;
 import java.util.List;

@@ -1,4 +1,4 @@
-package org.beaconrelay.endpoint.tunnel.v2;
+package org.beaconrelay.endpoint.tunnel.shared;
 
 import static java.util.Objects.requireNonNull;
 
