@@ -35,7 +35,7 @@ import org.beaconrelay.endpoint.net.EndpointLoops;
 import org.beaconrelay.endpoint.net.HostNames;
 import org.beaconrelay.endpoint.net.HostPort;
 import org.beaconrelay.endpoint.net.Waits;
-import org.beaconrelay.endpoint.session.Counters;
+import org.beaconrelay.endpoint.session.CounterRanges;
 import org.beaconrelay.endpoint.session.LocalSocket;
 import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.beaconrelay.endpoint.status.EndpointObserver;
@@ -160,7 +160,7 @@ public final class Bridge implements Endpoint {
                 settings.maxConnections(),
                 settings.maxTunnelsPerBroker(),
                 settings.brokers().issuesCertificates(),
-                Counters.PROTOCOL),
+                CounterRanges.PROTOCOL),
             services.offer(),
             new Commands(),
             events,

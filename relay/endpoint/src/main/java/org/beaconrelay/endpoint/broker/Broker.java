@@ -31,7 +31,7 @@ import org.beaconrelay.endpoint.net.HostPort;
 import org.beaconrelay.endpoint.net.LocalSocketHandler;
 import org.beaconrelay.endpoint.net.TcpOptions;
 import org.beaconrelay.endpoint.net.Waits;
-import org.beaconrelay.endpoint.session.Counters;
+import org.beaconrelay.endpoint.session.CounterRanges;
 import org.beaconrelay.endpoint.session.LocalSocket;
 import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.beaconrelay.endpoint.status.BridgeStatus;
@@ -142,7 +142,7 @@ public final class Broker implements Endpoint {
             settings.maxConnections(),
             HANDSHAKES_PER_PROCESSOR * all.size(),
             newest == TunnelVersion.NEWEST,
-            Counters.PROTOCOL);
+            CounterRanges.PROTOCOL);
     this.plan = new BrokerPlan(all, limits, dialler, events, memory, new SplittableRandom());
   }
 

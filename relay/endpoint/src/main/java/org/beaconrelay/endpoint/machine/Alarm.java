@@ -25,8 +25,8 @@ public final class Alarm {
     this.onTime = onTime;
   }
 
-  /// Sets the alarm to this time, unless it is set to an earlier one.
-  public void ringBy(long ms) {
+  /// The alarm rings once, at the earliest of the deadlines that were added since it last rang.
+  public void addDeadline(long ms) {
     if (ms < deadlineMs) {
       cancel();
       deadlineMs = ms;

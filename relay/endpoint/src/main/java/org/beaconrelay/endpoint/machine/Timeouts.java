@@ -22,7 +22,13 @@ public final class Timeouts {
   public static final long COMPLETE_DATA_MS = 30_000;
 
   /// A pause of this length counts as the end of an answer.
-  public static final long ANSWER_PAUSE_MS = 1_000;
+  public static final long END_OF_ANSWER_MS = 1_000;
+
+  /// A connection that has moved no data for this long begins its slow start again.
+  public static final long SLOW_START_IDLE_MS = 1_000;
+
+  /// The longest pause between two checks whether the kernel has sent the data before a reset.
+  public static final long MAX_FLUSH_POLL_MS = 1_000;
 
   /// How often a session polls for changes that raise no event: the memory use of other sessions,
   /// and tunnels or sessions that have become empty.
@@ -107,7 +113,7 @@ public final class Timeouts {
   public static final long WITHDRAW_MS = 500;
 
   /// How long a broker does not ask for a bridge that has denied it, or that was another one.
-  public static final long SHUN_MS = 60_000;
+  public static final long BRIDGE_BACKOFF_MS = 60_000;
 
   /// How long a broker keeps a tunnel through a draining relay, while it looks for another relay.
   public static final long OTHER_RELAY_MS = 800;

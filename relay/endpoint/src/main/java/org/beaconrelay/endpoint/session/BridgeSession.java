@@ -31,7 +31,7 @@ public final class BridgeSession extends Session {
   private boolean closed;
 
   public BridgeSession(
-      TunnelVersion version, Loop loop, PeerBudget budget, Events events, Counters counters) {
+      TunnelVersion version, Loop loop, PeerBudget budget, Events events, CounterRanges counters) {
     super(version, loop, budget, events, counters);
   }
 

@@ -32,7 +32,7 @@ public final class BrokerSession extends Session {
   private int lastNumber;
 
   public BrokerSession(
-      TunnelVersion version, Loop loop, PeerBudget budget, Events events, Counters counters) {
+      TunnelVersion version, Loop loop, PeerBudget budget, Events events, CounterRanges counters) {
     super(version, loop, budget, events, counters);
     this.lastNumber = counters.firstNumber() - 1;
   }
@@ -170,7 +170,7 @@ public final class BrokerSession extends Session {
     if (tunnel.size() == 0 && tunnel.leaving == 0) {
       tunnel.close();
     } else {
-      alarm.ringBy(loop.nowMs() + Timeouts.POLL_MS);
+      alarm.addDeadline(loop.nowMs() + Timeouts.POLL_MS);
     }
   }
 

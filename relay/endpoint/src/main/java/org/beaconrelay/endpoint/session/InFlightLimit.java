@@ -4,7 +4,7 @@ package org.beaconrelay.endpoint.session;
 /// of it. The buffers of the relay and of the kernel could hold many seconds of it.
 ///
 /// **Thread:** the loop of its tunnel.
-public sealed interface InFlightLimit permits FixedLimit, PathLimit {
+public sealed interface InFlightLimit permits FixedLimit, CongestionWindow {
   /// A connection wants to send. Returns how many bytes it may; 0 if the tunnel has to wait.
   ///
   /// @param isAlone whether the tunnel carries only one connection

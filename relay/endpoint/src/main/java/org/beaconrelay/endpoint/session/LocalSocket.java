@@ -329,7 +329,7 @@ public final class LocalSocket {
     if (socket.kernelBytes() == 0) {
       socket.reset();
     } else {
-      later(pauseMs, () -> resetWhenSent(Math.min(2 * pauseMs, Timeouts.ANSWER_PAUSE_MS)));
+      later(pauseMs, () -> resetWhenSent(Math.min(2 * pauseMs, Timeouts.MAX_FLUSH_POLL_MS)));
     }
   }
 
@@ -357,7 +357,7 @@ public final class LocalSocket {
   public void closeAfterAnswer() {
     closesAfterAnswer = true;
     afterSilence(
-        Timeouts.ANSWER_PAUSE_MS,
+        Timeouts.END_OF_ANSWER_MS,
         this::transfers,
         () -> latest == Latest.WRITTEN,
         () -> reset(ResetReason.NO_TUNNEL));

@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Counts what one peer makes this process keep, in all its sessions and tunnels.
 ///
 /// A connection may always hold its *share* of a pool, which shrinks as more connections hold data.
-/// It may hold its [Earnings] instead while memory is left. From two thirds of the budget on,
-/// memory is *tight* for a peer that holds more than an equal part: its connections get the
+/// It may hold what [SlowStart] allows instead while memory is left. From two thirds of the budget
+/// on, memory is *tight* for a peer that holds more than an equal part: its connections get the
 /// minimum. Above the budget it is *exhausted*, and they are reset.
 ///
 /// **Thread:** any.

@@ -6,7 +6,7 @@ package org.beaconrelay.endpoint.session;
 /// (docs/decisions/0035).
 ///
 /// The window is the connection's share of the budget. A reader that keeps up gets more: see
-/// [Earnings].
+/// [SlowStart].
 ///
 /// **Thread:** that of its session.
 final class RevocableWindow implements ReceiveWindow {
@@ -24,7 +24,7 @@ final class RevocableWindow implements ReceiveWindow {
   private final long firstOffset;
   private long limit;
 
-  private final Earnings earnings;
+  private final SlowStart slowStart;
   private boolean hasDropped;
   private long lastTaken;
   private boolean wasBlocked;
@@ -34,7 +34,7 @@ final class RevocableWindow implements ReceiveWindow {
     this.buffer = buffer;
     this.firstOffset = firstOffset;
     this.limit = firstOffset + FIRST_BYTES;
-    this.earnings = new Earnings(firstOffset);
+    this.slowStart = new SlowStart(firstOffset);
     this.lastTaken = firstOffset;
   }
 
@@ -45,7 +45,7 @@ final class RevocableWindow implements ReceiveWindow {
   /// What the socket will probably take.
   private long earnedBytes(long taken) {
     long kernelBytes = hasDropped || !buffer.isEmpty() ? 0 : firstOffset + KERNEL_BYTES - taken;
-    return Math.max(kernelBytes, Math.min(earnings.bytes(taken), MAX_BYTES));
+    return Math.max(kernelBytes, Math.min(slowStart.bytes(taken), MAX_BYTES));
   }
 
   private long bytes(long taken) {
@@ -59,10 +59,10 @@ final class RevocableWindow implements ReceiveWindow {
     if (budget.process.hasAmpleReceivePool()
         || waitingBytes <= shareBytes()
         || (waitingBytes <= earnedBytes(taken)
-            && budget.hasSpareMemory(waitingBytes > Earnings.UNPROVED_BYTES))) {
+            && budget.hasSpareMemory(waitingBytes > SlowStart.UNPROVED_BYTES))) {
       return true;
     }
-    earnings.startOver(taken);
+    slowStart.startOver(taken);
     hasDropped = true;
     return false;
   }
@@ -81,11 +81,11 @@ final class RevocableWindow implements ReceiveWindow {
 
   @Override
   public boolean resize(long taken, boolean keepsUp, long nowMs) {
-    if (taken > lastTaken && earnings.endsPause(nowMs)) {
+    if (taken > lastTaken && slowStart.endsPause(nowMs)) {
       if (wasBlocked) {
-        earnings.resume(lastTaken);
+        slowStart.resume(lastTaken);
       } else {
-        earnings.startOver(lastTaken);
+        slowStart.startOver(lastTaken);
       }
     }
     lastTaken = taken;

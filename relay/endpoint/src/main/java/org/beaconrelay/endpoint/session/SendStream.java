@@ -44,7 +44,7 @@ final class SendStream {
   private @Nullable EndKind end;
   private int reason;
 
-  private final Earnings earnings;
+  private final SlowStart slowStart;
 
   /// Whether ABORTING was sent since the last [#rewind].
   private boolean hasAnnouncedReset;
@@ -52,7 +52,7 @@ final class SendStream {
   SendStream(TunnelVersion version, PeerBudget budget, long firstOffset) {
     this.isRevocable = version != TunnelVersion.V2;
     this.budget = budget;
-    this.earnings = new Earnings(firstOffset);
+    this.slowStart = new SlowStart(firstOffset);
     this.buffer = new SendBuffer(budget);
     confirmed = firstOffset;
     sent = firstOffset;
@@ -79,7 +79,7 @@ final class SendStream {
   /// A revocable limit can be much larger than what the peer would keep now, and data that it drops
   /// stays here. So the connection has to earn a large buffer, as it does a large window.
   private long roomBytes() {
-    return buffer.roomBytes(isRevocable ? earnings.bytes(confirmed) : Long.MAX_VALUE);
+    return buffer.roomBytes(isRevocable ? slowStart.bytes(confirmed) : Long.MAX_VALUE);
   }
 
   /// Whether the peer's limit or the budget stops it, and not a busy tunnel.
@@ -94,13 +94,13 @@ final class SendStream {
 
   /// The socket has given data. After a pause, its reader has to show again that it keeps up.
   void onRead(long nowMs) {
-    if (earnings.endsPause(nowMs) && written == confirmed) {
-      forgetEarnings();
+    if (slowStart.endsPause(nowMs) && written == confirmed) {
+      restartSlowStart();
     }
   }
 
-  void forgetEarnings() {
-    earnings.startOver(highestSent);
+  void restartSlowStart() {
+    slowStart.startOver(highestSent);
   }
 
   /// @param data released when the peer has confirmed it
@@ -195,8 +195,8 @@ final class SendStream {
   }
 
   void setLimit(long offset, long nowMs) {
-    if (offset > limit && limit - written < MIN_READ_BYTES && earnings.endsPause(nowMs)) {
-      earnings.resume(confirmed);
+    if (offset > limit && limit - written < MIN_READ_BYTES && slowStart.endsPause(nowMs)) {
+      slowStart.resume(confirmed);
     }
     // Differences to a negative limit could overflow.
     limit = Math.max(isRevocable ? 0 : limit, offset);

@@ -44,7 +44,8 @@ public abstract class Session {
   final Alarm alarm;
   final long firstOffset;
 
-  Session(TunnelVersion version, Loop loop, PeerBudget budget, Events events, Counters counters) {
+  Session(
+      TunnelVersion version, Loop loop, PeerBudget budget, Events events, CounterRanges counters) {
     this.version = version;
     this.loop = loop;
     this.budget = budget;
@@ -143,7 +144,7 @@ public abstract class Session {
   /// A connection has no tunnel.
   void onDetached(Connection connection) {
     detachedMs.put(connection, loop.nowMs());
-    alarm.ringBy(loop.nowMs() + Timeouts.RESUME_MS);
+    alarm.addDeadline(loop.nowMs() + Timeouts.RESUME_MS);
   }
 
   /// Lets a tunnel carry a connection, instead of the one that it has.
@@ -199,7 +200,7 @@ public abstract class Session {
           .forEach(this::resetIfOutOfMemory);
     }
     if (budget.holdsMemory() && !connections.isEmpty()) {
-      alarm.ringBy(nowMs + Timeouts.POLL_MS);
+      alarm.addDeadline(nowMs + Timeouts.POLL_MS);
     }
     loseDetached(nowMs);
     tunnels.forEach(tunnel -> tunnel.output.flush());
@@ -209,7 +210,7 @@ public abstract class Session {
     while (!detachedMs.isEmpty()) {
       long dueMs = detachedMs.firstEntry().getValue() + Timeouts.RESUME_MS;
       if (nowMs < dueMs) {
-        alarm.ringBy(dueMs);
+        alarm.addDeadline(dueMs);
         return;
       }
       lose(detachedMs.firstEntry().getKey(), ResetReason.NO_TUNNEL);
@@ -312,7 +313,7 @@ public abstract class Session {
     Connection connection = find(from, number);
     if (connection != null) {
       connection.sending.rewind();
-      connection.sending.forgetEarnings();
+      connection.sending.restartSlowStart();
       receiveConfirm(from, number, received, limit);
     }
   }
@@ -338,12 +339,12 @@ public abstract class Session {
         connection.sendConfirm(requireNonNull(connection.tunnel));
       } else if (connection.receiving.isConfirmPending()) {
         confirmPending.add(connection);
-        alarm.ringBy(nowMs + Timeouts.CONFIRM_DELAY_MS);
+        alarm.addDeadline(nowMs + Timeouts.CONFIRM_DELAY_MS);
       }
       resume(connection); // DATA confirms, too
     }
     if (connection.receiving.holdsMemory()) {
-      alarm.ringBy(nowMs + Timeouts.POLL_MS);
+      alarm.addDeadline(nowMs + Timeouts.POLL_MS);
     }
     endIfOver(connection);
   }

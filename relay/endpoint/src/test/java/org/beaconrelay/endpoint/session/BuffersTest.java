@@ -158,7 +158,7 @@ final class BuffersTest {
             loop,
             budget,
             new EventRecord(new RecordingObserver()),
-            Counters.PROTOCOL);
+            CounterRanges.PROTOCOL);
     SessionTunnel tunnel = new SessionTunnel(output, new FixedLimit(output), () -> true, () -> {});
     List<Connection> all = new ArrayList<>();
     for (int number = 1; number <= count; number++) {

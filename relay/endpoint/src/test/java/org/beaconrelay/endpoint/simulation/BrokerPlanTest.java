@@ -14,7 +14,7 @@ import org.beaconrelay.endpoint.machine.CallerRefusal;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
-import org.beaconrelay.endpoint.session.Counters;
+import org.beaconrelay.endpoint.session.CounterRanges;
 import org.beaconrelay.protocol.RejectReason;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -151,7 +151,7 @@ final class BrokerPlanTest {
 
   @Test
   void aSessionWithoutNumbersIsReplacedAndKeepsItsConnections() {
-    world.settings.counters = new Counters(Integer.MAX_VALUE - 2, 0, Long.MAX_VALUE);
+    world.settings.counters = new CounterRanges(Integer.MAX_VALUE - 2, 0, Long.MAX_VALUE);
     world.addBridge();
     SimBroker broker = world.addBroker();
     IntStream.range(0, 10).forEach(_ -> pooled(broker, 30_000));
@@ -163,7 +163,7 @@ final class BrokerPlanTest {
 
   @Test
   void aTunnelIsReplacedBeforeItsKeysWearOut() {
-    world.settings.counters = new Counters(1, (1L << 32) - 1_000, 20 << 20);
+    world.settings.counters = new CounterRanges(1, (1L << 32) - 1_000, 20 << 20);
     world.addBridge();
     world.addBroker().call(Script.sending(1), Script.answering(70 << 20));
     finishWhole();

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import org.beaconrelay.endpoint.RawPeer;
 import org.beaconrelay.endpoint.RawTunnel;
 import org.beaconrelay.endpoint.machine.Timeouts;
-import org.beaconrelay.endpoint.session.PathLimit;
+import org.beaconrelay.endpoint.session.CongestionWindow;
 import org.beaconrelay.endpoint.session.TunnelOutput;
 import org.beaconrelay.testing.Seeded;
 import org.junit.jupiter.api.Test;
@@ -354,7 +354,7 @@ final class FlowControlTest {
                 getClass().getClassLoader(),
                 new Class<?>[] {TunnelOutput.class},
                 (_, _, _) -> marks[0]++);
-    PathLimit limit = new PathLimit(output, () -> 0);
+    CongestionWindow limit = new CongestionWindow(output, () -> 0);
     while (limit.nextTurnBytes(true) > 0) {
       limit.onSent(1, true);
       limit.onPause();

@@ -6,7 +6,7 @@ import java.util.SplittableRandom;
 import org.beaconrelay.endpoint.machine.CallerRefusal;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
-import org.beaconrelay.endpoint.session.Counters;
+import org.beaconrelay.endpoint.session.CounterRanges;
 
 /// Fills a [World] from its seed: sizes, limits, applications and faults.
 final class RandomWorld {
@@ -95,10 +95,10 @@ final class RandomWorld {
     settings.pool = time.pick(1, 2, 4);
     settings.revokes = time.oneIn(3);
     settings.counters =
-        new Counters(
+        new CounterRanges(
             time.oneIn(4) ? Integer.MAX_VALUE - random.nextInt(6) : 1,
             time.oneIn(2) ? 0 : (1L << time.pick(31, 32, 33)) - random.nextInt(40_000),
-            time.oneIn(8) ? 100_000 : Counters.PROTOCOL.maxTunnelBytes());
+            time.oneIn(8) ? 100_000 : CounterRanges.PROTOCOL.maxTunnelBytes());
     if (settings.counters.maxTunnelBytes() < Integer.MAX_VALUE) {
       staysRestless = true; // PINGs count towards a tunnel's byte limit, too
       tunnelsChange();

@@ -1,14 +1,14 @@
 package org.beaconrelay.endpoint.simulation;
 
 import org.beaconrelay.endpoint.machine.TunnelVersion;
-import org.beaconrelay.endpoint.session.Counters;
+import org.beaconrelay.endpoint.session.CounterRanges;
 
 /// The options of all processes in a world, and their network. Set them before the first process
 /// starts.
 final class WorldSettings {
   int processors = 2;
   long memoryBytes = 128 << 20;
-  Counters counters = Counters.PROTOCOL;
+  CounterRanges counters = CounterRanges.PROTOCOL;
 
   /// The newest protocol of the next process that starts.
   TunnelVersion version = TunnelVersion.NEWEST;

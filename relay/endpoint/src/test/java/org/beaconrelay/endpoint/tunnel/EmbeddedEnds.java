@@ -17,7 +17,7 @@ import org.beaconrelay.endpoint.net.LocalSocketHandler;
 import org.beaconrelay.endpoint.session.BridgeSession;
 import org.beaconrelay.endpoint.session.BrokerSession;
 import org.beaconrelay.endpoint.session.Connection;
-import org.beaconrelay.endpoint.session.Counters;
+import org.beaconrelay.endpoint.session.CounterRanges;
 import org.beaconrelay.endpoint.session.LocalSocket;
 import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.beaconrelay.endpoint.session.PeerBudget;
@@ -73,7 +73,7 @@ final class EmbeddedEnds {
 
   SharedBridgeTunnel sharedBridge(BiConsumer<BridgeSession, Connection> connect) {
     BridgeSession served =
-        new BridgeSession(link.version(), loop, budget, events, Counters.PROTOCOL);
+        new BridgeSession(link.version(), loop, budget, events, CounterRanges.PROTOCOL);
     session = served;
     SharedBridgeTunnel.Member member =
         new SharedBridgeTunnel.Member() {
@@ -98,7 +98,7 @@ final class EmbeddedEnds {
         new SharedBridgeTunnel(
             link,
             events,
-            Counters.PROTOCOL,
+            CounterRanges.PROTOCOL,
             0,
             _ -> requireNonNull(bridge).join(served, new TunnelGroup<>(loop), member, id, false));
     channel.pipeline().addLast(new SharedTunnelHandler(bridge));
@@ -107,7 +107,8 @@ final class EmbeddedEnds {
 
   /// @param callers begin when the bridge has sent its HELLO
   SharedBrokerTunnel sharedBroker(List<LocalSocket> callers) {
-    BrokerSession own = new BrokerSession(link.version(), loop, budget, events, Counters.PROTOCOL);
+    BrokerSession own =
+        new BrokerSession(link.version(), loop, budget, events, CounterRanges.PROTOCOL);
     session = own;
     SharedBrokerTunnel.Owner owner =
         new SharedBrokerTunnel.Owner() {
@@ -134,7 +135,7 @@ final class EmbeddedEnds {
           @Override
           public void onEnd() {}
         };
-    broker = new SharedBrokerTunnel(link, events, Counters.PROTOCOL, owner);
+    broker = new SharedBrokerTunnel(link, events, CounterRanges.PROTOCOL, owner);
     channel.pipeline().addLast(new SharedTunnelHandler(broker));
     broker.greet(List.of(), budget);
     return broker;

@@ -1,6 +1,6 @@
 package org.beaconrelay.endpoint.bridge.plan;
 
-import org.beaconrelay.endpoint.session.Counters;
+import org.beaconrelay.endpoint.session.CounterRanges;
 import org.beaconrelay.protocol.BridgeTag;
 
 /// The limits and settings of a [BridgePlan].
@@ -19,4 +19,4 @@ public record BridgeLimits(
     int maxConnections,
     int maxTunnelsPerBroker,
     boolean revokes,
-    Counters counters) {}
+    CounterRanges counters) {}

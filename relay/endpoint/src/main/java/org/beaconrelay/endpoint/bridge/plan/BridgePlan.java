@@ -280,6 +280,6 @@ public final class BridgePlan {
           .forEach(LinkPool::renewOldest);
     }
     renewalMs = needsTunnel ? Math.min(renewalMs, nowMs + Timeouts.LINK_RENEWAL_MS) : Alarm.NEVER;
-    alarm.ringBy(nowMs < asideUntilMs ? asideUntilMs : renewalMs);
+    alarm.addDeadline(nowMs < asideUntilMs ? asideUntilMs : renewalMs);
   }
 }

@@ -91,7 +91,7 @@ final class Guests {
         quotas.computeIfAbsent(
             new BrokerKey(guest.authority, guest.credentials.subject()),
             _ -> new BrokerQuota(plan.limits, memory));
-    sweepAlarm.ringBy(plan.loop.nowMs() + Timeouts.SWEEP_MS);
+    sweepAlarm.addDeadline(plan.loop.nowMs() + Timeouts.SWEEP_MS);
     if (!quota.add(guest)) {
       plan.onRejected(
           enrols
@@ -110,7 +110,7 @@ final class Guests {
     }
     check(List.of(guest));
     if (plan.limits.revokes()) {
-      checkAlarm.ringBy(plan.loop.nowMs() + Timeouts.ACCESS_CHECK_MS);
+      checkAlarm.addDeadline(plan.loop.nowMs() + Timeouts.ACCESS_CHECK_MS);
     }
   }
 
@@ -180,7 +180,7 @@ final class Guests {
       check(due);
     }
     if (!all.isEmpty()) {
-      checkAlarm.ringBy(nowMs + Timeouts.ACCESS_CHECK_MS);
+      checkAlarm.addDeadline(nowMs + Timeouts.ACCESS_CHECK_MS);
     }
   }
 
@@ -266,7 +266,7 @@ final class Guests {
     plan.rooms.reconcile(nowMs); // the last broker can use all connections
     plan.notices.onChange();
     if (!quotas.isEmpty()) {
-      sweepAlarm.ringBy(nowMs + Timeouts.SWEEP_MS);
+      sweepAlarm.addDeadline(nowMs + Timeouts.SWEEP_MS);
     }
   }
 

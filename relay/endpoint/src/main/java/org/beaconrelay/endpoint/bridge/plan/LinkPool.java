@@ -94,7 +94,7 @@ public final class LinkPool {
       secure(paired.remove(), nowMs);
     }
     if (nowMs < untaggedUntilMs) {
-      alarm.ringBy(untaggedUntilMs);
+      alarm.addDeadline(untaggedUntilMs);
     } else if (untaggedUntilMs != Alarm.LONG_AGO) {
       untaggedUntilMs = Alarm.LONG_AGO;
       waiting.stream().findFirst().ifPresent(this::renew); // to try the tag again
@@ -122,7 +122,7 @@ public final class LinkPool {
     }
     long dueMs = unprovedSinceMs.firstEntry().getValue() + Timeouts.HANDSHAKE_GRACE_MS;
     if (nowMs < dueMs) {
-      alarm.ringBy(dueMs);
+      alarm.addDeadline(dueMs);
       return false;
     }
     WaitingLink oldest = unprovedSinceMs.firstEntry().getKey();

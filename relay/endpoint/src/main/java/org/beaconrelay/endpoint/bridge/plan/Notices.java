@@ -30,7 +30,7 @@ final class Notices {
 
   /// Changes are collected: at its limit, a bridge becomes full again with each connection.
   void onChange() {
-    alarm.ringBy(Math.max(plan.loop.nowMs(), toldMs + Timeouts.NOTICE_MS));
+    alarm.addDeadline(Math.max(plan.loop.nowMs(), toldMs + Timeouts.NOTICE_MS));
   }
 
   private void tellAll(long nowMs) {

@@ -112,7 +112,7 @@ final class Rooms {
       request.displacesMs = nowMs + Timeouts.DISPLACE_MS;
       quota.waiting.add(request);
       queued.add(quota);
-      alarm.ringBy(request.displacesMs);
+      alarm.addDeadline(request.displacesMs);
     }
   }
 
@@ -178,7 +178,7 @@ final class Rooms {
             }
           });
     }
-    alarm.ringBy(Math.min(first.deadlineMs, first.displacesMs));
+    alarm.addDeadline(Math.min(first.deadlineMs, first.displacesMs));
   }
 
   private void displaceFor(BrokerQuota quota) {

@@ -156,7 +156,7 @@ final class ServedSession {
   // ---- its end
 
   private void reconcileSoon() {
-    alarm.ringBy(loop.nowMs());
+    alarm.addDeadline(loop.nowMs());
   }
 
   private void reconcile(long nowMs) {
@@ -177,7 +177,7 @@ final class ServedSession {
         endNow(ResetReason.NO_TUNNEL);
         return;
       }
-      alarm.ringBy(unusedSinceMs + Timeouts.RESUME_MS);
+      alarm.addDeadline(unusedSinceMs + Timeouts.RESUME_MS);
       change(State.UNUSED);
       return;
     }
@@ -189,7 +189,7 @@ final class ServedSession {
             || (!tunnels.hasActive() && nowMs - retiringSinceMs < Timeouts.REPLACEMENT_MS);
     change(!isEmpty && needsTunnel ? State.NEEDS_TUNNEL : State.IN_USE);
     if (stops || !tunnels.hasActive()) {
-      alarm.ringBy(nowMs + Timeouts.POLL_MS);
+      alarm.addDeadline(nowMs + Timeouts.POLL_MS);
     }
   }
 

@@ -28,7 +28,7 @@ final class BridgeSearch {
   void askIfOlderThan(long ageMs, long nowMs) {
     if (askedMs != Alarm.LONG_AGO && nowMs - askedMs >= ageMs && dueMs > nowMs) {
       dueMs = nowMs;
-      alarm.ringBy(nowMs);
+      alarm.addDeadline(nowMs);
     }
   }
 
@@ -36,14 +36,14 @@ final class BridgeSearch {
   void askRegularly(long nowMs) {
     askIfOlderThan(Timeouts.LIST_MS, nowMs);
     long nextMs = askedMs + Timeouts.LIST_MS;
-    alarm.ringBy(nextMs > nowMs ? nextMs : nowMs + Timeouts.LIST_MS);
+    alarm.addDeadline(nextMs > nowMs ? nextMs : nowMs + Timeouts.LIST_MS);
   }
 
   /// @param loop for the links
   /// @return whether an answer can come soon
   boolean reconcile(LoopSessions loop, long nowMs) {
     if (nowMs < dueMs) {
-      alarm.ringBy(dueMs);
+      alarm.addDeadline(dueMs);
     } else if (dials.askForLists(loop, nowMs)) {
       askedMs = nowMs;
       dueMs = Alarm.NEVER;
@@ -52,7 +52,7 @@ final class BridgeSearch {
     }
     long overdueMs = askedMs + Timeouts.QUICK_LIST_MS;
     boolean waits = nowMs < overdueMs && dials.awaitsList();
-    alarm.ringBy(waits ? overdueMs : Alarm.NEVER);
+    alarm.addDeadline(waits ? overdueMs : Alarm.NEVER);
     return waits;
   }
 }

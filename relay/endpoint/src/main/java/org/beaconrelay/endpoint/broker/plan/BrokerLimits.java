@@ -1,6 +1,6 @@
 package org.beaconrelay.endpoint.broker.plan;
 
-import org.beaconrelay.endpoint.session.Counters;
+import org.beaconrelay.endpoint.session.CounterRanges;
 
 /// The limits and settings of a [BrokerPlan].
 ///
@@ -16,4 +16,4 @@ public record BrokerLimits(
     int maxConnections,
     int maxHandshakes,
     boolean usesTags,
-    Counters counters) {}
+    CounterRanges counters) {}

@@ -131,7 +131,7 @@ public final class BrokerPlan {
           phase = phase == Phase.CLOSED ? phase : Phase.SERVING;
           deniedUntilMs = Long.MIN_VALUE;
           dials.forgetAnswers();
-          known.forgiveAll();
+          known.endAllBackoffs();
           rows.forEach(row -> row.tunnels.forgetAnswers());
         });
   }
@@ -223,7 +223,7 @@ public final class BrokerPlan {
         rowOf(dial.sessions()).tunnels.onSuccess(dial, nowMs);
       }
       if (single == null) {
-        known.forgive(dial.metTag);
+        known.endBackoff(dial.metTag);
       }
       if (dial.tag().kind() == BridgeTag.Kind.VALUE && (single != null || dial.hasMissed())) {
         known.backOff(dial.tag().value(), nowMs, "another bridge has answered to its tag");
@@ -233,7 +233,7 @@ public final class BrokerPlan {
       }
       if (single != null) {
         singles.add(single);
-        singlesAlarm.ringBy(loop.nowMs() + Timeouts.SINGLE_TUNNEL_CHECK_MS);
+        singlesAlarm.addDeadline(loop.nowMs() + Timeouts.SINGLE_TUNNEL_CHECK_MS);
       }
     }
 
@@ -349,7 +349,7 @@ public final class BrokerPlan {
       singles.close();
       return;
     }
-    alarm.ringBy(activeLoops.reconcile(nowMs));
+    alarm.addDeadline(activeLoops.reconcile(nowMs));
     if (!dispatch() && rows.stream().anyMatch(row -> row.report.bridgeStops())) {
       callers.awaitSuccessor(nowMs);
     }
@@ -364,7 +364,7 @@ public final class BrokerPlan {
     if (hasRefused) {
       dials.onCallerRefused();
     }
-    alarm.ringBy(callers.deadlineMs());
+    alarm.addDeadline(callers.deadlineMs());
     reportUnreachable(wantsTunnel, hasRefused, nowMs);
   }
 
@@ -374,7 +374,7 @@ public final class BrokerPlan {
     bridges.stream()
         .filter(bridge -> bridge.tunnels() > 0)
         .forEach(bridge -> connected.add(bridge.tag()));
-    alarm.ringBy(known.reconcile(connected, nowMs));
+    alarm.addDeadline(known.reconcile(connected, nowMs));
     if (bridges.stream().anyMatch(bridge -> bridge.notice().isFull() && bridge.connections() > 0)) {
       search.askRegularly(nowMs); // callers may wait there, and further ones need not come
     }
@@ -429,7 +429,7 @@ public final class BrokerPlan {
   private boolean dial(long nowMs) {
     int missing = bridgeSpeaksV1 ? singles.missing(callers.withoutTunnel()) : 0;
     boolean isDenied = nowMs < deniedUntilMs;
-    alarm.ringBy(isDenied ? deniedUntilMs : Alarm.NEVER);
+    alarm.addDeadline(isDenied ? deniedUntilMs : Alarm.NEVER);
     dials.reconcile(
         new Dials.Demand(
             isDenied ? 0 : missing,
@@ -460,7 +460,7 @@ public final class BrokerPlan {
   private void checkSingles(long nowMs) {
     singles.check(bridgeSpeaksV1);
     if (!singles.isEmpty()) {
-      singlesAlarm.ringBy(nowMs + Timeouts.SINGLE_TUNNEL_CHECK_MS);
+      singlesAlarm.addDeadline(nowMs + Timeouts.SINGLE_TUNNEL_CHECK_MS);
     }
     reconcile(nowMs);
   }
@@ -478,7 +478,7 @@ public final class BrokerPlan {
     if (hasRefused || nowMs >= dueMs || nowMs < deniedUntilMs || dials.isHopelessUntil(dueMs)) {
       commands.onNoBridge(dials.state(nowMs));
     } else {
-      alarm.ringBy(dueMs);
+      alarm.addDeadline(dueMs);
     }
   }
 }

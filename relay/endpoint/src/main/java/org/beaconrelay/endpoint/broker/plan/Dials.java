@@ -112,7 +112,7 @@ final class Dials {
       counts.merge(dial.route(), 1, Integer::sum);
       if (nowMs < dial.overdueMs) {
         missing--;
-        alarm.ringBy(dial.overdueMs);
+        alarm.addDeadline(dial.overdueMs);
       }
     }
     if (missing <= 0 || !hasFreshRoutes(nowMs)) {
@@ -130,7 +130,7 @@ final class Dials {
       }
     }
     if (missing > 0) {
-      alarm.ringBy(routes.nextReadyMs(nowMs));
+      alarm.addDeadline(routes.nextReadyMs(nowMs));
     }
   }
 
@@ -198,7 +198,7 @@ final class Dials {
             target,
             knowsTags(route, nowMs) ? target : BridgeTag.NONE);
     dial.overdueMs = nowMs + Timeouts.CONNECT_HEAD_START_MS;
-    alarm.ringBy(dial.overdueMs);
+    alarm.addDeadline(dial.overdueMs);
     running.add(dial);
     events.onDecision(() -> "dials %s: %s".formatted(dial, purpose.reason));
     dial.dialling = commands.dial(dial);
@@ -211,7 +211,7 @@ final class Dials {
 
   private void cancelIfOverdue(Dial dial, long nowMs) {
     if (nowMs < dial.overdueMs) {
-      alarm.ringBy(dial.overdueMs);
+      alarm.addDeadline(dial.overdueMs);
     } else if (dial.state != Dial.State.GREETING) {
       cancel(dial);
     }
@@ -239,7 +239,7 @@ final class Dials {
     }
     boolean waits = isLookingUp ? nowMs - lookupMs < Timeouts.LOOKUP_MS : routes.size() == 0;
     if (waits) {
-      alarm.ringBy(lookupMs + Timeouts.LOOKUP_MS);
+      alarm.addDeadline(lookupMs + Timeouts.LOOKUP_MS);
     }
     return !waits;
   }

@@ -158,7 +158,7 @@ final class Dispatcher {
         mayWait,
         reason -> onRefused(caller, row, mayWait ? nowMs : Alarm.NEVER, reason));
     if (!row.session.hasNumbers() || (mayWait && row.notice().isFull())) {
-      alarm.ringBy(nowMs);
+      alarm.addDeadline(nowMs);
     }
     return true;
   }
@@ -217,7 +217,7 @@ final class Dispatcher {
     budget.hold(caller.heldBytes);
     caller.hasWaited = true;
     refused.add(caller);
-    alarm.ringBy(loop.nowMs());
+    alarm.addDeadline(loop.nowMs());
   }
 
   /// Call it before sessions are removed.
@@ -247,7 +247,7 @@ final class Dispatcher {
     settle(caller -> nowMs >= caller.dueMs && !awaitsService(caller));
     for (Caller caller : refused) {
       boolean awaitsService = awaitsService(caller);
-      alarm.ringBy(
+      alarm.addDeadline(
           awaitsService
               ? Math.min(caller.deadlineMs, nowMs + Timeouts.QUICK_LIST_MS)
               : caller.dueMs);

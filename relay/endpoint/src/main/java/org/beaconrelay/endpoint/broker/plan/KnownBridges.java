@@ -28,7 +28,7 @@ public final class KnownBridges {
     boolean isConnected;
     boolean stops;
     long forgetMs = Alarm.NEVER;
-    long shunnedUntilMs = Alarm.LONG_AGO;
+    long backoffUntilMs = Alarm.LONG_AGO;
   }
 
   private final Events events;
@@ -58,7 +58,7 @@ public final class KnownBridges {
   /// The bridges to which a broker with callers keeps tunnels.
   List<Integer> wanted(long nowMs) {
     return rows.entrySet().stream()
-        .filter(row -> !row.getValue().stops && nowMs >= row.getValue().shunnedUntilMs)
+        .filter(row -> !row.getValue().stops && nowMs >= row.getValue().backoffUntilMs)
         .sorted(Comparator.comparing(row -> !row.getValue().isConnected))
         .limit(MAX_USED)
         .map(Map.Entry::getKey)
@@ -83,20 +83,22 @@ public final class KnownBridges {
   /// Does not ask for a bridge for a while.
   void backOff(int tag, long nowMs, String why) {
     Row row = row(tag);
-    row.shunnedUntilMs = nowMs + Timeouts.SHUN_MS;
-    row.forgetMs = row.shunnedUntilMs;
+    row.backoffUntilMs = nowMs + Timeouts.BRIDGE_BACKOFF_MS;
+    row.forgetMs = row.backoffUntilMs;
     events.onDecision(
-        () -> "avoids %s for %d s: %s".formatted(nameOf(tag), Timeouts.SHUN_MS / 1_000, why));
+        () ->
+            "avoids %s for %d s: %s"
+                .formatted(nameOf(tag), Timeouts.BRIDGE_BACKOFF_MS / 1_000, why));
   }
 
   /// The broker has another certificate, which no bridge has denied yet.
-  void forgiveAll() {
-    rows.values().forEach(row -> row.shunnedUntilMs = Alarm.LONG_AGO);
+  void endAllBackoffs() {
+    rows.values().forEach(row -> row.backoffUntilMs = Alarm.LONG_AGO);
   }
 
   /// A bridge has accepted the broker.
-  void forgive(int tag) {
-    row(tag).shunnedUntilMs = Alarm.LONG_AGO;
+  void endBackoff(int tag) {
+    row(tag).backoffUntilMs = Alarm.LONG_AGO;
   }
 
   private Row row(int tag) {
@@ -123,12 +125,12 @@ public final class KnownBridges {
           && (!connected.isEmpty() || row.stops || rows.size() > MAX_USED)) {
         row.forgetMs = nowMs + Timeouts.BRIDGE_GONE_MS;
       }
-      if (nowMs >= Math.max(row.forgetMs, row.shunnedUntilMs)) {
+      if (nowMs >= Math.max(row.forgetMs, row.backoffUntilMs)) {
         rows.remove(entry.getKey());
         events.onDecision(
             () -> "forgets %s: there is no tunnel to it".formatted(nameOf(entry.getKey())));
       } else {
-        nextMs = Math.min(nextMs, nowMs < row.shunnedUntilMs ? row.shunnedUntilMs : row.forgetMs);
+        nextMs = Math.min(nextMs, nowMs < row.backoffUntilMs ? row.backoffUntilMs : row.forgetMs);
       }
     }
     return nextMs;

@@ -22,7 +22,7 @@ import org.beaconrelay.endpoint.machine.Route;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.session.BrokerSession;
-import org.beaconrelay.endpoint.session.Counters;
+import org.beaconrelay.endpoint.session.CounterRanges;
 import org.beaconrelay.endpoint.session.PeerBudget;
 import org.beaconrelay.endpoint.session.ProtocolException;
 import org.beaconrelay.endpoint.tunnel.Call;
@@ -67,7 +67,7 @@ final class LoopSessions {
   private final Plan plan;
   private final PeerBudget budget;
   private final Events events;
-  private final Counters counters;
+  private final CounterRanges counters;
   private final Alarm alarm;
   private final DefaultService defaultService;
 
@@ -195,7 +195,7 @@ final class LoopSessions {
     if (isClosed) {
       row.tunnel.close();
     }
-    alarm.ringBy(row.helloDueMs);
+    alarm.addDeadline(row.helloDueMs);
     return row.tunnel;
   }
 
@@ -393,7 +393,7 @@ final class LoopSessions {
   /// Deferred, because a tunnel can raise an event in the middle of `reconcile` or of a session's
   /// work.
   private void reconcileSoon() {
-    alarm.ringBy(loop.nowMs());
+    alarm.addDeadline(loop.nowMs());
   }
 
   private void reconcile(long nowMs) {
@@ -403,10 +403,10 @@ final class LoopSessions {
       } else if (nowMs >= row.leaveMs) {
         row.leave();
       } else {
-        alarm.ringBy(Math.min(row.helloDueMs, row.leaveMs));
+        alarm.addDeadline(Math.min(row.helloDueMs, row.leaveMs));
       }
     }
-    sessions.values().forEach(row -> alarm.ringBy(row.giveUpIfDue(connected, nowMs)));
+    sessions.values().forEach(row -> alarm.addDeadline(row.giveUpIfDue(connected, nowMs)));
     measure(nowMs);
     retireSurplus(nowMs);
     dispatcher.noteLostServices(nowMs);
@@ -436,7 +436,7 @@ final class LoopSessions {
       busyBeforeMs = loop.busyMs();
       hasNewCallers = false;
     }
-    alarm.ringBy(measuringSinceMs + Timeouts.LOAD_MS);
+    alarm.addDeadline(measuringSinceMs + Timeouts.LOAD_MS);
   }
 
   private boolean hasConnections() {
@@ -457,7 +457,7 @@ final class LoopSessions {
         surplus.forEach(tunnel -> tunnel.sendClose(false));
         row.surplusSinceMs = Alarm.NEVER;
       } else if (!surplus.isEmpty()) {
-        alarm.ringBy(row.surplusSinceMs + Timeouts.SURPLUS_MS);
+        alarm.addDeadline(row.surplusSinceMs + Timeouts.SURPLUS_MS);
       }
     }
   }

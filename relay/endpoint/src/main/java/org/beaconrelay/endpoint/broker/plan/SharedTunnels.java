@@ -148,7 +148,7 @@ final class SharedTunnels {
       if (isNeeded) {
         long dueMs = target.neededSinceMs + Timeouts.PAIRING_HEAD_START_MS;
         isOverdue |= nowMs >= dueMs;
-        alarm.ringBy(nowMs < dueMs ? dueMs : Alarm.NEVER);
+        alarm.addDeadline(nowMs < dueMs ? dueMs : Alarm.NEVER);
       }
     }
     return isOverdue;
@@ -175,7 +175,7 @@ final class SharedTunnels {
     if (purpose == null) {
       dials.cancelOverdue(isFor, nowMs);
     } else if (nowMs < notBeforeMs) {
-      alarm.ringBy(notBeforeMs);
+      alarm.addDeadline(notBeforeMs);
     } else {
       dials.reconcile(
           new Dials.Demand(1, isFor, used, purpose, tag, needsTags, () -> sessions), nowMs);

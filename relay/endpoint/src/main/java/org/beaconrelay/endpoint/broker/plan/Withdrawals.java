@@ -56,7 +56,7 @@ final class Withdrawals {
       full.withdrawnMs = nowMs;
       full.tunnels.all().forEach(tunnel -> tunnel.withdrawWaiting(new ServiceOffer(services)));
     }
-    alarm.ringBy(full.withdrawnMs + Timeouts.WITHDRAW_MS);
+    alarm.addDeadline(full.withdrawnMs + Timeouts.WITHDRAW_MS);
   }
 
   /// Whether callers that wait for a service of a full bridge could use another bridge. Those of a

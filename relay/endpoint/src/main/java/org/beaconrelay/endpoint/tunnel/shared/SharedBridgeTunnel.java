@@ -14,7 +14,7 @@ import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.session.BridgeSession;
 import org.beaconrelay.endpoint.session.Connection;
-import org.beaconrelay.endpoint.session.Counters;
+import org.beaconrelay.endpoint.session.CounterRanges;
 import org.beaconrelay.endpoint.session.Open;
 import org.beaconrelay.endpoint.session.PeerBudget;
 import org.beaconrelay.endpoint.session.ProtocolException;
@@ -76,7 +76,7 @@ public final class SharedBridgeTunnel extends SharedTunnel implements AcceptedTu
   private @Nullable List<SessionId> wanted;
 
   public SharedBridgeTunnel(
-      SecuredLink link, Events events, Counters counters, int tag, Owner owner) {
+      SecuredLink link, Events events, CounterRanges counters, int tag, Owner owner) {
     super(link, events, counters);
     this.tag = link.version() == TunnelVersion.V2 ? 0 : tag;
     this.owner = owner;

@@ -8,7 +8,7 @@ import java.util.List;
 import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.session.BrokerSession;
-import org.beaconrelay.endpoint.session.Counters;
+import org.beaconrelay.endpoint.session.CounterRanges;
 import org.beaconrelay.endpoint.session.EndKind;
 import org.beaconrelay.endpoint.session.PeerBudget;
 import org.beaconrelay.endpoint.session.ProtocolException;
@@ -54,7 +54,7 @@ public final class SharedBrokerTunnel extends SharedTunnel {
   private int tag;
   private @Nullable BrokerSession session;
 
-  public SharedBrokerTunnel(SecuredLink link, Events events, Counters counters, Owner owner) {
+  public SharedBrokerTunnel(SecuredLink link, Events events, CounterRanges counters, Owner owner) {
     super(link, events, counters);
     this.owner = owner;
   }

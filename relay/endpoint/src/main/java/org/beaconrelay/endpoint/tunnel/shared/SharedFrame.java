@@ -48,7 +48,7 @@ public enum SharedFrame {
   /// The number is its kind, and kinds that are not known are ignored.
   NOTICE;
 
-  /// The number of a PING that is a mark: see [PathLimit].
+  /// The number of a PING that is a mark: see [CongestionWindow].
   public static final int MARK = 2;
 
   /// The number of a NOTICE that has a [BridgeNotice].

@@ -12,12 +12,12 @@ import org.beaconrelay.endpoint.machine.Route;
 import org.beaconrelay.endpoint.machine.Socket;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
+import org.beaconrelay.endpoint.session.CongestionWindow;
 import org.beaconrelay.endpoint.session.Connection;
-import org.beaconrelay.endpoint.session.Counters;
+import org.beaconrelay.endpoint.session.CounterRanges;
 import org.beaconrelay.endpoint.session.EndKind;
 import org.beaconrelay.endpoint.session.FixedLimit;
 import org.beaconrelay.endpoint.session.InFlightLimit;
-import org.beaconrelay.endpoint.session.PathLimit;
 import org.beaconrelay.endpoint.session.ProtocolException;
 import org.beaconrelay.endpoint.session.Session;
 import org.beaconrelay.endpoint.session.SessionTunnel;
@@ -76,7 +76,7 @@ public abstract class SharedTunnel {
   private int mostConnections;
   private boolean isFlushDue;
 
-  SharedTunnel(SecuredLink link, Events events, Counters counters) {
+  SharedTunnel(SecuredLink link, Events events, CounterRanges counters) {
     this.link = link;
     this.socket = link.socket();
     this.events = events;
@@ -85,7 +85,7 @@ public abstract class SharedTunnel {
     this.inFlight =
         link.version() == TunnelVersion.V2
             ? new FixedLimit(writer)
-            : new PathLimit(writer, socket.loop()::nowMs);
+            : new CongestionWindow(writer, socket.loop()::nowMs);
     this.inSession = new SessionTunnel(writer, inFlight, link::isCertified, this::close);
     this.startMs = socket.loop().nowMs();
     this.path = new PathProbe(startMs);
@@ -112,14 +112,14 @@ public abstract class SharedTunnel {
 
   /// The latest round trip; -1 if none was measured. Any thread.
   public final long roundTripMs() {
-    return inFlight instanceof PathLimit limit ? limit.roundTripMs() : -1;
+    return inFlight instanceof CongestionWindow limit ? limit.roundTripMs() : -1;
   }
 
   /// Sends a mark, if the protocol has them and the path is empty.
   ///
   /// @return whether a mark was sent
   final boolean measureRoundTrip() {
-    return inFlight instanceof PathLimit limit && limit.probe();
+    return inFlight instanceof CongestionWindow limit && limit.probe();
   }
 
   /// Why the tunnel has ended, if there was a problem. Any thread.
@@ -234,7 +234,7 @@ public abstract class SharedTunnel {
     }
 
     private void onPong(int number, ByteBuf in) throws IOException {
-      if (number == SharedFrame.MARK && inFlight instanceof PathLimit limit) {
+      if (number == SharedFrame.MARK && inFlight instanceof CongestionWindow limit) {
         limit.onAnswer(in.readLong());
         inSession.pump();
       } else {

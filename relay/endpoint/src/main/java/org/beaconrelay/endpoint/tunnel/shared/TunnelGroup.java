@@ -34,7 +34,7 @@ public final class TunnelGroup<T extends SharedTunnel> {
 
   void add(T tunnel) {
     tunnels.add(tunnel);
-    alarm.ringBy(tunnel.deadlineMs(Alarm.NEVER));
+    alarm.addDeadline(tunnel.deadlineMs(Alarm.NEVER));
   }
 
   void remove(SharedTunnel tunnel) {
@@ -46,14 +46,14 @@ public final class TunnelGroup<T extends SharedTunnel> {
 
   /// A tunnel has begun to wait for an answer.
   void onAsked(long nowMs) {
-    alarm.ringBy(nowMs + Timeouts.PROBE_MS);
+    alarm.addDeadline(nowMs + Timeouts.PROBE_MS);
   }
 
   private void onTime(long nowMs) {
     long doubtMs = doubtMs();
     all().forEach(tunnel -> tunnel.onTime(nowMs, doubtMs));
     long nextDoubtMs = doubtMs();
-    tunnels.forEach(tunnel -> alarm.ringBy(tunnel.deadlineMs(nextDoubtMs)));
+    tunnels.forEach(tunnel -> alarm.addDeadline(tunnel.deadlineMs(nextDoubtMs)));
   }
 
   private long doubtMs() {

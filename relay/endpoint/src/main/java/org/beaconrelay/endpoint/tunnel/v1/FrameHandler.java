@@ -12,7 +12,7 @@ import org.beaconrelay.endpoint.machine.Socket;
 import org.beaconrelay.endpoint.net.ChannelSocket;
 import org.beaconrelay.endpoint.net.ErrorText;
 import org.beaconrelay.endpoint.net.Resets;
-import org.beaconrelay.endpoint.session.Counters;
+import org.beaconrelay.endpoint.session.CounterRanges;
 import org.beaconrelay.endpoint.session.PeerBudget;
 import org.beaconrelay.endpoint.session.ProtocolException;
 import org.beaconrelay.endpoint.tunnel.FrameReader;
@@ -67,7 +67,7 @@ abstract class FrameHandler extends ChannelInboundHandlerAdapter
 
   private void countCarried(ByteBuf bytes) {
     carriedBytes += bytes.readableBytes();
-    if (carriedBytes >= Counters.PROTOCOL.maxTunnelBytes()) {
+    if (carriedBytes >= CounterRanges.PROTOCOL.maxTunnelBytes()) {
       carriedBytes = 0;
       retire();
     }

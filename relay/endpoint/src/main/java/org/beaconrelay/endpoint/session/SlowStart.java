@@ -8,7 +8,7 @@ import org.beaconrelay.endpoint.machine.Timeouts;
 /// start. Sender and receiver each count for themselves.
 ///
 /// **Thread:** that of its session.
-final class Earnings {
+final class SlowStart {
   /// The kernel takes about this much for a reader that stands still, so it proves nothing.
   static final int UNPROVED_BYTES = 1 << 18;
 
@@ -17,7 +17,7 @@ final class Earnings {
 
   private long lastProgressMs = Alarm.LONG_AGO;
 
-  Earnings(long firstOffset) {
+  SlowStart(long firstOffset) {
     startOver(firstOffset);
   }
 
@@ -28,7 +28,7 @@ final class Earnings {
 
   /// Records that data moves, and returns whether none has for a while.
   boolean endsPause(long nowMs) {
-    boolean hasPaused = nowMs - lastProgressMs > Timeouts.ANSWER_PAUSE_MS;
+    boolean hasPaused = nowMs - lastProgressMs > Timeouts.SLOW_START_IDLE_MS;
     lastProgressMs = nowMs;
     return hasPaused;
   }

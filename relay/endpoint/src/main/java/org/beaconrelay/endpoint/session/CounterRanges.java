@@ -6,7 +6,7 @@ package org.beaconrelay.endpoint.session;
 /// @param firstNumber of a session's first connection
 /// @param firstOffset of a connection's first byte
 /// @param maxTunnelBytes a tunnel is replaced after so many, because its TLS keys never change
-public record Counters(int firstNumber, long firstOffset, long maxTunnelBytes) {
+public record CounterRanges(int firstNumber, long firstOffset, long maxTunnelBytes) {
   /// RFC 8446, section 5.5, allows about 360 GiB for each key of AES-GCM.
-  public static final Counters PROTOCOL = new Counters(1, 0, 64L << 30);
+  public static final CounterRanges PROTOCOL = new CounterRanges(1, 0, 64L << 30);
 }

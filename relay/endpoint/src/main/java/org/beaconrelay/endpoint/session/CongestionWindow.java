@@ -13,7 +13,7 @@ import org.beaconrelay.endpoint.machine.Timeouts;
 /// disturb it.
 ///
 /// **Thread:** the loop of its tunnel, except where a method says otherwise.
-public final class PathLimit implements InFlightLimit {
+public final class CongestionWindow implements InFlightLimit {
   private static final int MIN_BYTES = 1 << 14;
   private static final int FIRST_BYTES = 1 << 18;
   private static final int MAX_BYTES = 1 << 25;
@@ -58,7 +58,7 @@ public final class PathLimit implements InFlightLimit {
   private long shortestRoundTripMs = Long.MAX_VALUE;
   private volatile long roundTripMs = -1;
 
-  public PathLimit(TunnelOutput output, LongSupplier clockMs) {
+  public CongestionWindow(TunnelOutput output, LongSupplier clockMs) {
     this.output = output;
     this.clockMs = clockMs;
   }
