@@ -27,8 +27,12 @@ CPU_CLOCK_OF_PROCESS = 2
 class Part:
     """A relay, bridge or broker. Its output goes to NAME.log in its folder. A with statement ends it."""
 
-    def __init__(self, folder: str, name: str, *arguments: str, launcher: Sequence[str] = (LAUNCHER,)) -> None:
+    def __init__(
+        self, folder: str, name: str, *arguments: str, launcher: Sequence[str] = (LAUNCHER,), host: Sequence[str] = ()
+    ) -> None:
+        """`host` is a prefix for the launcher that enters another network namespace."""
         self.name = name
+        self.host = host
         self.launcher = launcher
         self.arguments = arguments
         self.folder = folder
@@ -49,11 +53,16 @@ class Part:
         begun_s = time.monotonic()
         with self.log.open("a") as log:
             said = self.log.stat().st_size
-            self.process = subprocess.Popen([*self.launcher, *self.arguments], cwd=self.folder, stdout=log, stderr=log)
-        while not (ready := [line for line in self.said(said) if line.startswith("ready ")]):
-            if self.process.poll() is not None:
-                raise SystemExit("\n".join(self.said(said)))
-            time.sleep(0.003)
+            command = [*self.host, *self.launcher, *self.arguments]
+            self.process = subprocess.Popen(command, cwd=self.folder, stdout=log, stderr=log)
+        try:
+            while not (ready := [line for line in self.said(said) if line.startswith("ready ")]):
+                if self.process.poll() is not None:
+                    raise SystemExit("\n".join([f"{self.name} ended before it was ready:", *self.said(said)]))
+                time.sleep(0.003)
+        except BaseException:
+            self.end(signal.SIGKILL)  # nobody else knows of it yet
+            raise
         self.ready_after_s = time.monotonic() - begun_s
         self.ready = dict(field.split("=", 1) for field in ready[0].split() if "=" in field)
 
@@ -97,7 +106,8 @@ class Part:
 
 def with_defaults(options: Sequence[str], *defaults: str) -> list[str]:
     """Adds each default, a name and its value, that the options do not name."""
-    missing = (pair for pair in zip(defaults[::2], defaults[1::2]) if pair[0] not in options)
+    named = {option.partition("=")[0] for option in options}
+    missing = (pair for pair in zip(defaults[::2], defaults[1::2]) if pair[0] not in named)
     return [*(word for pair in missing for word in pair), *options]
 
 
