@@ -13,6 +13,7 @@ import static org.beaconrelay.endpoint.RawPeer.frame;
 import static org.beaconrelay.endpoint.RawPeer.open;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -108,6 +109,44 @@ final class BridgePlanTest {
     broker.greet();
     world.time.run(Timeouts.SWEEP_MS + Timeouts.RETIRE_MS);
     assertThat(broker.isEnded()).isTrue();
+  }
+
+  /// Such a tunnel does not ask for its own replacement.
+  @Test
+  void aTunnelOfTheFirstVersionRetiresBeforeItsCertificateExpires() {
+    SimBridge bridge = world.addBridge();
+    bridge.meetsEarlierBroker = true;
+    SimCertificate expiring = expiringIn(Timeouts.EXPIRY_MARGIN_MS + 2 * Timeouts.SWEEP_MS);
+    RawEnd.broker(world, expiring);
+    RawEnd.broker(world, SimCertificate.lasting("a"));
+    world.time.run(Timeouts.SWEEP_MS);
+    assertThat(bridge.retiredSingles).isEmpty();
+    world.time.run(2 * Timeouts.SWEEP_MS);
+    assertThat(bridge.retiredSingles).containsExactly(expiring);
+  }
+
+  /// The tunnel stays open for a moment, because the broker does not read the DENIED.
+  @Test
+  void aTunnelThatWasDeniedContinuesNoSession() {
+    world.settings.revokes = true;
+    world.settings.linkBytes = 1 << 14;
+    SimBridge bridge = world.addBridge();
+    RawEnd first = RawEnd.broker(world, SimCertificate.lasting("a"));
+    byte[] id = first.greet();
+    assertThat(reachesService(first)).isTrue();
+    RawEnd late = RawEnd.broker(world, expiringIn(3_000));
+    late.reads = false;
+    late.send(Collections.nCopies(10_000, frame(RawPeer.PING, 0)).toArray(byte[][]::new));
+    assertThat(world.time.runUntil(() -> !bridge.problems.isEmpty(), 5_000)).isTrue();
+    assertSays(bridge, "expired");
+
+    late.greet(id);
+    late.send(
+        frame(OPEN, 1, 2, 0L, 0L, 1, (byte) 0, new byte[2]),
+        frame(RawPeer.DATA, 1, 0, 0, new byte[5]));
+
+    assertThat(bridge.silentServices.getFirst().readableBytes()).isZero();
+    assertThat(reachesService(first)).isTrue();
   }
 
   @Test
@@ -311,6 +350,18 @@ final class BridgePlanTest {
   }
 
   @Test
+  void aTunnelThatEndsDuringItsAccessCheckUsesNoSession() {
+    world.settings.maxTunnelsPerBroker = 1;
+    SimBridge bridge = world.addBridge();
+    bridge.checkUs = 2_000_000;
+    RawEnd.session(world, "a").hangUp();
+    RawEnd.session(world, "a").hangUp();
+    world.time.run(2_000);
+    bridge.checkUs = 0;
+    assertThat(reachesService(RawEnd.session(world, "a"))).isTrue();
+  }
+
+  @Test
   void aBrokerLeavesATenthOfTheConnectionsToOthers() {
     world.settings.maxConnections = 10;
     SimBridge bridge = world.addBridge();
@@ -431,6 +482,19 @@ final class BridgePlanTest {
     assertThat(reachesService(ignoring)).isTrue();
     world.time.run(Timeouts.STOP_MS);
     assertThat(reachesService(ignoring)).isFalse();
+  }
+
+  @Test
+  void aClosedBridgeBeginsNoSessionForAHelloThatWasOnItsWay() {
+    SimBridge bridge = world.addBridge();
+    bridge.checkUs = 2_000_000;
+    RawEnd broker = RawEnd.session(world, "a");
+    assertThat(world.time.runUntil(bridge.checked.getLast()::isAdmitted, 2_000)).isTrue();
+
+    bridge.loops.getFirst().run(bridge.plan::close);
+
+    assertThat(world.time.runUntil(() -> bridge.plan.sessions() > 0, 2_000)).isFalse();
+    assertThat(broker.isEnded()).isTrue();
   }
 
   /// It waits a minute for a killed broker, and a relay pairs its links first.

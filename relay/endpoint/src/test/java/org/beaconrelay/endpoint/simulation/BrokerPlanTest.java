@@ -10,6 +10,7 @@ import static org.beaconrelay.endpoint.RawPeer.frame;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.beaconrelay.client.RejectedException;
+import org.beaconrelay.endpoint.RawPeer;
 import org.beaconrelay.endpoint.machine.CallerRefusal;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.Timeouts;
@@ -398,6 +399,22 @@ final class BrokerPlanTest {
   }
 
   @Test
+  void aSessionThatEndsDuringAHelloGetsNoFurtherTunnel() {
+    world.excuses.allow(ResetReason.PEER_ENDED);
+    SimBroker broker = world.addBroker();
+    pooled(broker, 60_000);
+    RawEnd old = RawEnd.bridge(world, SimCertificate.lasting("bridge"));
+    old.welcome(1, false);
+    old.send(frame(CLOSE, 0));
+    RawEnd next = RawEnd.bridge(world, SimCertificate.lasting("bridge"));
+    old.send(frame(RawPeer.QUIT, 0));
+
+    assertThat(next.welcome(1, true)).as("not even a CLOSE").containsExactly(RawPeer.HELLO);
+    assertThat(next.isEnded()).isTrue();
+    assertThat(broker.plan.sessions()).isZero();
+  }
+
+  @Test
   void noCallerFollowsAStop() {
     world.excuses.allowAll();
     SimBroker broker = world.addBroker();
@@ -433,6 +450,16 @@ final class BrokerPlanTest {
     world.time.run(7_000);
     assertThat(awaitReset(request(broker))).isBetween(8_500L, 10_010L);
     assertThat(broker.state).isNotEmpty();
+  }
+
+  @Test
+  void aNameWithoutAnAddressIsReportedAsTheCause() {
+    world.excuses.allow(CallerRefusal.NO_BRIDGE);
+    world.relays.clear();
+    SimBroker broker = world.addBroker();
+    awaitReset(request(broker));
+    assertThat(broker.problems.getLast()).contains("the name of the relay cannot be resolved");
+    assertThat(broker.state).contains("the name of the relay cannot be resolved");
   }
 
   @Test

@@ -376,6 +376,21 @@ final class ProtocolGuardsTest {
     assertThat(broker.plan.openCallers()).isOne();
   }
 
+  @Test
+  void aSlowReaderGetsTheEndThatCameBeforeAReset() {
+    world.addBridge();
+    Script caller = Script.sending(150_000);
+    caller.abortMs = 1_000;
+    Script service = Script.sending(100).stalledFor(3_000);
+    service.writeBytes = 1; // the broker notices the reset when it writes
+    service.writePauseMs = 100;
+    Exchange upload = world.addBroker().call(caller, service);
+    world.time.run(2_000);
+    assertThat(upload.caller.hasSentFin && upload.caller.hasAborted).isTrue();
+    world.time.run(2_000);
+    assertThat(upload.service.gotFin).isTrue();
+  }
+
   /// This limits how much data a small request has to wait behind.
   @Test
   void littleIsOnItsWayUntilThePeerReportsItsArrival() {

@@ -265,6 +265,21 @@ final class SeveralBridgesTest {
     assertThat(at(bridge(0), requests(broker, 10))).isEqualTo(5);
   }
 
+  /// The callers come at once, so the notices of both bridges are too late.
+  @Test
+  void aCallerReturnsToAFullBridgeIfTheOtherOneCannotServe() {
+    world.settings.maxConnections = 1;
+    world.addBridge();
+    world.settings.maxConnections = 1_000;
+    SimBroker broker = start(1);
+    bridge(1).setService(false);
+
+    List<Exchange> burst = pool(broker, 4, 5_000);
+
+    finishWhole();
+    assertThat(at(bridge(0), burst)).isEqualTo(4);
+  }
+
   @Test
   void callersThatQueueAtTheFirstBridgeMoveToOneThatIsFoundLater() {
     world.settings.maxConnections = 12;

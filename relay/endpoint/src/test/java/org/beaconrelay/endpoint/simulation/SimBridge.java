@@ -18,8 +18,11 @@ import org.beaconrelay.endpoint.bridge.plan.BridgePlan;
 import org.beaconrelay.endpoint.bridge.plan.Guest;
 import org.beaconrelay.endpoint.bridge.plan.WaitingLink;
 import org.beaconrelay.endpoint.machine.Loop;
+import org.beaconrelay.endpoint.machine.Socket;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.PeerBudget;
+import org.beaconrelay.endpoint.tunnel.AcceptedTunnel;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
@@ -39,6 +42,15 @@ final class SimBridge extends SimProcess implements BridgeCommands {
 
   /// Whether the records of brokers can be read.
   boolean canCheck = true;
+
+  /// How long that takes.
+  long checkUs;
+
+  /// Whether its handshakes select `beacon-tunnel/1`. Such a tunnel carries nothing.
+  boolean meetsEarlierBroker;
+
+  /// The certificates of those tunnels that it has told to retire.
+  final Set<SimCertificate> retiredSingles = new HashSet<>();
 
   /// What the rules allow each broker; empty for all.
   Set<String> allowedServices = Set.of();
@@ -100,7 +112,7 @@ final class SimBridge extends SimProcess implements BridgeCommands {
   @Override
   public void check(List<Guest> guests) {
     checked.addAll(guests);
-    time.afterUs(time.random.nextInt(1 + lateUs), () -> guests.forEach(this::answer));
+    time.afterUs(checkUs + time.random.nextInt(1 + lateUs), () -> guests.forEach(this::answer));
   }
 
   private void answer(Guest guest) {
@@ -171,6 +183,48 @@ final class SimBridge extends SimProcess implements BridgeCommands {
     };
   }
 
+  private final class IdleTunnel implements AcceptedTunnel {
+    private final Socket socket;
+    private final SimCertificate broker;
+
+    IdleTunnel(Socket socket, SimCertificate broker) {
+      this.socket = socket;
+      this.broker = broker;
+    }
+
+    @Override
+    public Socket socket() {
+      return socket;
+    }
+
+    @Override
+    public void chargeTo(PeerBudget budget) {}
+
+    @Override
+    public void offer(ServiceOffer offer) {}
+
+    @Override
+    public void deny(DenyReason reason) {}
+
+    @Override
+    public void stop() {}
+
+    @Override
+    public void retire(boolean relayStops) {
+      retiredSingles.add(broker);
+    }
+
+    @Override
+    public boolean isIdle() {
+      return true;
+    }
+
+    @Override
+    public @Nullable Throwable failure() {
+      return null;
+    }
+  }
+
   private final class Link extends SimLink {
     private final WaitingLink waiting;
     private boolean isPaired;
@@ -235,7 +289,12 @@ final class SimBridge extends SimProcess implements BridgeCommands {
           () -> {
             TunnelSocket socket = new TunnelSocket(process, loop, end);
             SecuredLink link = new SecuredLink(socket, relay, version(), expiresWallMs);
-            socket.start(waiting.onSharedTunnel(link, requireNonNull(counterpart).certificate()));
+            SimCertificate broker = requireNonNull(counterpart).certificate();
+            if (meetsEarlierBroker) {
+              waiting.onSingleTunnel(link, broker, _ -> new IdleTunnel(socket, broker));
+            } else {
+              socket.start(waiting.onSharedTunnel(link, broker));
+            }
           });
     }
   }
