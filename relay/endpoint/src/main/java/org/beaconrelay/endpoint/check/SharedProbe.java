@@ -21,6 +21,7 @@ import org.beaconrelay.endpoint.net.ErrorText;
 import org.beaconrelay.endpoint.net.ReceivedBytes;
 import org.beaconrelay.endpoint.net.ServiceProbe;
 import org.beaconrelay.endpoint.net.Waits;
+import org.beaconrelay.endpoint.session.FlowControl;
 import org.beaconrelay.endpoint.session.ProtocolException;
 import org.beaconrelay.endpoint.session.RefuseReason;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
@@ -55,7 +56,7 @@ final class SharedProbe extends ChannelInboundHandlerAdapter
   }
 
   private final Channel channel;
-  private final TunnelVersion version;
+  private final FlowControl flow;
   private final FrameReader<SharedFrame> reader;
   private final long startNs = System.nanoTime();
   private final CompletableFuture<ServiceOffer> accepted = new CompletableFuture<>();
@@ -71,7 +72,7 @@ final class SharedProbe extends ChannelInboundHandlerAdapter
 
   SharedProbe(Channel channel, TunnelVersion version) {
     this.channel = channel;
-    this.version = version;
+    this.flow = FlowControl.of(version);
     this.reader =
         new FrameReader<>(
             SharedFrame.of(version), SharedFrame.DATA, SharedFrame.OFFSETS_LENGTH, this);
@@ -266,7 +267,7 @@ final class SharedProbe extends ChannelInboundHandlerAdapter
 
   private void onPing(int number) {
     ByteBuf answer = Unpooled.buffer();
-    if (number == SharedFrame.MARK && version != TunnelVersion.V2) {
+    if (number == SharedFrame.MARK && flow.hasMarks()) {
       if (receiving != null) {
         receiving.confirm();
       }
@@ -284,7 +285,7 @@ final class SharedProbe extends ChannelInboundHandlerAdapter
       case OPENED -> connection.firstLimit = in.skipBytes(Integer.BYTES + Long.BYTES).readLong();
       case CONFIRM -> {
         long confirmed = in.readLong();
-        if (version == TunnelVersion.V2 ? in.readLong() > connection.firstLimit : confirmed > 0) {
+        if (flow.supportsSeveralBridges() ? confirmed > 0 : in.readLong() > connection.firstLimit) {
           connection.connected.complete(null);
         }
       }
@@ -319,7 +320,7 @@ final class SharedProbe extends ChannelInboundHandlerAdapter
         receiving.received += length;
         receiving.bytes.add(part);
       }
-      if (version == TunnelVersion.V2) {
+      if (!flow.hasMarks()) {
         arrivedBytes += length;
         send(SharedFrame.ARRIVED, 0, Unpooled.buffer().writeLong(arrivedBytes));
       }

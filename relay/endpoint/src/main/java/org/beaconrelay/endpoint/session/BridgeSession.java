@@ -6,7 +6,6 @@ import java.io.IOException;
 import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.ResetReason;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 
 /// The bridge's end. It starts a connection once, whatever the broker repeats.
 public final class BridgeSession extends Session {
@@ -31,8 +30,8 @@ public final class BridgeSession extends Session {
   private boolean closed;
 
   public BridgeSession(
-      TunnelVersion version, Loop loop, PeerBudget budget, Events events, CounterRanges counters) {
-    super(version, loop, budget, events, counters);
+      FlowControl flow, Loop loop, PeerBudget budget, Events events, CounterRanges counters) {
+    super(flow, loop, budget, events, counters);
   }
 
   public void add(SessionTunnel tunnel) {
@@ -87,7 +86,7 @@ public final class BridgeSession extends Session {
   private Connection begin(Open open) {
     Connection connection = newConnection(open.number(), NO_REQUEST);
     connection.mayWait = open.mayWait();
-    if (version != TunnelVersion.V2) {
+    if (flow.supportsSeveralBridges()) {
       connection.receiving.withholdWhile(
           () -> connection.socket == null && !connection.sending.isEndConfirmed());
     }

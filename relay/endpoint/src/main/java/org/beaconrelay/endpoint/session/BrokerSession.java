@@ -4,36 +4,23 @@ import static java.util.Comparator.comparing;
 import static java.util.Comparator.comparingInt;
 import static java.util.Objects.requireNonNull;
 
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.SequencedSet;
 import java.util.function.Consumer;
 import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.Timeouts;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.jspecify.annotations.Nullable;
 
 /// The broker's end. It decides which tunnel carries a connection.
 public final class BrokerSession extends Session {
-  /// With `beacon-tunnel/2`, a connection that moves more in a second gets a dedicated tunnel,
-  /// because the connections of a shared one have 10 MB/s together if the peer is 100 ms away.
-  private static final long LARGE_BYTES = 1 << 20;
-
-  /// A large transfer that moves less in a second has ended.
-  private static final long QUIET_BYTES = 1 << 16;
-
-  private static final int MAX_DEDICATED_TUNNELS = 8;
-
-  /// The large transfers that wait for a dedicated tunnel.
-  private final SequencedSet<Connection> large = new LinkedHashSet<>();
-
+  private final LargeTransfers large;
   private int lastNumber;
 
   public BrokerSession(
-      TunnelVersion version, Loop loop, PeerBudget budget, Events events, CounterRanges counters) {
-    super(version, loop, budget, events, counters);
+      FlowControl flow, Loop loop, PeerBudget budget, Events events, CounterRanges counters) {
+    super(flow, loop, budget, events, counters);
+    this.large = flow.newLargeTransfers(this);
     this.lastNumber = counters.firstNumber() - 1;
   }
 
@@ -46,7 +33,7 @@ public final class BrokerSession extends Session {
   public void begin(
       LocalSocket caller, byte[] request, boolean mayWait, Consumer<RefuseReason> onHandedBack) {
     Connection connection = newConnection(++lastNumber, request);
-    connection.mayWait = mayWait || version == TunnelVersion.V2;
+    connection.mayWait = mayWait || !flow.supportsSeveralBridges();
     connection.onHandedBack = onHandedBack;
     onDetached(connection);
     connect(connection, caller);
@@ -70,10 +57,8 @@ public final class BrokerSession extends Session {
     boolean hasShared = leastUsed() != null;
     tunnels.add(tunnel);
     List.copyOf(detachedMs.keySet()).forEach(connection -> open(connection, tunnel));
-    if (hasShared && !large.isEmpty()) {
-      Connection transfer = large.removeFirst();
-      move(transfer, tunnel);
-      tunnel.owner = transfer.tunnel == tunnel ? transfer : null;
+    if (hasShared) {
+      large.onSpareTunnel(tunnel);
     }
     emptyRetiring();
     tunnel.output.flush();
@@ -81,33 +66,17 @@ public final class BrokerSession extends Session {
 
   /// Looks for large transfers. Call it every second.
   public void findLarge() {
-    if (version != TunnelVersion.V2) {
-      return;
-    }
-    large.clear();
-    for (Connection connection : connections.values()) {
-      long moved = connection.takeMovedBytes();
-      SessionTunnel in = connection.tunnel;
-      if (in == null || !connection.isAttached()) {
-        continue;
-      }
-      if (in.owner == connection) {
-        in.owner = moved < QUIET_BYTES ? null : connection;
-      } else if (moved >= LARGE_BYTES && in.size() > 1) {
-        large.add(connection);
-      }
-    }
+    large.find();
   }
 
   /// Whether a large transfer waits for a tunnel of its own.
   public boolean wantsDedicatedTunnel() {
-    return !large.isEmpty()
-        && tunnels.stream().filter(tunnel -> tunnel.owner != null).count() < MAX_DEDICATED_TUNNELS;
+    return large.wantsTunnel();
   }
 
   /// Whether a tunnel is for all connections.
   public boolean isShared(SessionTunnel tunnel) {
-    return tunnel.owner == null && !tunnel.retiring && tunnel.isCertified();
+    return !large.isDedicated(tunnel) && !tunnel.retiring && tunnel.isCertified();
   }
 
   @Override
@@ -181,7 +150,7 @@ public final class BrokerSession extends Session {
   }
 
   /// Lets another tunnel carry a connection.
-  private void move(Connection connection, SessionTunnel to) {
+  void move(Connection connection, SessionTunnel to) {
     SessionTunnel from = connection.tunnel;
     if (from != null && connection.isAttached() && from != to) {
       beginMove(connection);

@@ -63,7 +63,7 @@ public final class CongestionWindow implements InFlightLimit {
     this.clockMs = clockMs;
   }
 
-  /// The round trip of the last mark, with the time in queues; -1 before the first. Any thread.
+  @Override
   public long roundTripMs() {
     return roundTripMs;
   }
@@ -112,9 +112,7 @@ public final class CongestionWindow implements InFlightLimit {
     }
   }
 
-  /// Measures the path, if it is empty.
-  ///
-  /// @return whether a mark was sent
+  @Override
   public boolean probe() {
     long nowMs = clockMs.getAsLong();
     boolean isEmpty =
@@ -134,9 +132,12 @@ public final class CongestionWindow implements InFlightLimit {
     output.mark();
   }
 
-  /// The peer has answered the oldest mark.
-  ///
-  /// @param arrivalMs when the mark has arrived, by the peer's clock
+  @Override
+  public void onArrived(long totalBytes) throws ProtocolException {
+    throw new ProtocolException("the peer sent ARRIVED, which this version does not have");
+  }
+
+  @Override
   public void onAnswer(long arrivalMs) throws ProtocolException {
     Mark mark = marks.poll();
     if (mark == null) {

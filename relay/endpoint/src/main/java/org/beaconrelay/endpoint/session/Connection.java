@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
 import java.util.function.Consumer;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.jspecify.annotations.Nullable;
 
 /// One end of a connection. It keeps what it has sent until the peer has received it, and what it
@@ -68,15 +67,15 @@ public final class Connection {
   Connection(
       int number,
       byte[] request,
-      TunnelVersion version,
+      FlowControl flow,
       PeerBudget budget,
       long firstOffset,
       long nowMs) {
     this.creditWaits = budget.process.creditWaits;
     this.number = number;
     this.request = request;
-    this.sending = new SendStream(version, budget, firstOffset);
-    this.receiving = new ReceiveStream(version, budget, firstOffset, nowMs);
+    this.sending = flow.newSendStream(budget, firstOffset);
+    this.receiving = new ReceiveStream(flow, budget, firstOffset, nowMs);
     this.movedBefore = 2 * firstOffset;
   }
 

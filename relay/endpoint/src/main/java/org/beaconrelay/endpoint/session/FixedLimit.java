@@ -3,7 +3,7 @@ package org.beaconrelay.endpoint.session;
 /// The limit of `beacon-tunnel/2`: 1 MiB on any path. The receiver reports its total in ARRIVED.
 ///
 /// **Thread:** the loop of its tunnel.
-public final class FixedLimit implements InFlightLimit {
+final class FixedLimit implements InFlightLimit {
   private static final int TURN_BYTES = 1 << 16;
   private static final int MAX_BYTES = 1 << 20;
 
@@ -13,7 +13,7 @@ public final class FixedLimit implements InFlightLimit {
   private long receivedBytes;
   private long reportedBytes;
 
-  public FixedLimit(TunnelOutput output) {
+  FixedLimit(TunnelOutput output) {
     this.output = output;
   }
 
@@ -27,17 +27,34 @@ public final class FixedLimit implements InFlightLimit {
     sentBytes += bytes;
   }
 
-  /// So many bytes of DATA have arrived at the peer.
+  @Override
   public void onArrived(long totalBytes) {
     arrivedBytes = totalBytes;
   }
 
-  /// Bytes of DATA have arrived here, whether they belong to a connection or not.
+  @Override
   public void onReceived(int bytes, boolean isAlone) {
     receivedBytes += bytes;
     if (receivedBytes - reportedBytes >= (isAlone ? MAX_BYTES : MAX_BYTES / 4)) {
       reportedBytes = receivedBytes;
       output.arrived(receivedBytes);
     }
+  }
+
+  // ---- this version has no marks
+
+  @Override
+  public boolean probe() {
+    return false;
+  }
+
+  @Override
+  public void onAnswer(long arrivalMs) throws ProtocolException {
+    throw new ProtocolException("the peer answered a mark that was not sent");
+  }
+
+  @Override
+  public long roundTripMs() {
+    return -1;
   }
 }

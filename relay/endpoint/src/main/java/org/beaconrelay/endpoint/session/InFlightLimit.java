@@ -15,4 +15,23 @@ public sealed interface InFlightLimit permits FixedLimit, CongestionWindow {
 
   /// No more is sent at the moment.
   default void onPause() {}
+
+  /// Bytes of DATA have arrived here, whether they belong to a connection or not.
+  default void onReceived(int bytes, boolean isAlone) {}
+
+  /// Measures the path with a mark, if it is empty.
+  ///
+  /// @return whether a mark was sent
+  boolean probe();
+
+  /// The peer has answered the oldest mark.
+  ///
+  /// @param arrivalMs when the mark has arrived, by the peer's clock
+  void onAnswer(long arrivalMs) throws ProtocolException;
+
+  /// The peer has sent ARRIVED: so many bytes of DATA have reached it.
+  void onArrived(long totalBytes) throws ProtocolException;
+
+  /// The round trip of the last mark, with the time in queues; -1 before the first. Any thread.
+  long roundTripMs();
 }

@@ -9,10 +9,6 @@ import java.util.concurrent.atomic.LongAdder;
 ///
 /// **Thread:** any.
 public final class MemoryBudget {
-  /// When the part for the first large windows is used up, a connection gets this fraction of the
-  /// rest. So the hundredth one still gets a useful window.
-  private static final int SMALL_WINDOW_DIVISOR = 96;
-
   final long limitBytes;
 
   /// What connections can use beyond their minimum: once for receiving, and once for sending.
@@ -34,7 +30,7 @@ public final class MemoryBudget {
   final AtomicInteger sendingPeers = new AtomicInteger();
   final AtomicInteger connections = new AtomicInteger();
   final AtomicInteger peers = new AtomicInteger();
-  private final AtomicLong borrowedBytes = new AtomicLong();
+  final AtomicLong borrowedBytes = new AtomicLong();
 
   /// @param limitBytes above this, peers that hold more than an equal part lose connections
   public MemoryBudget(long limitBytes) {
@@ -74,22 +70,6 @@ public final class MemoryBudget {
   /// Whether so little waits for sockets that a connection may exceed its share.
   boolean hasAmpleReceivePool() {
     return receiveBytes.get() < poolBytes / 2;
-  }
-
-  /// Changes how much a [PromisedWindow] has borrowed.
-  ///
-  /// @param promisedBytes what it has to keep, because the peer may send it already
-  /// @return how much it has now
-  int borrow(int ownBytes, int wantedBytes, int promisedBytes) {
-    while (true) {
-      long borrowed = borrowedBytes.get();
-      long free = poolBytes - borrowed + ownBytes;
-      long most = Math.max((free - poolBytes / 3 * 2) / 2, free / SMALL_WINDOW_DIVISOR);
-      int granted = (int) Math.max(promisedBytes, Math.min(wantedBytes, most));
-      if (borrowedBytes.compareAndSet(borrowed, borrowed + granted - ownBytes)) {
-        return granted;
-      }
-    }
   }
 
   /// What the buffers of all peers hold.

@@ -13,8 +13,11 @@ import java.util.concurrent.atomic.AtomicLong;
 /// **Thread:** any.
 public final class PeerBudget {
   private static final int COPY_ABOVE_CONNECTIONS = 128;
-  private static final int MAX_BASE_WINDOW_BYTES = 1 << 16;
-  private static final int TIGHT_WINDOW_BYTES = 1 << 12;
+
+  /// The range of what may wait for the socket of a connection when the pool is empty.
+  static final int TIGHT_WINDOW_BYTES = 1 << 12;
+
+  private static final int SMALL_WINDOW_BYTES = 1 << 14;
 
   /// The n-th connection that holds data may hold a pool divided by this and by n. So 10,000
   /// readers that stand still do not empty the pool: their shares add up to ln(n) / 10.
@@ -181,15 +184,7 @@ public final class PeerBudget {
     long free = freeBytes(process.receiveBytes) + ownBytes;
     long least = isTight() ? 0 : process.limitBytes / 16 / (process.receivers.get() + 1);
     return Math.max(
-        Math.clamp(least, TIGHT_WINDOW_BYTES, PromisedWindow.FIRST_BYTES),
+        Math.clamp(least, TIGHT_WINDOW_BYTES, SMALL_WINDOW_BYTES),
         Math.min(process.poolBytes / SHARE_DIVISOR / sharers, free / 4));
-  }
-
-  /// The [PromisedWindow] that a connection has without borrowing.
-  int baseWindowBytes() {
-    long part = process.limitBytes / 8 / Math.max(1, process.connections());
-    return isTight()
-        ? TIGHT_WINDOW_BYTES
-        : Math.clamp(part, PromisedWindow.FIRST_BYTES, MAX_BASE_WINDOW_BYTES);
   }
 }

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
 import java.util.function.BooleanSupplier;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.jspecify.annotations.Nullable;
 
 /// The direction of a connection from the peer to its socket: `taken <= received`.
@@ -44,14 +43,11 @@ final class ReceiveStream {
   /// Whether the peer has announced a reset that waits behind its data.
   private boolean expectsReset;
 
-  ReceiveStream(TunnelVersion version, PeerBudget budget, long firstOffset, long nowMs) {
+  ReceiveStream(FlowControl flow, PeerBudget budget, long firstOffset, long nowMs) {
     this.budget = budget;
     this.firstOffset = firstOffset;
     this.buffer = new ReceiveBuffer(budget);
-    this.window =
-        version == TunnelVersion.V2
-            ? new PromisedWindow(budget, firstOffset, nowMs)
-            : new RevocableWindow(budget, buffer, firstOffset);
+    this.window = flow.newReceiveWindow(budget, buffer, firstOffset, nowMs);
     received = firstOffset;
     taken = firstOffset;
     confirmed = firstOffset;

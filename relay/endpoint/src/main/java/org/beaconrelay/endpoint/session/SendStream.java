@@ -4,14 +4,13 @@ import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
 import java.util.Queue;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.jspecify.annotations.Nullable;
 
 /// The direction of a connection from its socket to the peer. An offset is the number of bytes
 /// before a position: `confirmed <= sent <= highestSent <= written`.
 ///
 /// **Thread:** the loop of its session.
-final class SendStream {
+sealed class SendStream permits PromisedSendStream {
   /// What waits for its turn while the tunnel is slow, divided among the connections that send.
   private static final int UNSENT_BYTES = 1 << 22;
 
@@ -23,9 +22,6 @@ final class SendStream {
 
   private final PeerBudget budget;
   private final SendBuffer buffer;
-
-  /// Whether the peer can lower its limit, and drop data.
-  private final boolean isRevocable;
 
   private long confirmed;
 
@@ -49,8 +45,8 @@ final class SendStream {
   /// Whether ABORTING was sent since the last [#rewind].
   private boolean hasAnnouncedReset;
 
-  SendStream(TunnelVersion version, PeerBudget budget, long firstOffset) {
-    this.isRevocable = version != TunnelVersion.V2;
+  /// @param firstWindowBytes how much it may send before the peer has answered
+  SendStream(PeerBudget budget, long firstOffset, int firstWindowBytes) {
     this.budget = budget;
     this.slowStart = new SlowStart(firstOffset);
     this.buffer = new SendBuffer(budget);
@@ -58,7 +54,7 @@ final class SendStream {
     sent = firstOffset;
     highestSent = firstOffset;
     written = firstOffset;
-    limit = firstOffset + (isRevocable ? RevocableWindow.FIRST_BYTES : PromisedWindow.FIRST_BYTES);
+    limit = firstOffset + firstWindowBytes;
   }
 
   /// How many bytes the socket may give at the moment.
@@ -76,10 +72,14 @@ final class SendStream {
     return Math.min(limit - written, roomBytes());
   }
 
-  /// A revocable limit can be much larger than what the peer would keep now, and data that it drops
-  /// stays here. So the connection has to earn a large buffer, as it does a large window.
   private long roomBytes() {
-    return buffer.roomBytes(isRevocable ? slowStart.bytes(confirmed) : Long.MAX_VALUE);
+    return buffer.roomBytes(earnedBytes());
+  }
+
+  /// The limit can be much larger than what the peer would keep now, and data that it drops stays
+  /// here. So the connection has to earn a large buffer, as it does a large window.
+  long earnedBytes() {
+    return slowStart.bytes(confirmed);
   }
 
   /// Whether the peer's limit or the budget stops it, and not a busy tunnel.
@@ -120,9 +120,8 @@ final class SendStream {
   /// @param why of [EndKind#REFUSED], else 0
   void finish(EndKind kind, int why, boolean peerHasEnded) {
     if (end == null) {
-      if (kind.aborts() && !isRevocable) {
-        // Data beyond the limit would hold back the reset for as long as the reader stands still.
-        written = Math.min(written, limit);
+      if (kind.aborts()) {
+        written = resetOffset();
       }
       finalOffset = written + 1;
     } else if (end.aborts() || !kind.aborts() || peerHasEnded) {
@@ -131,6 +130,11 @@ final class SendStream {
     end = kind;
     reason = why;
     written++;
+  }
+
+  /// Where a reset ends the data.
+  long resetOffset() {
+    return written;
   }
 
   boolean hasToSend() {
@@ -142,8 +146,8 @@ final class SendStream {
   }
 
   /// A reset waits behind data beyond the limit, for as long as the reader stands still.
-  private boolean hasToAnnounceReset() {
-    return isRevocable && !hasAnnouncedReset && isAborted() && sent < finalOffset - 1;
+  boolean hasToAnnounceReset() {
+    return !hasAnnouncedReset && isAborted() && sent < finalOffset - 1;
   }
 
   long unsentBytes() {
@@ -194,12 +198,17 @@ final class SendStream {
     confirm(confirmed + (offset - (int) confirmed));
   }
 
+  long limit() {
+    return limit;
+  }
+
+  /// Replaces the limit, also with a lower one.
   void setLimit(long offset, long nowMs) {
     if (offset > limit && limit - written < MIN_READ_BYTES && slowStart.endsPause(nowMs)) {
       slowStart.resume(confirmed);
     }
     // Differences to a negative limit could overflow.
-    limit = Math.max(isRevocable ? 0 : limit, offset);
+    limit = Math.max(0, offset);
   }
 
   /// Sends again what the peer has not confirmed.

@@ -15,7 +15,6 @@ import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.Timeouts;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.jspecify.annotations.Nullable;
 
 /// One end of a session: the connections between a broker process and a bridge process, and the
@@ -37,16 +36,15 @@ public abstract class Session {
   /// Since when connections have needed another tunnel, until both ends use it.
   private final Map<Connection, Long> movingMs = new HashMap<>();
 
-  final TunnelVersion version;
+  final FlowControl flow;
   final Loop loop;
   final PeerBudget budget;
   final Events events;
   final Alarm alarm;
   final long firstOffset;
 
-  Session(
-      TunnelVersion version, Loop loop, PeerBudget budget, Events events, CounterRanges counters) {
-    this.version = version;
+  Session(FlowControl flow, Loop loop, PeerBudget budget, Events events, CounterRanges counters) {
+    this.flow = flow;
     this.loop = loop;
     this.budget = budget;
     this.events = events;
@@ -54,9 +52,9 @@ public abstract class Session {
     this.firstOffset = counters.firstOffset();
   }
 
-  /// The protocol of all its tunnels.
-  public TunnelVersion version() {
-    return version;
+  /// That of all its tunnels.
+  public FlowControl flowControl() {
+    return flow;
   }
 
   /// The number of open connections.
@@ -66,7 +64,7 @@ public abstract class Session {
 
   Connection newConnection(int number, byte[] request) {
     Connection connection =
-        new Connection(number, request, version, budget, firstOffset, loop.nowMs());
+        new Connection(number, request, flow, budget, firstOffset, loop.nowMs());
     connections.put(number, connection);
     budget.countConnections(1);
     return connection;

@@ -4,7 +4,6 @@ import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
 /// A tunnel as its session sees it: which connections it carries, and whose turn it is to send.
 ///
@@ -18,9 +17,6 @@ public final class SessionTunnel {
 
   final TunnelOutput output;
   final Set<Connection> connections = new LinkedHashSet<>();
-
-  /// The large transfer that has this tunnel for itself.
-  @Nullable Connection owner;
 
   /// Whether it ends as soon as another one carries its connections.
   boolean retiring;
@@ -71,7 +67,6 @@ public final class SessionTunnel {
 
   void detach(Connection connection) {
     connections.remove(connection);
-    owner = owner == connection ? null : owner;
     connection.sending.rewind();
     connection.tunnel = null;
     connection.state = Connection.State.DETACHED;

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.beaconrelay.endpoint.RecordingObserver;
 import org.beaconrelay.endpoint.machine.Loop;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.ChannelLoop;
 import org.beaconrelay.endpoint.status.EventRecord;
 import org.junit.jupiter.api.Test;
@@ -65,7 +64,7 @@ final class BuffersTest {
 
   private Connection newConnection(PeerBudget of) {
     of.countConnections(1);
-    return new Connection(1, new byte[0], TunnelVersion.V2, of, 0, 0);
+    return new Connection(1, new byte[0], PromisedFlowControl.INSTANCE, of, 0, 0);
   }
 
   @Test
@@ -154,7 +153,7 @@ final class BuffersTest {
     Loop loop = new ChannelLoop(new EmbeddedChannel().eventLoop());
     BridgeSession session =
         new BridgeSession(
-            TunnelVersion.V2,
+            PromisedFlowControl.INSTANCE,
             loop,
             budget,
             new EventRecord(new RecordingObserver()),

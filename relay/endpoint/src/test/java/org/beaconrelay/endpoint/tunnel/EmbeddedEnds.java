@@ -73,7 +73,7 @@ final class EmbeddedEnds {
 
   SharedBridgeTunnel sharedBridge(BiConsumer<BridgeSession, Connection> connect) {
     BridgeSession served =
-        new BridgeSession(link.version(), loop, budget, events, CounterRanges.PROTOCOL);
+        new BridgeSession(link.flowControl(), loop, budget, events, CounterRanges.PROTOCOL);
     session = served;
     SharedBridgeTunnel.Member member =
         new SharedBridgeTunnel.Member() {
@@ -108,7 +108,7 @@ final class EmbeddedEnds {
   /// @param callers begin when the bridge has sent its HELLO
   SharedBrokerTunnel sharedBroker(List<LocalSocket> callers) {
     BrokerSession own =
-        new BrokerSession(link.version(), loop, budget, events, CounterRanges.PROTOCOL);
+        new BrokerSession(link.flowControl(), loop, budget, events, CounterRanges.PROTOCOL);
     session = own;
     SharedBrokerTunnel.Owner owner =
         new SharedBrokerTunnel.Owner() {

@@ -116,7 +116,7 @@ final class Sessions {
         new ServedSession(
             loop,
             new BridgeSession(
-                guest.link.version(), loop, quota.budget, plan.events, plan.limits.counters()),
+                guest.link.flowControl(), loop, quota.budget, plan.events, plan.limits.counters()),
             state -> plan.post(() -> onState(id, state, loop, quota)));
     Row row = new Row(id, served, guest);
     rows.put(id, row);

@@ -20,7 +20,6 @@ import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.Route;
 import org.beaconrelay.endpoint.machine.Timeouts;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.session.BrokerSession;
 import org.beaconrelay.endpoint.session.CounterRanges;
 import org.beaconrelay.endpoint.session.PeerBudget;
@@ -217,7 +216,7 @@ final class LoopSessions {
     final SharedBrokerTunnel tunnel;
     final List<SessionRow> wanted = wanted();
     private final Dial dial;
-    private final TunnelVersion version;
+    private final SecuredLink link;
     private final Consumer<ServiceOffer> onAccepted;
 
     /// Null until the bridge's HELLO.
@@ -230,7 +229,7 @@ final class LoopSessions {
 
     TunnelRow(Dial dial, SecuredLink link, Consumer<ServiceOffer> onAccepted) {
       this.dial = dial;
-      this.version = link.version();
+      this.link = link;
       this.onAccepted = onAccepted;
       this.tunnel = new SharedBrokerTunnel(link, events, counters, this);
       wanted.forEach(row -> row.greetings++);
@@ -244,7 +243,7 @@ final class LoopSessions {
           ? continues
           : !continues
               || !wanted.contains(row)
-              || row.session.version() != version
+              || row.session.flowControl() != link.flowControl()
               || row.tag != tunnel.tag()) {
         throw new ProtocolException("the bridge named a wrong session in its HELLO");
       }
@@ -253,7 +252,7 @@ final class LoopSessions {
             new SessionRow(
                 id,
                 tunnel.tag(),
-                new BrokerSession(version, loop, budget, events, counters),
+                new BrokerSession(link.flowControl(), loop, budget, events, counters),
                 loop,
                 defaultService,
                 events);
@@ -265,7 +264,8 @@ final class LoopSessions {
       events.onDecision(
           () ->
               "has a tunnel to %s: %s, %s"
-                  .formatted(this, version.alpn(), continues ? "same session" : "new session"));
+                  .formatted(
+                      this, link.version().alpn(), continues ? "same session" : "new session"));
       noteAnswer(wanted.subList(0, continues ? wanted.indexOf(row) : wanted.size()), row);
       endGreeting();
       session = row;

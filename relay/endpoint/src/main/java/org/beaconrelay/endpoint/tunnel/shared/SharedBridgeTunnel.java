@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Timeouts;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.session.BridgeSession;
 import org.beaconrelay.endpoint.session.Connection;
 import org.beaconrelay.endpoint.session.CounterRanges;
@@ -78,7 +77,7 @@ public final class SharedBridgeTunnel extends SharedTunnel implements AcceptedTu
   public SharedBridgeTunnel(
       SecuredLink link, Events events, CounterRanges counters, int tag, Owner owner) {
     super(link, events, counters);
-    this.tag = link.version() == TunnelVersion.V2 ? 0 : tag;
+    this.tag = link.flowControl().supportsSeveralBridges() ? tag : 0;
     this.owner = owner;
   }
 
@@ -102,7 +101,7 @@ public final class SharedBridgeTunnel extends SharedTunnel implements AcceptedTu
 
   /// Sends a notice, if the protocol has them. Call it after [#offer].
   public void tell(BridgeNotice notice) {
-    if (link.version() != TunnelVersion.V2) {
+    if (link.flowControl().supportsSeveralBridges()) {
       socket.execute(
           () -> {
             if (!hasEnded()) {

@@ -11,12 +11,9 @@ import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.Route;
 import org.beaconrelay.endpoint.machine.Socket;
 import org.beaconrelay.endpoint.machine.Timeouts;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
-import org.beaconrelay.endpoint.session.CongestionWindow;
 import org.beaconrelay.endpoint.session.Connection;
 import org.beaconrelay.endpoint.session.CounterRanges;
 import org.beaconrelay.endpoint.session.EndKind;
-import org.beaconrelay.endpoint.session.FixedLimit;
 import org.beaconrelay.endpoint.session.InFlightLimit;
 import org.beaconrelay.endpoint.session.ProtocolException;
 import org.beaconrelay.endpoint.session.Session;
@@ -82,19 +79,13 @@ public abstract class SharedTunnel {
     this.events = events;
     this.unread = new UnreadFrames(socket);
     this.writer = new FrameWriter(this, socket, unread);
-    this.inFlight =
-        link.version() == TunnelVersion.V2
-            ? new FixedLimit(writer)
-            : new CongestionWindow(writer, socket.loop()::nowMs);
+    this.inFlight = link.flowControl().newInFlightLimit(writer, socket.loop()::nowMs);
     this.inSession = new SessionTunnel(writer, inFlight, link::isCertified, this::close);
     this.startMs = socket.loop().nowMs();
     this.path = new PathProbe(startMs);
     this.reader =
         new FrameReader<>(
-            SharedFrame.of(link.version()),
-            SharedFrame.DATA,
-            SharedFrame.OFFSETS_LENGTH,
-            new Frames());
+            link.frames(), SharedFrame.DATA, SharedFrame.OFFSETS_LENGTH, new Frames());
     this.carriedBytesLeft = counters.maxTunnelBytes();
     long validMs = link.expiresWallMs() - socket.loop().wallMs();
     this.retireWallMs = link.expiresWallMs() - Math.min(Timeouts.EXPIRY_MARGIN_MS, validMs / 2);
@@ -112,14 +103,14 @@ public abstract class SharedTunnel {
 
   /// The latest round trip; -1 if none was measured. Any thread.
   public final long roundTripMs() {
-    return inFlight instanceof CongestionWindow limit ? limit.roundTripMs() : -1;
+    return inFlight.roundTripMs();
   }
 
   /// Sends a mark, if the protocol has them and the path is empty.
   ///
   /// @return whether a mark was sent
   final boolean measureRoundTrip() {
-    return inFlight instanceof CongestionWindow limit && limit.probe();
+    return inFlight.probe();
   }
 
   /// Why the tunnel has ended, if there was a problem. Any thread.
@@ -222,8 +213,12 @@ public abstract class SharedTunnel {
       }
     }
 
+    private boolean isMark(int number) {
+      return number == SharedFrame.MARK && link.flowControl().hasMarks();
+    }
+
     private void onPing(int number) {
-      if (number != SharedFrame.MARK || link.version() == TunnelVersion.V2) {
+      if (!isMark(number)) {
         writer.send(SharedFrame.PONG, number);
         return;
       }
@@ -234,8 +229,8 @@ public abstract class SharedTunnel {
     }
 
     private void onPong(int number, ByteBuf in) throws IOException {
-      if (number == SharedFrame.MARK && inFlight instanceof CongestionWindow limit) {
-        limit.onAnswer(in.readLong());
+      if (isMark(number)) {
+        inFlight.onAnswer(in.readLong());
         inSession.pump();
       } else {
         onOther(SharedFrame.PONG, number, in);
@@ -243,10 +238,7 @@ public abstract class SharedTunnel {
     }
 
     private void onArrived(long totalBytes) throws ProtocolException {
-      if (!(inFlight instanceof FixedLimit limit)) {
-        throw new ProtocolException("the peer sent ARRIVED, which this version does not have");
-      }
-      limit.onArrived(totalBytes);
+      inFlight.onArrived(totalBytes);
       inSession.pump();
     }
 
@@ -270,9 +262,7 @@ public abstract class SharedTunnel {
 
     @Override
     public void onData(ByteBuf part) throws IOException {
-      if (inFlight instanceof FixedLimit limit) {
-        limit.onReceived(part.readableBytes(), inSession.hasOneConnection());
-      }
+      inFlight.onReceived(part.readableBytes(), inSession.hasOneConnection());
       if (receiving == null) {
         part.release();
       } else {
