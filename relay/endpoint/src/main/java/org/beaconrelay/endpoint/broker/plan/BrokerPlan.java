@@ -42,7 +42,6 @@ public final class BrokerPlan {
   private final BrokerCommands commands;
   private final Events events;
   private final Alarm alarm;
-  private final Alarm singlesAlarm;
   private final Callers callers;
   private final Dials dials;
   private final SingleTunnels singles;
@@ -53,11 +52,6 @@ public final class BrokerPlan {
   private final DefaultService defaultService = new DefaultService();
 
   private Phase phase = Phase.ENROLLING;
-
-  /// Whether the last bridge that was found cannot share tunnels.
-  private boolean bridgeSpeaksV1;
-
-  private int nextSingleLoop;
 
   /// Until this time, callers without a tunnel are refused at once.
   private long deniedUntilMs = Long.MIN_VALUE;
@@ -82,10 +76,9 @@ public final class BrokerPlan {
     this.commands = commands;
     this.events = events;
     this.alarm = new Alarm(loop, this::reconcile);
-    this.singlesAlarm = new Alarm(loop, this::checkSingles);
     this.callers = new Callers(limits, events);
     this.dials = new Dials(loop, commands, limits, events, random, new DialResults(), alarm);
-    this.singles = new SingleTunnels(limits);
+    this.singles = new SingleTunnels(loop, limits, events, dials, rows, this::reconcile);
     this.known = new KnownBridges(events, random);
     this.search = new BridgeSearch(dials, alarm);
     PeerBudget budget = new PeerBudget(memory, Integer.MAX_VALUE);
@@ -166,7 +159,7 @@ public final class BrokerPlan {
 
   /// Most callers find a session at once. They change nothing that `reconcile` looks at.
   private void afterCallersChanged() {
-    if (phase == Phase.CLOSED || !dispatch() || bridgeSpeaksV1 || callers.waiting() > 0) {
+    if (phase == Phase.CLOSED || !dispatch() || singles.areWanted() || callers.waiting() > 0) {
       reconcile(loop.nowMs());
     }
   }
@@ -218,22 +211,20 @@ public final class BrokerPlan {
     @Override
     public void onSuccess(Dial dial, @Nullable SingleTunnel single) {
       long nowMs = loop.nowMs();
-      bridgeSpeaksV1 = single != null && activeLoops.select() == null;
       if (dial.purpose != Dial.Purpose.SINGLE) {
         rowOf(dial.sessions()).tunnels.onSuccess(dial, nowMs);
       }
       if (single == null) {
         known.endBackoff(dial.metTag);
+        singles.onSharedTunnel();
+      } else {
+        singles.add(single, activeLoops.select() != null);
       }
       if (dial.tag().kind() == BridgeTag.Kind.VALUE && (single != null || dial.hasMissed())) {
         known.backOff(dial.tag().value(), nowMs, "another bridge has answered to its tag");
       }
       if (dial.target.equals(BridgeTag.NONE)) {
         search.askSoon();
-      }
-      if (single != null) {
-        singles.add(single);
-        singlesAlarm.addDeadline(loop.nowMs() + Timeouts.SINGLE_TUNNEL_CHECK_MS);
       }
     }
 
@@ -380,7 +371,7 @@ public final class BrokerPlan {
     }
     boolean awaitsList =
         phase == Phase.SERVING
-            && !bridgeSpeaksV1
+            && !singles.areWanted()
             && search.reconcile(rows.getFirst().sessions, nowMs);
     for (LoopRow row : rows) {
       if (row.report.sessions() > 0 && !row.connected.equals(connected)) {
@@ -398,10 +389,7 @@ public final class BrokerPlan {
     if (phase == Phase.ENROLLING) {
       return "this broker has no certificate yet";
     }
-    return singles.isEmpty()
-        ? dials.problem(nowMs)
-        : "all tunnels were in use, and no further one came in time. The bridge is of an earlier"
-            + " version, which needs a tunnel for each connection";
+    return singles.isEmpty() ? dials.problem(nowMs) : SingleTunnels.ALL_IN_USE;
   }
 
   /// Gives callers to sessions and to idle tunnels.
@@ -416,7 +404,6 @@ public final class BrokerPlan {
         row.callers++;
         row.sessions.begin(caller.call, caller.deadlineMs);
       } else if (singles.hasIdle()) {
-        events.onDecision(() -> "gives a caller a tunnel of its own");
         singles.begin(callers.next().call);
       } else {
         return false;
@@ -427,21 +414,10 @@ public final class BrokerPlan {
 
   /// @return whether a tunnel is missing
   private boolean dial(long nowMs) {
-    int missing = bridgeSpeaksV1 ? singles.missing(callers.withoutTunnel()) : 0;
     boolean isDenied = nowMs < deniedUntilMs;
     alarm.addDeadline(isDenied ? deniedUntilMs : Alarm.NEVER);
-    dials.reconcile(
-        new Dials.Demand(
-            isDenied ? 0 : missing,
-            dial -> dial.purpose == Dial.Purpose.SINGLE,
-            Set.of(),
-            Dial.Purpose.SINGLE,
-            BridgeTag.NONE,
-            false,
-            this::nextLoop),
-        nowMs);
-    int active = bridgeSpeaksV1 ? 0 : activeLoops.active().size();
-    boolean isMissing = missing > 0;
+    boolean isMissing = singles.reconcile(callers.withoutTunnel(), isDenied, nowMs);
+    int active = singles.areWanted() ? 0 : activeLoops.active().size();
     for (int i = 0; i < rows.size(); i++) {
       LoopReport report = rows.get(i).report;
       boolean servesCallers =
@@ -450,19 +426,6 @@ public final class BrokerPlan {
       isMissing |= rows.get(i).tunnels.reconcile(report, servesCallers, nowMs);
     }
     return isMissing;
-  }
-
-  private LoopSessions nextLoop() {
-    nextSingleLoop = (nextSingleLoop + 1) % rows.size();
-    return rows.get(nextSingleLoop).sessions;
-  }
-
-  private void checkSingles(long nowMs) {
-    singles.check(bridgeSpeaksV1);
-    if (!singles.isEmpty()) {
-      singlesAlarm.addDeadline(nowMs + Timeouts.SINGLE_TUNNEL_CHECK_MS);
-    }
-    reconcile(nowMs);
   }
 
   /// A short outage is not reported: callers wait for its end.
