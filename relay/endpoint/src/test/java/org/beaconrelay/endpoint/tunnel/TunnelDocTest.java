@@ -10,6 +10,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,6 +22,8 @@ import org.beaconrelay.endpoint.net.DuplexEmbeddedChannel;
 import org.beaconrelay.endpoint.tunnel.shared.SharedBridgeTunnel;
 import org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Compares a tunnel with its example in docs/protocol.md.
 final class TunnelDocTest {
@@ -55,12 +58,13 @@ final class TunnelDocTest {
     assertThat(sent(link)).isEqualTo(example("tunnel-answer"));
   }
 
-  @Test
-  void aBridgeAnswersASharedTunnelAsInTheExample() throws Exception {
+  @ParameterizedTest
+  @EnumSource(names = {"V2", "V3"})
+  void aBridgeAnswersASharedTunnelAsInTheExample(TunnelVersion version) throws Exception {
     DuplexEmbeddedChannel service = new DuplexEmbeddedChannel();
     EmbeddedChannel link = new EmbeddedChannel();
     SharedBridgeTunnel tunnel =
-        new EmbeddedEnds(link, TunnelVersion.V2)
+        new EmbeddedEnds(link, version)
             .sharedBridge(
                 (session, connection) ->
                     session.connect(connection, EmbeddedEnds.localSocket(service)));
@@ -71,14 +75,21 @@ final class TunnelDocTest {
     int servicesLength = example("tunnel-shared-services").length;
     assertThat(Arrays.copyOf(greeting, servicesLength))
         .isEqualTo(example("tunnel-shared-services"));
-    assertThat(greeting).as("HELLO with a random id").hasSize(servicesLength + 8 + 17);
+    int markLength = version == TunnelVersion.V2 ? 0 : FrameHeader.LENGTH;
+    assertThat(greeting)
+        .as("the example leaves out HELLO and the first mark")
+        .hasSize(servicesLength + FrameHeader.LENGTH + 17 + markLength);
 
     link.writeInbound(Unpooled.wrappedBuffer(example("tunnel-shared-request")));
     assertThat(sent(service)).asString(US_ASCII).isEqualTo("ping");
     assertThat(service.isOutputShutdown()).isTrue();
     service.writeInbound(withHeadroom("pong"));
     service.endInput();
-    assertThat(sent(link)).isEqualTo(example("tunnel-shared-answer"));
+    byte[] answer = example("tunnel-shared-answer");
+    if (version == TunnelVersion.V2) { // the bridge chooses a smaller limit for OPENED
+      ByteBuffer.wrap(answer).putLong(FrameHeader.LENGTH + Integer.BYTES + Long.BYTES, 65_536);
+    }
+    assertThat(sent(link)).isEqualTo(answer);
   }
 
   private static ByteBuf withHeadroom(String text) {
