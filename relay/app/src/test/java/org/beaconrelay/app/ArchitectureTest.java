@@ -312,6 +312,20 @@ final class ArchitectureTest {
             .haveNameMatching("java\\.lang\\.foreign\\.(Linker|SymbolLookup).*"));
   }
 
+  /// A part that has the plan can reach all its siblings, and decide about access beside them.
+  @Test
+  void noPartOfABridgeHoldsThePlan() {
+    check(
+        noClasses()
+            .that()
+            .resideInAPackage(BRIDGE_PLAN)
+            .and()
+            .haveNameNotMatching(".*\\.BridgePlan(\\$.*)?")
+            .should()
+            .dependOnClassesThat()
+            .haveFullyQualifiedName(BRIDGE_PLAN + ".BridgePlan"));
+  }
+
   /// State machines must not use sockets, files or clocks.
   @ParameterizedTest
   @ValueSource(strings = {PROTOCOL, RENDEZVOUS, ADMISSION})

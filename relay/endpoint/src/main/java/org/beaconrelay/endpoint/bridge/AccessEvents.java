@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.beaconrelay.endpoint.bridge.plan.Accesses;
+import org.beaconrelay.endpoint.bridge.plan.AccessListener;
 import org.beaconrelay.endpoint.bridge.plan.Guest;
 import org.beaconrelay.endpoint.bridge.plan.Refusal;
 import org.beaconrelay.endpoint.machine.ResetReason;
@@ -18,7 +18,7 @@ import org.beaconrelay.endpoint.tunnel.OpenRequest;
 /// Creates an [AccessEvent] for each decision of a bridge, and for the end of each connection.
 ///
 /// **Thread:** any.
-final class AccessEvents implements Accesses {
+final class AccessEvents implements AccessListener {
   private final String tag;
   private final Consumer<AccessEvent> log;
 

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.beaconrelay.endpoint.Endpoint;
-import org.beaconrelay.endpoint.bridge.plan.Accesses;
+import org.beaconrelay.endpoint.bridge.plan.AccessListener;
 import org.beaconrelay.endpoint.bridge.plan.BridgeCommands;
 import org.beaconrelay.endpoint.bridge.plan.BridgeLimits;
 import org.beaconrelay.endpoint.bridge.plan.BridgePlan;
@@ -147,8 +147,10 @@ public final class Bridge implements Endpoint {
         newest == TunnelVersion.NEWEST
             ? (int) random.nextLong(1, 1L << Integer.SIZE)
             : BridgeTag.UNTAGGED;
-    Accesses accesses =
-        accessLog == null ? Accesses.IGNORED : new AccessEvents(BridgeTag.format(tag), accessLog);
+    AccessListener accesses =
+        accessLog == null
+            ? AccessListener.IGNORED
+            : new AccessEvents(BridgeTag.format(tag), accessLog);
     this.rules = new RuleChecks(settings.brokers(), events, accesses);
     this.plan =
         new BridgePlan(

@@ -8,7 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import org.beaconrelay.endpoint.bridge.plan.Accesses;
+import org.beaconrelay.endpoint.bridge.plan.AccessListener;
 import org.beaconrelay.endpoint.bridge.plan.Guest;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.net.ErrorText;
@@ -25,12 +25,12 @@ import org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel;
 final class RuleChecks {
   private final BrokerRules rules;
   private final EventRecord events;
-  private final Accesses accesses;
+  private final AccessListener accesses;
 
   /// The open tunnels of admitted brokers, each with its broker's name.
   private final Map<Channel, String> names = new ConcurrentHashMap<>();
 
-  RuleChecks(BrokerRules rules, EventRecord events, Accesses accesses) {
+  RuleChecks(BrokerRules rules, EventRecord events, AccessListener accesses) {
     this.accesses = accesses;
     this.rules = rules;
     this.events = events;

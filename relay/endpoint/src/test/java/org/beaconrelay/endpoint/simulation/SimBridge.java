@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.beaconrelay.endpoint.bridge.plan.Accesses;
+import org.beaconrelay.endpoint.bridge.plan.AccessListener;
 import org.beaconrelay.endpoint.bridge.plan.BridgeCommands;
 import org.beaconrelay.endpoint.bridge.plan.BridgeLimits;
 import org.beaconrelay.endpoint.bridge.plan.BridgePlan;
@@ -82,7 +82,7 @@ final class SimBridge extends SimProcess implements BridgeCommands {
     ServiceOffer offer = new ServiceOffer(List.of(service));
     this.plan =
         new BridgePlan(
-            loops, limits, offer, this, this, Accesses.IGNORED, memory, time.random.split());
+            loops, limits, offer, this, this, AccessListener.IGNORED, memory, time.random.split());
     plan.onRoutes(List.copyOf(world.relays));
   }
 

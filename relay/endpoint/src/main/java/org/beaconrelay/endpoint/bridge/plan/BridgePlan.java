@@ -10,17 +10,28 @@ import java.util.random.RandomGenerator;
 import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Loop;
-import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.Route;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.session.MemoryBudget;
-import org.beaconrelay.endpoint.tunnel.Answer;
-import org.beaconrelay.endpoint.tunnel.OpenRequest;
+import org.beaconrelay.endpoint.tunnel.AcceptedTunnel;
+import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
-import org.jspecify.annotations.Nullable;
+import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
+import org.beaconrelay.endpoint.tunnel.shared.SessionId;
 
-/// Decides what a bridge does. Each event changes a table: a [LinkPool], the [Guests], the
-/// [Sessions] or the [Rooms]. Then `reconcile` compares the wanted links with the existing ones.
+/// Decides what a bridge does. It passes each event to the part that it concerns, and acts on that
+/// part's verdict. `reconcile` compares the wanted links with the existing ones.
+///
+/// | part | its job |
+/// |---|---|
+/// | [LinkPool] | the waiting links at one relay |
+/// | [BrokerTunnels] | the open tunnels, and the quota of each broker |
+/// | [BrokerAccess] | whether the broker of a tunnel may reach a service |
+/// | [AccessChecks] | asks the rules again, and ends what a denied broker has |
+/// | [Sessions] | the session of each tunnel |
+/// | [ConnectionQueue] | `--max-connections` |
+/// | [ServiceCalls] | connects to the service, and reports the result |
+/// | [Notices] | tells brokers that the bridge is full, or that a service is down |
 ///
 /// **Thread:** the first loop, except where a method says otherwise.
 public final class BridgePlan {
@@ -33,23 +44,26 @@ public final class BridgePlan {
 
   private record PoolKey(Route route, int authority) {}
 
-  final Loop loop;
-  final BridgeLimits limits;
-  final BridgeCommands commands;
-  final Events events;
-  final Accesses accesses;
-  final Guests guests;
-  final Sessions sessions;
-  final Rooms rooms;
-  final Notices notices;
+  private final Loop loop;
+  private final BridgeLimits limits;
   private final ServiceOffer offer;
+  private final BridgeCommands commands;
+  private final Events events;
   private final MemoryBudget memory;
   private final RandomGenerator random;
+  private final BrokerTunnels tunnels;
+  private final Sessions sessions;
+  private final AccessChecks checks;
+  private final ServiceCalls calls;
+  private final ConnectionQueue queue;
+  private final Notices notices;
+  private final LinkPool.Owner poolEvents = new PoolEvents();
+  private final Guest.Owner guestEvents = new GuestEvents();
   private final Alarm alarm;
+  private final Alarm sweepAlarm;
   private final Map<PoolKey, LinkPool> pools = new LinkedHashMap<>();
   private List<? extends Route> routes = List.of();
   private Phase phase = Phase.SERVING;
-  private long stopDueMs = Alarm.NEVER;
 
   /// When to replace the oldest waiting links next, because connections need a tunnel.
   private long renewalMs = Alarm.NEVER;
@@ -67,29 +81,33 @@ public final class BridgePlan {
       ServiceOffer offer,
       BridgeCommands commands,
       Events events,
-      Accesses accesses,
+      AccessListener listener,
       MemoryBudget memory,
       RandomGenerator random) {
     this.loop = loops.getFirst();
     this.limits = limits;
     this.commands = commands;
     this.events = events;
-    this.accesses = accesses;
     this.offer = offer;
     this.memory = memory;
     this.random = random;
     this.alarm = new Alarm(loop, this::reconcile);
-    this.guests = new Guests(this, offer, memory);
-    this.sessions = new Sessions(this, loops, random);
-    this.rooms = new Rooms(this);
-    this.notices = new Notices(this);
+    this.sweepAlarm = new Alarm(loop, this::sweep);
+    this.tunnels = new BrokerTunnels(loop, limits, memory, events);
+    this.sessions = new Sessions(loops, limits, events, random, () -> reconcile(loop.nowMs()));
+    this.checks = new AccessChecks(loop, limits, commands, events, listener, tunnels, sessions);
+    this.calls = new ServiceCalls(loop, commands, events, listener);
+    this.queue =
+        new ConnectionQueue(
+            loop, limits.maxConnections(), events, calls, tunnels::brokers, this::onRoomChanged);
+    this.notices = new Notices(loop, tunnels, queue);
   }
 
   // ---- figures
 
   /// The connections to services. Any thread.
   public int openConnections() {
-    return rooms.open();
+    return queue.open();
   }
 
   /// The sessions with tunnels or connections. Any thread.
@@ -100,14 +118,18 @@ public final class BridgePlan {
   /// Whether nothing is left to do after [#stop]. The end of an answer may still be in flight after
   /// the service has closed its socket. Any thread.
   public boolean isDrained() {
-    return rooms.open() == 0 && memory.connections() == 0 && guests.count() == 0;
+    return queue.open() == 0 && memory.connections() == 0 && tunnels.count() == 0;
   }
 
   // ---- events
 
   /// Keeps waiting links at these relays, and at no others. Any thread.
   public void onRoutes(List<? extends Route> next) {
-    post(() -> routes = next);
+    loop.execute(
+        () -> {
+          routes = next;
+          reconcile(loop.nowMs());
+        });
   }
 
   /// A service can be reached again, or no longer. Any thread.
@@ -119,134 +141,182 @@ public final class BridgePlan {
   public void stop() {
     if (phase == Phase.SERVING) {
       phase = Phase.STOPPING;
-      stopDueMs = loop.nowMs() + Timeouts.STOP_MS;
-      sessions.all().forEach(row -> row.served.stop(stopDueMs));
-      guests.all().stream().filter(Guest::isAdmitted).forEach(guest -> guest.tunnel().stop());
+      sessions.stop(loop.nowMs() + Timeouts.STOP_MS);
+      tunnels.all().stream().filter(Guest::isAdmitted).forEach(guest -> guest.tunnel().stop());
       reconcile(loop.nowMs());
     }
   }
 
   /// See [LocalSocket#resetWhenQuiet].
   public void resetQuiet(Duration time) {
-    rooms.sockets().forEach(local -> local.socket().execute(() -> local.resetWhenQuiet(time)));
+    queue.sockets().forEach(local -> local.socket().execute(() -> local.resetWhenQuiet(time)));
   }
 
   /// Ends all sessions with their connections, and closes the waiting links.
   public void close() {
     phase = Phase.CLOSED;
-    rooms.close();
-    sessions.all().forEach(row -> row.served.end(ResetReason.STOPPED));
-    guests.all().stream()
+    queue.close();
+    sessions.close();
+    tunnels.all().stream()
         .filter(guest -> guest.isShared() && guest.session == null)
-        .forEach(Guests::close);
+        .forEach(Guest::close);
     reconcile(loop.nowMs());
   }
 
-  /// Any thread.
-  void post(Runnable event) {
-    loop.execute(
-        () -> {
-          event.run();
-          reconcile(loop.nowMs());
-        });
+  // ---- from a paired link to a connection
+
+  private final class PoolEvents implements LinkPool.Owner {
+    @Override
+    public Guest newGuest(SecuredLink link, int authority, Credentials broker) {
+      return new Guest(link, authority, broker, offer, limits, loop, guestEvents);
+    }
+
+    @Override
+    public void onTunnel(Guest guest, AcceptedTunnel tunnel) {
+      guest.tunnel = tunnel;
+      if (phase == Phase.CLOSED) {
+        guest.close();
+      } else if (!guest.access.mayUseItsTunnel()) {
+        onRejected("it asked for a session with a certificate that is only for enrolment");
+        guest.close();
+      } else if (tunnels.add(guest)) {
+        sweepAlarm.addDeadline(loop.nowMs() + Timeouts.SWEEP_MS);
+        checks.add(guest);
+      } else {
+        onRejected(
+            guest.credentials().enrols()
+                ? "too many enrolments use its invitation at the same time"
+                : "it has too many tunnels. " + BrokerQuota.ADVICE);
+        guest.reset();
+      }
+    }
+
+    @Override
+    public void onRejected(String why) {
+      events.onDecision(() -> "rejects a paired link: " + why);
+      if (phase == Phase.SERVING) {
+        events.onProblem("rejected a broker: " + why);
+      }
+    }
+
+    @Override
+    public void onDraining(Route relay) {
+      tunnels.onDraining(relay);
+    }
+
+    @Override
+    public void onAddressLimit(Route relay) {
+      tunnels.onAddressLimit(relay);
+    }
   }
 
-  boolean isStopping() {
-    return phase != Phase.SERVING;
+  private final class GuestEvents implements Guest.Owner {
+    @Override
+    public void onAllowed(Guest guest, String name, Set<String> services) {
+      if (guest.access.onAllowed(name, services)) {
+        welcome(guest);
+      }
+    }
+
+    @Override
+    public void onDenied(Guest guest, DeniedException denial) {
+      checks.onDenied(guest, denial);
+    }
+
+    @Override
+    public void onCheckFailed(Guest guest, String why) {
+      if (guest.access.onCheckFailed()) {
+        poolEvents.onRejected(why);
+        guest.close();
+      } else {
+        events.onProblem("cannot check the certificate of a broker: " + why);
+      }
+    }
+
+    @Override
+    public void onHello(Guest guest, List<SessionId> wanted) {
+      if (!guest.isAdmitted() || phase == Phase.CLOSED || !tunnels.isOpen(guest)) {
+        guest.close();
+      } else if (!sessions.join(guest, wanted)) {
+        stepAside();
+      }
+    }
+
+    @Override
+    public void onOpen(Guest.Request request, boolean isAfterStop) {
+      if (isAfterStop) {
+        events.onProblem(
+            "refused a connection of %s: this process takes no new connections"
+                .formatted(request.guest()));
+        calls.refuse(request, Refusal.STOPPING);
+      } else if (calls.checkAccess(request) && phase != Phase.CLOSED) {
+        queue.add(request, loop.nowMs()); // after close, the tunnel ends without an answer
+      }
+    }
+
+    @Override
+    public void onFlood(Guest.Request request) {
+      calls.refuse(request, Refusal.TOO_MANY);
+    }
+
+    @Override
+    public void onRoomElsewhere(Guest guest, ServiceOffer services) {
+      queue.withdraw(guest, services);
+    }
   }
 
-  boolean isClosed() {
-    return phase == Phase.CLOSED;
+  /// Tells an admitted broker what it can reach.
+  private void welcome(Guest guest) {
+    boolean enrols = guest.credentials().enrols();
+    ServiceOffer services = guest.access.services();
+    events.onDecision(
+        () ->
+            "admits %s through %s: %s, %s"
+                .formatted(
+                    guest,
+                    guest.link.route().name(),
+                    guest.link.version().alpn(),
+                    enrols ? "only to enrol" : describe(services)));
+    guest.tunnel().offer(enrols ? ServiceOffer.ENROLMENT : services);
+    notices.tell(guest);
+    // A bridge that stops still enrols: its links can be the newest at a relay for a minute.
+    if (phase != Phase.SERVING && !enrols) {
+      guest.tunnel().stop(); // after SERVICES, which must be the first frame, and before HELLO
+      if (!guest.isShared()) {
+        stepAside();
+      }
+    }
   }
 
-  long stopDueMs() {
-    return stopDueMs;
+  private static String describe(ServiceOffer services) {
+    return services.names().isEmpty() ? "no service" : "services: " + services;
   }
+
+  private void onRoomChanged() {
+    notices.onChange();
+  }
+
+  private void sweep(long nowMs) {
+    tunnels.sweep(queue::hasConnectionsOf);
+    queue.sweep(nowMs);
+    notices.onChange();
+    if (tunnels.brokers() > 0) {
+      sweepAlarm.addDeadline(nowMs + Timeouts.SWEEP_MS);
+    }
+  }
+
+  // ---- reconciling the waiting links
 
   /// A broker that cannot ask for a tag has met this bridge, and looks for another. While it stops,
   /// that would happen again and again, because a relay pairs the newest link. So it withdraws its
   /// links, for at most half of the time.
-  void stepAside() {
+  private void stepAside() {
     long nowMs = loop.nowMs();
     if (phase == Phase.STOPPING && nowMs >= asideUntilMs + Timeouts.STEP_ASIDE_MS) {
       asideUntilMs = nowMs + Timeouts.STEP_ASIDE_MS;
+      reconcile(nowMs);
     }
   }
-
-  /// A link was paired, but gets no tunnel.
-  void onRejected(String why) {
-    events.onDecision(() -> "rejects a paired link: " + why);
-    if (phase == Phase.SERVING) {
-      events.onProblem("rejected a broker: " + why);
-    }
-  }
-
-  // ---- one access decision for each OPEN
-
-  /// See [Guest#connect].
-  void onOpen(Guest guest, OpenRequest open, boolean isAfterStop, Loop on, Answer answer) {
-    String fault = isAfterStop ? "this process takes no new connections" : accessFault(guest);
-    if (fault != null) {
-      report(guest, fault);
-      refuse(guest, open, on, answer, isAfterStop ? Refusal.STOPPING : Refusal.NO_ACCESS);
-    } else if (!guest.services.has(open.service()) && offer.has(open.service())) {
-      report(guest, "it may not use the service \"%s\"".formatted(offer.resolve(open.service())));
-      refuse(guest, open, on, answer, Refusal.NOT_ALLOWED);
-    } else if (!guest.services.has(open.service())) {
-      events.onProblem(
-          "%s asked for the service \"%s\", but this bridge offers %s%s"
-              .formatted(
-                  guest,
-                  open.service(),
-                  guest.services,
-                  open.service().isEmpty()
-                      ? ". Add a --service without a name for brokers whose --listen names none"
-                      : ""));
-      refuse(guest, open, on, answer, Refusal.NO_SUCH_SERVICE);
-    } else if (phase != Phase.CLOSED) { // after close, the tunnel ends without an answer
-      String service = guest.services.resolve(open.service());
-      rooms.add(new Rooms.Request(guest, service, open, on, answer), loop.nowMs());
-    }
-  }
-
-  /// Checks access again for a connection that was queued, and refuses it if access has ended.
-  boolean hasAccess(Rooms.Request request) {
-    String fault = accessFault(request.guest);
-    if (fault != null) {
-      report(request.guest, fault);
-      refuse(request, Refusal.NO_ACCESS);
-    }
-    return fault == null;
-  }
-
-  private static @Nullable String accessFault(Guest guest) {
-    if (guest.services.names().isEmpty()) {
-      return "the broker has only an invitation, or may use none of the services that the bridge"
-          + " offers";
-    }
-    if (!guest.isAdmitted()) {
-      return "its access has ended";
-    }
-    return guest.link.isCertified() ? null : "a certificate of its tunnel has expired";
-  }
-
-  private void report(Guest guest, String whyRefused) {
-    events.onProblem("refused a connection of %s: %s".formatted(guest, whyRefused));
-  }
-
-  void refuse(Rooms.Request request, Refusal reason) {
-    refuse(request.guest, request.open, request.loop, request.answer, reason);
-  }
-
-  /// Any thread.
-  void refuse(Guest guest, OpenRequest open, Loop on, Answer answer, Refusal reason) {
-    events.onDecision(() -> reason.explain(guest, open));
-    events.onRefused(reason.told.countedAs());
-    accesses.onRefused(guest, open, reason);
-    on.execute(() -> answer.onRefused(reason.told));
-  }
-
-  // ---- reconciling the waiting links
 
   private void reconcile(long nowMs) {
     Set<PoolKey> wanted = new LinkedHashSet<>();
@@ -270,7 +340,18 @@ public final class BridgePlan {
         });
     pools.keySet().retainAll(wanted);
     for (PoolKey key : wanted) {
-      pools.computeIfAbsent(key, _ -> new LinkPool(this, key.route(), key.authority(), random));
+      pools.computeIfAbsent(
+          key,
+          _ ->
+              new LinkPool(
+                  key.route(),
+                  key.authority(),
+                  loop,
+                  limits,
+                  commands,
+                  events,
+                  random,
+                  poolEvents));
     }
 
     if (nowMs >= renewalMs) {

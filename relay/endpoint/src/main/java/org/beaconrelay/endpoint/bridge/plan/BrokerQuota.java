@@ -1,12 +1,13 @@
 package org.beaconrelay.endpoint.bridge.plan;
 
-import java.util.ArrayDeque;
-import java.util.LinkedHashSet;
-import java.util.Queue;
-import java.util.SequencedSet;
-import java.util.Set;
+import static java.util.Objects.requireNonNull;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
 import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.beaconrelay.endpoint.session.PeerBudget;
+import org.beaconrelay.endpoint.tunnel.AcceptedTunnel;
+import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
 import org.beaconrelay.endpoint.tunnel.shared.SharedBridgeTunnel;
 
 /// Limits what one broker uses of a bridge, so that it cannot keep other brokers out. All processes
@@ -20,67 +21,69 @@ final class BrokerQuota {
   /// Tunnels for enrolment count separately, because anyone with the invitation can open them.
   static final int MAX_ENROLMENT_TUNNELS = 64;
 
+  /// The connections that can queue for room at the same time; further ones are refused at once.
+  static final int MAX_QUEUED = 1_024;
+
   /// Connections without a socket: they wait for one, or the broker has not confirmed their end.
-  static final int MAX_UNFINISHED = 4 * Rooms.MAX_WAITING;
+  private static final int MAX_UNFINISHED = 4 * MAX_QUEUED;
 
   /// Tunnels that take no further caller have a higher limit: a retiring one ends only when its
   /// successor is there, and a broker that cannot share tunnels needs one for each connection.
   private static final int TOTAL_FACTOR = 3;
 
   final PeerBudget budget;
-  final Set<Guest> tunnels = new LinkedHashSet<>();
-
-  /// The broker's connections that count towards `--max-connections`, the oldest first.
-  final SequencedSet<Rooms.Request> open = new LinkedHashSet<>();
-
-  final Queue<Rooms.Request> waiting = new ArrayDeque<>();
+  private final Map<AcceptedTunnel, SecuredLink> tunnels = new LinkedHashMap<>();
   private final int maxTunnels;
   private int enrolments;
   private int sessions;
 
   BrokerQuota(BridgeLimits limits, MemoryBudget memory) {
     this.maxTunnels = limits.maxTunnelsPerBroker();
-    this.budget = new PeerBudget(memory, limits.maxConnections() + MAX_UNFINISHED);
+    this.budget = new PeerBudget(memory, maxConnections(limits));
+  }
+
+  /// The connections of a broker, with and without a socket.
+  static int maxConnections(BridgeLimits limits) {
+    return limits.maxConnections() + MAX_UNFINISHED;
   }
 
   boolean isUnused() {
-    return tunnels.isEmpty()
-        && enrolments == 0
-        && sessions == 0
-        && open.isEmpty()
-        && waiting.isEmpty()
-        && budget.connections() == 0;
+    return tunnels.isEmpty() && enrolments == 0 && sessions == 0 && budget.connections() == 0;
   }
 
-  /// Counts a tunnel.
+  /// @return false if the broker has too many
+  boolean addTunnel(AcceptedTunnel tunnel, SecuredLink link) {
+    boolean hasRoom =
+        tunnels.size() < maxTunnels
+            || (tunnels.size() < TOTAL_FACTOR * maxTunnels
+                && tunnels.keySet().stream().filter(this::takesCallers).count() < maxTunnels);
+    if (hasRoom) {
+      tunnels.put(tunnel, link);
+    }
+    return hasRoom;
+  }
+
+  private boolean takesCallers(AcceptedTunnel tunnel) {
+    return tunnel instanceof SharedBridgeTunnel shared
+        ? !shared.isRetiring() && !requireNonNull(tunnels.get(tunnel)).isExpiring()
+        : tunnel.isIdle();
+  }
+
+  void removeTunnel(AcceptedTunnel tunnel) {
+    tunnels.remove(tunnel);
+  }
+
+  /// Counts a tunnel for enrolment.
   ///
   /// @return false if the broker has too many
-  boolean add(Guest guest) {
-    if (!guest.credentials.enrols()) {
-      return !hasAllTunnels() && tunnels.add(guest);
-    }
+  boolean addEnrolment() {
     boolean hasRoom = enrolments < MAX_ENROLMENT_TUNNELS;
     enrolments += hasRoom ? 1 : 0;
     return hasRoom;
   }
 
-  void remove(Guest guest) {
-    enrolments -= guest.credentials.enrols() ? 1 : 0;
-    tunnels.remove(guest);
-  }
-
-  private boolean hasAllTunnels() {
-    if (tunnels.size() < maxTunnels) {
-      return false;
-    }
-    return tunnels.size() >= TOTAL_FACTOR * maxTunnels
-        || tunnels.stream().filter(BrokerQuota::takesCallers).count() >= maxTunnels;
-  }
-
-  private static boolean takesCallers(Guest guest) {
-    return guest.tunnel() instanceof SharedBridgeTunnel shared
-        ? !shared.isRetiring() && !guest.link.isExpiring()
-        : guest.tunnel().isIdle();
+  void removeEnrolment() {
+    enrolments--;
   }
 
   /// Counts a session. There can be twice as many as tunnels, because the sessions of a killed

@@ -2,6 +2,7 @@ package org.beaconrelay.endpoint.bridge.plan;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -13,37 +14,51 @@ import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
+import org.beaconrelay.endpoint.tunnel.shared.SessionId;
 import org.beaconrelay.endpoint.tunnel.shared.SharedBridgeTunnel;
 import org.jspecify.annotations.Nullable;
 
-/// The broker at the other end of one tunnel, and the access that its certificate gives it.
-/// Receives the requests of that tunnel, and the results of access checks.
-///
-/// | state | leads to | when |
-/// |---|---|---|
-/// | UNCHECKED | ADMITTED | the rules allow the broker |
-/// | UNCHECKED, ADMITTED | DENIED | they deny it, or have not answered for too long |
+/// The broker at the other end of one tunnel. It passes the requests of that tunnel, and the
+/// results of access checks, to the loop of the plan.
 ///
 /// **Thread:** any. Its fields belong to the loop of the plan.
 public final class Guest {
-  enum State {
-    UNCHECKED,
-    ADMITTED,
-    DENIED
+  /// Gets the events of guests on the loop of the plan, except where a method says otherwise.
+  interface Owner {
+    void onAllowed(Guest guest, String name, Set<String> services);
+
+    void onDenied(Guest guest, DeniedException denial);
+
+    void onCheckFailed(Guest guest, String why);
+
+    /// @param wanted the sessions that the broker asks to continue
+    void onHello(Guest guest, List<SessionId> wanted);
+
+    void onOpen(Request request, boolean isAfterStop);
+
+    /// Too many requests of one tunnel wait for the loop of the plan. Any thread.
+    void onFlood(Request request);
+
+    /// The broker has another bridge for its queued connections to these services.
+    void onRoomElsewhere(Guest guest, ServiceOffer services);
   }
 
-  private final BridgePlan plan;
+  /// A connection that a broker wants.
+  ///
+  /// @param loop the loop of its tunnel
+  record Request(Guest guest, OpenRequest open, Loop loop, Answer answer) {
+    /// The name of the service in the bridge's offer. The broker must have access to it.
+    String service() {
+      return guest.access.services().resolve(open.service());
+    }
+  }
+
   final SecuredLink link;
   final int authority;
-  final Credentials credentials;
-
-  volatile State state = State.UNCHECKED;
-
-  /// The broker's name; empty if it has none.
-  volatile String name = "";
-
-  /// The services that the broker may use.
-  ServiceOffer services = ServiceOffer.NONE;
+  final BrokerAccess access;
+  private final Credentials credentials;
+  private final Loop planLoop;
+  private final Owner owner;
 
   /// What the broker was told last.
   BridgeNotice notice = BridgeNotice.NONE;
@@ -52,27 +67,33 @@ public final class Guest {
   @Nullable BrokerQuota quota;
 
   /// Null until the broker's HELLO.
-  Sessions.@Nullable Row session;
-
-  /// Whether an access check is running.
-  boolean isBeingChecked;
-
-  /// The check intervals since the last result. Counted instead of timed, so that a process that
-  /// was suspended gets time to check again.
-  int uncheckedRounds;
+  @Nullable SessionId session;
 
   /// The requests that are queued for the plan's loop. Nothing else limits a broker that resets
   /// each connection at once.
   private final AtomicInteger undecided = new AtomicInteger();
 
+  private final int maxUndecided;
+
   /// Whether [#onRoomElsewhere] is queued for the plan's loop, so that a broker cannot fill that.
   private final AtomicBoolean isWithdrawing = new AtomicBoolean();
 
-  Guest(BridgePlan plan, SecuredLink link, int authority, Credentials credentials) {
-    this.plan = plan;
+  /// @param offer all services of the bridge
+  Guest(
+      SecuredLink link,
+      int authority,
+      Credentials credentials,
+      ServiceOffer offer,
+      BridgeLimits limits,
+      Loop planLoop,
+      Owner owner) {
     this.link = link;
     this.authority = authority;
     this.credentials = credentials;
+    this.access = new BrokerAccess(link, authority, credentials, offer, limits.revokes());
+    this.maxUndecided = BrokerQuota.maxConnections(limits);
+    this.planLoop = planLoop;
+    this.owner = owner;
   }
 
   public Credentials credentials() {
@@ -81,11 +102,11 @@ public final class Guest {
 
   /// Empty if the broker has no name, or was never admitted.
   public String name() {
-    return name;
+    return access.name();
   }
 
   public boolean isAdmitted() {
-    return state == State.ADMITTED;
+    return access.isAdmitted();
   }
 
   AcceptedTunnel tunnel() {
@@ -100,13 +121,19 @@ public final class Guest {
     return tunnel instanceof SharedBridgeTunnel;
   }
 
-  SharedBridgeTunnel newSharedTunnel() {
-    return new SharedBridgeTunnel(
-        link,
-        plan.events,
-        plan.limits.counters(),
-        plan.limits.tag(),
-        wanted -> plan.post(() -> plan.sessions.onHello(this, wanted)));
+  /// Closes the link after what was written.
+  void close() {
+    link.socket().execute(link.socket()::close);
+  }
+
+  void reset() {
+    link.socket().execute(link.socket()::reset);
+  }
+
+  // ---- from the tunnel
+
+  void onHello(List<SessionId> wanted) {
+    planLoop.execute(() -> owner.onHello(this, wanted));
   }
 
   /// The broker wants a connection.
@@ -114,50 +141,52 @@ public final class Guest {
   /// @param loop the loop of the tunnel
   /// @param isAfterStop whether the broker has confirmed the bridge's STOP, or the time for that is
   ///   up
-  public void connect(OpenRequest request, boolean isAfterStop, Loop loop, Answer answer) {
-    if (undecided.incrementAndGet() > plan.limits.maxConnections() + BrokerQuota.MAX_UNFINISHED) {
+  public void connect(OpenRequest open, boolean isAfterStop, Loop loop, Answer answer) {
+    Request request = new Request(this, open, loop, answer);
+    if (undecided.incrementAndGet() > maxUndecided) {
       undecided.decrementAndGet();
-      plan.refuse(this, request, loop, answer, Refusal.TOO_MANY);
+      owner.onFlood(request);
       return;
     }
-    plan.loop.execute(
+    planLoop.execute(
         () -> {
           undecided.decrementAndGet();
-          plan.onOpen(this, request, isAfterStop, loop, answer);
+          owner.onOpen(request, isAfterStop);
         });
   }
 
-  /// See [Rooms#withdraw].
   void onRoomElsewhere(ServiceOffer of) {
     if (isWithdrawing.compareAndSet(false, true)) {
-      plan.loop.execute(
+      planLoop.execute(
           () -> {
             isWithdrawing.set(false);
-            plan.rooms.withdraw(this, of);
+            owner.onRoomElsewhere(this, of);
           });
     }
   }
+
+  // ---- from the access rules
 
   /// The access rules allow the broker.
   ///
   /// @param brokerName empty if it has no name
   /// @param allowed the services that it may use; empty for all
   public void onAllowed(String brokerName, Set<String> allowed) {
-    plan.loop.execute(() -> plan.guests.onAllowed(this, brokerName, allowed));
+    planLoop.execute(() -> owner.onAllowed(this, brokerName, allowed));
   }
 
   public void onDenied(DeniedException denial) {
-    plan.post(() -> plan.guests.onDenied(this, denial));
+    planLoop.execute(() -> owner.onDenied(this, denial));
   }
 
   /// The access rules could not be read.
   public void onCheckFailed(String why) {
-    plan.post(() -> plan.guests.onCheckFailed(this, why));
+    planLoop.execute(() -> owner.onCheckFailed(this, why));
   }
 
   /// The name for messages.
   @Override
   public String toString() {
-    return name.isEmpty() ? "a broker" : "broker " + name;
+    return access.toString();
   }
 }

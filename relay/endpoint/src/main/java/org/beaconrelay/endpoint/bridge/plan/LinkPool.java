@@ -17,9 +17,13 @@ import java.util.random.RandomGenerator;
 import org.beaconrelay.client.RejectedException;
 import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.Backoff;
+import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.Route;
 import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.tunnel.AcceptedTunnel;
+import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
+import org.beaconrelay.endpoint.tunnel.shared.SharedBridgeTunnel;
 import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.RejectReason;
 
@@ -37,6 +41,23 @@ public final class LinkPool {
   /// knows the info_hash can open such links.
   public static final int MAX_UNPROVED = 256;
 
+  /// What a pool leaves to the plan. On the loop of the plan, except where a method says otherwise.
+  interface Owner {
+    /// Any thread.
+    Guest newGuest(SecuredLink link, int authority, Credentials broker);
+
+    /// The handshake of a tunnel is done.
+    void onTunnel(Guest guest, AcceptedTunnel tunnel);
+
+    /// A link was paired, but gets no tunnel.
+    void onRejected(String why);
+
+    void onDraining(Route relay);
+
+    /// The relay allows this bridge no further link.
+    void onAddressLimit(Route relay);
+  }
+
   /// The place of one waiting link.
   static final class Slot {
     final Backoff backoff;
@@ -50,8 +71,11 @@ public final class LinkPool {
 
   final Route route;
   final int authority;
-  private final BridgePlan plan;
-  private final Loop loop;
+  final Loop loop;
+  final Owner owner;
+  private final BridgeLimits limits;
+  private final BridgeCommands commands;
+  private final Events events;
   private final int size;
   private final Alarm alarm;
 
@@ -76,12 +100,23 @@ public final class LinkPool {
   /// Whether links may wait without the tag. They are replaced when the relay has accepted it.
   private boolean hasUntagged;
 
-  LinkPool(BridgePlan plan, Route route, int authority, RandomGenerator random) {
-    this.plan = plan;
-    this.loop = plan.loop;
+  LinkPool(
+      Route route,
+      int authority,
+      Loop loop,
+      BridgeLimits limits,
+      BridgeCommands commands,
+      Events events,
+      RandomGenerator random,
+      Owner owner) {
+    this.loop = loop;
+    this.limits = limits;
+    this.commands = commands;
+    this.events = events;
+    this.owner = owner;
     this.route = route;
     this.authority = authority;
-    this.size = plan.limits.pool();
+    this.size = limits.pool();
     this.alarm = new Alarm(loop, this::reconcile);
     for (int i = 0; i < size; i++) {
       due.add(new Slot(new Backoff(random), i == 0));
@@ -101,15 +136,15 @@ public final class LinkPool {
     }
     while (!isStopped && permits > 0 && !due.isEmpty()) {
       permits--;
-      WaitingLink link = new WaitingLink(plan, this, due.remove(), tag(nowMs), nowMs);
+      WaitingLink link = new WaitingLink(this, due.remove(), tag(nowMs), nowMs);
       dialling.add(link);
-      plan.events.onDecision(() -> "dials %s for a waiting link".formatted(route.name()));
-      link.dialling = plan.commands.dial(link);
+      events.onDecision(() -> "dials %s for a waiting link".formatted(route.name()));
+      link.dialling = commands.dial(link);
     }
   }
 
   private BridgeTag tag(long nowMs) {
-    int own = plan.limits.tag();
+    int own = limits.tag();
     return own == BridgeTag.UNTAGGED || nowMs < untaggedUntilMs
         ? BridgeTag.NONE
         : BridgeTag.of(own);
@@ -171,8 +206,7 @@ public final class LinkPool {
   void onWaiting(WaitingLink link) {
     if (link.state == WaitingLink.State.DIALLING && advance(link, WaitingLink.State.WAITING)) {
       waiting.add(link);
-      plan.events.onDecision(
-          () -> "links that wait at %s: %d".formatted(route.name(), waiting.size()));
+      events.onDecision(() -> "links that wait at %s: %d".formatted(route.name(), waiting.size()));
       if (hasUntagged && !link.tag().equals(BridgeTag.NONE)) {
         hasUntagged = false;
         waiting.stream()
@@ -188,7 +222,7 @@ public final class LinkPool {
   void onPaired(WaitingLink link) {
     if (advance(link, WaitingLink.State.PAIRED)) {
       paired.add(link);
-      plan.events.onDecision(() -> "%s has paired a link".formatted(route.name()));
+      events.onDecision(() -> "%s has paired a link".formatted(route.name()));
       reconcile(loop.nowMs());
     }
   }
@@ -198,7 +232,7 @@ public final class LinkPool {
     if (!advance(link, WaitingLink.State.DONE)) {
       return;
     }
-    plan.events.onDecision(
+    events.onDecision(
         () -> "a link to %s has failed: %s".formatted(route.name(), problem.getMessage()));
     Backoff backoff = link.slot.backoff;
     if (RejectedException.isOfTag(problem, link.tag())) {
@@ -208,9 +242,9 @@ public final class LinkPool {
       refillAfter(backoff.afterRejection(rejected), link.slot, 0);
       if (rejected.reason() == RejectReason.DRAINING) {
         untaggedUntilMs = Alarm.LONG_AGO; // its successor can be of another version
-        plan.guests.onDraining(route);
+        owner.onDraining(route);
       } else if (rejected.reason() == RejectReason.ADDRESS_LIMIT && waiting.isEmpty()) {
-        plan.guests.onAddressLimit(route);
+        owner.onAddressLimit(route);
       }
     } else {
       // A failed dial keeps its permit. So a few links try a relay that is down, not the whole
@@ -241,11 +275,17 @@ public final class LinkPool {
     }
   }
 
+  /// Any thread.
+  SharedBridgeTunnel newSharedTunnel(Guest guest) {
+    return new SharedBridgeTunnel(
+        guest.link, events, limits.counters(), limits.tag(), guest::onHello);
+  }
+
   private void reject(WaitingLink link, String why) {
     link.state = WaitingLink.State.DONE;
     unprovedSinceMs.remove(link);
     failedHandshakesInARow++;
-    plan.onRejected(why);
+    owner.onRejected(why);
   }
 
   // ---- calls from the plan

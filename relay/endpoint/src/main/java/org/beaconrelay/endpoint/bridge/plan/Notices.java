@@ -3,6 +3,7 @@ package org.beaconrelay.endpoint.bridge.plan;
 import java.util.HashSet;
 import java.util.Set;
 import org.beaconrelay.endpoint.machine.Alarm;
+import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.tunnel.BridgeNotice;
 import org.beaconrelay.endpoint.tunnel.shared.SharedBridgeTunnel;
@@ -12,14 +13,18 @@ import org.beaconrelay.endpoint.tunnel.shared.SharedBridgeTunnel;
 ///
 /// **Thread:** the loop of the plan.
 final class Notices {
-  private final BridgePlan plan;
+  private final Loop loop;
+  private final BrokerTunnels tunnels;
+  private final ConnectionQueue queue;
   private final Alarm alarm;
   private final Set<String> unreachable = new HashSet<>();
   private long toldMs = Alarm.LONG_AGO;
 
-  Notices(BridgePlan plan) {
-    this.plan = plan;
-    this.alarm = new Alarm(plan.loop, this::tellAll);
+  Notices(Loop loop, BrokerTunnels tunnels, ConnectionQueue queue) {
+    this.loop = loop;
+    this.tunnels = tunnels;
+    this.queue = queue;
+    this.alarm = new Alarm(loop, this::tellAll);
   }
 
   void onService(String name, boolean isReachable) {
@@ -30,19 +35,20 @@ final class Notices {
 
   /// Changes are collected: at its limit, a bridge becomes full again with each connection.
   void onChange() {
-    alarm.addDeadline(Math.max(plan.loop.nowMs(), toldMs + Timeouts.NOTICE_MS));
+    alarm.addDeadline(Math.max(loop.nowMs(), toldMs + Timeouts.NOTICE_MS));
   }
 
   private void tellAll(long nowMs) {
     toldMs = nowMs;
-    plan.guests.all().forEach(this::tell);
+    tunnels.all().forEach(this::tell);
   }
 
   /// Sends a notice if the broker does not know it yet. It names only services that it may use.
   void tell(Guest guest) {
     if (guest.isAdmitted() && guest.tunnel() instanceof SharedBridgeTunnel tunnel) {
       BridgeNotice notice =
-          new BridgeNotice(!plan.rooms.hasRoomFor(guest.quota()), guest.services.only(unreachable));
+          new BridgeNotice(
+              !queue.hasRoomFor(guest.quota()), guest.access.services().only(unreachable));
       if (!notice.equals(guest.notice)) {
         guest.notice = notice;
         tunnel.tell(notice);

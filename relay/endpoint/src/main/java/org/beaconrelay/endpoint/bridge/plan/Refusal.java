@@ -21,11 +21,11 @@ public enum Refusal {
   }
 
   /// The line for the debug log.
-  String explain(Guest guest, OpenRequest request) {
+  String explain(String broker, OpenRequest request) {
     String service =
         request.service().isEmpty()
             ? "the default service"
             : "the service \"%s\"".formatted(request.service());
-    return "refuses a connection of %s to %s: %s".formatted(guest, service, text);
+    return "refuses a connection of %s to %s: %s".formatted(broker, service, text);
   }
 }

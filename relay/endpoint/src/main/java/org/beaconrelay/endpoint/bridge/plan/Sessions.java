@@ -2,7 +2,6 @@ package org.beaconrelay.endpoint.bridge.plan;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -11,6 +10,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
+import org.beaconrelay.endpoint.machine.Alarm;
+import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.session.BridgeSession;
@@ -23,7 +24,7 @@ import org.beaconrelay.endpoint.tunnel.shared.SharedBridgeTunnel;
 /// **Thread:** the loop of the plan, except where a method says otherwise.
 final class Sessions {
   /// What the plan knows of one session.
-  static final class Row {
+  private static final class Row {
     final SessionId id;
     final ServedSession served;
 
@@ -39,7 +40,10 @@ final class Sessions {
     }
   }
 
-  private final BridgePlan plan;
+  private final Loop planLoop;
+  private final BridgeLimits limits;
+  private final Events events;
+  private final Runnable onChange;
   private final RandomGenerator ids;
   private final Map<SessionId, Row> rows = new LinkedHashMap<>();
 
@@ -48,15 +52,33 @@ final class Sessions {
 
   private final Set<Row> needTunnel = new LinkedHashSet<>();
   private final AtomicInteger inUse = new AtomicInteger();
+  private long stopDueMs = Alarm.NEVER;
 
-  Sessions(BridgePlan plan, List<? extends Loop> loops, RandomGenerator ids) {
-    this.plan = plan;
+  /// @param loops all event loops; the first is that of the plan
+  /// @param onChange runs when [#needTunnel] can have changed
+  Sessions(
+      List<? extends Loop> loops,
+      BridgeLimits limits,
+      Events events,
+      RandomGenerator ids,
+      Runnable onChange) {
+    this.planLoop = loops.getFirst();
+    this.limits = limits;
+    this.events = events;
     this.ids = ids;
+    this.onChange = onChange;
     loops.forEach(loop -> load.put(loop, 0));
   }
 
-  Collection<Row> all() {
-    return rows.values();
+  /// The guest of each session's newest tunnel, which can be closed.
+  List<Guest> newestGuests() {
+    return rows.values().stream().map(row -> row.guest).toList();
+  }
+
+  /// The guest of the newest tunnel in this guest's session; itself if it has no session.
+  Guest newestBeside(Guest guest) {
+    Row row = rows.get(guest.session);
+    return row == null ? guest : row.guest;
   }
 
   /// The number of sessions with tunnels or connections. Any thread.
@@ -69,12 +91,11 @@ final class Sessions {
     return needTunnel.stream().anyMatch(row -> row.guest.authority == authority);
   }
 
-  /// Finds the session of a tunnel, or begins one.
-  void onHello(Guest guest, List<SessionId> wanted) {
-    if (!guest.isAdmitted() || plan.isClosed() || !guest.quota().tunnels.contains(guest)) {
-      Guests.close(guest);
-      return;
-    }
+  /// Lets an admitted broker's tunnel continue a session, or begin one.
+  ///
+  /// @param wanted the sessions that the broker asks to continue
+  /// @return whether it continues a session that has waited for a tunnel
+  boolean join(Guest guest, List<SessionId> wanted) {
     Row row =
         wanted.stream()
             .map(rows::get)
@@ -82,30 +103,24 @@ final class Sessions {
             .findFirst()
             .orElse(null);
     boolean continues = row != null;
-    if (!needTunnel.contains(row)) {
-      plan.stepAside();
-    }
     if (row == null) {
       if (!guest.quota().addSession()) {
-        plan.events.onProblem(
+        events.onProblem(
             "rejected %s: it has too many sessions. %s".formatted(guest, BrokerQuota.ADVICE));
-        Guests.close(guest);
-        return;
+        guest.close();
+        return false;
       }
       row = begin(guest);
     }
     row.guest = guest;
-    guest.session = row;
-    plan.events.onDecision(
-        () -> "%s %s a session".formatted(guest, continues ? "continues" : "begins"));
+    guest.session = row.id;
+    events.onDecision(() -> "%s %s a session".formatted(guest, continues ? "continues" : "begins"));
     row.served.add((SharedBridgeTunnel) guest.tunnel(), guest, row.id, continues);
+    return needTunnel.contains(row);
   }
 
-  private boolean mayContinue(Guest guest, Guest owner) {
-    return guest.authority == owner.authority
-        && guest.link.version() == owner.link.version()
-        && (!plan.limits.revokes()
-            || guest.credentials.subject().equals(owner.credentials.subject()));
+  private static boolean mayContinue(Guest guest, Guest owner) {
+    return guest.access.mayResume(owner.access) && guest.link.version() == owner.link.version();
   }
 
   private Row begin(Guest guest) {
@@ -116,14 +131,14 @@ final class Sessions {
         new ServedSession(
             loop,
             new BridgeSession(
-                guest.link.flowControl(), loop, quota.budget, plan.events, plan.limits.counters()),
-            state -> plan.post(() -> onState(id, state, loop, quota)));
+                guest.link.flowControl(), loop, quota.budget, events, limits.counters()),
+            state -> planLoop.execute(() -> onState(id, state, loop, quota)));
     Row row = new Row(id, served, guest);
     rows.put(id, row);
     load.merge(loop, 1, Integer::sum);
     inUse.incrementAndGet();
-    if (plan.isStopping()) {
-      served.stop(plan.stopDueMs());
+    if (stopDueMs != Alarm.NEVER) {
+      served.stop(stopDueMs);
     }
     return row;
   }
@@ -133,7 +148,7 @@ final class Sessions {
     Row row = requireNonNull(rows.get(id));
     inUse.addAndGet((state.isInUse() ? 1 : 0) - (row.state.isInUse() ? 1 : 0));
     row.state = state;
-    plan.events.onDecision(() -> "a session of %s %s".formatted(row.guest, state.text));
+    events.onDecision(() -> "a session of %s %s".formatted(row.guest, state.text));
     needTunnel.remove(row);
     if (state == ServedSession.State.NEEDS_TUNNEL) {
       needTunnel.add(row);
@@ -142,13 +157,26 @@ final class Sessions {
       load.merge(loop, -1, Integer::sum);
       quota.removeSession();
     }
+    onChange.run();
   }
 
   /// Ends the guest's session with its connections and tunnels, unless the session has a newer
   /// guest.
   void endAllOf(Guest guest) {
-    if (guest.session != null && guest.session.guest == guest) {
-      guest.session.served.end(ResetReason.DENIED);
+    Row row = rows.get(guest.session);
+    if (row != null && row.guest == guest) {
+      row.served.end(ResetReason.DENIED);
     }
+  }
+
+  /// See [ServedSession#stop]. It holds for later sessions, too.
+  void stop(long dueMs) {
+    stopDueMs = dueMs;
+    rows.values().forEach(row -> row.served.stop(dueMs));
+  }
+
+  /// Ends all sessions with their connections.
+  void close() {
+    rows.values().forEach(row -> row.served.end(ResetReason.STOPPED));
   }
 }

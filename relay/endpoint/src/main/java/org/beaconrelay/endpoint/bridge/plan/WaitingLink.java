@@ -29,7 +29,6 @@ public final class WaitingLink {
     DONE
   }
 
-  private final BridgePlan plan;
   private final LinkPool pool;
   final LinkPool.Slot slot;
   final long startMs;
@@ -37,9 +36,8 @@ public final class WaitingLink {
   State state = State.DIALLING;
   BridgeCommands.@Nullable Dialling dialling;
 
-  WaitingLink(BridgePlan plan, LinkPool pool, LinkPool.Slot slot, BridgeTag tag, long startMs) {
+  WaitingLink(LinkPool pool, LinkPool.Slot slot, BridgeTag tag, long startMs) {
     this.tag = tag;
-    this.plan = plan;
     this.pool = pool;
     this.slot = slot;
     this.startMs = startMs;
@@ -67,28 +65,28 @@ public final class WaitingLink {
 
   /// The relay has no broker yet.
   public void onWaiting() {
-    plan.post(() -> pool.onWaiting(this));
+    pool.loop.execute(() -> pool.onWaiting(this));
   }
 
   public void onPaired() {
-    plan.post(() -> pool.onPaired(this));
+    pool.loop.execute(() -> pool.onPaired(this));
   }
 
   /// The link has ended before it was paired.
   public void onFailure(IOException problem) {
-    plan.post(() -> pool.onFailure(this, problem));
+    pool.loop.execute(() -> pool.onFailure(this, problem));
   }
 
   public void onHandshakeFailed(String why) {
-    plan.post(() -> pool.onHandshakeFailed(this, why));
+    pool.loop.execute(() -> pool.onHandshakeFailed(this, why));
   }
 
   /// The handshake has selected a shared tunnel. Call it on the loop of the link.
   ///
   /// @return the tunnel, which must get the events of the socket
   public SharedTunnel onSharedTunnel(SecuredLink link, Credentials broker) {
-    Guest guest = new Guest(plan, link, authority(), broker);
-    SharedBridgeTunnel tunnel = guest.newSharedTunnel();
+    Guest guest = pool.owner.newGuest(link, authority(), broker);
+    SharedBridgeTunnel tunnel = pool.newSharedTunnel(guest);
     admit(guest, tunnel);
     return tunnel;
   }
@@ -98,17 +96,17 @@ public final class WaitingLink {
   /// @param newTunnel creates the tunnel, which asks its guest about each connection
   public <T extends AcceptedTunnel> T onSingleTunnel(
       SecuredLink link, Credentials broker, Function<Guest, T> newTunnel) {
-    Guest guest = new Guest(plan, link, authority(), broker);
+    Guest guest = pool.owner.newGuest(link, authority(), broker);
     T tunnel = newTunnel.apply(guest);
     admit(guest, tunnel);
     return tunnel;
   }
 
   private void admit(Guest guest, AcceptedTunnel tunnel) {
-    plan.post(
+    pool.loop.execute(
         () -> {
           pool.onSecured(this);
-          plan.guests.add(guest, tunnel);
+          pool.owner.onTunnel(guest, tunnel);
         });
   }
 

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.time.Duration;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.net.ErrorText;
 import org.beaconrelay.endpoint.session.LocalSocket;
 import org.beaconrelay.endpoint.session.ProtocolException;
 import org.beaconrelay.endpoint.session.RefuseReason;
@@ -293,6 +294,13 @@ public final class BridgeTunnel extends Tunnel implements AcceptedTunnel {
     if (closing && state.isIdle()) {
       afterLastData(() -> schedule(channel()::close, CLOSE_TIMEOUT_S));
     }
+  }
+
+  /// The message of a library's exception can have received bytes, and the debug log shows it.
+  @Override
+  void fail(Throwable problem) {
+    boolean isOurs = problem instanceof DeniedException || problem instanceof ProtocolException;
+    super.fail(isOurs ? problem : new IOException(ErrorText.of(problem), problem));
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.ssl.NotSslRecordException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -42,6 +43,17 @@ final class BridgeTunnelTest {
     assertThat(tunnel.failure()).isEqualTo(refused);
     assertThat(requests).isEmpty();
     assertThat(open.refCnt()).isZero();
+  }
+
+  @Test
+  void itsFailureHasNoReceivedBytes() {
+    EmbeddedChannel link = new EmbeddedChannel();
+    BridgeTunnel tunnel = new BridgeTunnel(link, (_, _, _) -> {});
+    link.pipeline().addLast(tunnel);
+
+    link.pipeline().fireExceptionCaught(new NotSslRecordException("not an SSL/TLS record: 5345"));
+
+    assertThat(tunnel.failure()).hasMessage("TLS failed: the peer does not speak TLS");
   }
 
   /// Frames that arrived before the channel closed still count, such as the END of an answer.

@@ -7,8 +7,8 @@ import org.beaconrelay.endpoint.tunnel.OpenRequest;
 /// Learns what brokers get, and what they do not. No method may block.
 ///
 /// **Thread:** any.
-public interface Accesses {
-  Accesses IGNORED = new Accesses() {};
+public interface AccessListener {
+  AccessListener IGNORED = new AccessListener() {};
 
   /// @param service a name in the bridge's offer
   /// @param socket has carried no data yet; this is its loop

@@ -1,0 +1,104 @@
+package org.beaconrelay.endpoint.bridge.plan;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.beaconrelay.endpoint.machine.Alarm;
+import org.beaconrelay.endpoint.machine.Events;
+import org.beaconrelay.endpoint.machine.Loop;
+import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.tunnel.DeniedException;
+
+/// Has each broker checked against the access rules, at its arrival and then at intervals. It ends
+/// the tunnel and the connections of a broker whose [BrokerAccess] has ended.
+///
+/// **Thread:** the loop of the plan.
+final class AccessChecks {
+  private final Loop loop;
+  private final boolean repeats;
+  private final BridgeCommands commands;
+  private final Events events;
+  private final AccessListener listener;
+  private final BrokerTunnels tunnels;
+  private final Sessions sessions;
+  private final Alarm alarm;
+
+  AccessChecks(
+      Loop loop,
+      BridgeLimits limits,
+      BridgeCommands commands,
+      Events events,
+      AccessListener listener,
+      BrokerTunnels tunnels,
+      Sessions sessions) {
+    this.loop = loop;
+    this.repeats = limits.revokes();
+    this.commands = commands;
+    this.events = events;
+    this.listener = listener;
+    this.tunnels = tunnels;
+    this.sessions = sessions;
+    this.alarm = new Alarm(loop, this::checkAll);
+  }
+
+  void add(Guest guest) {
+    check(List.of(guest));
+    if (repeats) {
+      alarm.addDeadline(loop.nowMs() + Timeouts.ACCESS_CHECK_MS);
+    }
+  }
+
+  private void check(Collection<Guest> guests) {
+    List<Guest> due = new ArrayList<>();
+    for (Guest guest : guests) {
+      if (guest.access.beginCheck()) {
+        due.add(guest);
+      }
+    }
+    if (!due.isEmpty()) {
+      commands.check(due);
+    }
+  }
+
+  /// A session keeps the access of its newest tunnel, even after that tunnel has closed.
+  private void checkAll(long nowMs) {
+    Set<Guest> all = new LinkedHashSet<>(tunnels.all());
+    all.addAll(sessions.newestGuests());
+    for (Guest guest : all) {
+      if (guest.access.timesOut()) {
+        onTimeout(guest);
+      }
+    }
+    check(all);
+    if (!all.isEmpty()) {
+      alarm.addDeadline(nowMs + Timeouts.ACCESS_CHECK_MS);
+    }
+  }
+
+  private void onTimeout(Guest guest) {
+    events.onProblem(
+        "ended the connections of %s: its record could not be read for %d s"
+            .formatted(guest, Timeouts.UNCHECKED_MS / 1_000));
+    sessions.endAllOf(guest);
+    if (guest.isShared()) {
+      guest.close(); // a reset could discard the QUIT
+    } else {
+      guest.reset();
+    }
+  }
+
+  void onDenied(Guest guest, DeniedException denial) {
+    guest.access.onDenied();
+    if (guest.access.isRenewedBy(sessions.newestBeside(guest).access, denial.reason())) {
+      guest.close();
+      return;
+    }
+    events.onProblem(String.valueOf(denial.getMessage()));
+    events.onDecision(() -> "ends a tunnel: " + denial.getMessage());
+    listener.onDenied(guest, denial);
+    guest.tunnel().deny(denial.reason());
+    sessions.endAllOf(guest);
+  }
+}

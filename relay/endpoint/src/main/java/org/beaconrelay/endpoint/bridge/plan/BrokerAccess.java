@@ -1,0 +1,194 @@
+package org.beaconrelay.endpoint.bridge.plan;
+
+import java.util.Set;
+import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.tunnel.DenyReason;
+import org.beaconrelay.endpoint.tunnel.ServiceOffer;
+import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
+import org.jspecify.annotations.Nullable;
+
+/// Decides who may reach a service. It has the access that one tunnel's certificate gives its
+/// broker, and returns verdicts, on which the plan acts.
+///
+/// A connection needs three things at its start, and again after it has queued: the rules have
+/// admitted the broker, they allow it that service, and no certificate of the tunnel has expired.
+///
+/// | state | leads to | when |
+/// |---|---|---|
+/// | UNCHECKED | ADMITTED | the rules allow the broker |
+/// | UNCHECKED, ADMITTED | DENIED | they deny it, or have not answered for too long |
+///
+/// **Thread:** the loop of the plan, except where a method says otherwise.
+final class BrokerAccess {
+  private enum State {
+    UNCHECKED,
+    ADMITTED,
+    DENIED
+  }
+
+  /// Why a connection may not begin.
+  ///
+  /// @param problem the line for the operator
+  record Objection(Refusal reason, String problem) {}
+
+  private final SecuredLink link;
+  private final int authority;
+  private final Credentials credentials;
+  private final ServiceOffer offer;
+  private final boolean isRevocable;
+
+  private volatile State state = State.UNCHECKED;
+  private volatile String name = "";
+  private ServiceOffer services = ServiceOffer.NONE;
+  private boolean isBeingChecked;
+
+  /// The check intervals since the last result. Counted instead of timed, so that a process that
+  /// was suspended gets time to check again.
+  private int uncheckedRounds;
+
+  /// @param authority the index of the bridge CA that has signed the certificate
+  /// @param offer all services of the bridge
+  /// @param isRevocable see [BridgeLimits#revokes]
+  BrokerAccess(
+      SecuredLink link,
+      int authority,
+      Credentials credentials,
+      ServiceOffer offer,
+      boolean isRevocable) {
+    this.link = link;
+    this.authority = authority;
+    this.credentials = credentials;
+    this.offer = offer;
+    this.isRevocable = isRevocable;
+  }
+
+  // ---- verdicts
+
+  /// A certificate for enrolment gets no session, and so no shared tunnel.
+  boolean mayUseItsTunnel() {
+    return !credentials.enrols() || !link.version().isShared();
+  }
+
+  /// Any thread.
+  boolean isAdmitted() {
+    return state == State.ADMITTED;
+  }
+
+  /// @param service as the broker has named it
+  /// @return null if the broker may connect to it now
+  @Nullable Objection mayOpen(String service) {
+    if (services.names().isEmpty()) {
+      return object(
+          Refusal.NO_ACCESS,
+          "the broker has only an invitation, or may use none of the services that the bridge"
+              + " offers");
+    }
+    if (!isAdmitted()) {
+      return object(Refusal.NO_ACCESS, "its access has ended");
+    }
+    if (!link.isCertified()) {
+      return object(Refusal.NO_ACCESS, "a certificate of its tunnel has expired");
+    }
+    if (services.has(service)) {
+      return null;
+    }
+    if (offer.has(service)) {
+      return object(
+          Refusal.NOT_ALLOWED,
+          "it may not use the service \"%s\"".formatted(offer.resolve(service)));
+    }
+    String advice =
+        service.isEmpty()
+            ? ". Add a --service without a name for brokers whose --listen names none"
+            : "";
+    return new Objection(
+        Refusal.NO_SUCH_SERVICE,
+        "%s asked for the service \"%s\", but this bridge offers %s%s"
+            .formatted(this, service, services, advice));
+  }
+
+  private Objection object(Refusal reason, String why) {
+    return new Objection(reason, "refused a connection of %s: %s".formatted(this, why));
+  }
+
+  /// Whether this tunnel may take over the connections of a session, whose secret id it has shown.
+  /// Otherwise a revoked broker could pass its connections to another one.
+  ///
+  /// @param owner the access of the session's newest tunnel
+  boolean mayResume(BrokerAccess owner) {
+    return authority == owner.authority
+        && (!isRevocable || credentials.subject().equals(owner.credentials.subject()));
+  }
+
+  /// Whether a denial spares the connections of this tunnel, because the broker has renewed its
+  /// certificate.
+  ///
+  /// @param newest the access of the newest tunnel of the same session
+  boolean isRenewedBy(BrokerAccess newest, DenyReason reason) {
+    return reason == DenyReason.EXPIRED && newest != this && newest.link.isCertified();
+  }
+
+  // ---- checks against the rules
+
+  /// @return false if a check is running, or none is needed any more
+  boolean beginCheck() {
+    boolean begins = !isBeingChecked && state != State.DENIED;
+    isBeingChecked |= begins;
+    return begins;
+  }
+
+  /// Counts one [Timeouts#ACCESS_CHECK_MS].
+  ///
+  /// @return whether access ends now, because the rules have not answered for too long
+  boolean timesOut() {
+    if (state == State.DENIED
+        || ++uncheckedRounds * Timeouts.ACCESS_CHECK_MS <= Timeouts.UNCHECKED_MS) {
+      return false;
+    }
+    state = State.DENIED;
+    return true;
+  }
+
+  /// @param allowed the services that the broker may use; empty for all
+  /// @return whether this admits the broker. A denial is final for a tunnel.
+  boolean onAllowed(String brokerName, Set<String> allowed) {
+    isBeingChecked = false;
+    uncheckedRounds = 0;
+    if (state != State.UNCHECKED) {
+      return false;
+    }
+    name = brokerName;
+    services = credentials.enrols() ? ServiceOffer.NONE : offer.limitedTo(allowed);
+    state = State.ADMITTED;
+    return true;
+  }
+
+  void onDenied() {
+    isBeingChecked = false;
+    state = State.DENIED;
+  }
+
+  /// @return whether the tunnel has to end. An admitted broker stays until it [#timesOut].
+  boolean onCheckFailed() {
+    isBeingChecked = false;
+    return state == State.UNCHECKED;
+  }
+
+  // ---- what is known of the broker
+
+  /// The services that the broker may use.
+  ServiceOffer services() {
+    return services;
+  }
+
+  /// Empty if the broker has no name, or was never admitted. Any thread.
+  String name() {
+    return name;
+  }
+
+  /// The name for messages. Any thread.
+  @Override
+  public String toString() {
+    return name.isEmpty() ? "a broker" : "broker " + name;
+  }
+}

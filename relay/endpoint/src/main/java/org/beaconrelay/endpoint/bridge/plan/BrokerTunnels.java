@@ -1,0 +1,158 @@
+package org.beaconrelay.endpoint.bridge.plan;
+
+import static java.util.Comparator.comparingInt;
+
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.beaconrelay.endpoint.machine.Events;
+import org.beaconrelay.endpoint.machine.Loop;
+import org.beaconrelay.endpoint.machine.Route;
+import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.session.MemoryBudget;
+import org.beaconrelay.endpoint.tunnel.TunnelFailures;
+
+/// The open tunnels of a bridge, the quotas of their brokers, and when a tunnel retires.
+///
+/// **Thread:** the loop of the plan, except where a method says otherwise.
+final class BrokerTunnels {
+  /// The idle tunnels that a broker may keep even while the relay allows the bridge no further
+  /// link.
+  private static final int KEPT_IDLE_TUNNELS = 8;
+
+  private record BrokerKey(int authority, String subject) {}
+
+  private final Loop loop;
+  private final BridgeLimits limits;
+  private final MemoryBudget memory;
+  private final Events events;
+  private final Set<Guest> open = new LinkedHashSet<>();
+  private final Map<BrokerKey, BrokerQuota> quotas = new LinkedHashMap<>();
+  private volatile int count;
+
+  BrokerTunnels(Loop loop, BridgeLimits limits, MemoryBudget memory, Events events) {
+    this.loop = loop;
+    this.limits = limits;
+    this.memory = memory;
+    this.events = events;
+  }
+
+  List<Guest> all() {
+    return List.copyOf(open);
+  }
+
+  boolean isOpen(Guest guest) {
+    return open.contains(guest);
+  }
+
+  /// The number of open tunnels. Any thread.
+  int count() {
+    return count;
+  }
+
+  /// The brokers that are connected, or were until the last [#sweep].
+  int brokers() {
+    return quotas.size();
+  }
+
+  /// Counts a tunnel until it is closed.
+  ///
+  /// @return false if its broker has too many
+  boolean add(Guest guest) {
+    boolean enrols = guest.credentials().enrols();
+    BrokerQuota quota =
+        quotas.computeIfAbsent(
+            new BrokerKey(guest.authority, guest.credentials().subject()),
+            _ -> new BrokerQuota(limits, memory));
+    if (!(enrols ? quota.addEnrolment() : quota.addTunnel(guest.tunnel(), guest.link))) {
+      return false;
+    }
+    guest.quota = quota;
+    open.add(guest);
+    count = open.size();
+    guest.tunnel().chargeTo(quota.budget);
+    guest.link.socket().whenClosed(() -> loop.execute(() -> remove(guest)));
+    if (enrols || guest.isShared()) {
+      resetAfter(Timeouts.BROKER_HELLO_MS, guest, () -> guest.session == null);
+    }
+    return true;
+  }
+
+  private void remove(Guest guest) {
+    open.remove(guest);
+    count = open.size();
+    if (guest.credentials().enrols()) {
+      guest.quota().removeEnrolment();
+    } else {
+      guest.quota().removeTunnel(guest.tunnel());
+    }
+    Throwable failure = guest.tunnel().failure();
+    events.onDecision(
+        () ->
+            "the tunnel of %s through %s has ended: %s"
+                .formatted(guest, guest.link.route().name(), TunnelFailures.text(failure)));
+    TunnelFailures.report(failure, events);
+  }
+
+  private void resetAfter(long delayMs, Guest guest, BooleanSupplier condition) {
+    loop.schedule(
+        Duration.ofMillis(delayMs),
+        () -> {
+          if (condition.getAsBoolean()) {
+            guest.reset();
+          }
+        });
+  }
+
+  /// Ends tunnels whose certificates expire, and drops unused quotas. A shared tunnel asks for its
+  /// own replacement, so it is closed here only if it is idle after the expiry.
+  void sweep(Predicate<BrokerQuota> hasConnections) {
+    for (Guest guest : open) {
+      if (!guest.isShared() && guest.link.isExpiring()) {
+        guest.tunnel().retire(false);
+      } else if (guest.isShared() && !guest.link.isCertified() && guest.tunnel().isIdle()) {
+        closeIdle(guest);
+      }
+    }
+    for (Iterator<BrokerQuota> all = quotas.values().iterator(); all.hasNext(); ) {
+      BrokerQuota quota = all.next();
+      if (quota.isUnused() && !hasConnections.test(quota)) {
+        all.remove();
+        quota.budget.close();
+      }
+    }
+  }
+
+  private void closeIdle(Guest guest) {
+    guest.tunnel().retire(false);
+    resetAfter(Timeouts.RETIRE_MS, guest, guest.tunnel()::isIdle);
+  }
+
+  /// A relay is draining. Lets the brokers move to another relay while this one still works.
+  void onDraining(Route relay) {
+    open.stream()
+        .filter(guest -> guest.isAdmitted() && guest.link.route().equals(relay))
+        .forEach(guest -> guest.tunnel().retire(true));
+  }
+
+  /// A relay allows this bridge no further link. The broker with the most idle tunnels there has to
+  /// give up half of them, so that others can connect.
+  void onAddressLimit(Route relay) {
+    List<Guest> most =
+        open.stream()
+            .filter(guest -> guest.link.route().equals(relay) && guest.tunnel().isIdle())
+            .collect(Collectors.groupingBy(Guest::quota, LinkedHashMap::new, Collectors.toList()))
+            .values()
+            .stream()
+            .max(comparingInt(List::size))
+            .orElse(List.of());
+    most.stream().skip(Math.max(KEPT_IDLE_TUNNELS, most.size() / 2)).forEach(this::closeIdle);
+  }
+}

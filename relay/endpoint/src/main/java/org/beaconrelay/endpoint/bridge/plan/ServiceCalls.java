@@ -1,0 +1,71 @@
+package org.beaconrelay.endpoint.bridge.plan;
+
+import java.util.function.Consumer;
+import org.beaconrelay.endpoint.machine.Events;
+import org.beaconrelay.endpoint.machine.Loop;
+import org.beaconrelay.endpoint.session.LocalSocket;
+
+/// Connects to services. It tells the result of each request to the broker, the counters and the
+/// access log.
+///
+/// **Thread:** the loop of the plan, except where a method says otherwise.
+final class ServiceCalls {
+  private final Loop loop;
+  private final BridgeCommands commands;
+  private final Events events;
+  private final AccessListener listener;
+
+  ServiceCalls(Loop loop, BridgeCommands commands, Events events, AccessListener listener) {
+    this.loop = loop;
+    this.commands = commands;
+    this.events = events;
+    this.listener = listener;
+  }
+
+  /// @param onConnected gets the socket to the service
+  /// @param onEnd runs when the attempt has failed, or that socket is closed
+  void connect(Guest.Request request, Consumer<LocalSocket> onConnected, Runnable onEnd) {
+    String service = request.service();
+    commands.connect(
+        service,
+        request.open(),
+        request.loop(),
+        socket -> { // on the loop of the request
+          if (socket == null) {
+            loop.execute(onEnd);
+            report(request, Refusal.UNREACHABLE);
+            request.answer().onRefused(Refusal.UNREACHABLE.told);
+            return;
+          }
+          events.onOpened();
+          listener.onOpened(request.guest(), service, request.open(), socket);
+          loop.execute(() -> onConnected.accept(socket));
+          socket.socket().whenClosed(() -> loop.execute(onEnd));
+          request.answer().onConnected(socket);
+        });
+  }
+
+  /// Refuses a request, unless its broker has access to the service.
+  ///
+  /// @return whether it has
+  boolean checkAccess(Guest.Request request) {
+    BrokerAccess.Objection objection = request.guest().access.mayOpen(request.open().service());
+    if (objection != null) {
+      events.onProblem(objection.problem());
+      refuse(request, objection.reason());
+    }
+    return objection == null;
+  }
+
+  /// Any thread.
+  void refuse(Guest.Request request, Refusal reason) {
+    report(request, reason);
+    request.loop().execute(() -> request.answer().onRefused(reason.told));
+  }
+
+  private void report(Guest.Request request, Refusal reason) {
+    events.onDecision(() -> reason.explain(request.guest().toString(), request.open()));
+    events.onRefused(reason.told.countedAs());
+    listener.onRefused(request.guest(), request.open(), reason);
+  }
+}
