@@ -41,6 +41,7 @@ class Site:
         raise_descriptor_limit()
         signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))  # so that the with statement ends
         self.enrols = enrols
+        self.bridge_identity = ["--identity", "bridge"]  # or the options of a store
         self.network = network
         self.relays: list[Part] = []
         self.bridges: list[Part] = []
@@ -87,19 +88,19 @@ class Site:
         """The options name its services. It dials the relays that were added so far, unless they name others."""
         if not self.enrols and not self.bridges:
             self.run("pki", launcher=launcher)
-        identity = ["--identity", "bridge"] if self.enrols else pki_files("bridge")
+        identity = self.bridge_identity if self.enrols else pki_files("bridge")
         arguments = with_defaults(options, *self.relay_options(), *identity, "--proxy", "off")
         self.bridges.append(Part(self.folder, f"bridge-{len(self.bridges)}", "bridge", *arguments, launcher=launcher))
         return self.bridges[-1]
 
     def add_broker(
-        self, *options: str, services: Sequence[str] = ("",), launcher: Sequence[str] = THIS_CHECKOUT
+        self, *options: str, services: Sequence[str] = ("",), launcher: Sequence[str] = THIS_CHECKOUT,
+        invitation: str = ""
     ) -> Part:
         """Add a bridge first. The broker listens for each of the services; "" is the one without a name."""
         name = f"broker-{len(self.brokers)}"
         if self.enrols:
-            invitation = self.run("invite", name, "--identity", "bridge", launcher=self.bridges[0].launcher)
-            identity = ["--invite", invitation.strip(), "--identity", name]
+            identity = ["--invite", invitation or self.invite(name), "--identity", name]
         else:
             identity = [*self.relay_options(), *pki_files("broker")]
         ports = {service: self.free_port() for service in services}
@@ -109,6 +110,10 @@ class Site:
         self.brokers.append(broker)
         self.ports.update({(broker, service): port for service, port in ports.items()})
         return broker
+
+    def invite(self, name: str) -> str:
+        """Returns an invitation, from the program of the first bridge."""
+        return self.run("invite", name, *self.bridge_identity, launcher=self.bridges[0].launcher).strip()
 
     def address(self, broker: Part, service: str = "") -> tuple[str, int]:
         """Where callers reach a service."""

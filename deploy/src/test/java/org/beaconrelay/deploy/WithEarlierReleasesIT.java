@@ -1,0 +1,34 @@
+package org.beaconrelay.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.beaconrelay.testing.Needs;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Today's code works with each release of `.ci/releases`, and opens what that has stored.
+///
+/// It is in this module because the processors are idle while [SystemIT] waits for its Debian.
+@Needs({"git", "openssl", "python3", "vault"})
+final class WithEarlierReleasesIT {
+  static List<String> commits() throws IOException {
+    return Files.readAllLines(Release.PROJECT.resolve(".ci/releases")).stream()
+        .filter(line -> !line.isBlank() && !line.startsWith("#"))
+        .map(line -> line.split(" ", 2)[0])
+        .toList();
+  }
+
+  @ParameterizedTest
+  @MethodSource("commits")
+  @Timeout(value = 10, unit = TimeUnit.MINUTES)
+  void worksWith(String commit) throws Exception {
+    Run run = Run.of(Release.PROJECT, "perf/compatibility", commit);
+    assertThat(run.exitCode()).as(run.output()).isZero();
+    assertThat(run.output()).contains("| relay, bridge, broker, load generator");
+  }
+}
