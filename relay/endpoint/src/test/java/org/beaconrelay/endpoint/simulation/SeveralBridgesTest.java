@@ -184,6 +184,24 @@ final class SeveralBridgesTest {
   }
 
   @Test
+  void aRefusedCallerGetsATunnelAlsoIfNoneIsKeptReady() {
+    world.settings.ready = 0;
+    world.lookupUs = 500_000; // the search for another bridge takes this long
+    SimBroker broker = start(1);
+    bridge(0).setService(false);
+    bridge(0).connectUs = 3_000_000;
+    Exchange refused = request(broker);
+    assertThat(world.time.runUntil(() -> !bridge(0).refusals.isEmpty(), 5_000)).isTrue();
+    world.time.run(100);
+    bridge(0).kill();
+    world.time.run(5_000);
+
+    world.addBridge();
+
+    assertThat(world.time.runUntil(refused::isWhole, 5_000)).isTrue();
+  }
+
+  @Test
   void ifNoBridgeReachesTheServiceEachIsAskedOnce() {
     world.excuses.allow(CallerRefusal.SERVICE_UNREACHABLE);
     SimBroker broker = start(3);

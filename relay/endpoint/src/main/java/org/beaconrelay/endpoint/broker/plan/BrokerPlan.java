@@ -420,9 +420,10 @@ public final class BrokerPlan {
     int active = singles.areWanted() ? 0 : activeLoops.active().size();
     for (int i = 0; i < rows.size(); i++) {
       LoopReport report = rows.get(i).report;
+      // A refused caller is in no session while it waits for another bridge.
+      boolean isInUse = rows.get(i).callers > 0 || report.hasConnections();
       boolean servesCallers =
-          i < active
-              && (limits.ready() > 0 || callers.withoutTunnel() > 0 || report.hasConnections());
+          i < active && (limits.ready() > 0 || callers.withoutTunnel() > 0 || isInUse);
       isMissing |= rows.get(i).tunnels.reconcile(report, servesCallers, nowMs);
     }
     return isMissing;
