@@ -72,6 +72,11 @@ final class Application {
     return tcp != null && !tcp.peer().isClosed();
   }
 
+  /// When the endpoint has closed that socket; 0 if it never had one.
+  long releasedMs() {
+    return tcp == null ? 0 : tcp.peer().closedMs();
+  }
+
   /// Whether a reset has arrived, also behind data that it has not read.
   boolean wasReset() {
     return tcp != null && tcp.wasReset();

@@ -78,6 +78,11 @@ final class Exchange {
     return !caller.isOpen() && !service.isOpen();
   }
 
+  /// When both endpoints have closed their sockets; [Excuses#LASTS] until then.
+  long releasedMs() {
+    return Math.max(caller.releasedMs(), service.releasedMs());
+  }
+
   /// Whether both sides have received all data and a FIN.
   boolean isWhole() {
     return caller.gotFin && service.gotFin;

@@ -1,10 +1,16 @@
 package org.beaconrelay.endpoint.simulation;
 
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.beaconrelay.endpoint.machine.CallerRefusal;
 import org.beaconrelay.endpoint.machine.ResetReason;
+import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.session.CounterRanges;
 
@@ -16,6 +22,23 @@ final class RandomWorld {
   /// This, [#BUSY_MS] and the time to notice an outage add up to less than the resume timeout.
   private static final int MAX_OUTAGE_MS = 15_000;
 
+  /// The time to notice that a path is dead.
+  private static final long NOTICE_MS = Timeouts.KEEPALIVE_MS + Timeouts.DEAD_PATH_MS;
+
+  /// The time to get a tunnel when relay and bridge work again: the longest backoff, the head start
+  /// of a relay without a bridge, and a second for the round trips.
+  private static final long RECONNECT_MS = 1_500 + Timeouts.PAIRING_HEAD_START_MS + 1_000;
+
+  /// The time after which a connection without a peer is reset.
+  private static final long LOSS_MS = NOTICE_MS + Timeouts.RESUME_MS + 1_000;
+
+  /// The time for messages between threads.
+  private static final long SLACK_MS = 100;
+
+  private static final Predicate<SimProcess> BRIDGES = SimBridge.class::isInstance;
+  private static final Predicate<SimProcess> BROKERS = SimBroker.class::isInstance;
+  private static final Predicate<SimProcess> ALL = BRIDGES.or(BROKERS);
+
   private final World world;
   private final Timeline time;
   private final SplittableRandom random;
@@ -24,6 +47,14 @@ final class RandomWorld {
 
   /// Whether handshakes never stop in this world, for example because a broker is denied.
   private boolean staysRestless;
+
+  private boolean isCrowded;
+  private boolean lacksMemory;
+  private boolean hasShortWait;
+  private boolean lacksRoom;
+
+  /// When the last outage of a relay ends, and the dials that it has left without an answer.
+  private final Map<SimRelay, Long> usableMs = new HashMap<>();
 
   private RandomWorld(long seed) {
     this.world = new World(seed);
@@ -65,22 +96,39 @@ final class RandomWorld {
       chooseVersion();
       world.addBroker(SimCertificate.lasting("identity " + random.nextInt(i + 1)));
     }
-    if (brokers > 3) {
-      excuses.allow(CallerRefusal.NO_BRIDGE); // they queue for the links of the bridge
-    }
+    isCrowded = brokers > 3;
     int callers = time.oneIn(20) ? 30 + random.nextInt(120) : 1 + random.nextInt(8);
     addCallers(callers + brokers / 2, BUSY_MS);
     for (int i = time.pick(0, 1, 1, 2, 3, 6); i > 0; i--) {
       time.afterMs(random.nextInt(BUSY_MS), this::fault);
     }
     if (time.oneIn(5)) {
-      tunnelsChange();
       world.onHello = this::cutDuringHello;
     }
     time.run(BUSY_MS + 3_000);
     world.finish();
     if (!staysRestless) {
       world.checkQuiet();
+    }
+    world.brokers.stream().filter(SimBroker::listens).forEach(this::checkServes);
+  }
+
+  /// Invariant 8. A short `--wait-timeout` can be over before a tunnel is there, so such a caller
+  /// tries again.
+  private void checkServes(SimBroker broker) {
+    long lastTryMs = time.nowMs() + (hasShortWait ? RECONNECT_MS : 0);
+    boolean isRevoked = world.revokedMs.containsKey(broker.certificate.subject());
+    while (true) {
+      if (hasShortWait) {
+        excuseWait(broker);
+      }
+      Exchange last = broker.call(Script.sending(100), Script.answering(100));
+      time.require(time.runUntil(last::isOver, LOSS_MS), last, "hangs after all faults");
+      if (isRevoked ? last.caller.gotReset && last.bridge == null : last.isWhole()) {
+        return;
+      }
+      time.require(time.nowMs() < lastTryMs, last, "ends wrongly after all faults");
+      time.run(Timeouts.TUNNEL_INTERVAL_MS);
     }
   }
 
@@ -99,32 +147,24 @@ final class RandomWorld {
             time.oneIn(4) ? Integer.MAX_VALUE - random.nextInt(6) : 1,
             time.oneIn(2) ? 0 : (1L << time.pick(31, 32, 33)) - random.nextInt(40_000),
             time.oneIn(8) ? 100_000 : CounterRanges.PROTOCOL.maxTunnelBytes());
-    if (settings.counters.maxTunnelBytes() < Integer.MAX_VALUE) {
-      staysRestless = true; // PINGs count towards a tunnel's byte limit, too
-      tunnelsChange();
-    }
-    if (settings.counters.firstNumber() > 1) {
-      excuses.allow(CallerRefusal.NO_BRIDGE); // every few callers need a new session
-      tunnelsChange();
-    }
-    if (time.oneIn(6)) {
+    staysRestless = hasShortTunnels(); // PINGs count towards a tunnel's byte limit, too
+    lacksMemory = time.oneIn(6);
+    if (lacksMemory) {
       settings.memoryBytes = time.pick(1 << 17, 1 << 20, 1 << 22);
-      // A bridge refuses connections then, and a peer that holds too much loses tunnels.
-      excuses
-          .allow(ResetReason.OUT_OF_MEMORY, ResetReason.PEER_ENDED, ResetReason.NO_TUNNEL)
-          .allowEndOfTunnel("used up");
-      tunnelsChange();
     }
-    if (time.oneIn(8)) {
+    hasShortWait = time.oneIn(8);
+    if (hasShortWait) {
       settings.waitTimeoutMs = time.pick(1, 300, 3_000);
-      excuses.allow(CallerRefusal.NO_BRIDGE);
     }
-    if (time.oneIn(6)) {
+    lacksRoom = time.oneIn(6);
+    if (lacksRoom) {
       settings.maxCallers = time.pick(1, 3, 10_000);
       settings.maxConnections = time.pick(1, 3, 10);
-      excuses.allow(CallerRefusal.TOO_MANY_CONNECTIONS, CallerRefusal.NO_BRIDGE);
-      excuses.allow(ResetReason.DISPLACED);
     }
+  }
+
+  private boolean hasShortTunnels() {
+    return settings.counters.maxTunnelBytes() < Integer.MAX_VALUE;
   }
 
   private void chooseVersion() {
@@ -136,20 +176,85 @@ final class RandomWorld {
     world.addBridge().connectUs = time.pick(50, 50, 3_000, 400_000);
   }
 
+  // ---- excuses with several causes
+
+  /// A process, and those that can have a tunnel to it.
+  private static Predicate<SimProcess> withPeers(SimProcess process) {
+    return peersOf(process).or(process::equals);
+  }
+
+  private static Predicate<SimProcess> peersOf(SimProcess process) {
+    return process instanceof SimBroker ? BRIDGES : BROKERS;
+  }
+
+  private void excuseLoss(Predicate<SimProcess> at, LongSupplier causeEndMs) {
+    excuses.add(at, causeEndMs, LOSS_MS).allow(ResetReason.PEER_ENDED, ResetReason.NO_TUNNEL);
+  }
+
   /// With an earlier version, a broker cannot ask for a certain bridge. So with several, a
   /// connection that needs another tunnel can be lost.
-  private void tunnelsChange() {
-    time.afterMs(
-        0,
-        () -> {
-          boolean hasEarlier =
-              world.relays.stream().anyMatch(relay -> !relay.knowsTags)
-                  || world.living().stream()
-                      .anyMatch(process -> process.newest != TunnelVersion.NEWEST);
-          if (world.bridges.size() > 1 && hasEarlier) {
-            excuses.allow(ResetReason.PEER_ENDED, ResetReason.NO_TUNNEL);
-          }
-        });
+  private void tunnelsChange(Predicate<SimProcess> at, LongSupplier untilMs) {
+    excuseLoss(at.and(this::canMissItsPeer), untilMs);
+  }
+
+  private boolean canMissItsPeer(SimProcess process) {
+    return world.bridges.size() > 1
+        && (world.relays.stream().anyMatch(relay -> !relay.knowsTags)
+            || Stream.concat(world.bridges.stream(), world.brokers.stream())
+                .filter(BRIDGES.or(withPeers(process)))
+                .anyMatch(each -> each.newest != TunnelVersion.NEWEST));
+  }
+
+  /// These processes may have no working tunnel until this time.
+  private void interrupt(Predicate<SimProcess> at, long untilMs) {
+    excuses.addOutage(at, untilMs);
+    tunnelsChange(at, () -> untilMs);
+  }
+
+  /// A caller that comes now may reach its deadline without a tunnel.
+  private void excuseWait(SimBroker broker) {
+    long deadlineMs = time.nowMs() + settings.waitTimeoutMs + SLACK_MS;
+    excuses
+        .add(at -> at == broker && time.nowMs() <= deadlineMs, deadlineMs, 0)
+        .allow(CallerRefusal.NO_BRIDGE);
+  }
+
+  /// What the limits of this world can do to a connection while it lasts.
+  private void excuseLimits(Exchange exchange) {
+    SimBroker broker = exchange.broker;
+    boolean hasFewNumbers = settings.counters.firstNumber() > 1;
+    boolean waitsAtBroker = broker.plan.waitingCallers() > 0;
+    // Many brokers queue for the links of a bridge, and every few callers can need a new session.
+    if (hasShortWait || isCrowded || hasFewNumbers || waitsAtBroker) {
+      excuseWait(broker);
+    }
+    if (hasShortTunnels() || hasFewNumbers) {
+      tunnelsChange(withPeers(broker), exchange::releasedMs);
+    }
+    if (lacksMemory) {
+      // A bridge refuses connections then, and a peer that holds too much loses tunnels.
+      excuseLoss(withPeers(broker), exchange::releasedMs);
+      excuses
+          .add(withPeers(broker), exchange::releasedMs, LOSS_MS)
+          .allow(ResetReason.OUT_OF_MEMORY)
+          .allowEndOfTunnel("used up");
+    }
+    if (lacksRoom) {
+      excuseRefusal(exchange, CallerRefusal.TOO_MANY_CONNECTIONS);
+      excuses.add(BRIDGES, exchange.service::releasedMs, 0).allow(ResetReason.DISPLACED);
+    }
+  }
+
+  /// How long a caller can still be refused after the cause has ended. It may wait for room, and
+  /// for another bridge until its `--wait-timeout`. Then it is refused for the bridge's reason.
+  private long refusalMs() {
+    return RECONNECT_MS
+        + Math.max(lacksRoom ? Timeouts.ROOM_MS : 0, settings.waitTimeoutMs)
+        + Timeouts.SEARCH_MS;
+  }
+
+  private void excuseRefusal(Exchange exchange, CallerRefusal reason) {
+    excuses.add(exchange.broker::equals, exchange.caller::releasedMs, SLACK_MS).allow(reason);
   }
 
   // ---- applications
@@ -174,17 +279,18 @@ final class RandomWorld {
     if (time.oneIn(4) && !caller.answers) {
       service.ending = Script.Ending.FIN_AFTER_PEER;
     }
-    if (time.oneIn(30)) {
-      service.isUnreachable = true;
-      excuses.allow(CallerRefusal.SERVICE_UNREACHABLE);
-    }
+    service.isUnreachable = time.oneIn(30);
     if (time.oneIn(15)) {
       boolean callerStalls = random.nextBoolean();
       (callerStalls ? caller : service).stallMs = World.LONG_STALL_MS;
       (callerStalls ? service : caller).abortMs = time.pick(0, 1_000);
     }
     if (broker.listens()) {
-      broker.call(caller, service);
+      Exchange exchange = broker.call(caller, service);
+      excuseLimits(exchange);
+      if (service.isUnreachable) {
+        excuseRefusal(exchange, CallerRefusal.SERVICE_UNREACHABLE);
+      }
     }
   }
 
@@ -211,7 +317,6 @@ final class RandomWorld {
   // ---- faults
 
   private void fault() {
-    tunnelsChange();
     switch (random.nextInt(18)) {
       case 0, 1, 2, 3 -> cutTunnel();
       case 4, 5, 6, 7 -> failRelay();
@@ -230,8 +335,11 @@ final class RandomWorld {
   private void loseService() {
     SimBridge bridge = time.pick(world.bridges);
     bridge.setService(false);
-    time.afterMs(random.nextInt(MAX_OUTAGE_MS), () -> bridge.setService(true));
-    excuses.allow(CallerRefusal.SERVICE_UNREACHABLE);
+    int outageMs = random.nextInt(MAX_OUTAGE_MS);
+    time.afterMs(outageMs, () -> bridge.setService(true));
+    excuses
+        .add(BROKERS, time.nowMs() + outageMs, refusalMs())
+        .allow(CallerRefusal.SERVICE_UNREACHABLE);
     addCallers(5, 2_000);
   }
 
@@ -243,6 +351,7 @@ final class RandomWorld {
       world.log(
           relay, "cuts a pair; broker, bridge notice: " + List.of(brokerNotices, bridgeNotices));
       relay.cut(time.pick(relay.pairs()), brokerNotices, bridgeNotices);
+      interrupt(ALL, time.nowMs() + (brokerNotices ? 0 : NOTICE_MS));
     }
   }
 
@@ -258,6 +367,7 @@ final class RandomWorld {
         world.log(broker, "loses a tunnel during a HELLO");
         end.cut();
         end.onReset();
+        interrupt(withPeers(broker), time.nowMs());
       }
     }
   }
@@ -270,14 +380,14 @@ final class RandomWorld {
     int outageMs = random.nextInt(time.pick(300, 3_000, MAX_OUTAGE_MS));
     if (time.oneIn(12)) {
       outageMs = 80_000;
-      excuses.allow(ResetReason.NO_TUNNEL, ResetReason.PEER_ENDED).allow(CallerRefusal.NO_BRIDGE);
     }
     int drainMs = 0;
+    long unansweredMs = 0;
     switch (random.nextInt(3)) {
       case 0 -> relay.kill();
       case 1 -> {
         relay.freeze();
-        excuses.allow(CallerRefusal.NO_BRIDGE); // two dials in a row can take 10 s each
+        unansweredMs = SimLink.ANSWER_TIMEOUT_MS;
       }
       default -> {
         relay.drain();
@@ -285,10 +395,27 @@ final class RandomWorld {
         time.afterMs(drainMs, relay::kill);
       }
     }
-    if (outageMs > 3_000) {
-      excuses.allow(CallerRefusal.NO_BRIDGE); // outages can follow each other
-    }
     time.afterMs(drainMs + outageMs, relay::start);
+    usableMs.merge(relay, time.nowMs() + drainMs + outageMs + unansweredMs, Math::max);
+
+    // One relay is enough.
+    long backMs =
+        world.relays.stream()
+            .mapToLong(each -> usableMs.getOrDefault(each, 0L))
+            .min()
+            .orElseThrow();
+    interrupt(ALL, Math.max(backMs, time.nowMs() + drainMs + Math.min(unansweredMs, NOTICE_MS)));
+    excuseOutage(BROKERS, backMs);
+    if (backMs + RECONNECT_MS >= Timeouts.RESUME_MS) {
+      excuses.add(ALL, backMs, RECONNECT_MS).allow(ResetReason.NO_TUNNEL, ResetReason.PEER_ENDED);
+    }
+  }
+
+  /// Callers wait for the end of an outage, so it excuses nothing if it ends before any deadline.
+  private void excuseOutage(Predicate<SimProcess> at, long endMs) {
+    if (endMs > time.nowMs() && endMs + RECONNECT_MS >= settings.waitTimeoutMs) {
+      excuses.add(at, endMs, RECONNECT_MS).allow(CallerRefusal.NO_BRIDGE);
+    }
   }
 
   private void stallPath() {
@@ -296,30 +423,41 @@ final class RandomWorld {
     long untilUs = time.nowUs() + 1_000L * random.nextInt(MAX_OUTAGE_MS);
     world.log(broker, "has no path until %d ms".formatted(untilUs / 1_000));
     time.pick(List.of(broker.up, broker.down)).stallUntil(untilUs);
-    excuses.allow(CallerRefusal.NO_BRIDGE);
+    long endMs = untilUs / 1_000 + Timeouts.BRIDGE_HELLO_MS;
+    interrupt(withPeers(broker), endMs);
+    excuseOutage(broker::equals, endMs);
   }
 
-  private void allowLossOfAProcess() {
-    excuses.allow(ResetReason.PEER_ENDED, ResetReason.NO_TUNNEL, ResetReason.STOPPED);
+  private void excuseEndOf(SimProcess process) {
+    excuses.add(process::equals, process::killedMs, 0).allow(ResetReason.STOPPED);
+    excuseLoss(withPeers(process), process::killedMs);
   }
 
   private void replaceBridge() {
     SimBridge old = time.pick(world.bridges);
-    allowLossOfAProcess();
-    // An OPEN can be in flight for longer than the bridge waits for it.
-    excuses.allow(CallerRefusal.NO_BRIDGE, CallerRefusal.UNKNOWN_SERVICE);
+    excuseEndOf(old);
     if (random.nextBoolean()) {
       world.log(old, "is killed");
       old.kill();
     } else {
       old.stop(time.pick(1_000, 120_000));
     }
-    time.afterMs(time.pick(0, 0, 3_000), this::addBridge);
+    int gapMs = time.pick(0, 0, 3_000);
+    time.afterMs(gapMs, this::addBridge);
+    excuses.addOutage(ALL, time.nowMs() + gapMs);
+    // Callers wait only briefly for the successor of a bridge that stops. An OPEN can be in flight
+    // for longer than the bridge waits for it.
+    excuses
+        .add(BROKERS, time.nowMs() + gapMs, RECONNECT_MS + Timeouts.SUCCESSOR_MS)
+        .allow(CallerRefusal.NO_BRIDGE);
+    excuses
+        .add(BROKERS, time.nowMs() + Timeouts.STOP_MS, refusalMs())
+        .allow(CallerRefusal.UNKNOWN_SERVICE);
   }
 
   private void replaceBroker() {
     SimBroker old = time.pick(world.brokers);
-    allowLossOfAProcess();
+    excuseEndOf(old);
     if (random.nextBoolean()) {
       world.log(old, "is killed");
       old.kill();
@@ -344,19 +482,27 @@ final class RandomWorld {
     List.copyOf(process.links).forEach(link -> link.fail(new IOException("cut")));
     world.relays.forEach(relay -> relay.pairs().forEach(end -> relay.cut(end, true, true)));
     boolean isLate = time.oneIn(3);
-    time.afterMs(
-        isLate ? validMs + 10_000 : random.nextInt(validMs / 3),
-        () -> use(process, SimCertificate.lasting(subject)));
+    int renewalMs = isLate ? validMs + 10_000 : random.nextInt(validMs / 3);
+    time.afterMs(renewalMs, () -> use(process, SimCertificate.lasting(subject)));
     if (isLate && process instanceof SimBroker && time.oneIn(2)) {
       process.clockErrorMs = 60_000; // so only the bridge notices the expiry
     }
-    // Other faults can keep a tunnel from being replaced in time.
-    excuses.allow(CallerRefusal.NO_BRIDGE, CallerRefusal.UNKNOWN_SERVICE);
-    if (settings.revokes) {
-      excuses.allow(ResetReason.DENIED, ResetReason.PEER_ENDED).allowEndOfTunnel("has expired");
-    }
+    interrupt(ALL, time.nowMs());
+    long endMs = time.nowMs() + Math.max(validMs, renewalMs);
+    Predicate<SimProcess> concerned = withPeers(process);
+    tunnelsChange(concerned, () -> endMs);
     if (isLate) {
-      excuses.allow(ResetReason.NO_TUNNEL, ResetReason.PEER_ENDED);
+      excuses.addOutage(concerned, endMs);
+      excuseLoss(concerned, () -> endMs);
+    }
+    // Other faults can keep a tunnel from being replaced in time.
+    excuses.add(concerned, endMs, RECONNECT_MS + Timeouts.SEARCH_MS).allow(CallerRefusal.NO_BRIDGE);
+    excuses.add(concerned, endMs, refusalMs()).allow(CallerRefusal.UNKNOWN_SERVICE);
+    if (settings.revokes) {
+      excuses
+          .add(concerned, endMs, LOSS_MS)
+          .allow(ResetReason.DENIED, ResetReason.PEER_ENDED)
+          .allowEndOfTunnel("has expired");
     }
   }
 
@@ -370,11 +516,17 @@ final class RandomWorld {
 
   private void revoke() {
     if (settings.revokes) {
-      world.revoke(time.pick(world.brokers).certificate.subject());
+      String subject = time.pick(world.brokers).certificate.subject();
+      world.revoke(subject);
       staysRestless = true;
-      excuses.allow(ResetReason.DENIED, ResetReason.PEER_ENDED, ResetReason.NO_TUNNEL);
-      excuses.allow(CallerRefusal.NO_BRIDGE, CallerRefusal.UNKNOWN_SERVICE);
-      excuses.allowEndOfTunnel("it was revoked");
+      Predicate<SimProcess> revoked = BROKERS.and(at -> at.certificate.subject().equals(subject));
+      excuses
+          .add(revoked.or(BRIDGES), time.nowMs() + Exchange.REVOCATION_MS, LOSS_MS)
+          .allow(ResetReason.DENIED, ResetReason.PEER_ENDED, ResetReason.NO_TUNNEL);
+      excuses
+          .add(revoked, Excuses.LASTS, 0) // a revocation is for good
+          .allow(CallerRefusal.NO_BRIDGE, CallerRefusal.UNKNOWN_SERVICE)
+          .allowEndOfTunnel("it was revoked");
     }
   }
 
@@ -382,8 +534,10 @@ final class RandomWorld {
     SimProcess process = time.pick(world.living());
     world.log(process, "runs out of memory");
     process.allocator.failsOneIn = time.pick(3, 30);
-    time.afterMs(random.nextInt(5_000), () -> process.allocator.failsOneIn = 0);
-    excuses.allow(ResetReason.OUT_OF_MEMORY);
+    int lastsMs = random.nextInt(5_000);
+    time.afterMs(lastsMs, () -> process.allocator.failsOneIn = 0);
+    excuses.add(process::equals, time.nowMs() + lastsMs, 0).allow(ResetReason.OUT_OF_MEMORY);
+    interrupt(withPeers(process), time.nowMs() + lastsMs);
   }
 
   private void saturate() {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A link of an endpoint from its dial to the end of its end-to-end handshake.
 abstract class SimLink {
-  private static final long ANSWER_TIMEOUT_MS = 10_000;
+  static final long ANSWER_TIMEOUT_MS = 10_000;
 
   final SimProcess process;
   final SimRelay relay;

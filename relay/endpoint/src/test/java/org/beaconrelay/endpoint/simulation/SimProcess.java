@@ -65,6 +65,7 @@ abstract class SimProcess implements Events {
   private final String name;
   private final Moves moves = new Moves();
   private boolean alive = true;
+  private long killedMs = Excuses.LASTS;
 
   SimProcess(World world, String name, SimCertificate certificate) {
     this.world = world;
@@ -112,8 +113,14 @@ abstract class SimProcess implements Events {
     return alive;
   }
 
+  /// [Excuses#LASTS] while it is alive.
+  long killedMs() {
+    return killedMs;
+  }
+
   void kill() {
     alive = false;
+    killedMs = Math.min(killedMs, time.nowMs());
     List.copyOf(sockets).forEach(SimSocket::onKilled);
     List.copyOf(links).forEach(SimLink::close);
   }

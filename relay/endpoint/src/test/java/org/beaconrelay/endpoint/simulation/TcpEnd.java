@@ -29,6 +29,7 @@ final class TcpEnd {
   private boolean finReceived;
   private boolean wasReset;
   private boolean closed;
+  private long closedMs = Excuses.LASTS;
   private boolean isCut;
 
   private TcpEnd(Timeline time, Line line, int bufferBytes) {
@@ -161,6 +162,11 @@ final class TcpEnd {
     return closed;
   }
 
+  /// [Excuses#LASTS] while it is open.
+  long closedMs() {
+    return closedMs;
+  }
+
   /// Whether neither end has closed the connection, and it still carries data.
   boolean isIntact() {
     return !(isCut || closed || wasReset || peer.closed);
@@ -172,6 +178,7 @@ final class TcpEnd {
       return;
     }
     closed = true;
+    closedMs = time.nowMs();
     onEvent = () -> {};
     boolean isOver = finSent && finReceived && queuedBytes() == 0;
     if ((resets || receivedBytes > 0) && !isOver) {
