@@ -257,7 +257,7 @@ final class ConnectionQueue {
       boolean isMeant =
           services.names().contains(request.service())
               || services.names().contains(request.open().service());
-      if (Objects.equals(request.guest().session, guest.session) && isMeant) {
+      if (request.guest().session == guest.session && isMeant) {
         all.remove();
         calls.refuse(request, Refusal.TOO_MANY);
       }

@@ -67,7 +67,7 @@ public final class Guest {
   @Nullable BrokerQuota quota;
 
   /// Null until the broker's HELLO.
-  @Nullable SessionId session;
+  Sessions.@Nullable Row session;
 
   /// The requests that are queued for the plan's loop. Nothing else limits a broker that resets
   /// each connection at once.

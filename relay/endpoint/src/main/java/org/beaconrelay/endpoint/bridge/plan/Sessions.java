@@ -24,7 +24,7 @@ import org.beaconrelay.endpoint.tunnel.shared.SharedBridgeTunnel;
 /// **Thread:** the loop of the plan, except where a method says otherwise.
 final class Sessions {
   /// What the plan knows of one session.
-  private static final class Row {
+  static final class Row {
     final SessionId id;
     final ServedSession served;
 
@@ -77,8 +77,7 @@ final class Sessions {
 
   /// The guest of the newest tunnel in this guest's session; itself if it has no session.
   Guest newestBeside(Guest guest) {
-    Row row = rows.get(guest.session);
-    return row == null ? guest : row.guest;
+    return guest.session == null ? guest : guest.session.guest;
   }
 
   /// The number of sessions with tunnels or connections. Any thread.
@@ -113,7 +112,7 @@ final class Sessions {
       row = begin(guest);
     }
     row.guest = guest;
-    guest.session = row.id;
+    guest.session = row;
     events.onDecision(() -> "%s %s a session".formatted(guest, continues ? "continues" : "begins"));
     row.served.add((SharedBridgeTunnel) guest.tunnel(), guest, row.id, continues);
     return needTunnel.contains(row);
@@ -163,7 +162,7 @@ final class Sessions {
   /// Ends the guest's session with its connections and tunnels, unless the session has a newer
   /// guest.
   void endAllOf(Guest guest) {
-    Row row = rows.get(guest.session);
+    Row row = guest.session;
     if (row != null && row.guest == guest) {
       row.served.end(ResetReason.DENIED);
     }
