@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Measures how soon many callers at once get their first answer, just after the start of a whole chain: broker, relay
-and bridge, or another one of perf/peers. The chains take turns.
+and bridge, or another one of perf/peers. The chains take turns. Fails if a caller gets no answer.
 """
 from __future__ import annotations
 
@@ -9,14 +9,13 @@ import os
 import pathlib
 import socket
 import subprocess
-import tempfile
 import time
 
-from lib.callers import Caller, Callers, EchoService, raise_descriptor_limit
-from lib.processes import LAUNCHER, PERF
+from lib.callers import Caller, Callers, EchoService
+from lib.processes import PERF, build
 from lib.report import spread, table
+from lib.site import Site
 
-FIRST_PORT = 21000
 TIMEOUT_S = 120
 
 
@@ -28,15 +27,18 @@ def is_open(port: int) -> bool:
         return False
 
 
-def measure(chain: pathlib.Path, callers: int, port: int) -> tuple[float, float, float]:
+def measure(chain: pathlib.Path, callers: int) -> tuple[float, float, float]:
     """Returns the seconds until half of the callers and all of them have an answer, and how many have none."""
-    with tempfile.TemporaryDirectory() as folder, EchoService() as service:
-        ports = {"FRONT_PORT": port, "BACK_PORT": int(service.address.rpartition(":")[2]), "RELAY_PORT": port + 1,
-                 "RELAY_VIA": port + 1, "BRIDGE_PORT": port + 2, "BRIDGE_VIA": port + 2}  # fmt: skip
+    with Site() as site, EchoService() as service:
+        port, relay, bridge = (site.free_port() for _ in range(3))
+        ports = {"FRONT_PORT": port, "BACK_PORT": int(service.address.rpartition(":")[2]), "RELAY_PORT": relay,
+                 "RELAY_VIA": relay, "BRIDGE_PORT": bridge, "BRIDGE_VIA": bridge}  # fmt: skip
         variables = os.environ | {name: str(value) for name, value in ports.items()}
-        process = subprocess.Popen([chain], cwd=folder, env=variables)
+        process = subprocess.Popen([chain], cwd=site.folder, env=variables)
         try:
             while not is_open(port):
+                if process.poll() is not None:
+                    raise SystemExit(f"{chain.name} did not start")
                 time.sleep(0.1)
             crowd = Callers()
             begun_s = time.monotonic()
@@ -45,6 +47,8 @@ def measure(chain: pathlib.Path, callers: int, port: int) -> tuple[float, float,
             while crowd.done < callers and time.monotonic() - begun_s < TIMEOUT_S:
                 crowd.run(0.1)
             answered_s = sorted(each.asked_s + each.slowest_s - begun_s for each in crowd.open.values() if each.answers)
+            if not answered_s:
+                raise SystemExit(f"no caller got an answer through {chain.name}: {crowd.failures}")
             return answered_s[len(answered_s) // 2], answered_s[-1], callers - len(answered_s)
         finally:
             process.terminate()
@@ -58,19 +62,18 @@ def main() -> None:
     parser.add_argument("chains", nargs="*", default=["chain-beacon", "chain-ssh"],
                         help="names in perf/peers, or paths; default: chain-beacon chain-ssh")  # fmt: skip
     arguments = parser.parse_args()
-    raise_descriptor_limit()
-    subprocess.run([LAUNCHER, "version"], check=True, stdout=subprocess.DEVNULL)  # builds it if necessary
+    build()
     samples: dict[str, list[tuple[float, float, float]]] = {chain: [] for chain in arguments.chains}
-    port = FIRST_PORT
     for _ in range(arguments.rounds):
         for chain, taken in samples.items():
-            taken.append(measure(PERF / "peers" / chain, arguments.callers, port))
-            port += 3  # the old ones stay in use for a minute
+            taken.append(measure(PERF / "peers" / chain, arguments.callers))
     rows = [["chain", "median answer, s", "last answer, s", "without an answer"]]
     for chain, taken in samples.items():
         median_s, last_s, missing = zip(*taken)
         rows.append([chain, spread(median_s, digits=2), spread(last_s, digits=2), spread(missing)])
     print(table(rows), end="")
+    if failed := [chain for chain, taken in samples.items() if any(missing for _, _, missing in taken)]:
+        raise SystemExit(f"callers got no answer through {', '.join(failed)}")
 
 
 if __name__ == "__main__":

@@ -21,6 +21,7 @@ from lib.report import spread, table
 VANISHED = 100
 SPARE_DESCRIPTORS = 100
 POLL_S = 0.1
+WAITING = b"BCN1\x02"  # the start of that frame
 SO_ATTACH_FILTER = 26
 DISCARD_ALL = struct.pack("HBBI", 0x06, 0, 0, 0)  # bpf(2): return 0 bytes of each packet
 
@@ -30,7 +31,7 @@ def dial(relay: str) -> socket.socket:
     host, port = relay.rsplit(":", 1)
     link = socket.create_connection((host, int(port)), timeout=10)
     link.sendall(announce(BRIDGE, secrets.token_bytes(32)))
-    if not link.recv(100):
+    if not link.recv(100).startswith(WAITING):
         raise SystemExit("the relay has rejected a link")
     return link
 
@@ -60,9 +61,14 @@ def vanish(link: socket.socket) -> None:
     link.setsockopt(socket.SOL_SOCKET, SO_ATTACH_FILTER, struct.pack("HL", 1, ctypes.addressof(code)))
 
 
+def expect_waiting(relay: Part, links: int) -> None:
+    if lost := links - relay.waiting_links():
+        raise SystemExit(f"the relay has closed {lost} links whose peers answer")
+
+
 def notice(relay: Part, links: list[socket.socket], latest_s: int) -> list[float]:
     """Returns for each vanished peer after how many seconds the relay has closed its link."""
-    before = relay.waiting_links()
+    expect_waiting(relay, len(links))
     for link in links[:VANISHED]:
         vanish(link)
     begun_s = time.monotonic()
@@ -70,9 +76,10 @@ def notice(relay: Part, links: list[socket.socket], latest_s: int) -> list[float
     while len(noticed) < min(VANISHED, len(links)):
         time.sleep(POLL_S)
         after_s = time.monotonic() - begun_s
-        noticed += [after_s] * (before - relay.waiting_links() - len(noticed))
+        noticed += [after_s] * (len(links) - relay.waiting_links() - len(noticed))
         if after_s > 2 * latest_s:
             raise SystemExit("the relay does not notice that peers have vanished")
+    expect_waiting(relay, len(links[VANISHED:]))
     return noticed
 
 

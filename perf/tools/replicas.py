@@ -8,20 +8,16 @@ import argparse
 import contextlib
 import multiprocessing
 import secrets
-import tempfile
 import time
 
 from lib import attacks
-from lib.processes import NO_LIMITS, Part, make_certificate, replica_options, start_open_relay
+from lib.processes import Part, restart
 from lib.report import spread, table
+from lib.site import Site
 
 COUNT = 3
 TIMEOUT_S = 120
-
-
-def start_replica(folder: str, number: int) -> Part:
-    return start_open_relay(folder, f"replica-{number}", "--tls", "off", "--admin", "127.0.0.1:0", *NO_LIMITS,
-                            *replica_options(number, COUNT + 1))  # fmt: skip
+OPTIONS = ("--tls=off", "--require-proof=off", "--admin=127.0.0.1:0")
 
 
 def wait_forever(relay: str, links: int, source: str) -> None:
@@ -49,26 +45,20 @@ def main() -> None:
     parser.add_argument("--links", type=int, default=16000, help="at each of three replicas; default: 16000")
     parser.add_argument("--rounds", type=int, default=3, help="how often a new replica joins; default: 3")
     arguments = parser.parse_args()
-    with tempfile.TemporaryDirectory() as folder:
-        make_certificate(folder, "replica")
-        with start_replica(folder, 0) as first, start_replica(folder, 1) as second, start_replica(folder, 2) as third:
-            replicas = [first, second, third]
-            idle = [replica.resident_mib() for replica in replicas]
-            endpoints = [multiprocessing.Process(target=wait_forever, daemon=True,
-                                                 args=(replica.ready["listen"], arguments.links, f"127.0.78.{i + 1}"))
-                         for i, replica in enumerate(replicas)]  # fmt: skip
-            for process in endpoints:
-                process.start()
-            for replica in replicas:
-                await_known(replica, (COUNT - 1) * arguments.links)
-            full = [replica.resident_mib() for replica in replicas]
-            joined = []
-            for _ in range(arguments.rounds):
-                with start_replica(folder, COUNT) as newcomer:
-                    joined.append(await_known(newcomer, COUNT * arguments.links))
-            for process in endpoints:
-                process.terminate()
-                process.join()
+    with Site(replicas=COUNT + 1) as site:
+        replicas = [site.add_relay(*OPTIONS) for _ in range(COUNT)]
+        idle = [replica.resident_mib() for replica in replicas]
+        for number, replica in enumerate(replicas):
+            links = (replica.ready["listen"], arguments.links, f"127.0.78.{number + 1}")
+            multiprocessing.Process(target=wait_forever, args=links, daemon=True).start()
+        for replica in replicas:
+            await_known(replica, (COUNT - 1) * arguments.links)
+        full = [replica.resident_mib() for replica in replicas]
+        newcomer = site.add_relay(*OPTIONS)
+        joined = [await_known(newcomer, COUNT * arguments.links)]
+        for _ in range(arguments.rounds - 1):
+            restart(newcomer)
+            joined.append(await_known(newcomer, COUNT * arguments.links))
     print(table([["waiting links", "MiB of a replica before", "MiB with all links", "a new replica knows all after, s"],
                  [str(COUNT * arguments.links), spread(idle), spread(full),
                   spread(joined, digits=1)]]), end="")  # fmt: skip

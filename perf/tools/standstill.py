@@ -9,17 +9,15 @@ import contextlib
 import multiprocessing
 import re
 import select
-import signal
 import socket
 import subprocess
-import sys
-import tempfile
 import time
 from pathlib import Path
 
-from lib.callers import BACKLOG, PERIOD, TEXT, raise_descriptor_limit
+from lib.callers import BACKLOG, PERIOD, TEXT
 from lib.processes import LAUNCHER, Part
 from lib.report import table
+from lib.site import Site
 
 # The first byte of a connection tells the service what to do.
 DOWNLOAD, UPLOAD, ECHO = b"D", b"U", b"E"
@@ -106,13 +104,13 @@ def check_host() -> None:
         raise SystemExit(f"the sockets of this host use {used} pages: net.ipv4.tcp_mem allows {allowed}")
 
 
-def call(broker: Part, order: bytes) -> socket.socket:
-    connection = socket.create_connection(("127.0.0.1", int(broker.ready["listen"].rpartition(":")[2])), timeout=30)
+def call(broker: tuple[str, int], order: bytes) -> socket.socket:
+    connection = socket.create_connection(broker, timeout=30)
     connection.sendall(order)
     return connection
 
 
-def answer_ms(broker: Part) -> float:
+def answer_ms(broker: tuple[str, int]) -> float:
     begun_s = time.monotonic()
     with call(broker, ECHO) as connection:
         if connection.recv(1) != ECHO:
@@ -120,30 +118,16 @@ def answer_ms(broker: Part) -> float:
     return (time.monotonic() - begun_s) * 1000
 
 
-def start(stack: contextlib.ExitStack, launcher: str, brokers: int, service: str) -> list[Part]:
-    """Returns the bridge, and then the brokers."""
-    folder = stack.enter_context(tempfile.TemporaryDirectory())
-
-    def part(name: str, *arguments: str) -> Part:
-        started = Part(folder, name, *arguments, "--admin", "off", launcher=[launcher])
-        stack.callback(started.process.wait)
-        stack.callback(started.process.kill)
-        return started
-
-    subprocess.run([launcher, "pki"], cwd=folder, check=True, stdout=subprocess.DEVNULL)
-    relay = part("relay", "relay", "--listen", "127.0.0.1:0")
-    common = ["--relay", relay.ready["listen"], "--relay-pin", relay.ready["sha256"], "--ca", "bridge-ca.pem"]
-    bridge = part("bridge", "bridge", *common, "--cert", "bridge.pem", "--key", "bridge.key", "--service", service)
-    common += ["--cert", "broker.pem", "--key", "broker.key", "--listen", "127.0.0.1:0"]
-    return [bridge] + [part(f"broker-{number}", "broker", *common) for number in range(brokers)]
-
-
-def measure(stack: contextlib.ExitStack, arguments: argparse.Namespace) -> bool:
+def measure(stack: contextlib.ExitStack, arguments: argparse.Namespace) -> None:
     listener = stack.enter_context(socket.create_server(("127.0.0.1", 0), backlog=BACKLOG))
     listener.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, SERVICE_BUFFER)
     listener.setsockopt(socket.SOL_SOCKET, SO_BUF_LOCK, 0)
-    parts = start(stack, arguments.beacon, arguments.brokers, "127.0.0.1:%d" % listener.getsockname()[1])
-    brokers = parts[1:]
+    site = stack.enter_context(Site())
+    launcher = [arguments.beacon]
+    site.add_relay(launcher=launcher)
+    site.add_bridge(f"--service=127.0.0.1:{listener.getsockname()[1]}", launcher=launcher)
+    brokers = [site.address(site.add_broker(launcher=launcher)) for _ in range(arguments.brokers)]
+    parts = site.bridges + site.brokers
     order = UPLOAD if arguments.upload else DOWNLOAD
     callers = [call(brokers[number % len(brokers)], order) for number in range(arguments.connections)]
     served: multiprocessing.Queue = multiprocessing.Queue()
@@ -172,10 +156,13 @@ def measure(stack: contextlib.ExitStack, arguments: argparse.Namespace) -> bool:
     rows = [["", "total, MiB", "resident", "in sockets"], ["bridge", *map(str, peaks[0])],
             ["largest broker", *map(str, max(peaks[1:]))]]  # fmt: skip
     print(table(rows) + f"slowest answer to another caller: {slowest_ms:.0f} ms\nfailed connections: {failed}")
-    return failed == 0 and max(peaks)[0] <= arguments.limit_mib
+    if failed:
+        raise SystemExit(f"{failed} connections have failed")
+    if max(peaks)[0] > arguments.limit_mib:
+        raise SystemExit(f"a process needs more than {arguments.limit_mib} MiB")
 
 
-def main() -> int:
+def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--connections", type=int, default=3000, help="default: 3000")
     parser.add_argument("--brokers", type=int, default=1, help="default: 1")
@@ -184,12 +171,9 @@ def main() -> int:
     parser.add_argument("--limit-mib", type=int, default=384, help="default: 384, as in the chart")
     parser.add_argument("--beacon", default=LAUNCHER, help="the absolute path of a launcher; default: this checkout")
     arguments = parser.parse_args()
-    raise_descriptor_limit()
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))  # so that the processes are ended
     with contextlib.ExitStack() as stack:
-        is_right = measure(stack, arguments)
-    return 0 if is_right else 1
+        measure(stack, arguments)
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

@@ -5,10 +5,9 @@ time and memory it has used by then. To measure another option of Java, set JAVA
 from __future__ import annotations
 
 import argparse
-import subprocess
 import tempfile
 
-from lib.processes import LAUNCHER, start_open_relay
+from lib.processes import build, start_open_relay
 from lib.report import spread, table
 
 
@@ -21,7 +20,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--rounds", type=int, default=20, help="starts with and without TLS; default: 20")
     rounds = parser.parse_args().rounds
-    subprocess.run([LAUNCHER, "version"], check=True, stdout=subprocess.DEVNULL)  # builds it if necessary
+    build()
     samples: dict[str, list[tuple[float, float, float]]] = {"off": [], "self-signed": []}
     for _ in range(rounds):
         for tls, taken in samples.items():

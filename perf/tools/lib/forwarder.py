@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import dataclasses
+import threading
 
 # The start of the frame PAIRED, which follows the end of the outer TLS.
 PAIRED = b"BCN1\x03"
@@ -19,19 +20,24 @@ class Link:
 
 
 class Forwarder:
-    def __init__(self, target: int) -> None:
-        self.target = target
+    """Runs in a thread of its own, until the process ends."""
+
+    def __init__(self, target: str) -> None:
+        self.host, _, self.port = target.rpartition(":")
         self.links: set[Link] = set()
         self.pairs = 0
         # Pairs that were cut, or that ended after more than a handshake.
         self.lost = 0
-
-    async def start(self) -> None:
-        self.server = await asyncio.start_server(self.forward, "127.0.0.1", 0)
-        self.port: int = self.server.sockets[0].getsockname()[1]
+        self.loop = asyncio.new_event_loop()
+        self.server = self.loop.run_until_complete(asyncio.start_server(self.forward, "127.0.0.1", 0))
+        self.address = "127.0.0.1:%d" % self.server.sockets[0].getsockname()[1]
+        threading.Thread(target=self.loop.run_forever, daemon=True).start()
 
     def cut(self, tells_endpoint: bool) -> None:
         """Closes one side of each pair. The other side hears nothing more."""
+        self.loop.call_soon_threadsafe(self.cut_in_loop, tells_endpoint)
+
+    def cut_in_loop(self, tells_endpoint: bool) -> None:
         for link in self.links:
             if link.is_paired and not link.is_cut:
                 link.is_cut = True
@@ -39,8 +45,8 @@ class Forwarder:
                 (link.endpoint if tells_endpoint else link.relay).transport.abort()
 
     async def forward(self, from_endpoint: asyncio.StreamReader, endpoint: asyncio.StreamWriter) -> None:
-        with contextlib.closing(endpoint), contextlib.suppress(ConnectionError, asyncio.CancelledError):
-            from_relay, relay = await asyncio.open_connection("127.0.0.1", self.target)
+        with contextlib.closing(endpoint), contextlib.suppress(ConnectionError):
+            from_relay, relay = await asyncio.open_connection(self.host, self.port)
             link = Link(endpoint, relay)
             self.links.add(link)
             begun_s = asyncio.get_running_loop().time()

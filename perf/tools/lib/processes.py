@@ -111,11 +111,9 @@ def with_defaults(options: Sequence[str], *defaults: str) -> list[str]:
     return [*(word for pair in missing for word in pair), *options]
 
 
-def start_relay(folder: str, address: str, *options: str, launcher: Sequence[str] = (LAUNCHER,)) -> Part:
-    """A relay for real endpoints. Needs the files of make_relay_certificate."""
-    arguments = with_defaults(options, *NO_ADMIN, *NO_LIMITS, "--tls-cert", "relay.pem", "--tls-key", "relay.key")
-    return Part(folder, "relay-" + address.rpartition(":")[2], "relay", "--listen", address, *arguments,
-                launcher=launcher)  # fmt: skip
+def build(launcher: str = LAUNCHER) -> None:
+    """Lets the launcher of a checkout build it, so that no measurement waits for that."""
+    subprocess.run([launcher, "version"], check=True, stdout=subprocess.DEVNULL)
 
 
 def start_open_relay(folder: str, name: str, *options: str, launcher: Sequence[str] = (LAUNCHER,)) -> Part:
@@ -135,13 +133,6 @@ def make_relay_certificate(folder: str) -> str:
     """With its files, a relay can be started anew. Returns the SHA-256 for --relay-pin."""
     make_certificate(folder, "relay")
     return hashlib.sha256(ssl.PEM_cert_to_DER_cert(pathlib.Path(folder, "relay.pem").read_text())).hexdigest()
-
-
-def replica_options(number: int, count: int) -> list[str]:
-    """Makes relay `number` one of `count` replicas. Needs the files of make_certificate for "replica"."""
-    hosts = [f"127.0.79.{each + 1}" for each in range(count)]
-    return [f"--cluster-listen={hosts[number]}:7800", "--cluster-peers=" + ",".join(hosts),
-            "--cluster-cert=replica.pem", "--cluster-key=replica.key", "--cluster-ca=replica.pem"]  # fmt: skip
 
 
 def kill_and_start(part: Part) -> None:

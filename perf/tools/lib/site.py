@@ -1,6 +1,6 @@
 """Relays, bridges and brokers that belong together, each a real process.
 
-    with EchoService() as echo, Site() as site:
+    with Site() as site, EchoService() as echo:
         site.add_relay()
         site.add_bridge("--service", echo.address)
         broker = site.add_broker(launcher=["/opt/old/beacon"])

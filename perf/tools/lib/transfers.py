@@ -4,14 +4,15 @@ what the other has sent, and how the other has ended the connection.
 
 from __future__ import annotations
 
-import contextlib
 import dataclasses
 import random
+import secrets
 import select
 import socket
 import struct
 import threading
 import time
+from collections.abc import Callable
 
 from lib.callers import BACKLOG, PERIOD, PIECE, TEXT
 
@@ -19,6 +20,7 @@ HEADER = struct.Struct("!Q")
 SIZES = (1, 100, 3_000, 3_000, 50_000, 50_000, 300_000, 3_000_000)
 # Longer than any pause that the manual allows.
 STALL_S = 120
+DRIP_S = 0.5
 
 
 @dataclasses.dataclass
@@ -27,9 +29,10 @@ class Side:
 
     size: int
     offset: int
-    pause_s: float  # before it reads
-    piece_pause_s: float  # after each read
-    resets: bool  # after its data, instead of a FIN
+    pause_s: float = 0  # before it reads
+    piece_pause_s: float = 0  # after each read
+    resets: bool = False  # after its data, instead of a FIN
+    drips_until_s: float = 0  # until then, it sends only one byte at a time, and pauses after each
     sent: int = 0
     received: int = 0
     has_sent_fin: bool = False
@@ -86,7 +89,10 @@ class Side:
     def send(self, connection: socket.socket) -> None:
         if self.sent < self.size:
             start = (self.offset + self.sent) % PERIOD
-            self.sent += connection.send(TEXT[start : start + min(PIECE, self.size - self.sent)])
+            drips = time.monotonic() < self.drips_until_s
+            self.sent += connection.send(TEXT[start : start + min(1 if drips else PIECE, self.size - self.sent)])
+            if drips:
+                time.sleep(DRIP_S)
         elif self.resets:
             self.has_reset = True
         else:
@@ -102,6 +108,12 @@ class Transfer:
     begun_s: float = dataclasses.field(default_factory=time.monotonic)
     ended_s: float = 0
     starts: int = 0
+    listener: str = ""  # the name of the one that it has reached
+    reached_s: float = 0
+
+    def has_failed(self) -> bool:
+        """Can be asked while it runs."""
+        return bool({self.caller.outcome, self.service.outcome} - {"not started", "running", "whole"})
 
     def verdict(self) -> str:
         """One of: whole, aborted (by caller or service), reset (by something else), or what was wrong."""
@@ -113,20 +125,33 @@ class Transfer:
 
 
 class Transfers:
-    """A service, and threads that call it again and again."""
+    """A service, and threads that call it."""
 
     def __init__(self) -> None:
-        self.listener = socket.create_server(("127.0.0.1", 0), backlog=BACKLOG)
-        self.address = "127.0.0.1:%d" % self.listener.getsockname()[1]
         self.all: dict[int, Transfer] = {}
         self.callers: list[threading.Thread] = []
         self.services: set[threading.Thread] = set()
         self.enough = threading.Event()
-        threading.Thread(target=self.accept, daemon=True).start()
+        listener = socket.create_server(("127.0.0.1", 0), backlog=BACKLOG)
+        self.address = "127.0.0.1:%d" % listener.getsockname()[1]
+        self.add_listener("tcp", listener)
+
+    def add_listener(self, name: str, listener: socket.socket) -> None:
+        """If each bridge has a listener of its own, a transfer shows which bridge has carried it."""
+        threading.Thread(target=self.accept, args=(name, listener), daemon=True).start()
 
     def add_caller(self, broker: str, address: tuple[str, int], seed: int) -> None:
-        self.callers.append(threading.Thread(target=self.call, args=(broker, address, seed), daemon=True))
-        self.callers[-1].start()
+        """Makes one random transfer after the other."""
+        self.start(lambda: self.call_at_random(broker, address, seed))
+
+    def begin(self, transfer: Transfer, address: tuple[str, int]) -> None:
+        """Makes one transfer, and does not wait for it."""
+        self.start(lambda: self.call(transfer, address))
+
+    def start(self, caller: Callable[[], None]) -> None:
+        thread = threading.Thread(target=caller, daemon=True)
+        thread.start()
+        self.callers.append(thread)
 
     def stop(self) -> None:
         """Returns when each caller has finished its transfer."""
@@ -139,27 +164,27 @@ class Transfers:
         for service in self.services.copy():
             service.join()
 
-    def call(self, broker: str, address: tuple[str, int], seed: int) -> None:
+    def call_at_random(self, broker: str, address: tuple[str, int], seed: int) -> None:
         chance = random.Random(seed)
         while not self.enough.wait(chance.uniform(0, 0.1)):
-            number = chance.getrandbits(64)
-            transfer = Transfer(broker, Side.of(chance), Side.of(chance))
-            try:
-                connection = socket.create_connection(address)
-            except ConnectionError:
-                continue  # the broker is being replaced
-            self.all[number] = transfer
-            with connection:
-                with contextlib.suppress(ConnectionError):
-                    connection.sendall(HEADER.pack(number))
-                    transfer.caller.run(connection, transfer.service)
-            transfer.ended_s = max(transfer.ended_s, time.monotonic())
+            self.call(Transfer(broker, Side.of(chance), Side.of(chance)), address)
 
-    def accept(self) -> None:
+    def call(self, transfer: Transfer, address: tuple[str, int]) -> None:
+        number = secrets.randbits(64)
+        self.all[number] = transfer
+        try:
+            with socket.create_connection(address) as connection:
+                connection.sendall(HEADER.pack(number))
+                transfer.caller.run(connection, transfer.service)
+        except ConnectionError:
+            transfer.caller.outcome = "reset"
+        transfer.ended_s = max(transfer.ended_s, time.monotonic())
+
+    def accept(self, name: str, listener: socket.socket) -> None:
         while True:
-            threading.Thread(target=self.serve, args=(self.listener.accept()[0],), daemon=True).start()
+            threading.Thread(target=self.serve, args=(name, listener.accept()[0]), daemon=True).start()
 
-    def serve(self, connection: socket.socket) -> None:
+    def serve(self, listener: str, connection: socket.socket) -> None:
         with connection:
             try:
                 header = connection.recv(HEADER.size, socket.MSG_WAITALL)
@@ -170,10 +195,11 @@ class Transfers:
             (number,) = HEADER.unpack(header)
             transfer = self.all.get(number)
             if transfer is None:
-                unknown = Side(0, 0, 0, 0, False, outcome="wrong byte")
+                unknown = Side(0, 0, outcome="wrong byte")
                 self.all[number] = Transfer("unknown", unknown, unknown)
                 return
             transfer.starts += 1
+            transfer.listener, transfer.reached_s = listener, time.monotonic()
             self.services.add(threading.current_thread())
             transfer.service.run(connection, transfer.caller)
             transfer.ended_s = max(transfer.ended_s, time.monotonic())
