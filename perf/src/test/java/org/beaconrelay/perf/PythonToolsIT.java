@@ -3,23 +3,64 @@ package org.beaconrelay.perf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.beaconrelay.perf.compare.CompareCommand;
 import org.beaconrelay.testing.Needs;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
 
-/// Short runs of the Python tools.
+/// Short runs of the tools that are scripts. Those that take more than about 20 s are in the third
+/// tier.
 @Needs("python3")
 final class PythonToolsIT {
-  private static List<String> rows(String... command) throws IOException, InterruptedException {
-    Process tool =
-        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
-    String report = tool.inputReader().readAllAsString();
-    assertThat(tool.waitFor()).as(report).isZero();
-    return report.lines().skip(2).toList();
+  /// A bridge or broker with these variables resets all callers but two.
+  private static final Map<String, String> RESETTING =
+      Map.of("BEACON_MAX_CONNECTIONS", "2", "BEACON_WAIT_TIMEOUT", "1s");
+
+  private static final String[] OUTAGES = {
+    "./outages", "--relays=1", "--connections=20", "--busy=5", "--bulk=1", "kill"
+  };
+  private static final String[] BURST = {"./burst", "--callers=20", "--rounds=1", "chain-beacon"};
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private Path folder;
+
+  private record Run(int exitCode, String report, String errors) {}
+
+  private Run run(Map<String, String> variables, String... command)
+      throws IOException, InterruptedException {
+    Path report = folder.resolve("report");
+    Path errors = folder.resolve("errors");
+    ProcessBuilder builder =
+        new ProcessBuilder(command).redirectOutput(report.toFile()).redirectError(errors.toFile());
+    builder.environment().putAll(variables);
+    builder.environment().put("TMPDIR", folder.toString()); // a tool that fails keeps its logs
+    Process tool = builder.start();
+    try {
+      return new Run(tool.waitFor(), Files.readString(report), Files.readString(errors));
+    } finally {
+      tool.destroy(); // after a timeout
+    }
+  }
+
+  private List<String> rows(String... command) throws IOException, InterruptedException {
+    Run run = run(Map.of(), command);
+    assertThat(run.exitCode()).as("%s", run).isZero();
+    return run.report().lines().skip(2).toList();
+  }
+
+  private String failure(Map<String, String> variables, String... command)
+      throws IOException, InterruptedException {
+    Run run = run(variables, command);
+    assertThat(run.exitCode()).as("%s", run).isOne();
+    return run.errors();
   }
 
   @Test
@@ -46,6 +87,7 @@ final class PythonToolsIT {
   }
 
   @Test
+  @Tag("system")
   @Needs(
       value = {"ip", "nsenter", "openssl"},
       root = true)
@@ -56,7 +98,7 @@ final class PythonToolsIT {
   }
 
   @Test
-  @Needs("ss")
+  @Needs({"ss", "openssl"})
   void readersThatStandStillGoOnLater() throws Exception {
     assertThat(rows("./standstill", "--connections=300", "--seconds=2"))
         .contains("failed connections: 0");
@@ -90,5 +132,94 @@ final class PythonToolsIT {
     assertThat(rows("./hostile", "--seconds=1", "--attack=many_hashes", "--attack=tls_garbage"))
         .hasSize(4)
         .allMatch(row -> row.matches("\\| (off|self-signed) +\\| \\w+ +\\| [1-9].*"));
+  }
+
+  @Test
+  @Needs("openssl")
+  void measuresABurst() throws Exception {
+    assertThat(rows(BURST)).singleElement().asString().matches(".*\\| 0 \\(0-0\\) +\\|");
+  }
+
+  @Test
+  @Needs("openssl")
+  void aBurstFailsIfCallersAreReset() throws Exception {
+    assertThat(failure(RESETTING, BURST)).contains("callers got no answer through chain-beacon");
+  }
+
+  @Test
+  @Needs("git")
+  void publishesOnlyWhatWasMeasuredWithoutAFailure() throws Exception {
+    // In a copy, because the tool replaces the published figures.
+    Path copy = folder.resolve("checkout");
+    Path result = Files.createDirectories(copy.resolve("perf/results")).resolve("load.txt");
+    rows("cp", "-r", "tools", copy.resolve("perf").toString());
+    rows("git", "init", copy.toString());
+    rows(
+        "git",
+        "-C",
+        copy.toString(),
+        "-c",
+        "user.name=test",
+        "-c",
+        "user.email=test@example.com",
+        "commit",
+        "--allow-empty",
+        "--no-gpg-sign",
+        "--message=empty");
+    String measure = copy.resolve("perf/tools/measure.py").toString();
+
+    rows(measure, "load", "--beacon=/bin/echo");
+    String published = Files.readString(result);
+    assertThat(published).contains("$ beacon load idle-pairs\n\nload idle-pairs\n");
+
+    assertThat(failure(Map.of(), measure, "load", "--beacon=/bin/false")).contains("failed: load");
+    assertThat(result).hasContent(published);
+  }
+
+  @Test
+  @Tag("system")
+  @Needs("openssl")
+  void connectionsSurviveAnOutage() throws Exception {
+    assertThat(rows(OUTAGES))
+        .anyMatch(row -> row.matches("\\| each asks once more +\\| 20 +\\| 0 .*"));
+  }
+
+  @Test
+  @Tag("system")
+  @Needs("openssl")
+  void anOutageFailsIfCallersAreReset() throws Exception {
+    assertThat(failure(RESETTING, OUTAGES)).contains("18 connections have failed");
+  }
+
+  @Test
+  @Tag("system")
+  @Needs({"git", "openssl"})
+  @Timeout(value = 12, unit = TimeUnit.MINUTES)
+  void measuresARestart() throws Exception {
+    assertThat(rows("./restart", "--rounds=1"))
+        .singleElement()
+        .asString()
+        .matches("\\| \\p{XDigit}+ +\\| [0-9].*");
+  }
+
+  @Test
+  @Tag("system")
+  @Needs("openssl")
+  @Timeout(value = 10, unit = TimeUnit.MINUTES)
+  void brokersFollowTheirBridges() throws Exception {
+    Run run = run(Map.of(), "./bridges", "--faults=5");
+    assertThat(run.report()).as("%s", run).containsPattern("the whole run +\\| 0 of [1-9]");
+    // Only this row depends on the speed of the machine.
+    assertThat(run.report().lines().filter(row -> row.contains("MISSED")))
+        .allMatch(row -> row.contains("30 s at most"));
+    assertThat(run.exitCode()).isEqualTo(run.report().contains("MISSED") ? 1 : 0);
+  }
+
+  @Test
+  @Tag("system")
+  @Needs({"qemu-system-x86_64", "cpio", "gcc"})
+  @Timeout(value = 15, unit = TimeUnit.MINUTES)
+  void holdsLinksInAnEmulatedMachine() throws Exception {
+    assertThat(rows("./million", "--links=20000")).contains("all checks passed");
   }
 }
