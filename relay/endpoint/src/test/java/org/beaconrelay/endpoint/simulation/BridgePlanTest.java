@@ -300,6 +300,21 @@ final class BridgePlanTest {
     }
   }
 
+  /// The session ends while the rules are asked about the certificate of its first tunnel.
+  @Test
+  void aBrokerThatHasRenewedIsNotReportedAsDenied() {
+    world.settings.revokes = true;
+    SimBridge bridge = world.addBridge();
+    byte[] id = RawEnd.broker(world, expiringIn(4_000)).greet();
+    RawEnd renewed = RawEnd.broker(world, SimCertificate.lasting("a"));
+    assertThat(renewed.greet(id)).isEqualTo(id);
+    bridge.checkUs = 5_000_000;
+    world.time.run(2_000);
+    renewed.send(frame(QUIT, 0));
+    world.time.run(10_000);
+    assertThat(bridge.problems).isEmpty();
+  }
+
   // ---- limits
 
   @Test
