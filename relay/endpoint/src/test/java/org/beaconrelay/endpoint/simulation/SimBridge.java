@@ -288,7 +288,8 @@ final class SimBridge extends SimProcess implements BridgeCommands {
       loop.run(
           () -> {
             TunnelSocket socket = new TunnelSocket(process, loop, end);
-            SecuredLink link = new SecuredLink(socket, relay, version(), expiresWallMs);
+            TunnelVersion version = meetsEarlierBroker ? TunnelVersion.V1 : version();
+            SecuredLink link = new SecuredLink(socket, relay, version, expiresWallMs);
             SimCertificate broker = requireNonNull(counterpart).certificate();
             if (meetsEarlierBroker) {
               waiting.onSingleTunnel(link, broker, _ -> new IdleTunnel(socket, broker));

@@ -11,8 +11,8 @@ import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 
-/// Has each broker checked against the access rules, at its arrival and then at intervals. It ends
-/// the tunnel and the connections of a broker whose [BrokerAccess] has ended.
+/// Asks the access rules about each broker, when it arrives and then at intervals. If its
+/// [BrokerAccess] ends, so do its tunnel and its connections.
 ///
 /// **Thread:** the loop of the plan.
 final class AccessChecks {

@@ -237,7 +237,10 @@ public final class BridgePlan {
     public void onHello(Guest guest, List<SessionId> wanted) {
       if (!guest.isAdmitted() || phase == Phase.CLOSED || !tunnels.isOpen(guest)) {
         guest.close();
-      } else if (!sessions.join(guest, wanted)) {
+        return;
+      }
+      sessions.join(guest, wanted);
+      if (!sessions.wasAwaited(guest)) {
         stepAside();
       }
     }

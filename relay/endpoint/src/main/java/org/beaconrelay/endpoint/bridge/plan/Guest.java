@@ -15,7 +15,6 @@ import org.beaconrelay.endpoint.tunnel.OpenRequest;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
 import org.beaconrelay.endpoint.tunnel.shared.SessionId;
-import org.beaconrelay.endpoint.tunnel.shared.SharedBridgeTunnel;
 import org.jspecify.annotations.Nullable;
 
 /// The broker at the other end of one tunnel. It passes the requests of that tunnel, and the
@@ -118,7 +117,7 @@ public final class Guest {
   }
 
   boolean isShared() {
-    return tunnel instanceof SharedBridgeTunnel;
+    return link.version().isShared();
   }
 
   /// Closes the link after what was written.

@@ -93,8 +93,7 @@ final class Sessions {
   /// Lets an admitted broker's tunnel continue a session, or begin one.
   ///
   /// @param wanted the sessions that the broker asks to continue
-  /// @return whether it continues a session that has waited for a tunnel
-  boolean join(Guest guest, List<SessionId> wanted) {
+  void join(Guest guest, List<SessionId> wanted) {
     Row row =
         wanted.stream()
             .map(rows::get)
@@ -107,7 +106,7 @@ final class Sessions {
         events.onProblem(
             "rejected %s: it has too many sessions. %s".formatted(guest, BrokerQuota.ADVICE));
         guest.close();
-        return false;
+        return;
       }
       row = begin(guest);
     }
@@ -115,7 +114,11 @@ final class Sessions {
     guest.session = row;
     events.onDecision(() -> "%s %s a session".formatted(guest, continues ? "continues" : "begins"));
     row.served.add((SharedBridgeTunnel) guest.tunnel(), guest, row.id, continues);
-    return needTunnel.contains(row);
+  }
+
+  /// Whether the guest has joined a session that waited for a tunnel.
+  boolean wasAwaited(Guest guest) {
+    return needTunnel.contains(guest.session);
   }
 
   private static boolean mayContinue(Guest guest, Guest owner) {
