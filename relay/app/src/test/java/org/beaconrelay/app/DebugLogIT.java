@@ -130,7 +130,7 @@ final class DebugLogIT {
             "gives a caller to %s (ready, connections: 0)".formatted(first),
             "the tunnel to " + first,
             "gives a caller to " + second,
-            "gives up its connections to %s, because only other bridges answer".formatted(first))
+            "gives up %s, because only other bridges answer".formatted(first))
         .contains("a connection waits for another tunnel", "has found " + second)
         .doesNotContain(":" + callerPort)
         .doesNotContainPattern(SECRET);

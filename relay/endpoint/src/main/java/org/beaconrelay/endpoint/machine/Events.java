@@ -9,8 +9,8 @@ public interface Events {
   /// @param problem what failed and why, in one line
   void onProblem(String problem);
 
-  /// A state machine has decided something, or has learnt what it decides by. Not for single frames
-  /// of data.
+  /// A state machine has made a decision, or has learnt a fact that its decisions depend on. Not
+  /// for single frames of data.
   ///
   /// @param decision one line without a payload, session id, info_hash or address of a caller. It
   ///   is built only if somebody reads it, and before this method returns.

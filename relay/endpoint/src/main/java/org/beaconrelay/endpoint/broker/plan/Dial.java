@@ -167,7 +167,7 @@ public final class Dial {
   public String toString() {
     String wanted;
     if (purpose == Purpose.LIST) {
-      wanted = "its list";
+      wanted = "a list of bridges";
     } else {
       wanted = target.equals(BridgeTag.NONE) ? "any bridge" : KnownBridges.nameOf(target.value());
     }

@@ -170,7 +170,7 @@ final class SessionRow {
     if (session.size() > 0) {
       events.onDecision(
           () ->
-              "gives up its connections to %s, because %s: %d"
+              "gives up %s, because %s. Connections that it resets: %d"
                   .formatted(this, why, session.size()));
     }
     session.close(ResetReason.PEER_ENDED);
