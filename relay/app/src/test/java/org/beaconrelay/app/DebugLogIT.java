@@ -115,7 +115,7 @@ final class DebugLogIT {
       try (Socket next = call()) {
         assertThat(CountingService.answers(next, 100)).isTrue();
       }
-      broker.awaitErr("resets a connection: peer_ended");
+      broker.awaitErr("resets a connection: the other endpoint has ended it");
       broker.awaitErr("forgets " + first);
       assertThat(debugLines(secondBridge)).isEmpty();
     }

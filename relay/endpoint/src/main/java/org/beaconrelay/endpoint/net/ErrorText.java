@@ -19,8 +19,9 @@ import javax.net.ssl.SSLException;
 
 /// Turns exceptions into error messages.
 public final class ErrorText {
-  /// `error:10000438:SSL routines:OPENSSL_internal:TLSV1_ALERT_INTERNAL_ERROR`
-  private static final Pattern OPENSSL = Pattern.compile("error:[0-9a-f]+:.*:(\\w+)");
+  /// `error:10000438:SSL routines:OPENSSL_internal:TLSV1_ALERT_INTERNAL_ERROR`, perhaps after the
+  /// name of Netty's exception
+  private static final Pattern OPENSSL = Pattern.compile("(?:\\S+: )?error:[0-9a-f]+:.*:(\\w+)");
 
   /// `finishConnect(..) failed with error(-111): Connection refused`
   private static final Pattern SYSTEM_CALL =

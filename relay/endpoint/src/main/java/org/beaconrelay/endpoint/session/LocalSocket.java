@@ -3,7 +3,6 @@ package org.beaconrelay.endpoint.session;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Locale;
 import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -390,7 +389,7 @@ public final class LocalSocket {
     if (socket.isOpen()) {
       resetReason = resetReason == null ? reason : resetReason;
       events.onReset(reason);
-      events.onDecision(() -> "resets a connection: " + reason.name().toLowerCase(Locale.ROOT));
+      events.onDecision(() -> "resets a connection: " + reason.text());
     }
   }
 

@@ -226,7 +226,7 @@ public final class BridgePlan {
     @Override
     public void onCheckFailed(Guest guest, String why) {
       if (guest.access.onCheckFailed()) {
-        poolEvents.onRejected(why);
+        poolEvents.onRejected("cannot check its certificate: " + why);
         guest.close();
       } else {
         events.onProblem("cannot check the certificate of a broker: " + why);

@@ -138,7 +138,6 @@ public final class LinkPool {
       permits--;
       WaitingLink link = new WaitingLink(this, due.remove(), tag(nowMs), nowMs);
       dialling.add(link);
-      events.onDecision(() -> "dials %s for a waiting link".formatted(route.name()));
       link.dialling = commands.dial(link);
     }
   }

@@ -6,7 +6,9 @@ import org.beaconrelay.endpoint.tunnel.OpenRequest;
 /// Why a bridge did not make a connection, for its operator. The broker learns less.
 public enum Refusal {
   NOT_ALLOWED(RefuseReason.UNKNOWN_SERVICE, "the broker may not use this service"),
-  NO_ACCESS(RefuseReason.NOT_ALLOWED, "the broker may open no connection at the moment"),
+  NO_ACCESS(
+      RefuseReason.NOT_ALLOWED,
+      "its access has ended, a certificate has expired, or it may use no service"),
   NO_SUCH_SERVICE(RefuseReason.UNKNOWN_SERVICE, "this bridge has no such service"),
   UNREACHABLE(RefuseReason.SERVICE_UNREACHABLE, "the service cannot be reached"),
   TOO_MANY(RefuseReason.TOO_MANY_CONNECTIONS, "--max-connections leaves no room"),
