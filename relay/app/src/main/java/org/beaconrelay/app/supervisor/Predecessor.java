@@ -3,8 +3,12 @@ package org.beaconrelay.app.supervisor;
 import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,8 +70,13 @@ public record Predecessor(
     DescriptorSocket connection;
     try {
       connection = DescriptorSocket.connect(file);
-    } catch (ErrnoException _) {
-      Files.deleteIfExists(file); // left by a process that was killed
+    } catch (ErrnoException e) {
+      if (isAbandoned(file)) {
+        Files.deleteIfExists(file); // left by a process that was killed
+      } else if (!Files.notExists(file)) {
+        terminal.warn(
+            "cannot connect to the earlier process at %s: %s".formatted(file, e.getMessage()));
+      }
       return null;
     }
     try {
@@ -86,6 +95,17 @@ public record Predecessor(
       kill(connection, e, terminal);
       connection.close();
       return null;
+    }
+  }
+
+  /// Whether nothing listens there. Only "connection refused" proves that.
+  private static boolean isAbandoned(Path file) {
+    try (SocketChannel probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
+      probe.configureBlocking(false);
+      probe.connect(UnixDomainSocketAddress.of(file));
+      return false;
+    } catch (IOException e) {
+      return e instanceof ConnectException;
     }
   }
 

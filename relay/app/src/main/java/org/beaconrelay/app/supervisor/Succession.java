@@ -156,6 +156,7 @@ public final class Succession {
         listener.close();
       }
       listener = opened;
+      hasWarned = false;
     } catch (IOException e) {
       warn(IoProblems.text(e));
     } catch (ErrnoException e) {
