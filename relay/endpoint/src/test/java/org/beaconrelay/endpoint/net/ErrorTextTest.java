@@ -2,16 +2,98 @@ package org.beaconrelay.endpoint.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.epoll.EpollDomainSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.unix.DomainSocketAddress;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.SocketAddress;
+import java.net.UnknownHostException;
+import java.nio.channels.ClosedChannelException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CancellationException;
 import javax.net.ssl.SSLException;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
+/// Every failure has a reason in words, whatever message its exception has.
 final class ErrorTextTest {
-  @ParameterizedTest
-  @ValueSource(
-      strings = {"", "io.netty.handler.ssl.ReferenceCountedOpenSslEngine$OpenSslException: "})
-  void givesOnlyTheReasonOfBoringSsl(String prefix) {
-    String message = prefix + "error:1e000065:Cipher functions:OPENSSL_internal:BAD_DECRYPT";
-    assertThat(ErrorText.of(new SSLException(message))).isEqualTo("TLS failed: bad decrypt");
+  private static final EventLoopGroup LOOPS = EndpointLoops.start("error-text");
+
+  @AfterAll
+  static void stop() {
+    EndpointLoops.stop(LOOPS);
+  }
+
+  private static String connect(Class<? extends Channel> type, SocketAddress address)
+      throws InterruptedException {
+    ChannelFuture attempt =
+        new Bootstrap()
+            .group(LOOPS)
+            .channel(type)
+            .handler(new ChannelInboundHandlerAdapter())
+            .connect(address)
+            .await();
+    return ErrorText.of(attempt.cause());
+  }
+
+  @Test
+  void namesTheReasonWhyAConnectionFails() throws Exception {
+    int closedPort;
+    try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      closedPort = listener.getLocalPort();
+    }
+    assertThat(
+            connect(
+                EpollSocketChannel.class,
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), closedPort)))
+        .isEqualTo("connection refused");
+    // The kernel has no route for TCP to a broadcast address, and sends nothing.
+    assertThat(
+            connect(
+                EpollSocketChannel.class,
+                new InetSocketAddress(InetAddress.ofLiteral("127.255.255.255"), 9)))
+        .isEqualTo("no route to the host");
+  }
+
+  @Test
+  void namesTheReasonWhyAUnixSocketCannotBeUsed(@TempDir Path folder) throws Exception {
+    Path file = Files.createFile(folder.resolve("file"));
+    assertThat(
+            connect(
+                EpollDomainSocketChannel.class,
+                new DomainSocketAddress(folder.resolve("missing").toFile())))
+        .isEqualTo("no such socket");
+    assertThat(connect(EpollDomainSocketChannel.class, new DomainSocketAddress(file.toFile())))
+        .isEqualTo("connection refused");
+    assertThat(
+            connect(
+                EpollDomainSocketChannel.class,
+                new DomainSocketAddress(file.resolve("socket").toFile())))
+        .isEqualTo("not a directory");
+  }
+
+  @Test
+  void givesOnlyTheReasonOfBoringSsl() {
+    String error = "error:1e000065:Cipher functions:OPENSSL_internal:BAD_DECRYPT";
+    String wrapped =
+        "io.netty.handler.ssl.ReferenceCountedOpenSslEngine$OpenSslException: " + error;
+    assertThat(ErrorText.of(new SSLException(error))).isEqualTo("TLS failed: bad decrypt");
+    assertThat(ErrorText.of(new SSLException(wrapped))).isEqualTo("TLS failed: bad decrypt");
+  }
+
+  @Test
+  void isNeverNull() {
+    assertThat(ErrorText.of(new ClosedChannelException())).isEqualTo("the connection was closed");
+    assertThat(ErrorText.of(new UnknownHostException())).isEqualTo("no such host");
+    assertThat(ErrorText.of(new CancellationException())).isEqualTo("CancellationException");
   }
 }
