@@ -55,6 +55,7 @@
     <excludedGroups>slow,tools,system</excludedGroups>
     <!-- Only packages need the list of libraries. -->
     <cyclonedx.skip>true</cyclonedx.skip>
+    <unit.forks>1</unit.forks>
     <it.forks>2</it.forks>
     <io_uring.skip>true</io_uring.skip>
     <!-- The tests of a module may take this long; 0 = no limit. -->
@@ -343,6 +344,7 @@
               <!-- As the launcher sets it: see native-config/find-java. -->
               <LC_ALL>C.UTF-8</LC_ALL>
             </environmentVariables>
+            <forkCount>${unit.forks}</forkCount>
             <forkedProcessTimeoutInSeconds>${unit.timeoutS}</forkedProcessTimeoutInSeconds>
             <systemPropertyVariables>
               <beacon.cases.percent>${test.casesPercent}</beacon.cases.percent>
@@ -455,6 +457,7 @@
       <id>ci</id>
       <properties>
         <excludedGroups>system</excludedGroups>
+        <unit.forks>2</unit.forks>
         <!-- Most slow tests wait for processes and for time to pass. -->
         <it.forks>4</it.forks>
         <unit.compiler/>
@@ -575,6 +578,7 @@
                 <systemPropertyVariables>
                   <beacon.connections>10000</beacon.connections>
                   <beacon.fuzz.seconds>30</beacon.fuzz.seconds>
+                  <beacon.mebibytes>1024</beacon.mebibytes>
                   <beacon.rounds>12</beacon.rounds>
                   <beacon.transfers>20000</beacon.transfers>
                 </systemPropertyVariables>

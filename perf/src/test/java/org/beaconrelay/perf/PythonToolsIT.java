@@ -16,8 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Short runs of the tools that are scripts. Those that take more than about 20 s are in the third
-/// tier.
+/// Short runs of the tools that are scripts. Only the quickest are in the second tier.
 @Needs("python3")
 final class PythonToolsIT {
   /// A bridge or broker with these variables resets all callers but two.
@@ -72,6 +71,7 @@ final class PythonToolsIT {
 
   @Test
   @Needs("openssl")
+  @Tag("system")
   void measuresWhatWaitingLinksCostReplicas() throws Exception {
     assertThat(rows("./replicas", "--links=100", "--rounds=1"))
         .singleElement()
@@ -99,6 +99,7 @@ final class PythonToolsIT {
 
   @Test
   @Needs({"ss", "openssl"})
+  @Tag("system")
   void readersThatStandStillGoOnLater() throws Exception {
     assertThat(rows("./standstill", "--connections=300", "--seconds=2"))
         .contains("failed connections: 0");
@@ -108,6 +109,7 @@ final class PythonToolsIT {
   @Needs(
       value = {"ip", "nsenter", "haproxy"},
       root = true)
+  @Tag("system")
   void comparesOnAPath() throws Exception {
     // Not through ./compare, which would build the modules again while other tests use them.
     assertThat(
@@ -128,6 +130,7 @@ final class PythonToolsIT {
   }
 
   @Test
+  @Tag("system")
   void attacksRelaysWithAndWithoutTls() throws Exception {
     assertThat(rows("./hostile", "--seconds=1", "--attack=many_hashes", "--attack=tls_garbage"))
         .hasSize(4)

@@ -39,6 +39,7 @@ final class CompareIT {
   @ParameterizedTest
   @ValueSource(strings = {"beacon-epoll", "haproxy", "nginx", "go", "c"})
   @Needs({"haproxy", "nginx", "go", "cc"})
+  @Tag("system")
   void runsTheSameLoadThroughEachContender(String name) throws Exception {
     try (Contender relay = Contender.start(PEERS, name, List.of(), Duration.ZERO)) {
       for (String scenario : List.of("bulk-both", "messages", "churn", "connections")) {
@@ -50,6 +51,7 @@ final class CompareIT {
   @ParameterizedTest
   @ValueSource(strings = {"chain-beacon", "chain-haproxy", "chain-stunnel", "chain-ssh"})
   @Needs({"haproxy", "stunnel", "sshd"})
+  @Tag("system")
   void runsTheSameLoadThroughEachChain(String name) throws Exception {
     try (Contender chain = Contender.start(PEERS, name, List.of(), Duration.ZERO)) {
       for (String scenario : List.of("bulk", "requests", "connections")) {
@@ -61,6 +63,7 @@ final class CompareIT {
   }
 
   @Test
+  @Tag("system")
   void measuresTransfersBesideIdleConnections() throws Exception {
     Scenario scenario =
         Scenario.read(
@@ -91,6 +94,7 @@ final class CompareIT {
   }
 
   @Test
+  @Tag("system")
   void aPreheatedRelayServesAllRounds(@TempDir Path folder) throws IOException {
     Path file = folder.resolve("result.json");
     int exitCode =
@@ -111,6 +115,7 @@ final class CompareIT {
 
   @Test
   @Needs("haproxy")
+  @Tag("system")
   void comparesSeveralThreads(@TempDir Path folder) throws IOException {
     Path file = folder.resolve("result.json");
     int exitCode =

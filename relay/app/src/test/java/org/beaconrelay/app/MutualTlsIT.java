@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import org.beaconrelay.testing.Needs;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @Needs("openssl")
 class MutualTlsIT {
-  private static final long GIB = 1L << 30;
+  private static final long BULK_BYTES = Long.getLong("beacon.mebibytes", 128) << 20;
 
   @Test
   void carriesDialogue(@TempDir Path directory) throws Exception {
@@ -35,11 +36,12 @@ class MutualTlsIT {
   }
 
   @Test
-  void carriesGibibyteEachWayAtOnce(@TempDir Path directory) throws Exception {
+  @Tag("long")
+  void carriesBulkDataEachWayAtOnce(@TempDir Path directory) throws Exception {
     try (RelayJar relay = RelayJar.ready(directory);
         TlsConversation tls = TlsConversation.start(relay, directory)) {
-      BulkFlow toServer = new BulkFlow(1, GIB, tls.client(), tls.server());
-      BulkFlow toClient = new BulkFlow(2, GIB, tls.server(), tls.client());
+      BulkFlow toServer = new BulkFlow(1, BULK_BYTES, tls.client(), tls.server());
+      BulkFlow toClient = new BulkFlow(2, BULK_BYTES, tls.server(), tls.client());
       toServer.assertArrives();
       toClient.assertArrives();
       tls.end();

@@ -41,6 +41,7 @@ final class WaitingMemoryIT {
 
   /// Verifies that the measurement detects additional memory.
   @Test
+  @Tag("system")
   void detectsRetainedMemory() throws Exception {
     int mostBytes = MAX_BYTES_A_LINK + MAX_BYTES_A_SOURCE;
     assertThat(bytesALink(Source.EACH, mostBytes)).isGreaterThan(mostBytes);
