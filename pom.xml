@@ -57,6 +57,8 @@
     <cyclonedx.skip>true</cyclonedx.skip>
     <unit.forks>1</unit.forks>
     <it.forks>2</it.forks>
+    <!-- A fixed order, in which the longest classes of a module start early. -->
+    <it.order>reversealphabetical</it.order>
     <io_uring.skip>true</io_uring.skip>
     <!-- The tests of a module may take this long; 0 = no limit. -->
     <unit.timeoutS>300</unit.timeoutS>
@@ -366,8 +368,7 @@
               <LC_ALL>C.UTF-8</LC_ALL>
             </environmentVariables>
             <forkCount>${it.forks}</forkCount>
-            <!-- A fixed order, in which the longest classes of deploy (SystemIT) and server (FuzzIT) start early. -->
-            <runOrder>reversealphabetical</runOrder>
+            <runOrder>${it.order}</runOrder>
             <forkedProcessTimeoutInSeconds>${it.timeoutS}</forkedProcessTimeoutInSeconds>
             <systemPropertyVariables>
               <beacon.cases.percent>${test.casesPercent}</beacon.cases.percent>

@@ -17,6 +17,11 @@
     <test.moduleArgs>-Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Djunit.jupiter.extensions.autodetection.enabled=true</test.moduleArgs>
   </properties>
 
+  <properties>
+    <!-- BridgeBrokerIT and EndingsIT take longest. -->
+    <it.order>alphabetical</it.order>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.beaconrelay</groupId>
@@ -96,4 +101,14 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <id>ci</id>
+      <properties>
+        <!-- Its slow tests mostly wait for timeouts. -->
+        <it.forks>5</it.forks>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -27,6 +27,7 @@ final class SystemIT {
   @Needs(
       value = {"mmdebstrap", "systemd-nspawn"},
       root = true)
+  @Tag("system")
   void unitsWorkInDebian() throws Exception {
     check("boot/run", Release.make().debianPackage());
   }

@@ -12,8 +12,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Today's code works with each release of `.ci/releases`, and opens what that has stored.
-///
-/// It is in this module because the processors are idle while [SystemIT] waits for its Debian.
 @Needs({"git", "openssl", "python3", "vault"})
 final class WithEarlierReleasesIT {
   static List<String> commits() throws IOException {

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Needs(
     value = {"ip", "sysctl", "python3", "curl"},
     root = true)
-@Tag("long")
+@Tag("system")
 final class RestartsIT {
   private static final int ROUNDS = Integer.getInteger("beacon.rounds", 3);
 
