@@ -15,9 +15,6 @@
   <properties>
     <!-- Tracks every buffer for BufferLeaks, and records only where it was allocated. -->
     <test.moduleArgs>-Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Djunit.jupiter.extensions.autodetection.enabled=true</test.moduleArgs>
-  </properties>
-
-  <properties>
     <!-- BridgeBrokerIT and EndingsIT take longest. -->
     <it.order>alphabetical</it.order>
   </properties>
