@@ -48,6 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ParameterizedClass(name = "{0}")
 @EnumSource(Versions.class)
 @ExtendWith({LeakCheck.class, Seeded.class})
+@Tag("slow")
 final class BridgeBrokerIT {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
   private static final int MIB = 1 << 20;
@@ -108,7 +109,6 @@ final class BridgeBrokerIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @Tag("slow")
   void carries64MebibytesEachWayAtOnce(boolean tls, Random random) throws Exception {
     byte[] piece = new byte[MIB + 1];
     random.nextBytes(piece);
@@ -265,7 +265,6 @@ final class BridgeBrokerIT {
   /// A caller that closes its socket sends a FIN, and a reset only when it gets more data. The
   /// broker can notice them one after the other or at once, so there are several callers.
   @Test
-  @Tag("slow")
   void aServiceCannotSendToCallersThatHaveClosed() throws Exception {
     int callers = 20;
     CountDownLatch stopped = new CountDownLatch(callers);
@@ -381,7 +380,6 @@ final class BridgeBrokerIT {
   }
 
   @Test
-  @Tag("slow")
   void aCallerThatDoesNotReadStopsTheService() throws Exception {
     BlockingQueue<Socket> atService = new LinkedBlockingQueue<>();
     try (RelayFixture relay = RelayFixture.start(true);
@@ -394,7 +392,6 @@ final class BridgeBrokerIT {
   }
 
   @Test
-  @Tag("slow")
   void aServiceThatDoesNotReadStopsTheCaller() throws Exception {
     BlockingQueue<Socket> atService = new LinkedBlockingQueue<>();
     try (RelayFixture relay = RelayFixture.start(true);
@@ -409,7 +406,6 @@ final class BridgeBrokerIT {
   // ---- many
 
   @Test
-  @Tag("slow")
   void carries200ConnectionsAtATime() throws Exception {
     try (RelayFixture relay = RelayFixture.start(true);
         TestServer service = TestServer.start(TestServer::echo);
@@ -467,7 +463,6 @@ final class BridgeBrokerIT {
   }
 
   @Test
-  @Tag("slow")
   void oneConnectionCarriesManyRequests() throws Exception {
     try (RelayFixture relay = RelayFixture.start(true);
         TestServer service = TestServer.start(TestServer::echo);
@@ -483,7 +478,6 @@ final class BridgeBrokerIT {
   }
 
   @Test
-  @Tag("slow")
   void aThousandConnectionsInARowLeaveNothingBehind() throws Exception {
     try (RelayFixture relay = RelayFixture.start(false);
         TestServer service = TestServer.start(TestServer::echo);

@@ -43,6 +43,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// The check of a broker, with several bridges and with each version of the tunnel.
 @ExtendWith(LeakCheck.class)
+@Tag("slow")
 final class CheckBridgesIT {
   private final List<AutoCloseable> parts = new ArrayList<>();
   private final RelayFixture relay = keep(RelayFixture.withoutProof());
@@ -278,7 +279,6 @@ final class CheckBridgesIT {
 
   @ParameterizedTest
   @EnumSource(names = {"V2", "V3"})
-  @Tag("slow")
   void reachesServicesThatNeverAnswerOrNeverEnd(TunnelVersion newest) throws Exception {
     version = newest;
     TestServer silent = keep(TestServer.handingOver(new LinkedBlockingQueue<>()));
@@ -298,7 +298,6 @@ final class CheckBridgesIT {
 
   @ParameterizedTest
   @EnumSource(names = {"V2", "V3"})
-  @Tag("slow")
   void aConnectionThatWaitsForRoomHasNotReachedTheService(TunnelVersion newest) throws Exception {
     version = newest;
     maxConnections = 1;

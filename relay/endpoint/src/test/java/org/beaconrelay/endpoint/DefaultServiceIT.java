@@ -29,11 +29,13 @@ import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// A service without a name beside named ones.
+@Tag("slow")
 final class DefaultServiceIT {
   private static final int FIRST = 1;
   private static final int DB = 2;

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// depend on the relay, so the relay demands no proof there: it would reject most of these
 /// certificates.
 @ExtendWith(LeakCheck.class)
+@Tag("slow")
 final class TrustIT {
   private static Bridge.Settings withIdentity(Bridge.Settings settings, EndpointIdentity identity) {
     return EndpointFixture.bridgeSettings(
@@ -212,7 +213,6 @@ final class TrustIT {
 
   @ParameterizedTest
   @EnumSource(names = {"P256", "P384", "RSA_2048"})
-  @Tag("slow")
   void trustsEveryKindOfKey(TestCertificates.KeyType keyType) throws Exception {
     TestCertificates.Issued ca = TestCertificates.ca(_ -> {});
     try (RelayFixture relay = RelayFixture.start(true);

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Races between the ends of a tunnel, a caller and a service.
 @ExtendWith(LeakCheck.class)
+@Tag("slow")
 final class TunnelRaceIT {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
@@ -184,7 +185,6 @@ final class TunnelRaceIT {
   }
 
   @Test
-  @Tag("slow")
   void dataOfACallerIsNotBufferedAfterAReset() throws Exception {
     BlockingQueue<RawTunnel> tunnels = new LinkedBlockingQueue<>();
     try (TestServer falseBridge = RawTunnel.falseBridge(tunnels);

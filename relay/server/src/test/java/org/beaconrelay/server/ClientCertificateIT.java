@@ -23,12 +23,14 @@ import org.beaconrelay.testing.TestProver;
 import org.beaconrelay.testing.TrustingAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Links that prove their role by the certificate of their outer TLS (docs/protocol.md, section
 /// 7.5). The relay sends them no challenge.
+@Tag("slow")
 final class ClientCertificateIT {
   private static final char[] PASSWORD = "changeit".toCharArray();
 

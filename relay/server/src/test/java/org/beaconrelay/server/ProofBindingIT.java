@@ -23,6 +23,7 @@ import org.beaconrelay.testing.TestCertificates;
 import org.beaconrelay.testing.TestLink;
 import org.beaconrelay.testing.TestProver;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A proof inside outer TLS is valid only for the certificate that the relay has presented on this
@@ -62,6 +63,7 @@ final class ProofBindingIT {
   }
 
   @Test
+  @Tag("slow")
   void usesTheCertificateOfTheHandshakeAfterARenewal() throws Exception {
     try (TestRelay relay = start();
         TestLink early = announce(relay)) {

@@ -35,12 +35,14 @@ import org.beaconrelay.endpoint.pki.SelfSigned;
 import org.beaconrelay.testing.StablePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The client against several nodes that fail as a test says. StoreFailoverIT has real ones.
+@Tag("slow")
 final class StoreNodesTest {
   private static final String NAME = "store.example";
   private static final int SILENT = 0;

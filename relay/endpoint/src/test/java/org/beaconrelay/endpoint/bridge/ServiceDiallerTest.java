@@ -31,10 +31,12 @@ import org.beaconrelay.endpoint.net.ErrorText;
 import org.beaconrelay.endpoint.status.EventRecord;
 import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// How often a service sees connections that only check it.
+@Tag("slow")
 final class ServiceDiallerTest {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);

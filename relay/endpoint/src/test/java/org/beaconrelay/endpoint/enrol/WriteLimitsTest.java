@@ -14,10 +14,12 @@ import java.util.concurrent.FutureTask;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// How often brokers can make a bridge write to its store.
+@Tag("slow")
 final class WriteLimitsTest {
   @RegisterExtension private final Enrolments site = new Enrolments(Enrolments.Form.STORE);
   private InvitedBrokers bridge;

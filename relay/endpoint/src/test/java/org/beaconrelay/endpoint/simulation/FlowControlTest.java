@@ -14,6 +14,7 @@ import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.session.CongestionWindow;
 import org.beaconrelay.endpoint.session.TunnelOutput;
 import org.beaconrelay.testing.Seeded;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// The speed and the memory of `beacon-tunnel/3`, in virtual time.
 @ExtendWith(Seeded.class)
+@Tag("slow")
 final class FlowControlTest {
   private static final int MIB = 1 << 20;
   private static final long FOREVER_MS = 1 << 30;

@@ -30,6 +30,7 @@ import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -209,6 +210,7 @@ final class ProtocolGuardsTest {
   }
 
   @Test
+  @Tag("slow")
   void aPeerThatReadsNoAnswersIsCutOff() {
     SimBridge bridge = world.addBridge();
     RawEnd broker = RawEnd.session(world, "a");

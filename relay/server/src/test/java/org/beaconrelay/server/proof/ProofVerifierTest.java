@@ -96,6 +96,7 @@ final class ProofVerifierTest {
   @EnumSource(
       value = KeyType.class,
       names = {"P256", "P384", "ED25519", "RSA_2048"})
+  @Tag("slow")
   void holdsForEachTypeOfKey(KeyType type) throws Exception {
     TestProver prover = prover(ca -> ca.keyType = type, leaf -> leaf.keyType = type);
 
@@ -112,6 +113,7 @@ final class ProofVerifierTest {
     "RSA_2048, SHA256withRSA",
     "RSA_2048, SHA512withRSA"
   })
+  @Tag("slow")
   void holdsForEachWayThatACaSigns(KeyType caType, String algorithm) throws Exception {
     assertThat(
             verdictOn(
@@ -230,6 +232,7 @@ final class ProofVerifierTest {
 
   @ParameterizedTest
   @CsvSource({"RSA_1024, ", "DSA_2048, ", "RSA_2048, SHA1withRSA", "P256, SHA1withECDSA"})
+  @Tag("slow")
   void refusesWeakCas(KeyType type, String algorithm) throws Exception {
     assertThat(
             verdictOn(prover(ca -> ca.keyType = type, leaf -> leaf.signatureAlgorithm = algorithm)))
@@ -272,6 +275,7 @@ final class ProofVerifierTest {
     "P256, SHA256withECDSAinP1363Format",
     "RSA_2048, SHA256withRSA"
   })
+  @Tag("slow")
   void refusesSignaturesByAnotherAlgorithm(KeyType type, String algorithm) throws Exception {
     TestProver prover = prover(_ -> {}, leaf -> leaf.keyType = type);
     assertThat(judge(signedBy(prover, algorithm, prover.infoHash()), prover.infoHash()))
