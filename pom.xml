@@ -55,7 +55,6 @@
     <excludedGroups>slow,tools,system</excludedGroups>
     <!-- Only packages need the list of libraries. -->
     <cyclonedx.skip>true</cyclonedx.skip>
-    <unit.forks>1</unit.forks>
     <it.forks>2</it.forks>
     <!-- A fixed order, in which the longest classes of a module start early. -->
     <it.order>reversealphabetical</it.order>
@@ -346,7 +345,7 @@
               <!-- As the launcher sets it: see native-config/find-java. -->
               <LC_ALL>C.UTF-8</LC_ALL>
             </environmentVariables>
-            <forkCount>${unit.forks}</forkCount>
+            <forkCount>2</forkCount>
             <forkedProcessTimeoutInSeconds>${unit.timeoutS}</forkedProcessTimeoutInSeconds>
             <systemPropertyVariables>
               <beacon.cases.percent>${test.casesPercent}</beacon.cases.percent>
@@ -458,7 +457,6 @@
       <id>ci</id>
       <properties>
         <excludedGroups>system</excludedGroups>
-        <unit.forks>2</unit.forks>
         <!-- Most slow tests wait for processes and for time to pass. -->
         <it.forks>4</it.forks>
         <unit.compiler/>

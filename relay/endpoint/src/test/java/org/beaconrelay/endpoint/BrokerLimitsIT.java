@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// One broker cannot use up what other brokers need to connect.
 @ExtendWith(LeakCheck.class)
+@Tag("slow")
 final class BrokerLimitsIT {
   private static final KeyedCertificate OTHER = IDENTITIES.ca().issueBroker(Identities.DAY);
 
@@ -69,7 +70,6 @@ final class BrokerLimitsIT {
   }
 
   @Test
-  @Tag("slow")
   void limitsTheTunnelsOfAnInvitation() throws Exception {
     try (RawRig rig = new RawRig()) {
       rig.startBridge(TestServer.start(TestServer::echo), new ChangingRules());
@@ -87,7 +87,6 @@ final class BrokerLimitsIT {
   }
 
   @Test
-  @Tag("slow")
   void helloAndEnrolmentHaveADeadline() throws Exception {
     try (RawRig rig = new RawRig()) {
       rig.startBridge(TestServer.start(TestServer::echo), new ChangingRules());
@@ -150,7 +149,6 @@ final class BrokerLimitsIT {
   }
 
   @Test
-  @Tag("slow")
   void idleTunnelsGiveWayWhenTheRelayAllowsNoMoreLinks() throws Exception {
     try (RawRig rig = new RawRig(RelayFixture.withAddressLimit(12))) {
       rig.startBridge(TestServer.start(TestServer::echo));
@@ -178,7 +176,6 @@ final class BrokerLimitsIT {
   }
 
   @Test
-  @Tag("slow")
   void aBrokerThatWasAloneGivesTheReserveBack() throws Exception {
     try (RawRig rig = new RawRig()) {
       rig.startBridge(TestServer.start(TestServer::echo), new ChangingRules(), 10, 2);
