@@ -223,6 +223,6 @@ final class PythonToolsIT {
   @Needs({"qemu-system-x86_64", "cpio", "gcc"})
   @Timeout(value = 15, unit = TimeUnit.MINUTES)
   void holdsLinksInAnEmulatedMachine() throws Exception {
-    assertThat(rows("./million", "--links=20000")).contains("all checks passed");
+    assertThat(rows("./million", "--links", "20000")).contains("all checks passed");
   }
 }
