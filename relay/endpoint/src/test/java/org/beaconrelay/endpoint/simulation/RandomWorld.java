@@ -225,7 +225,7 @@ final class RandomWorld {
     boolean hasFewNumbers = settings.counters.firstNumber() > 1;
     boolean waitsAtBroker = broker.plan.waitingCallers() > 0;
     // Many brokers queue for the links of a bridge, and every few callers can need a new session.
-    if (hasShortWait || isCrowded || hasFewNumbers || waitsAtBroker) {
+    if (isCrowded || hasFewNumbers || waitsAtBroker) {
       excuseWait(broker);
     }
     if (hasShortTunnels() || hasFewNumbers) {
@@ -286,6 +286,9 @@ final class RandomWorld {
       (callerStalls ? service : caller).abortMs = time.pick(0, 1_000);
     }
     if (broker.listens()) {
+      if (hasShortWait) {
+        excuseWait(broker); // first: it refuses at once if no dial can begin before the deadline
+      }
       Exchange exchange = broker.call(caller, service);
       excuseLimits(exchange);
       if (service.isUnreachable) {
