@@ -3,12 +3,8 @@ package org.beaconrelay.app.supervisor;
 import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.net.StandardProtocolFamily;
-import java.net.UnixDomainSocketAddress;
-import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +22,7 @@ import org.beaconrelay.app.values.ServiceAddresses;
 import org.beaconrelay.server.Addresses;
 import org.beaconrelay.server.linux.DescriptorSocket;
 import org.beaconrelay.server.linux.DescriptorSocket.Message;
+import org.beaconrelay.server.linux.Errno;
 import org.beaconrelay.server.linux.ErrnoException;
 import org.jspecify.annotations.Nullable;
 
@@ -71,7 +68,7 @@ public record Predecessor(
     try {
       connection = DescriptorSocket.connect(file);
     } catch (ErrnoException e) {
-      if (isAbandoned(file)) {
+      if (e.errno() == Errno.ECONNREFUSED) {
         Files.deleteIfExists(file); // left by a process that was killed
       } else if (!Files.notExists(file)) {
         terminal.warn(
@@ -95,17 +92,6 @@ public record Predecessor(
       kill(connection, e, terminal);
       connection.close();
       return null;
-    }
-  }
-
-  /// Whether nothing listens there. Only "connection refused" proves that.
-  private static boolean isAbandoned(Path file) {
-    try (SocketChannel probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
-      probe.configureBlocking(false);
-      probe.connect(UnixDomainSocketAddress.of(file));
-      return false;
-    } catch (IOException e) {
-      return e instanceof ConnectException;
     }
   }
 

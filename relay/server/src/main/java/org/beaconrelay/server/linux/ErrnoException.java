@@ -4,7 +4,15 @@ package org.beaconrelay.server.linux;
 public final class ErrnoException extends Exception {
   private static final long serialVersionUID = 1L;
 
+  private final int errno;
+
   ErrnoException(int errno) {
     super(Errno.text(errno));
+    this.errno = errno;
+  }
+
+  /// One of the values of [Errno].
+  public int errno() {
+    return errno;
   }
 }
