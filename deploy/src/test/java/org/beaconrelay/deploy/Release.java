@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 record Release(Path tree) {
   static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
 
-  /// For [#make], which can take five minutes while the tests of `perf` use the same processors.
+  /// For [#make], which can take five minutes while other tests use the same processors.
   static final int TIMEOUT_S = 600;
 
   private static final String ARCHITECTURE =
