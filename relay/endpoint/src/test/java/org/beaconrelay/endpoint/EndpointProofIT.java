@@ -6,8 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.Future;
 import org.beaconrelay.client.RejectedException;
 import org.beaconrelay.endpoint.dial.DialledLink;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
@@ -65,19 +64,20 @@ final class EndpointProofIT {
 
   private static void meet(Relay relay, RelayTrust trust, KeyType type) throws Exception {
     Issued ca = TestCertificates.ca(_ -> {});
-    try (DialledLink bridge = dial(relay, trust, Role.BRIDGE, ca, type);
-        DialledLink broker = dial(relay, trust, Role.BROKER, ca, type)) {
-      CountDownLatch waiting = new CountDownLatch(1);
-      FutureTask<Boolean> bridgePaired =
-          new FutureTask<>(
-              () -> {
-                bridge.awaitPaired(BridgeTag.NONE, 0, waiting::countDown);
+    // The search for an RSA key can take any time, and a link has 10 s for its announce.
+    EndpointIdentity ofBridge = identity(ca, Role.BRIDGE, type);
+    EndpointIdentity ofBroker = identity(ca, Role.BROKER, type);
+    try (DialledLink bridge = dial(relay, trust, Role.BRIDGE, ofBridge)) {
+      Future<?> bridgePaired =
+          TestDialler.whenWaiting(
+              onWaiting -> {
+                bridge.awaitPaired(BridgeTag.NONE, 0, onWaiting);
                 return true;
               });
-      Thread.ofVirtual().start(bridgePaired);
-      waiting.await();
-      broker.awaitPaired(BridgeTag.NONE, 0, () -> {});
-      assertThat(bridgePaired.get()).isTrue();
+      try (DialledLink broker = dial(relay, trust, Role.BROKER, ofBroker)) {
+        broker.awaitPaired(BridgeTag.NONE, 0, () -> {});
+        assertThat(bridgePaired.get()).isEqualTo(true);
+      }
     }
   }
 
@@ -85,7 +85,12 @@ final class EndpointProofIT {
   void reportsWhichKeysAreSupported() throws Exception {
     Issued ca = TestCertificates.ca(_ -> {});
     try (Relay relay = start(null);
-        DialledLink link = dial(relay, new RelayTrust.Plain(), Role.BRIDGE, ca, KeyType.P521)) {
+        DialledLink link =
+            dial(
+                relay,
+                new RelayTrust.Plain(),
+                Role.BRIDGE,
+                identity(ca, Role.BRIDGE, KeyType.P521))) {
       assertThatThrownBy(() -> link.awaitPaired(BridgeTag.NONE, 0, () -> {}))
           .hasMessageContaining("P-256, P-384, Ed25519, or RSA of 2048 to 8192 bits");
     }
@@ -119,15 +124,14 @@ final class EndpointProofIT {
     }
   }
 
-  private static DialledLink dial(Relay relay, RelayTrust trust, Role role, Issued ca, KeyType type)
-      throws Exception {
+  private static EndpointIdentity identity(Issued ca, Role role, KeyType type) throws Exception {
     Issued leaf = TestCertificates.leaf(ca, role, wanted -> wanted.keyType = type);
-    return TestDialler.dial(
-        "relay",
-        relay.addresses().getFirst(),
-        trust,
-        role,
-        new EndpointIdentity(ca.certificate(), List.of(leaf.certificate()), leaf.key()));
+    return new EndpointIdentity(ca.certificate(), List.of(leaf.certificate()), leaf.key());
+  }
+
+  private static DialledLink dial(
+      Relay relay, RelayTrust trust, Role role, EndpointIdentity identity) throws Exception {
+    return TestDialler.dial("relay", relay.addresses().getFirst(), trust, role, identity);
   }
 
   private static Relay start(@Nullable TlsIdentity outerTls) throws Exception {

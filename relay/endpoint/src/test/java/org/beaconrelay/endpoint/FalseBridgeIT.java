@@ -13,8 +13,7 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.Future;
 import javax.net.ssl.SSLSocket;
 import org.beaconrelay.client.RelayLink;
 import org.beaconrelay.endpoint.broker.Broker;
@@ -86,27 +85,22 @@ final class FalseBridgeIT {
   /// link first.
   ///
   /// @return the bytes received from the broker
-  private static FutureTask<String> await(RelayFixture relay, Conduct conduct) throws Exception {
-    CountDownLatch waiting = new CountDownLatch(1);
-    FutureTask<String> heard =
-        new FutureTask<>(
-            () -> {
-              EndpointIdentity identity = EndpointFixture.IDENTITIES.bridgeIdentity();
-              try (RelayLink link = TestDialler.connect(relay)) {
-                link.awaitPaired(
-                    new Announce(Role.BRIDGE, true, identity.infoHash(), 0),
-                    (nonce, binding) -> identity.proofSigner().prove(Role.BRIDGE, nonce, binding),
-                    waiting::countDown);
-                try {
-                  return conduct.with(link.socket());
-                } catch (IOException e) {
-                  return ""; // the broker has closed the link
-                }
-              }
-            });
-    Thread.ofVirtual().start(heard);
-    waiting.await();
-    return heard;
+  private static Future<String> await(RelayFixture relay, Conduct conduct) throws Exception {
+    return TestDialler.whenWaiting(
+        onWaiting -> {
+          EndpointIdentity identity = EndpointFixture.IDENTITIES.bridgeIdentity();
+          try (RelayLink link = TestDialler.connect(relay)) {
+            link.awaitPaired(
+                new Announce(Role.BRIDGE, true, identity.infoHash(), 0),
+                (nonce, binding) -> identity.proofSigner().prove(Role.BRIDGE, nonce, binding),
+                onWaiting);
+            try {
+              return conduct.with(link.socket());
+            } catch (IOException e) {
+              return ""; // the broker has closed the link
+            }
+          }
+        });
   }
 
   private static Socket call(Broker broker) {
@@ -131,7 +125,7 @@ final class FalseBridgeIT {
     try (RelayFixture relay = RelayFixture.plain(proof);
         TestServer service = TestServer.start(TestServer::echo);
         EndpointFixture rig = EndpointFixture.start(relay, service, 1)) {
-      List<FutureTask<String>> heard = new ArrayList<>();
+      List<Future<String>> heard = new ArrayList<>();
       for (int i = 0; i < 3; i++) {
         heard.add(await(relay, conduct));
       }
@@ -140,7 +134,7 @@ final class FalseBridgeIT {
         caller.shutdownOutput();
         assertThat(caller.getInputStream().readAllBytes()).isEqualTo(SECRET.getBytes(US_ASCII));
       }
-      for (FutureTask<String> one : heard) {
+      for (Future<String> one : heard) {
         assertThat(one.get()).doesNotContain(SECRET);
       }
       assertThat(service.accepted()).isEqualTo(1);
@@ -156,7 +150,7 @@ final class FalseBridgeIT {
     RecordingObserver said = new RecordingObserver();
     try (RelayFixture relay = RelayFixture.start(false)) {
       Broker.Settings usual = EndpointFixture.broker(List.of(relay.address()), relay.trust());
-      List<FutureTask<String>> heard = List.of(await(relay, conduct), await(relay, conduct));
+      List<Future<String>> heard = List.of(await(relay, conduct), await(relay, conduct));
       try (Broker broker =
               Broker.start(
                   EndpointFixture.brokerSettings(
@@ -176,7 +170,7 @@ final class FalseBridgeIT {
         assertThat(said.awaitProblem("closed a connection: relay ")).contains(why);
         assertThat(said.problems()).as("one line for all attempts").hasSizeLessThan(3);
       }
-      for (FutureTask<String> one : heard) {
+      for (Future<String> one : heard) {
         assertThat(one.get()).doesNotContain(SECRET);
       }
     }

@@ -8,7 +8,7 @@ import java.net.InetSocketAddress;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -52,20 +52,13 @@ final class PassedOnChallengeIT {
     try (RelayFixture relay = RelayFixture.start(true);
         TestServer middle = inFrontOf(relay, same);
         DialledLink bridge = dial(middle, same)) {
-      CountDownLatch waiting = new CountDownLatch(1);
-      Thread link = Thread.ofVirtual().start(() -> awaitPaired(bridge, waiting));
-      waiting.await();
+      Future<?> _ =
+          TestDialler.whenWaiting(
+              onWaiting -> {
+                bridge.awaitPaired(BridgeTag.NONE, 0, onWaiting);
+                return true;
+              });
       assertThat(relay.waitingLinks()).isEqualTo(1);
-      bridge.close();
-      link.join();
-    }
-  }
-
-  private static void awaitPaired(DialledLink bridge, CountDownLatch waiting) {
-    try {
-      bridge.awaitPaired(BridgeTag.NONE, 0, waiting::countDown);
-    } catch (IOException e) {
-      // The test closes it.
     }
   }
 

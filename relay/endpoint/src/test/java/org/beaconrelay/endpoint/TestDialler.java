@@ -6,6 +6,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.beaconrelay.client.RelayLink;
@@ -33,6 +36,31 @@ public final class TestDialler {
       throws IOException {
     return new LinkDialler(LOOPS, trust, role, identity)
         .dial(new Replica(new HostPort(host, address.getPort()), address, null));
+  }
+
+  /// What a link does from its announce on.
+  interface Announcing<T> {
+    T run(Runnable onWaiting) throws Exception;
+  }
+
+  /// Lets a link announce on another thread, and returns when it waits at the relay.
+  ///
+  /// @throws ExecutionException if the link has failed before that
+  static <T> Future<T> whenWaiting(Announcing<T> link)
+      throws ExecutionException, InterruptedException {
+    CompletableFuture<Void> waiting = new CompletableFuture<>();
+    CompletableFuture<T> result = new CompletableFuture<>();
+    Thread.ofVirtual()
+        .start(
+            () -> {
+              try {
+                result.complete(link.run(() -> waiting.complete(null)));
+              } catch (Exception | AssertionError e) {
+                result.completeExceptionally(e);
+              }
+            });
+    CompletableFuture.anyOf(waiting, result).get();
+    return result;
   }
 
   /// Opens a link that a test uses byte by byte.
