@@ -444,6 +444,27 @@ final class SeveralBridgesTest {
   }
 
   @Test
+  void callersWaitForARelayAsLongAsEverWhileOnlyOneOfTheBridgesStops() {
+    SimBroker broker = start(2);
+    pool(broker, 10, 40_000);
+    bridge(0).stop(120_000);
+    world.time.run(1_000);
+
+    relay.drain();
+    relay.pairs().stream()
+        .filter(end -> bridge(1).sockets.stream().anyMatch(socket -> socket.tcp == end.peer()))
+        .forEach(end -> relay.cut(end, true, true));
+    world.time.run(100);
+    Exchange waiting = request(broker);
+    world.time.run(2 * Timeouts.SUCCESSOR_MS);
+    relay.kill();
+    relay.start();
+
+    finishWhole();
+    assertThat(waiting.bridge).isSameAs(bridge(1));
+  }
+
+  @Test
   void aKilledBridgeEndsOnlyItsOwnConnections() {
     world.excuses.allow(ResetReason.PEER_ENDED);
     SimBroker broker = start(3);

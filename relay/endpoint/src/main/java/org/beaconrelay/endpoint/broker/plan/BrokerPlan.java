@@ -341,7 +341,7 @@ public final class BrokerPlan {
       return;
     }
     alarm.addDeadline(activeLoops.reconcile(nowMs));
-    if (!dispatch() && rows.stream().anyMatch(row -> row.report.bridgeStops())) {
+    if (!dispatch() && doAllBridgesStop(nowMs)) {
       callers.awaitSuccessor(nowMs);
     }
     reconcileBridges(nowMs);
@@ -357,6 +357,12 @@ public final class BrokerPlan {
     }
     alarm.addDeadline(callers.deadlineMs());
     reportUnreachable(wantsTunnel, hasRefused, nowMs);
+  }
+
+  private boolean doAllBridgesStop(long nowMs) {
+    return rows.stream().anyMatch(row -> row.report.bridgeStops())
+        && known.wanted(nowMs).stream()
+            .allMatch(tag -> rows.stream().anyMatch(row -> row.report.of(tag).stops()));
   }
 
   private void reconcileBridges(long nowMs) {
