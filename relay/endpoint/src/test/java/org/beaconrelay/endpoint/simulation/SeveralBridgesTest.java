@@ -444,7 +444,7 @@ final class SeveralBridgesTest {
   }
 
   @Test
-  void callersWaitForARelayAsLongAsEverWhileOnlyOneOfTheBridgesStops() {
+  void aCallerKeepsItsDeadlineIfOnlyOneOfTwoBridgesStops() {
     SimBroker broker = start(2);
     pool(broker, 10, 40_000);
     bridge(0).stop(120_000);

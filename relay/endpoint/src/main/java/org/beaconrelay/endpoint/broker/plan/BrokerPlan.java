@@ -359,6 +359,7 @@ public final class BrokerPlan {
     reportUnreachable(wantsTunnel, hasRefused, nowMs);
   }
 
+  /// A bridge without a tag stays among the wanted ones while it stops, so the reports are asked.
   private boolean doAllBridgesStop(long nowMs) {
     return rows.stream().anyMatch(row -> row.report.bridgeStops())
         && known.wanted(nowMs).stream()
