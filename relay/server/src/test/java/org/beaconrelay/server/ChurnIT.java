@@ -90,9 +90,12 @@ final class ChurnIT {
     while (completed.get() < pairs && callers.stream().noneMatch(FutureTask::isDone)) {
       for (TestRelay relay : List.of(relays.one(), relays.other())) {
         assertThat(relay.relay().census(PATIENCE).faults()).isEmpty();
-        List<Integer> ports = new ArrayList<>();
-        relay.relay().forEachLink(PATIENCE, link -> ports.add(link.source().getPort()));
-        assertThat(ports).doesNotHaveDuplicates();
+        // Links from different addresses can have the same port.
+        List<String> sockets = new ArrayList<>();
+        relay
+            .relay()
+            .forEachLink(PATIENCE, link -> sockets.add(link.source() + " " + link.destination()));
+        assertThat(sockets).doesNotHaveDuplicates();
       }
     }
   }
