@@ -94,7 +94,8 @@ class Trial:
     def is_excused(self, transfer: Transfer) -> bool:
         """The kill of B may reset what B carries. Its service sees a normal end, because a Unix socket has no reset."""
         is_at_that_time = transfer.begun_s <= self.killed_s + 1 and self.killed_s <= transfer.ended_s
-        return is_at_that_time and transfer.listener in ("B", "") and transfer.caller.outcome in ("reset", "whole")
+        is_only_cut = transfer.caller.outcome in ("reset", "whole") and transfer.service.outcome != "wrong byte"
+        return is_at_that_time and transfer.listener in ("B", "") and is_only_cut
 
     def await_callers_at(self, name: str) -> float:
         """Waits until each broker has given the bridge a caller. Returns how long that took, or 60."""

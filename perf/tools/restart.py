@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Measures how long a relay needs after kill -9 until all bridges wait at it again, with outer TLS and proof.
+Fails if they do not return, or if a connection through them fails.
 To compare versions of Beacon, name other checkouts: they take turns.
 """
 from __future__ import annotations
@@ -8,10 +9,10 @@ import argparse
 import os
 import pathlib
 import signal
-import socket
 import subprocess
 import time
 
+from lib.endings import Service
 from lib.processes import LAUNCHER, Part, build
 from lib.report import spread, table
 from lib.site import Site
@@ -35,17 +36,22 @@ def measure(beacon: str) -> tuple[float, float, float]:
     """Returns the seconds of a restart, and the CPU seconds of the relay and of all bridges."""
     options = ["--admin", "127.0.0.1:0", "--max-waiting-per-hash", "20000", "--require-proof", "on",
                "--max-pending-per-address", "1024"]  # fmt: skip
-    with socket.create_server(("127.0.0.1", 0)) as service, Site() as site:
+    with Service() as service, Site() as site:
         relay = site.add_relay(*options, launcher=[beacon])
         for _ in range(BRIDGES):
-            site.add_bridge(f"--service=127.0.0.1:{service.getsockname()[1]}", f"--pool={LINKS_OF_EACH}",
-                            "--max-connections=2000", launcher=[beacon])  # fmt: skip
+            site.add_bridge(f"--service={service.address}", f"--pool={LINKS_OF_EACH}", "--max-connections=2000",
+                            launcher=[beacon])  # fmt: skip
         await_all_links(relay)
         relay.end(signal.SIGKILL)
         begun_s, used_s = time.monotonic(), sum(map(Part.cpu_s, site.bridges))
         relay.start()
         await_all_links(relay)
-        return time.monotonic() - begun_s, relay.cpu_s(), sum(map(Part.cpu_s, site.bridges)) - used_s
+        figures = time.monotonic() - begun_s, relay.cpu_s(), sum(map(Part.cpu_s, site.bridges)) - used_s
+        try:
+            service.check(site.address(site.add_broker(launcher=[beacon])))
+        except (AssertionError, OSError) as problem:
+            raise SystemExit(f"a connection has failed after the restart: {problem}") from None
+        return figures
 
 
 def main() -> None:

@@ -176,7 +176,7 @@ class Transfers:
             with socket.create_connection(address) as connection:
                 connection.sendall(HEADER.pack(number))
                 transfer.caller.run(connection, transfer.service)
-        except ConnectionError:
+        except OSError:
             transfer.caller.outcome = "reset"
         transfer.ended_s = max(transfer.ended_s, time.monotonic())
 
