@@ -7,6 +7,7 @@ from __future__ import annotations
 import argparse
 import contextlib
 import multiprocessing
+import queue
 import re
 import select
 import socket
@@ -172,7 +173,12 @@ def main() -> None:
     parser.add_argument("--beacon", default=LAUNCHER, help="the absolute path of a launcher; default: this checkout")
     arguments = parser.parse_args()
     with contextlib.ExitStack() as stack:
-        measure(stack, arguments)
+        try:
+            measure(stack, arguments)
+        except (ConnectionError, TimeoutError) as problem:
+            raise SystemExit(f"a caller has failed: {problem}") from None
+        except queue.Empty:
+            raise SystemExit("not all uploads have reached the service") from None
 
 
 if __name__ == "__main__":
