@@ -122,6 +122,7 @@ public final class RelayFixture implements AutoCloseable {
                 LimitSettings.OFF,
                 LimitSettings.DEFAULT_MAX_WAITING_PER_HASH,
                 LimitSettings.OFF,
+                LimitSettings.OFF,
                 0,
                 0),
             new TimeoutSettings(

@@ -121,7 +121,9 @@ final class Shard implements Acceptor.Handler, LinkOwner {
     this.offers = relay.offers();
     this.timeouts = settings.timeouts();
     this.access = new AccessRules(settings.access(), admission, relay.sourceHash(), counters);
-    this.rendezvous = new Rendezvous(settings.limits().maxWaitingPerHash());
+    this.rendezvous =
+        new Rendezvous(
+            settings.limits().maxWaitingBridges(), settings.limits().maxWaitingBrokers());
     this.splices =
         new ShardSplices(
             loop,

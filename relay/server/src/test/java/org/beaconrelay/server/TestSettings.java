@@ -61,6 +61,7 @@ final class TestSettings {
             maxPending,
             maxPendingPerAddress,
             maxWaitingPerHash,
+            LimitSettings.OFF,
             announceRatePerAddress,
             bytesPerSecondPerPair,
             bytesPerSecond),

@@ -199,7 +199,9 @@ public final class RelayOptions {
 
   public static final Option<Integer> MAX_WAITING_PER_HASH =
       ALL.add(LIMITS, "max-waiting-per-hash", LIMIT, LimitSettings.DEFAULT_MAX_WAITING_PER_HASH)
-          .help("Waiting links of one info_hash and role. A further link replaces the oldest.");
+          .help(
+              "Waiting bridge links of one info_hash. A further link replaces the oldest. If you"
+                  + " set it, it limits waiting broker links too.");
 
   public static final Option<Integer> ANNOUNCE_RATE_PER_ADDRESS =
       ALL.add(

@@ -181,12 +181,15 @@ final class RelayConfigReader {
   }
 
   private LimitSettings limits(DescriptorPlan plan, int eventLoops) {
+    int maxWaiting = values.get(RelayOptions.MAX_WAITING_PER_HASH);
     return new LimitSettings(
         maxLinks(plan, eventLoops),
         values.get(RelayOptions.MAX_LINKS_PER_ADDRESS),
         values.get(RelayOptions.MAX_PENDING),
         values.get(RelayOptions.MAX_PENDING_PER_ADDRESS),
-        values.get(RelayOptions.MAX_WAITING_PER_HASH),
+        maxWaiting,
+        // A broker that is displaced comes back with a new handshake, which slows down all others.
+        values.isGiven(RelayOptions.MAX_WAITING_PER_HASH) ? maxWaiting : LimitSettings.OFF,
         values.get(RelayOptions.ANNOUNCE_RATE_PER_ADDRESS),
         values.get(RelayOptions.BYTE_RATE_PER_PAIR),
         values.get(RelayOptions.BYTE_RATE));

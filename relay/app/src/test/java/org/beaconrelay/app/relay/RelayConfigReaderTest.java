@@ -110,7 +110,8 @@ final class RelayConfigReaderTest {
                 AccessSettings.OPEN,
                 new EngineSettings(
                     Transport.IO_URING, 4, DataPath.SPLICE, 1 << 20, 48L << 20, plan.maxPipes()),
-                new LimitSettings(plan.maxLinks(), 4096, 1024, 128, 256, 200, 0, 0),
+                new LimitSettings(
+                    plan.maxLinks(), 4096, 1024, 128, 256, LimitSettings.OFF, 200, 0, 0),
                 new TimeoutSettings(
                     Duration.ofSeconds(10),
                     Duration.ZERO,
@@ -182,7 +183,7 @@ final class RelayConfigReaderTest {
                     64 << 10,
                     8L << 20,
                     DescriptorPlan.of(20_000, 2).maxPipes()),
-                new LimitSettings(1000, 400, 30, 20, 16, 5, 64 << 10, 1 << 20),
+                new LimitSettings(1000, 400, 30, 20, 16, 16, 5, 64 << 10, 1 << 20),
                 new TimeoutSettings(
                     Duration.ofSeconds(5),
                     Duration.ofHours(1),
@@ -380,7 +381,8 @@ final class RelayConfigReaderTest {
     assertThat(settings.timeouts().drain()).isZero();
     int off = LimitSettings.OFF;
     assertThat(settings.limits())
-        .isEqualTo(new LimitSettings(settings.limits().maxLinks(), off, off, off, off, off, 0, 0));
+        .isEqualTo(
+            new LimitSettings(settings.limits().maxLinks(), off, off, off, off, off, off, 0, 0));
   }
 
   @Test

@@ -139,6 +139,11 @@ public final class Waiting implements Phase, Waiter {
   }
 
   @Override
+  public long source() {
+    return link.source().network();
+  }
+
+  @Override
   public void beforeTableChange() {
     link.beforeChange();
   }

@@ -7,10 +7,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Pairs the links of a shard (docs/protocol.md, section 5).
 ///
-/// - A new link is paired with the newest waiting link of the other role whose tag suits it, and
-///   that is alive; if there is none, with the newest suspect one; never with one that is gone.
-/// - A search passes each link of one info_hash and role once. So the limit bounds its time,
-///   whatever the tags are.
+/// - A new link is paired with a waiting link of the other role whose tag suits it, and that is
+///   alive; if there is none, with a suspect one; never with one that is gone.
+/// - A broker gets the newest bridge link. That search passes each bridge link of the info_hash
+///   once, so their limit bounds its time.
+/// - A bridge gets the broker link that [BrokerTurns] selects.
 /// - When the limit for one info_hash and role is reached, the oldest link is removed and the new
 ///   one waits. Otherwise the stale links of a restarted endpoint would lock it out.
 ///
@@ -18,12 +19,16 @@ import org.jspecify.annotations.Nullable;
 public final class Rendezvous {
   private final WaitingTable bridges = new WaitingTable();
   private final WaitingTable brokers = new WaitingTable();
-  private final int maxWaitingPerHash;
+  private final BrokerTurns turns = new BrokerTurns();
+  private final int maxBridges;
+  private final int maxBrokers;
   private boolean draining;
 
-  /// @param maxWaitingPerHash waiting links per info_hash and role, at least 1
-  public Rendezvous(int maxWaitingPerHash) {
-    this.maxWaitingPerHash = maxWaitingPerHash;
+  /// @param maxBridges waiting bridge links of one info_hash, at least 1
+  /// @param maxBrokers the same for broker links
+  public Rendezvous(int maxBridges, int maxBrokers) {
+    this.maxBridges = maxBridges;
+    this.maxBrokers = maxBrokers;
   }
 
   /// Finds a counterpart for a link, or adds it to the waiting links.
@@ -31,18 +36,22 @@ public final class Rendezvous {
     if (draining) {
       return new MatchResult.Rejected(RejectReason.DRAINING);
     }
-    WaitingLink counterpart = take(arriving.role() == Role.BRIDGE ? brokers : bridges, arriving);
+    boolean isBridge = arriving.role() == Role.BRIDGE;
+    WaitingLink counterpart = isBridge ? takeBroker(arriving) : takeBridge(arriving);
     if (counterpart != null) {
       return new MatchResult.Paired(counterpart);
     }
     WaitingTable waiting = tableOf(arriving);
     WaitingLink newest = waiting.newest(arriving);
     WaitingLink displaced = null;
-    if (newest != null && WaitingTable.count(newest) >= maxWaitingPerHash) {
+    if (newest != null && WaitingTable.count(newest) >= (isBridge ? maxBridges : maxBrokers)) {
       displaced = WaitingTable.oldest(newest);
-      waiting.remove(displaced);
+      withdraw(displaced);
     }
     waiting.add(arriving);
+    if (!isBridge) {
+      turns.add(arriving);
+    }
     return new MatchResult.Waiting(displaced);
   }
 
@@ -50,13 +59,13 @@ public final class Rendezvous {
     return link.role() == Role.BRIDGE ? bridges : brokers;
   }
 
-  /// Removes and returns the best counterpart of a link; null if there is none.
-  private static @Nullable WaitingLink take(WaitingTable from, WaitingLink link) {
-    WaitingLink counterpart = liveliest(from.newest(link), link);
-    if (counterpart != null) {
-      from.remove(counterpart);
+  /// Removes the bridge link that a broker link would be paired with; null if there is none.
+  private @Nullable WaitingLink takeBridge(WaitingLink broker) {
+    WaitingLink bridge = liveliest(bridges.newest(broker), broker);
+    if (bridge != null) {
+      withdraw(bridge);
     }
-    return counterpart;
+    return bridge;
   }
 
   private static @Nullable WaitingLink liveliest(@Nullable WaitingLink newest, WaitingLink link) {
@@ -79,12 +88,17 @@ public final class Rendezvous {
   ///
   /// @return null if there is none
   @Nullable WaitingLink takeBroker(WaitingLink bridge) {
-    return draining ? null : take(brokers, bridge);
+    WaitingLink broker = draining ? null : turns.next(bridge);
+    if (broker != null) {
+      turns.endTurn(broker);
+      withdraw(broker);
+    }
+    return broker;
   }
 
   /// Whether a broker link waits here that a bridge link could be paired with.
   boolean hasBroker(WaitingLink bridge) {
-    return !draining && liveliest(brokers.newest(bridge), bridge) != null;
+    return !draining && turns.next(bridge) != null;
   }
 
   /// Adds the tags of the bridge links with the info_hash of `link`, up to the size of a list.
@@ -96,6 +110,9 @@ public final class Rendezvous {
   public void withdraw(WaitingLink link) {
     if (link.isWaiting()) {
       tableOf(link).remove(link);
+      if (link.role() == Role.BROKER) {
+        turns.remove(link);
+      }
     }
   }
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** shard-confined.
 public final class WaitingLink {
-  private final Role role;
+  private final boolean isBroker; // smaller than a reference to a Role
 
   // The info_hash as plain fields, which saves an object for each of many waiting links.
   private final long word0;
@@ -34,11 +34,14 @@ public final class WaitingLink {
   /// The number of links in the ring. Only the newest link has a valid value.
   int ringSize;
 
+  /// Of a broker link, while it waits.
+  BrokerTurns.@Nullable Place place;
+
   /// @param hash the [KeyedHash] of `infoHash`; only the lower half is stored
   public WaitingLink(Role role, InfoHash infoHash, BridgeTag tag, long hash, Waiter waiter) {
     this.tag = tag.value();
     this.takesAny = role == Role.BROKER && tag.kind() == BridgeTag.Kind.NONE;
-    this.role = role;
+    this.isBroker = role == Role.BROKER;
     this.word0 = infoHash.word0();
     this.word1 = infoHash.word1();
     this.word2 = infoHash.word2();
@@ -48,7 +51,7 @@ public final class WaitingLink {
   }
 
   public Role role() {
-    return role;
+    return isBroker ? Role.BROKER : Role.BRIDGE;
   }
 
   public InfoHash infoHash() {
@@ -62,6 +65,18 @@ public final class WaitingLink {
         && word1 == other.word1
         && word2 == other.word2
         && word3 == other.word3;
+  }
+
+  /// Any order in which links with the same info_hash are equal.
+  int compareInfoHash(WaitingLink other) {
+    int order = Long.compare(word0, other.word0);
+    order = order != 0 ? order : Long.compare(word1, other.word1);
+    order = order != 0 ? order : Long.compare(word2, other.word2);
+    return order != 0 ? order : Long.compare(word3, other.word3);
+  }
+
+  boolean takesAnyBridge() {
+    return takesAny;
   }
 
   /// The tag of a bridge, or the one that a broker asks for; [BridgeTag#UNTAGGED] if there is none.

@@ -10,7 +10,8 @@ import static org.beaconrelay.server.settings.RelaySettings.require;
 /// @param maxLinksPerAddress open links of one source address
 /// @param maxPending links that have not announced yet
 /// @param maxPendingPerAddress links of one source address that have not announced yet
-/// @param maxWaitingPerHash waiting links for one info_hash and role
+/// @param maxWaitingBridges waiting bridge links of one info_hash
+/// @param maxWaitingBrokers waiting broker links of one info_hash
 /// @param announceRatePerAddress new links per second of one source address, with a burst of the
 ///   same number
 /// @param bytesPerSecondPerPair bytes per second of one pair in each direction; 0 = unlimited
@@ -20,7 +21,8 @@ public record LimitSettings(
     int maxLinksPerAddress,
     int maxPending,
     int maxPendingPerAddress,
-    int maxWaitingPerHash,
+    int maxWaitingBridges,
+    int maxWaitingBrokers,
     int announceRatePerAddress,
     long bytesPerSecondPerPair,
     long bytesPerSecond) {
@@ -38,7 +40,8 @@ public record LimitSettings(
     require(maxLinksPerAddress >= 1, "maxLinksPerAddress is at least 1");
     require(maxPending >= 1, "maxPending is at least 1");
     require(maxPendingPerAddress >= 1, "maxPendingPerAddress is at least 1");
-    require(maxWaitingPerHash >= 1, "maxWaitingPerHash is at least 1");
+    require(maxWaitingBridges >= 1, "maxWaitingBridges is at least 1");
+    require(maxWaitingBrokers >= 1, "maxWaitingBrokers is at least 1");
     require(announceRatePerAddress >= 1, "announceRatePerAddress is at least 1");
     require(bytesPerSecondPerPair >= 0, "bytesPerSecondPerPair is not negative");
     require(bytesPerSecond >= 0, "bytesPerSecond is not negative");
@@ -52,6 +55,7 @@ public record LimitSettings(
         DEFAULT_MAX_PENDING,
         DEFAULT_MAX_PENDING_PER_ADDRESS,
         DEFAULT_MAX_WAITING_PER_HASH,
+        OFF,
         DEFAULT_ANNOUNCE_RATE_PER_ADDRESS,
         0,
         0);

@@ -1,6 +1,7 @@
 package org.beaconrelay.server.rendezvous;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -23,9 +24,11 @@ final class RendezvousModel {
   private static final class Endpoint implements Waiter {
     private final WaitingLink link;
     private final BridgeTag tag;
+    private final long source;
     private Liveness liveness = Liveness.ALIVE;
 
-    Endpoint(Role role, int infoHash, BridgeTag tag) {
+    Endpoint(Role role, int infoHash, BridgeTag tag, long source) {
+      this.source = source;
       this.tag = tag;
       this.link =
           new WaitingLink(
@@ -36,14 +39,31 @@ final class RendezvousModel {
     public Liveness liveness() {
       return liveness;
     }
+
+    @Override
+    public long source() {
+      return source;
+    }
+
+    Turn turn() {
+      return new Turn(link.infoHash(), tag, source);
+    }
   }
 
+  /// The broker links that share a turn.
+  private record Turn(InfoHash infoHash, BridgeTag tag, long source) {}
+
   private final IntUnaryOperator below;
-  private final int maxWaitingPerHash;
+  private final int infoHashes;
+  private final int maxBridges;
+  private final int maxBrokers;
   private final Rendezvous rendezvous;
 
   /// The waiting links by info_hash, oldest first.
   private final List<List<Endpoint>> waiting = new ArrayList<>();
+
+  /// The next one first.
+  private final List<Turn> turns = new ArrayList<>();
 
   /// Some links that no longer wait.
   private final List<Endpoint> past = new ArrayList<>();
@@ -53,8 +73,10 @@ final class RendezvousModel {
   /// @param below returns a number from 0 to its argument - 1
   RendezvousModel(IntUnaryOperator below) {
     this.below = below;
-    this.maxWaitingPerHash = 1 + below.applyAsInt(4);
-    this.rendezvous = new Rendezvous(maxWaitingPerHash);
+    this.infoHashes = below.applyAsInt(2) == 0 ? INFO_HASHES : 2;
+    this.maxBridges = 1 + below.applyAsInt(4);
+    this.maxBrokers = below.applyAsInt(2) == 0 ? maxBridges : Integer.MAX_VALUE;
+    this.rendezvous = new Rendezvous(maxBridges, maxBrokers);
     for (int i = 0; i < INFO_HASHES; i++) {
       waiting.add(new ArrayList<>());
     }
@@ -76,32 +98,41 @@ final class RendezvousModel {
   }
 
   private void announce() {
-    int infoHash = below.applyAsInt(INFO_HASHES);
+    int infoHash = below.applyAsInt(infoHashes);
     Endpoint arriving =
         new Endpoint(
-            below.applyAsInt(2) == 0 ? Role.BRIDGE : Role.BROKER,
+            below.applyAsInt(5) < 2 ? Role.BRIDGE : Role.BROKER,
             infoHash,
-            below.applyAsInt(2) == 0 ? BridgeTag.NONE : BridgeTag.of(below.applyAsInt(3)));
+            below.applyAsInt(2) == 0 ? BridgeTag.NONE : BridgeTag.of(below.applyAsInt(3)),
+            below.applyAsInt(3) - 1);
     List<Endpoint> there = waiting.get(infoHash);
     MatchResult outcome = rendezvous.announce(arriving.link);
     if (draining) {
       require(outcome.equals(new MatchResult.Rejected(RejectReason.DRAINING)), outcome);
       return;
     }
+    boolean isBridge = arriving.link.role() == Role.BRIDGE;
     Endpoint counterpart =
-        newestThatMayBePaired(
-            there.stream()
+        firstThatMayBePaired(
+            there.reversed().stream()
                 .filter(other -> mayMeet(arriving, other) || mayMeet(other, arriving))
+                .sorted(
+                    Comparator.comparingInt(other -> isBridge ? turns.indexOf(other.turn()) : 0))
                 .toList());
     if (counterpart != null) {
       require(outcome.equals(new MatchResult.Paired(counterpart.link)), outcome);
       there.remove(counterpart);
       past.add(counterpart);
+      if (isBridge) {
+        turns.remove(counterpart.turn());
+        turns.add(counterpart.turn());
+      }
       return;
     }
     List<Endpoint> ofRole =
         there.stream().filter(other -> other.link.role() == arriving.link.role()).toList();
-    Endpoint displaced = ofRole.size() < maxWaitingPerHash ? null : ofRole.getFirst();
+    Endpoint displaced =
+        ofRole.size() < (isBridge ? maxBridges : maxBrokers) ? null : ofRole.getFirst();
     there.remove(displaced);
     require(
         outcome.equals(new MatchResult.Waiting(displaced == null ? null : displaced.link)),
@@ -109,8 +140,19 @@ final class RendezvousModel {
     if (displaced != null) {
       past.add(displaced);
     }
+    forgetUnusedTurns();
+    if (!isBridge && !turns.contains(arriving.turn())) {
+      turns.add(arriving.turn());
+    }
     there.add(arriving);
     checkList(arriving.link, there);
+  }
+
+  private void forgetUnusedTurns() {
+    turns.removeIf(
+        turn ->
+            waiting.get((int) turn.infoHash().word0()).stream()
+                .noneMatch(each -> each.link.role() == Role.BROKER && each.turn().equals(turn)));
   }
 
   private static boolean mayMeet(Endpoint broker, Endpoint bridge) {
@@ -129,9 +171,9 @@ final class RendezvousModel {
     require(listed.equals(expected), listed);
   }
 
-  private static @Nullable Endpoint newestThatMayBePaired(List<Endpoint> there) {
+  private static @Nullable Endpoint firstThatMayBePaired(List<Endpoint> there) {
     for (Liveness wanted : List.of(Liveness.ALIVE, Liveness.SUSPECT)) {
-      for (Endpoint endpoint : there.reversed()) {
+      for (Endpoint endpoint : there) {
         if (endpoint.liveness == wanted) {
           return endpoint;
         }
@@ -141,7 +183,7 @@ final class RendezvousModel {
   }
 
   private @Nullable Endpoint anyEndpoint() {
-    List<Endpoint> there = waiting.get(below.applyAsInt(INFO_HASHES));
+    List<Endpoint> there = waiting.get(below.applyAsInt(infoHashes));
     return there.isEmpty() ? null : there.get(below.applyAsInt(there.size()));
   }
 
@@ -184,7 +226,6 @@ final class RendezvousModel {
     require(rendezvous.waitingCount() == count, rendezvous.waitingCount());
     for (List<Endpoint> there : waiting) {
       require(there.stream().allMatch(endpoint -> endpoint.link.isWaiting()), "left out");
-      require(there.size() <= 2 * maxWaitingPerHash, there.size());
     }
     require(past.stream().noneMatch(endpoint -> endpoint.link.isWaiting()), "still waiting");
     while (past.size() > INFO_HASHES) {

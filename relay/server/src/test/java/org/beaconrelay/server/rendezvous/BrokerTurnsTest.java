@@ -1,0 +1,65 @@
+package org.beaconrelay.server.rendezvous;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import org.beaconrelay.protocol.BridgeTag;
+import org.beaconrelay.protocol.InfoHash;
+import org.beaconrelay.protocol.Role;
+import org.junit.jupiter.api.Test;
+
+/// What a crowd of brokers can do to the others. [RendezvousModel] has the exact order.
+final class BrokerTurnsTest {
+  private static final InfoHash INFO_HASH = new InfoHash(1, 2, 3, 4);
+  private static final long GREEDY = 1;
+  private static final long MODEST = 2;
+
+  private final Rendezvous rendezvous = new Rendezvous(256, Integer.MAX_VALUE);
+  private int systemCalls;
+
+  private WaitingLink waiting(long source, Liveness liveness) {
+    Waiter waiter =
+        new Waiter() {
+          @Override
+          public Liveness liveness() {
+            systemCalls++;
+            return liveness;
+          }
+
+          @Override
+          public long source() {
+            return source;
+          }
+        };
+    WaitingLink broker = new WaitingLink(Role.BROKER, INFO_HASH, BridgeTag.NONE, 0, waiter);
+    assertThat(rendezvous.announce(broker)).isEqualTo(new MatchResult.Waiting(null));
+    return broker;
+  }
+
+  private WaitingLink served() {
+    WaitingLink bridge =
+        new WaitingLink(Role.BRIDGE, INFO_HASH, BridgeTag.of(7), 0, () -> Liveness.ALIVE);
+    return ((MatchResult.Paired) rendezvous.announce(bridge)).counterpart();
+  }
+
+  @Test
+  void aSourceThatKeepsAnnouncingGetsEverySecondBridge() {
+    IntStream.range(0, 1_000).forEach(_ -> waiting(GREEDY, Liveness.ALIVE));
+    List<WaitingLink> modest =
+        IntStream.range(0, 10).mapToObj(_ -> waiting(MODEST, Liveness.ALIVE)).toList();
+    for (WaitingLink expected : modest.reversed()) {
+      WaitingLink newest = waiting(GREEDY, Liveness.ALIVE);
+      assertThat(served()).isSameAs(newest);
+      assertThat(served()).isSameAs(expected);
+    }
+  }
+
+  @Test
+  void aSearchAsksForFewOfManySuspectLinks() {
+    List<WaitingLink> suspects =
+        IntStream.range(0, 10_000).mapToObj(source -> waiting(source, Liveness.SUSPECT)).toList();
+    assertThat(served()).isSameAs(suspects.getFirst());
+    assertThat(systemCalls).isEqualTo(BrokerTurns.MAX_SUSPECTS);
+  }
+}
