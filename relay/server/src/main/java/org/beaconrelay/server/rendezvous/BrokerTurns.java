@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// line, the sources take turns, so that one with many links cannot starve the others. Of one
 /// source, the newest link comes first, because it is the most likely to be alive.
 ///
-/// Each operation takes logarithmic time, whatever the tags and sources are.
+/// Each operation takes logarithmic time, whatever the tags and sources are. A search also passes
+/// the links before its result that are suspect, or gone and about to be closed.
 ///
 /// **Thread:** shard-confined.
 final class BrokerTurns {
@@ -102,7 +103,8 @@ final class BrokerTurns {
     return best == null ? null : best.link();
   }
 
-  /// The first link of a line that is alive, or else the first suspect one.
+  /// The first link of a line that is alive, or else the first suspect one. That counts as alive
+  /// after [#MAX_SUSPECTS], or it would lose against the other line for ever, and block its own.
   private @Nullable Choice next(WaitingLink bridge, long wantedTag) {
     Place start = new Place(bridge, wantedTag, 0, 0);
     Choice suspect = null;
@@ -119,7 +121,7 @@ final class BrokerTurns {
         if (liveness == Liveness.SUSPECT) {
           suspect = suspect == null ? new Choice(each.link, liveness, newest.turn) : suspect;
           if (++suspects == MAX_SUSPECTS) {
-            return suspect;
+            return new Choice(suspect.link(), Liveness.ALIVE, suspect.turn());
           }
         }
       }

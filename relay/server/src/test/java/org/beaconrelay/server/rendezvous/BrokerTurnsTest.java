@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 /// What a crowd of brokers can do to the others. [RendezvousModel] has the exact order.
 final class BrokerTurnsTest {
   private static final InfoHash INFO_HASH = new InfoHash(1, 2, 3, 4);
+  private static final BridgeTag TAG = BridgeTag.of(7);
   private static final long GREEDY = 1;
   private static final long MODEST = 2;
 
@@ -19,6 +20,10 @@ final class BrokerTurnsTest {
   private int systemCalls;
 
   private WaitingLink waiting(long source, Liveness liveness) {
+    return waiting(source, liveness, BridgeTag.NONE);
+  }
+
+  private WaitingLink waiting(long source, Liveness liveness, BridgeTag tag) {
     Waiter waiter =
         new Waiter() {
           @Override
@@ -32,14 +37,13 @@ final class BrokerTurnsTest {
             return source;
           }
         };
-    WaitingLink broker = new WaitingLink(Role.BROKER, INFO_HASH, BridgeTag.NONE, 0, waiter);
+    WaitingLink broker = new WaitingLink(Role.BROKER, INFO_HASH, tag, 0, waiter);
     assertThat(rendezvous.announce(broker)).isEqualTo(new MatchResult.Waiting(null));
     return broker;
   }
 
   private WaitingLink served() {
-    WaitingLink bridge =
-        new WaitingLink(Role.BRIDGE, INFO_HASH, BridgeTag.of(7), 0, () -> Liveness.ALIVE);
+    WaitingLink bridge = new WaitingLink(Role.BRIDGE, INFO_HASH, TAG, 0, () -> Liveness.ALIVE);
     return ((MatchResult.Paired) rendezvous.announce(bridge)).counterpart();
   }
 
@@ -53,6 +57,14 @@ final class BrokerTurnsTest {
       assertThat(served()).isSameAs(newest);
       assertThat(served()).isSameAs(expected);
     }
+  }
+
+  @Test
+  void suspectLinksDoNotBlockTheBrokersThatAskForATag() {
+    IntStream.range(0, 1_000).forEach(_ -> waiting(GREEDY, Liveness.SUSPECT, TAG));
+    WaitingLink modest = waiting(MODEST, Liveness.ALIVE, TAG);
+    IntStream.range(0, 1_000).forEach(_ -> waiting(GREEDY, Liveness.ALIVE));
+    assertThat(List.of(served(), served(), served())).contains(modest);
   }
 
   @Test
