@@ -31,8 +31,8 @@ public final class BridgeOptions {
   public static final Option<Integer> POOL =
       ALL.add(CONNECTIONS, "pool", ValueType.count(1, 1_000), 4)
           .help(
-              "Links that wait at each replica of the relay. This many brokers can connect at the"
-                  + " same time without a delay.");
+              "Links that wait at each replica of the relay. While brokers queue there, the bridge"
+                  + " opens more by itself, up to 64.");
 
   public static final Option<Optional<Integer>> SEND_PROXY =
       ALL.add(

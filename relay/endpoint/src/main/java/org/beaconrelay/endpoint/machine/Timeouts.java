@@ -125,7 +125,7 @@ public final class Timeouts {
   /// How often the load of an event loop and of its connections is measured.
   public static final long LOAD_MS = 1_000;
 
-  /// How long a tunnel or session is kept after it is no longer needed.
+  /// How long a tunnel, session or waiting link is kept after it is no longer needed.
   public static final long SURPLUS_MS = 10_000;
 
   /// How often tunnels of `beacon-tunnel/1` are checked. Two or three checks detect that the host
@@ -142,8 +142,14 @@ public final class Timeouts {
 
   /// The minimum average time between new links while all handshakes fail. It limits the load that
   /// strangers can cause. It must be short: brokers that arrive while no link waits queue at the
-  /// relay, which serves the newest first.
+  /// relay, and an earlier version of it serves the newest first.
   public static final long STRANGER_INTERVAL_MS = 20;
+
+  /// A link that is paired within this time has met a queue of brokers, here or at another replica.
+  public static final long PAIRED_AT_ONCE_MS = 50;
+
+  /// A longer handshake shows that the bridge is overloaded. Brokers give up after three seconds.
+  public static final long SLOW_HANDSHAKE_MS = 1_000;
 
   /// How often a bridge replaces a waiting link while connections need a tunnel.
   public static final long LINK_RENEWAL_MS = 600;

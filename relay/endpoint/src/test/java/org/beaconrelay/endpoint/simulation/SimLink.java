@@ -83,7 +83,9 @@ abstract class SimLink {
             return;
           }
           onConnected();
-          afterUs(roundTripUs * 3 / 2, () -> relay.announce(this));
+          long handshakeUs =
+              Math.max(relay.processor.beginHandshake(), process.processor.beginHandshake());
+          afterUs(roundTripUs * 3 / 2 + handshakeUs, () -> relay.announce(this));
         });
   }
 
@@ -122,7 +124,7 @@ abstract class SimLink {
     long oneWayUs = 2 * process.settings.delayUs;
     timeOut();
     time.afterUs(
-        2 * oneWayUs,
+        2 * oneWayUs + process.processor.beginHandshake(),
         () -> {
           if (broker.finishHandshake()) {
             afterUs(oneWayUs, this::finishHandshake);

@@ -32,6 +32,7 @@ abstract class SimProcess implements Events {
   final Set<SimSocket> sockets = new LinkedHashSet<>();
   final Set<SimLink> links = new LinkedHashSet<>();
   final SimAllocator allocator;
+  final SimProcessor processor;
   final MemoryBudget memory;
   final TunnelVersion newest;
 
@@ -75,6 +76,7 @@ abstract class SimProcess implements Events {
     this.certificate = certificate;
     this.up = new Line(2 * settings.delayUs, settings.bytesPerS);
     this.down = new Line(2 * settings.delayUs, settings.bytesPerS);
+    this.processor = new SimProcessor(time);
     this.allocator = new SimAllocator(time);
     this.memory = new MemoryBudget(settings.memoryBytes);
     this.clockStartMs = time.random.nextLong(1L << 40);

@@ -35,7 +35,10 @@ final class SimRelay implements Route {
   /// The broker's end of each pair.
   private final List<TcpEnd> pairs = new ArrayList<>();
 
+  final SimProcessor processor;
+
   State state = State.UP;
+  int announces;
 
   /// If not null, the relay rejects each broker with this.
   @Nullable RejectedException rejection;
@@ -56,6 +59,7 @@ final class SimRelay implements Route {
     this.world = world;
     this.time = world.time;
     this.name = name;
+    this.processor = new SimProcessor(time);
   }
 
   @Override
@@ -81,6 +85,7 @@ final class SimRelay implements Route {
   // ---- pairing
 
   void announce(SimLink link) {
+    announces++;
     switch (state) {
       case DOWN -> end(link, new IOException(name + ": connection reset by peer"));
       case FROZEN -> link.timeOut();

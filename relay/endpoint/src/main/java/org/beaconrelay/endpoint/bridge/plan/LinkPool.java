@@ -28,7 +28,7 @@ import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.RejectReason;
 
 /// The waiting links of a bridge CA at one relay. Each link is replaced as soon as it is paired or
-/// closed.
+/// closed, unless the pool has more than its [PoolSize].
 ///
 /// **Thread:** the loop of the plan.
 public final class LinkPool {
@@ -76,12 +76,15 @@ public final class LinkPool {
   private final BridgeLimits limits;
   private final BridgeCommands commands;
   private final Events events;
-  private final int size;
+  private final RandomGenerator random;
+  private final int minSize;
+  private final PoolSize size;
   private final Alarm alarm;
 
   /// The slots that wait for a permit to dial.
   private final Queue<Slot> due = new ArrayDeque<>();
 
+  private int slots;
   private int permits = CONCURRENT_DIALS;
   private final Set<WaitingLink> dialling = new LinkedHashSet<>();
 
@@ -116,11 +119,10 @@ public final class LinkPool {
     this.owner = owner;
     this.route = route;
     this.authority = authority;
-    this.size = limits.pool();
+    this.random = random;
+    this.minSize = limits.pool();
+    this.size = new PoolSize(minSize);
     this.alarm = new Alarm(loop, this::reconcile);
-    for (int i = 0; i < size; i++) {
-      due.add(new Slot(new Backoff(random), i == 0));
-    }
     reconcile(loop.nowMs());
   }
 
@@ -134,12 +136,37 @@ public final class LinkPool {
       untaggedUntilMs = Alarm.LONG_AGO;
       waiting.stream().findFirst().ifPresent(this::renew); // to try the tag again
     }
+    resize(nowMs);
     while (!isStopped && permits > 0 && !due.isEmpty()) {
       permits--;
       WaitingLink link = new WaitingLink(this, due.remove(), tag(nowMs), nowMs);
       dialling.add(link);
       link.dialling = commands.dial(link);
     }
+  }
+
+  private void resize(long nowMs) {
+    alarm.addDeadline(size.reconcile(nowMs));
+    for (; slots < size.wanted(); slots++) {
+      due.add(new Slot(new Backoff(random), slots == 0));
+    }
+    if (slots > size.wanted()) {
+      due.removeIf(this::dropIfSurplus);
+    }
+    if (slots > minSize && size.wanted() == minSize) {
+      for (WaitingLink link : List.copyOf(waiting)) { // the relay pairs the oldest last
+        if (waiting.size() > minSize && dropIfSurplus(link.slot)) {
+          waiting.remove(link);
+          link.close();
+        }
+      }
+    }
+  }
+
+  private boolean dropIfSurplus(Slot slot) {
+    boolean isSurplus = slots > size.wanted() && !slot.probes;
+    slots -= isSurplus ? 1 : 0;
+    return isSurplus;
   }
 
   private BridgeTag tag(long nowMs) {
@@ -170,8 +197,11 @@ public final class LinkPool {
     unprovedSinceMs.put(link, nowMs);
     requireNonNull(link.dialling).secure();
     link.slot.backoff.afterSuccess();
-    long leftMs = link.startMs + size * Timeouts.STRANGER_INTERVAL_MS - nowMs;
-    if (failedHandshakesInARow >= size && leftMs > 0) {
+    if (waiting.size() >= minSize) {
+      size.shrink();
+    }
+    long leftMs = link.startMs + minSize * Timeouts.STRANGER_INTERVAL_MS - nowMs;
+    if (failedHandshakesInARow >= minSize && leftMs > 0) {
       refillAfter(Duration.ofMillis(leftMs), link.slot, 0);
     } else {
       due.add(link.slot);
@@ -205,6 +235,7 @@ public final class LinkPool {
   void onWaiting(WaitingLink link) {
     if (link.state == WaitingLink.State.DIALLING && advance(link, WaitingLink.State.WAITING)) {
       waiting.add(link);
+      link.waitingMs = loop.nowMs();
       events.onDecision(() -> "links that wait at %s: %d".formatted(route.name(), waiting.size()));
       if (hasUntagged && !link.tag().equals(BridgeTag.NONE)) {
         hasUntagged = false;
@@ -219,7 +250,10 @@ public final class LinkPool {
   }
 
   void onPaired(WaitingLink link) {
+    boolean hasWaited = link.state == WaitingLink.State.WAITING;
     if (advance(link, WaitingLink.State.PAIRED)) {
+      link.pairedMs = loop.nowMs();
+      link.waitingMs = hasWaited ? link.waitingMs : link.pairedMs;
       paired.add(link);
       events.onDecision(() -> "%s has paired a link".formatted(route.name()));
       reconcile(loop.nowMs());
@@ -233,6 +267,7 @@ public final class LinkPool {
     }
     events.onDecision(
         () -> "a link to %s has failed: %s".formatted(route.name(), problem.getMessage()));
+    size.shrink();
     Backoff backoff = link.slot.backoff;
     if (RejectedException.isOfTag(problem, link.tag())) {
       untaggedUntilMs = loop.nowMs() + Timeouts.UNTAGGED_MS;
@@ -264,7 +299,9 @@ public final class LinkPool {
     link.state = WaitingLink.State.DONE;
     unprovedSinceMs.remove(link);
     failedHandshakesInARow = 0;
-    reconcile(loop.nowMs());
+    long nowMs = loop.nowMs();
+    size.onTunnel(link.pairedMs - link.waitingMs, nowMs - link.pairedMs, nowMs);
+    reconcile(nowMs);
   }
 
   void onHandshakeFailed(WaitingLink link, String why) {
@@ -284,6 +321,7 @@ public final class LinkPool {
     link.state = WaitingLink.State.DONE;
     unprovedSinceMs.remove(link);
     failedHandshakesInARow++;
+    size.shrink();
     owner.onRejected(why);
   }
 

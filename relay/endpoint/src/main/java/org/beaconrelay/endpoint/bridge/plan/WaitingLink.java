@@ -34,6 +34,12 @@ public final class WaitingLink {
   final long startMs;
   private final BridgeTag tag;
   State state = State.DIALLING;
+
+  /// When the relay has said so.
+  long waitingMs;
+
+  long pairedMs;
+
   BridgeCommands.@Nullable Dialling dialling;
 
   WaitingLink(LinkPool pool, LinkPool.Slot slot, BridgeTag tag, long startMs) {
