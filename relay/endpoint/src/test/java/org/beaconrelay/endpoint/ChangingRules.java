@@ -27,6 +27,11 @@ final class ChangingRules implements BrokerRules {
   }
 
   @Override
+  public long revision() {
+    return failure == null ? 0 : 1;
+  }
+
+  @Override
   public Guest admit(X509Certificate certificate) throws IOException {
     IOException problem = failure;
     if (problem != null) {

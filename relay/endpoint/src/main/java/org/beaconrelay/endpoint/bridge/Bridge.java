@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -185,6 +186,11 @@ public final class Bridge implements Endpoint {
     @Override
     public void check(List<Guest> guests) {
       rules.check(guests);
+    }
+
+    @Override
+    public void askForRevision(Consumer<OptionalLong> answer) {
+      rules.askForRevision(answer);
     }
 
     @Override

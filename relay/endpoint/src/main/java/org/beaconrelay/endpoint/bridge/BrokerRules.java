@@ -30,6 +30,14 @@ public interface BrokerRules {
     return false;
   }
 
+  /// A number that changes when [#admit] may deny a broker that it has admitted, for another reason
+  /// than the end of its certificate.
+  ///
+  /// @throws IOException if that is not known
+  default long revision() throws IOException {
+    return 0;
+  }
+
   /// Admits a broker. Its certificate is checked again while it is connected.
   ///
   /// @throws DeniedException if the broker is not served

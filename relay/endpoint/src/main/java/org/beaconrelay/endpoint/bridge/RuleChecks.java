@@ -4,9 +4,11 @@ import io.netty.channel.Channel;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.beaconrelay.endpoint.bridge.plan.AccessListener;
 import org.beaconrelay.endpoint.bridge.plan.Guest;
@@ -39,6 +41,19 @@ final class RuleChecks {
   /// See [BridgeCommands#check].
   void check(List<Guest> guests) {
     Thread.ofVirtual().name("beacon-bridge-brokers").start(() -> guests.forEach(this::check));
+  }
+
+  /// See [BridgeCommands#askForRevision].
+  void askForRevision(Consumer<OptionalLong> answer) {
+    Thread.ofVirtual().name("beacon-bridge-brokers").start(() -> answer.accept(revision()));
+  }
+
+  private OptionalLong revision() {
+    try {
+      return OptionalLong.of(rules.revision());
+    } catch (IOException | RuntimeException _) {
+      return OptionalLong.empty(); // each broker is checked instead, which reports the reason
+    }
   }
 
   private void check(Guest guest) {

@@ -41,10 +41,12 @@ public final class BridgeFolder extends BridgeIdentity {
   private static final String IMPORTED = "imported";
   private static final String CA = "bridge-ca.pem";
   private final Path directory;
+  private final FolderIndex index;
 
   private BridgeFolder(Path directory, InstantSource clock) throws PkiException {
     super(caFile(directory).read(), clock);
     this.directory = directory;
+    this.index = new FolderIndex(directory.resolve("brokers"), this::read, revocations);
   }
 
   private static KeyedCertificateFile caFile(Path directory) {
@@ -168,10 +170,9 @@ public final class BridgeFolder extends BridgeIdentity {
     return Duration.ofSeconds(2);
   }
 
-  /// A bridge checks each open tunnel every second.
   @Override
-  Duration cacheTime() {
-    return Duration.ofMillis(500);
+  long withdrawals() throws IOException {
+    return index.withdrawals();
   }
 
   /// A bridge reads a record whenever it needs it. This finds the revocations of brokers that are
@@ -184,26 +185,12 @@ public final class BridgeFolder extends BridgeIdentity {
           "this identity was imported into a store, and revocations there do not arrive here."
               + " Restart this bridge with --identity-store");
     }
-    List<InvitedBroker> brokers = new ArrayList<>();
-    List<String> undone = new ArrayList<>();
-    for (String id : SecretFile.list(directory.resolve("brokers"))) {
-      try {
-        InvitedBroker saved = read(id);
-        if (saved != null) {
-          brokers.add(revocations.applyTo(saved));
-          if (!brokers.getLast().equals(saved)) {
-            undone.add(id);
-          }
-        }
-      } catch (IOException _) {
-        // This concerns one broker, which is refused with the reason when it connects.
-      }
-    }
+    FolderIndex.Listing listing = index.scan();
     onRead(begunNs);
-    for (String id : undone) {
+    for (String id : listing.undone()) {
       change(id, broker -> broker);
     }
-    return brokers;
+    return listing.brokers();
   }
 
   private Path file(String id) {
@@ -218,7 +205,12 @@ public final class BridgeFolder extends BridgeIdentity {
   @Override
   @Nullable InvitedBroker find(String id) throws IOException {
     InvitedBroker saved = read(id);
-    return saved == null ? null : revocations.applyTo(saved);
+    if (saved == null) {
+      return null;
+    }
+    InvitedBroker broker = revocations.applyTo(saved);
+    index.onFound(broker);
+    return broker;
   }
 
   /// @return what the file has, which can lack a revocation

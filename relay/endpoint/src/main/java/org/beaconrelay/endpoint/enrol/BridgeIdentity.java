@@ -96,8 +96,9 @@ public abstract sealed class BridgeIdentity permits BridgeFolder, StoredIdentity
 
   public abstract Duration revocationTime();
 
-  /// How long a bridge may cache a result of [#find].
-  abstract Duration cacheTime();
+  /// A number that grows when a broker may have lost its access. A bridge asks for it every second,
+  /// so it must cost no request to a store, and no work for each broker.
+  abstract long withdrawals() throws IOException;
 
   /// Reads the list of brokers again, and writes back the revocations that it has lost.
   ///

@@ -42,7 +42,8 @@ public final class InvitedBrokers implements BrokerRules {
 
   private static final Duration MAX_STEP = Duration.ofHours(1);
 
-  private record Known(InvitedBroker broker, long sinceNs) {}
+  /// How often [InvitedBroker#seen] is written for a broker that stays connected.
+  private static final Duration SEEN_INTERVAL = Duration.ofHours(1);
 
   private final BridgeIdentity identity;
   private final Duration lifetime;
@@ -54,7 +55,6 @@ public final class InvitedBrokers implements BrokerRules {
   private final InstantSource clock;
   private final Consumer<String> log;
   private final Executor background;
-  private final Map<String, Known> known = new ConcurrentHashMap<>();
 
   /// The last minute in which [InvitedBroker#seen] was written, or could not be.
   private final Map<String, Instant> seen = new ConcurrentHashMap<>();
@@ -101,8 +101,16 @@ public final class InvitedBrokers implements BrokerRules {
   }
 
   @Override
+  public long revision() throws IOException {
+    return 2 * identity.withdrawals() + (identity.isTooOld() ? 1 : 0);
+  }
+
+  @Override
   public Guest admit(X509Certificate certificate) throws IOException {
-    InvitedBroker broker = lookUp(BridgeIdentity.idOf(certificate));
+    InvitedBroker broker = identity.find(BridgeIdentity.idOf(certificate));
+    if (broker == null) {
+      throw new DeniedException("a broker", DenyReason.UNKNOWN);
+    }
     DenyReason reason = broker.denied();
     if (reason == null && isExpired(broker, certificate)) {
       reason = DenyReason.EXPIRED;
@@ -113,24 +121,10 @@ public final class InvitedBrokers implements BrokerRules {
     if (reason != null) {
       throw DeniedException.of(broker.name(), reason);
     }
-    if (!EnrolmentMark.isOn(certificate)) {
+    if (!EnrolmentMark.isOn(certificate) && isSeenDue(broker)) {
       recordSeen(broker.id());
     }
     return new Guest(broker.name(), broker.services());
-  }
-
-  private InvitedBroker lookUp(String id) throws IOException {
-    Known last = known.get(id);
-    if (last == null || System.nanoTime() - last.sinceNs() >= identity.cacheTime().toNanos()) {
-      InvitedBroker broker = identity.find(id);
-      if (broker == null) {
-        known.remove(id);
-        throw new DeniedException("a broker", DenyReason.UNKNOWN);
-      }
-      last = new Known(broker, System.nanoTime());
-      known.put(id, last);
-    }
-    return last.broker();
   }
 
   /// An open connection continues after its certificate if the broker has renewed that. A later end
@@ -140,6 +134,11 @@ public final class InvitedBrokers implements BrokerRules {
     Instant renewed = EnrolmentMark.isOn(shown) ? null : broker.certifiedUntil();
     return now.isAfter(shown.getNotAfter().toInstant())
         && (renewed == null || now.isAfter(renewed));
+  }
+
+  private boolean isSeenDue(InvitedBroker broker) {
+    Instant last = broker.seen();
+    return last == null || !clock.instant().isBefore(last.plus(SEEN_INTERVAL));
   }
 
   private void recordSeen(String id) {
@@ -206,7 +205,6 @@ public final class InvitedBrokers implements BrokerRules {
       allowance.take(clock.instant());
     }
     if (broker == null || broker.denied() != null) {
-      known.remove(id);
       throw DeniedException.of(
           guest.name(),
           broker == null || broker.denied() == null ? DenyReason.UNKNOWN : broker.denied());

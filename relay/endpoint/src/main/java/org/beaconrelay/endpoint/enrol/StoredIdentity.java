@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -56,6 +57,7 @@ public final class StoredIdentity extends BridgeIdentity {
 
   private final Map<String, Instant> unwrittenSeen = new ConcurrentHashMap<>();
   private final Set<String> knownIds = ConcurrentHashMap.newKeySet();
+  private final AtomicLong withdrawals = new AtomicLong();
   private volatile BrokerList current;
 
   private volatile long lookupNs = System.nanoTime() - LOOKUP_INTERVAL_NS;
@@ -122,8 +124,8 @@ public final class StoredIdentity extends BridgeIdentity {
   }
 
   @Override
-  Duration cacheTime() {
-    return Duration.ZERO;
+  long withdrawals() {
+    return withdrawals.get();
   }
 
   // ---- reading
@@ -183,8 +185,17 @@ public final class StoredIdentity extends BridgeIdentity {
 
   private void use(BrokerList list) {
     list.brokers().values().forEach(revocations::remember);
+    BrokerList before = current;
     current = list.map(revocations::applyTo);
+    if (before.brokers().values().stream().anyMatch(this::hasLostAccess)) {
+      withdrawals.incrementAndGet();
+    }
     knownIds.addAll(current.brokers().keySet());
+  }
+
+  private boolean hasLostAccess(InvitedBroker before) {
+    InvitedBroker now = current.brokers().get(before.id());
+    return before.denied() == null && (now == null || now.denied() != null);
   }
 
   // ---- changing

@@ -165,8 +165,11 @@ public final class Timeouts {
   /// The minimum time between two notices of a bridge.
   public static final long NOTICE_MS = 100;
 
-  /// How often the access of each broker is checked.
+  /// How often a bridge asks whether any access was withdrawn.
   public static final long ACCESS_CHECK_MS = 1_000;
+
+  /// How often it checks each broker, even if none was.
+  public static final long ACCESS_ROUND_MS = 60_000;
 
   /// Access ends if it could not be checked for this long, because it may have been revoked.
   public static final long UNCHECKED_MS = 30_000;

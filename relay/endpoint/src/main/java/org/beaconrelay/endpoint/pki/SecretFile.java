@@ -4,15 +4,21 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// Files that only their owner can read. They are replaced atomically, even if the process is
@@ -63,6 +69,44 @@ public final class SecretFile {
             return files.map(file -> file.getFileName().toString()).toList();
           }
         });
+  }
+
+  /// A value that changes when a file of the directory is created, replaced or deleted, unless that
+  /// happens in the same tick of the file system's clock as the change before.
+  public static Object stampOf(Path directory) throws IOException {
+    return OwnerRights.use(
+        directory,
+        held -> {
+          Files.newDirectoryStream(held).close(); // NFS may answer from its cache until an open(2)
+          return stamp(held);
+        });
+  }
+
+  /// For each file of a directory, a value that changes when the file does.
+  public static Map<String, Object> stampsIn(Path directory) throws IOException {
+    return OwnerRights.use(
+        directory,
+        held -> {
+          Map<String, Object> stamps = new HashMap<>();
+          try (DirectoryStream<Path> files = Files.newDirectoryStream(held)) {
+            for (Path file : files) {
+              try {
+                stamps.put(file.getFileName().toString(), stamp(file));
+              } catch (FileSystemException _) {
+                // It is gone, or cannot be read either.
+              }
+            }
+          } catch (DirectoryIteratorException e) {
+            throw e.getCause();
+          }
+          return stamps;
+        });
+  }
+
+  /// Unlike the time of modification, the ctime cannot be set back by a restore.
+  private static Object stamp(Path path) throws IOException {
+    Map<String, Object> all = Files.readAttributes(path, "unix:ino,ctime,size");
+    return List.copyOf(new TreeMap<>(all).values());
   }
 
   // ---- files

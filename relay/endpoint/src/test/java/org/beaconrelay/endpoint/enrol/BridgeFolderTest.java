@@ -10,8 +10,12 @@ import static org.beaconrelay.endpoint.enrol.Enrolments.certificateOf;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.junit.jupiter.api.Test;
@@ -47,6 +51,52 @@ final class BridgeFolderTest {
     bridge.admit(certificateOf(one, site.now));
     assertThat(site.log).last(as(STRING)).isEqualTo("the list of brokers can be written again");
     assertThat(site.folder().all().getFirst().seen()).isEqualTo(site.now);
+  }
+
+  @Test
+  void noticesEachWayInWhichARecordEndsAccess() throws Exception {
+    InvitedBrokers bridge = site.bridge();
+    Path revoked = fileOf(site.enrol("revoked"));
+    Path deleted = fileOf(site.enrol("deleted"));
+    Path damaged = fileOf(site.enrol("damaged"));
+    Set<Long> revisions = new HashSet<>(Set.of(bridge.revision()));
+
+    site.another().revoke("revoked");
+    assertThat(revisions.add(bridge.revision())).as("revoked").isTrue();
+    Files.delete(revoked);
+    assertThat(revisions.add(bridge.revision())).as("nobody loses access").isFalse();
+    Files.delete(deleted);
+    assertThat(revisions.add(bridge.revision())).as("deleted").isTrue();
+    Files.writeString(damaged, "name");
+    site.folder().refresh();
+    assertThat(revisions.add(bridge.revision())).as("overwritten in place").isTrue();
+  }
+
+  @Test
+  void noticesARecordThatCameAndWentSinceItLookedLast() throws Exception {
+    InvitedBrokers bridge = site.bridge();
+    long before = bridge.revision();
+    Files.delete(fileOf(site.enrol("broker")));
+    assertThat(bridge.revision()).isNotEqualTo(before);
+  }
+
+  private Path fileOf(BrokerMembership broker) {
+    return site.directory()
+        .resolve("brokers")
+        .resolve(BridgeIdentity.idOf(certificateOf(broker, site.now)));
+  }
+
+  @Test
+  void writesOnceAnHourThatABrokerWasSeen() throws Exception {
+    X509Certificate broker = certificateOf(site.enrol("broker"), site.now);
+    InvitedBrokers bridge = site.bridge();
+    Set<Instant> written = new HashSet<>();
+    for (int minute = 0; minute < 150; minute++) {
+      bridge.admit(broker);
+      written.add(site.folder().all().getFirst().seen());
+      site.pass(Duration.ofMinutes(1));
+    }
+    assertThat(written).hasSize(3);
   }
 
   @Test

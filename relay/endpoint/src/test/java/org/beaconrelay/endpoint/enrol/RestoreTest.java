@@ -35,6 +35,27 @@ final class RestoreTest {
   }
 
   @Test
+  void theRevisionChangesOnlyIfABrokerLosesAccess() throws Exception {
+    InvitedBrokers bridge = site.bridge();
+    BrokerMembership broker = site.enrol("broker");
+    Enrolments.Backup backup = site.backUp();
+    long before = bridge.revision();
+    site.enrol("later");
+    site.pass(Duration.ofDays(4));
+    site.renew(broker);
+    site.folder().refresh();
+    assertThat(bridge.revision()).isEqualTo(before);
+
+    backup.restore();
+    site.folder().refresh();
+    long restored = bridge.revision();
+    assertThat(restored).isNotEqualTo(before);
+    site.another().revoke("broker");
+    site.folder().refresh();
+    assertThat(bridge.revision()).isNotEqualTo(restored);
+  }
+
+  @Test
   void aBridgeKeepsARevocationAndWritesItBack() throws Exception {
     X509Certificate broker = certificateOf(site.enrol("broker"), site.now);
     BrokerMembership other = site.enrol("other");

@@ -250,6 +250,54 @@ final class BridgePlanTest {
   }
 
   @Test
+  void accessEndsIfTheRulesStopAnswering() {
+    world.settings.revokes = true;
+    SimBridge bridge = world.addBridge();
+    RawEnd broker = RawEnd.session(world, "a");
+    world.time.run(5_000);
+    bridge.checkUs = 100_000_000;
+    world.time.run(Timeouts.UNCHECKED_MS + 3_000);
+    assertThat(broker.isEnded()).isTrue();
+  }
+
+  @Test
+  void aBrokerIsCheckedOnceAMinuteWhileNoAccessIsWithdrawn() {
+    world.settings.revokes = true;
+    SimBridge bridge = world.addBridge();
+    RawEnd broker = RawEnd.session(world, "a");
+    world.time.run(5_000);
+    bridge.checks = 0;
+    world.time.run(3 * Timeouts.ACCESS_ROUND_MS);
+    assertThat(bridge.checks).isEqualTo(3);
+    assertThat(reachesService(broker)).isTrue();
+  }
+
+  @Test
+  void aRevocationHoldsThatComesDuringACheck() {
+    world.settings.revokes = true;
+    SimBridge bridge = world.addBridge();
+    RawEnd broker = RawEnd.session(world, "a");
+    world.time.run(5_000);
+    bridge.allowUs = 3_000_000;
+    world.revoke("another");
+    world.time.run(Exchange.REVOCATION_MS);
+    world.revoke("a");
+    world.time.run(4_000);
+    assertThat(broker.isEnded()).isTrue();
+  }
+
+  @Test
+  void aCertificateEndsBetweenTwoRoundsOfChecks() {
+    world.settings.revokes = true;
+    SimBridge bridge = world.addBridge();
+    RawEnd broker = RawEnd.broker(world, expiringIn(200_000));
+    broker.greet();
+    assertThat(reachesService(broker)).isTrue();
+    world.time.run(200_000 + Exchange.REVOCATION_MS - world.time.nowMs());
+    assertThat(bridge.resets).containsExactly(ResetReason.DENIED);
+  }
+
+  @Test
   void anotherInvitedBrokerContinuesNoSession() {
     world.settings.revokes = true;
     world.addBridge();

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -40,11 +41,17 @@ final class SimBridge extends SimProcess implements BridgeCommands {
   final SequencedSet<Guest> checked = new LinkedHashSet<>();
   final List<TcpEnd> silentServices = new ArrayList<>();
 
+  /// How often it has asked the rules about a broker.
+  int checks;
+
   /// Whether the records of brokers can be read.
   boolean canCheck = true;
 
   /// How long that takes.
   long checkUs;
+
+  /// The time from reading a record that allows a broker, until the plan is told.
+  long allowUs;
 
   /// Whether its handshakes select `beacon-tunnel/1`. Such a tunnel carries nothing.
   boolean meetsEarlierBroker;
@@ -112,7 +119,19 @@ final class SimBridge extends SimProcess implements BridgeCommands {
   @Override
   public void check(List<Guest> guests) {
     checked.addAll(guests);
+    checks += guests.size();
     time.afterUs(checkUs + time.random.nextInt(1 + lateUs), () -> guests.forEach(this::answer));
+  }
+
+  @Override
+  public void askForRevision(Consumer<OptionalLong> answer) {
+    time.afterUs(
+        checkUs + time.random.nextInt(1 + lateUs),
+        () ->
+            answer.accept(
+                canCheck
+                    ? OptionalLong.of(world.revokedMs.size() + strangers.size())
+                    : OptionalLong.empty()));
   }
 
   private void answer(Guest guest) {
@@ -125,6 +144,8 @@ final class SimBridge extends SimProcess implements BridgeCommands {
       guest.onDenied(new DeniedException(shown.subject(), DenyReason.REVOKED));
     } else if (settings.revokes && !accepts(shown)) {
       guest.onDenied(new DeniedException(shown.subject(), DenyReason.EXPIRED));
+    } else if (allowUs > 0) {
+      time.afterUs(allowUs, () -> guest.onAllowed("", allowedServices));
     } else {
       guest.onAllowed("", allowedServices);
     }

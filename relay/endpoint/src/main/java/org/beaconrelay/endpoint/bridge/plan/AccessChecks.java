@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.Events;
@@ -11,8 +12,9 @@ import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 
-/// Asks the access rules about each broker, when it arrives and then at intervals. If its
-/// [BrokerAccess] ends, so do its tunnel and its connections.
+/// Asks the access rules about a broker when it arrives, and again when their revision changes, its
+/// certificate has expired, or a minute has passed. If its [BrokerAccess] ends, so do its tunnel
+/// and its connections.
 ///
 /// **Thread:** the loop of the plan.
 final class AccessChecks {
@@ -24,6 +26,13 @@ final class AccessChecks {
   private final BrokerTunnels tunnels;
   private final Sessions sessions;
   private final Alarm alarm;
+
+  /// The guests that are looked at every second, until their access [BrokerAccess#isSettled].
+  private final Set<Guest> watched = new LinkedHashSet<>();
+
+  private OptionalLong revision = OptionalLong.empty();
+  private boolean awaitsRevision;
+  private long nextRoundMs = Alarm.LONG_AGO;
 
   AccessChecks(
       Loop loop,
@@ -40,12 +49,13 @@ final class AccessChecks {
     this.listener = listener;
     this.tunnels = tunnels;
     this.sessions = sessions;
-    this.alarm = new Alarm(loop, this::checkAll);
+    this.alarm = new Alarm(loop, this::onSecond);
   }
 
   void add(Guest guest) {
     check(List.of(guest));
     if (repeats) {
+      watched.add(guest);
       alarm.addDeadline(loop.nowMs() + Timeouts.ACCESS_CHECK_MS);
     }
   }
@@ -62,18 +72,48 @@ final class AccessChecks {
     }
   }
 
-  /// A session keeps the access of its newest tunnel, even after that tunnel has closed.
-  private void checkAll(long nowMs) {
-    Set<Guest> all = new LinkedHashSet<>(tunnels.all());
-    all.addAll(sessions.newestGuests());
-    for (Guest guest : all) {
+  private void onSecond(long nowMs) {
+    watched.removeIf(guest -> guest.access.isSettled() || !isInUse(guest));
+    if (awaitsRevision || nowMs >= nextRoundMs) {
+      nextRoundMs = nowMs + Timeouts.ACCESS_ROUND_MS;
+      doubtAll();
+    }
+    for (Guest guest : watched) {
       if (guest.access.timesOut()) {
         onTimeout(guest);
       }
     }
-    check(all);
-    if (!all.isEmpty()) {
+    check(watched);
+    if (tunnels.count() > 0 || !sessions.isEmpty()) {
       alarm.addDeadline(nowMs + Timeouts.ACCESS_CHECK_MS);
+      askForRevision();
+    }
+  }
+
+  /// A session keeps the access of its newest tunnel, even after that tunnel has closed.
+  private boolean isInUse(Guest guest) {
+    return tunnels.isOpen(guest) || sessions.isNewest(guest);
+  }
+
+  private void doubtAll() {
+    watched.addAll(tunnels.all());
+    watched.addAll(sessions.newestGuests());
+    watched.forEach(guest -> guest.access.doubt());
+  }
+
+  private void askForRevision() {
+    if (!awaitsRevision) {
+      awaitsRevision = true;
+      commands.askForRevision(answer -> loop.execute(() -> onRevision(answer)));
+    }
+  }
+
+  private void onRevision(OptionalLong answer) {
+    awaitsRevision = false;
+    if (answer.isEmpty() || !answer.equals(revision)) {
+      revision = answer;
+      doubtAll();
+      check(watched);
     }
   }
 

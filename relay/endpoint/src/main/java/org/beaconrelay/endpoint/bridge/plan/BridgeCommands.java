@@ -1,6 +1,7 @@
 package org.beaconrelay.endpoint.bridge.plan;
 
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.session.LocalSocket;
@@ -29,6 +30,11 @@ public interface BridgeCommands {
   /// Checks brokers against the access rules. Each result must go to [Guest#onAllowed],
   /// [Guest#onDenied] or [Guest#onCheckFailed].
   void check(List<Guest> guests);
+
+  /// Asks for a number that changes when the access rules may have withdrawn a broker's access.
+  ///
+  /// @param answer gets it on any thread; empty if the rules cannot be read
+  void askForRevision(Consumer<OptionalLong> answer);
 
   /// Connects to a service.
   ///

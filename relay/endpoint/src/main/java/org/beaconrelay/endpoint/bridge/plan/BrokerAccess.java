@@ -42,8 +42,11 @@ final class BrokerAccess {
   private ServiceOffer services = ServiceOffer.NONE;
   private boolean isBeingChecked;
 
-  /// The check intervals since the last result. Counted instead of timed, so that a process that
-  /// was suspended gets time to check again.
+  /// Whether a check is needed, even if one is running: that may have read the rules too early.
+  private boolean isInDoubt = true;
+
+  /// The check intervals that it has waited for a result. Counted instead of timed, so that a
+  /// process that was suspended gets time to check again.
   private int uncheckedRounds;
 
   /// @param authority the index of the bridge CA that has signed the certificate
@@ -130,11 +133,29 @@ final class BrokerAccess {
 
   // ---- checks against the rules
 
-  /// @return false if a check is running, or none is needed any more
+  /// The rules may have changed.
+  void doubt() {
+    isInDoubt = true;
+  }
+
+  private boolean needsCheck() {
+    return isInDoubt || !link.isCertified();
+  }
+
+  /// Whether nothing has to be done until the rules change, or the next round of checks comes.
+  boolean isSettled() {
+    return state == State.DENIED
+        || (!isInDoubt && !isBeingChecked && !link.expiresWithin(2 * Timeouts.ACCESS_ROUND_MS));
+  }
+
+  /// @return false if a check is running, or none is needed
   boolean beginCheck() {
-    boolean begins = !isBeingChecked && state != State.DENIED;
-    isBeingChecked |= begins;
-    return begins;
+    if (isBeingChecked || state == State.DENIED || !needsCheck()) {
+      return false;
+    }
+    isBeingChecked = true;
+    isInDoubt = false;
+    return true;
   }
 
   /// Counts one [Timeouts#ACCESS_CHECK_MS].
@@ -142,6 +163,7 @@ final class BrokerAccess {
   /// @return whether access ends now, because the rules have not answered for too long
   boolean timesOut() {
     if (state == State.DENIED
+        || !(isBeingChecked || needsCheck())
         || ++uncheckedRounds * Timeouts.ACCESS_CHECK_MS <= Timeouts.UNCHECKED_MS) {
       return false;
     }
@@ -171,6 +193,7 @@ final class BrokerAccess {
   /// @return whether the tunnel has to end. An admitted broker stays until it [#timesOut].
   boolean onCheckFailed() {
     isBeingChecked = false;
+    isInDoubt = true;
     return state == State.UNCHECKED;
   }
 

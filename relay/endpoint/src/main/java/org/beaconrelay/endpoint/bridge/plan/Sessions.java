@@ -75,6 +75,16 @@ final class Sessions {
     return rows.values().stream().map(row -> row.guest).toList();
   }
 
+  /// Whether the guest is one of the [#newestGuests].
+  boolean isNewest(Guest guest) {
+    Row row = guest.session;
+    return row != null && row.guest == guest && rows.containsKey(row.id);
+  }
+
+  boolean isEmpty() {
+    return rows.isEmpty();
+  }
+
   /// The guest of the newest tunnel in this guest's session; itself if it has no session.
   Guest newestBeside(Guest guest) {
     return guest.session == null ? guest : guest.session.guest;

@@ -28,6 +28,10 @@ public record SecuredLink(Socket socket, Route route, TunnelVersion version, lon
 
   /// Whether a certificate has expired, or expires soon.
   public boolean isExpiring() {
-    return socket.loop().wallMs() + Timeouts.EXPIRY_MARGIN_MS > expiresWallMs;
+    return expiresWithin(Timeouts.EXPIRY_MARGIN_MS);
+  }
+
+  public boolean expiresWithin(long ms) {
+    return socket.loop().wallMs() + ms > expiresWallMs;
   }
 }
