@@ -31,6 +31,7 @@ public final class RelayExchange {
   private boolean encrypted;
   private boolean challenged;
   private boolean waiting;
+  private boolean queued;
   private boolean paired;
   private long pairId;
   private boolean expectsList;
@@ -84,7 +85,10 @@ public final class RelayExchange {
     Frame frame = parse(message);
     switch (frame) {
       case Frame.Challenge() when !waiting -> challenged = true;
-      case Frame.Waiting() when !waiting && !encrypted && !expectsList -> waiting = true;
+      case Frame.Waiting() when !waiting && !encrypted && !expectsList -> {
+        waiting = true;
+        queued = Frame.Waiting.isQueued(message);
+      }
       case Frame.Paired(long id) when !encrypted && !expectsList -> {
         paired = true;
         pairId = id;
@@ -113,6 +117,13 @@ public final class RelayExchange {
   /// Whether there is no counterpart yet.
   public boolean isWaiting() {
     return waiting && !paired;
+  }
+
+  /// Whether the link waits, and other brokers of its info_hash waited at the relay when it began
+  /// to. That does not tell whether a bridge runs. Always false for a bridge, and with a relay that
+  /// does not send this hint.
+  public boolean isQueued() {
+    return queued && !paired;
   }
 
   /// Whether all further bytes come from the counterpart.

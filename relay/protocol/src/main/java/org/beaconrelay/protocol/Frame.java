@@ -15,14 +15,26 @@ package org.beaconrelay.protocol;
 /// +---------------------------------------------------------------+
 /// ```
 ///
-/// type: 2 WAITING, 3 PAIRED, 4 REJECTED, 5 CHALLENGE. Only REJECTED uses code and retry_after_s,
-/// and only PAIRED uses pair_id; otherwise they are zero.
+/// type: 2 WAITING, 3 PAIRED, 4 REJECTED, 5 CHALLENGE. WAITING and REJECTED use code, only REJECTED
+/// uses retry_after_s, and only PAIRED uses pair_id; otherwise they are zero.
 public sealed interface Frame {
   /// The fixed length on the wire.
   int LENGTH = 16;
 
   /// There is no counterpart yet. Sent at most once.
-  record Waiting() implements Frame {}
+  ///
+  /// Its code is no component of the record, so that the pattern `Waiting()` matches every code.
+  record Waiting() implements Frame {
+    /// Encodes the frame for a broker while other brokers of its info_hash wait at the relay.
+    public static byte[] queuedBytes() {
+      return FrameLayout.bytes(FrameLayout.TYPE_WAITING, FrameLayout.CODE_QUEUED, 0, 0);
+    }
+
+    /// Whether the 16 bytes of a WAITING frame have the code of [#queuedBytes].
+    public static boolean isQueued(byte[] bytes) {
+      return bytes[FrameLayout.CODE_OFFSET] == FrameLayout.CODE_QUEUED;
+    }
+  }
 
   /// The link is paired. All further bytes come from the counterpart.
   ///

@@ -11,6 +11,7 @@ final class FrameLayout {
   static final int TYPE_PAIRED = 3;
   static final int TYPE_REJECTED = 4;
   static final int TYPE_CHALLENGE = 5;
+  static final int CODE_QUEUED = 1;
   static final int TYPE_OFFSET = 4;
   static final int CODE_OFFSET = 5;
   static final int RETRY_AFTER_OFFSET = 6;

@@ -18,6 +18,9 @@ class FrameTest {
   @Test
   void isByteExact() {
     assertThat(hex(new Frame.Waiting())).isEqualTo("42434e3102000000" + "0000000000000000");
+    assertThat(Frame.Waiting.queuedBytes())
+        .asHexString()
+        .isEqualTo("42434E3102010000" + "0000000000000000");
     assertThat(hex(new Frame.Paired(0x0123456789ABCDEFL)))
         .isEqualTo("42434e3103000000" + "0123456789abcdef");
     assertThat(hex(new Frame.Rejected(RejectReason.HANDSHAKE_TIMEOUT, 0x0102)))

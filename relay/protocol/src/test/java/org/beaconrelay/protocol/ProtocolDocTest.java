@@ -141,7 +141,7 @@ class ProtocolDocTest {
             "REJECTED", new Frame.Rejected(RejectReason.RELAY_FULL, 0x99AA),
             "CHALLENGE", new Frame.Challenge());
     Map<String, String> variable =
-        Map.of("random", "1122334455667788", "reason", "08", "seconds", "99AA");
+        Map.of("random", "1122334455667788", "queued", "00", "reason", "08", "seconds", "99AA");
     frames.forEach(
         (name, frame) -> {
           StringBuilder expected = new StringBuilder();

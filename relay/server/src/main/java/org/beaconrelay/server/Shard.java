@@ -307,7 +307,7 @@ final class Shard implements Acceptor.Handler, LinkOwner {
                 linkOf(displaced).reject(Refusal.MAX_WAITING_PER_HASH.countedBy(counters));
               }
               if (info.isEstablished()) {
-                arriving.park(waitNs);
+                arriving.park(waitNs, rendezvous.isQueued(arriving.place()));
                 if (remote != null && arriving.place().isWaiting()) {
                   remote.onWaiting(arriving);
                 }

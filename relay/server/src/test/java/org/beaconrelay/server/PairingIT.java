@@ -2,7 +2,9 @@ package org.beaconrelay.server;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,7 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import org.beaconrelay.client.RelayExchange;
 import org.beaconrelay.protocol.Announce;
+import org.beaconrelay.protocol.Frame;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.server.link.CloseReason;
@@ -76,6 +80,29 @@ final class PairingIT {
       assertThat(relay.awaitCloseReasons(2))
           .containsExactly(CloseReason.WITHDRAWN, CloseReason.WITHDRAWN);
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void tellsOnlyABrokerThatOthersWait(Role role) throws Exception {
+    try (TestRelay relay = TestRelay.start();
+        TestLink unrelated = relay.waiting(Role.BROKER, InfoHashes.random());
+        TestLink first = relay.announce(role, infoHash)) {
+      assertThat(readWaiting(first).isQueued()).isFalse();
+      try (TestLink second = relay.announce(role, infoHash)) {
+        RelayExchange exchange = readWaiting(second);
+        assertThat(exchange.isQueued()).isEqualTo(role == Role.BROKER);
+        assertThat(exchange.receive(new Frame.Paired(1).toBytes())).isEmpty();
+        assertThat(exchange.isQueued()).isFalse();
+      }
+    }
+  }
+
+  private static RelayExchange readWaiting(TestLink link) throws IOException {
+    RelayExchange exchange = new RelayExchange((_, _) -> fail("a challenge"), new byte[0]);
+    assertThat(exchange.receive(link.receive(Frame.LENGTH))).isEmpty();
+    assertThat(exchange.isWaiting()).isTrue();
+    return exchange;
   }
 
   @Test

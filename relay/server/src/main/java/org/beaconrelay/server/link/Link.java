@@ -243,8 +243,12 @@ public final class Link extends LimitedLink implements ReadyListener {
   ///
   /// @return false if the connection is broken
   boolean send(Frame frame) {
-    byte[] bytes = frame.toBytes();
-    return syscalls().send(fd, bytes) == bytes.length;
+    return send(frame.toBytes());
+  }
+
+  /// The same for an encoded frame.
+  boolean send(byte[] frame) {
+    return syscalls().send(fd, frame) == frame.length;
   }
 
   /// How the kernel sees the connection.

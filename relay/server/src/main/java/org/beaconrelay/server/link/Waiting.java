@@ -56,12 +56,13 @@ public final class Waiting implements Phase, Waiter {
   /// Sends WAITING, because there is no counterpart yet. Does nothing if it was sent before.
   ///
   /// @param waitNs the maximum wait, 0 = unlimited
-  public void park(long waitNs) {
+  /// @param isQueued whether it is a broker link, and others of its info_hash wait
+  public void park(long waitNs, boolean isQueued) {
     if (parked) {
       return;
     }
     parked = true;
-    if (!link.send(new Frame.Waiting())) {
+    if (!link.send(isQueued ? Frame.Waiting.queuedBytes() : new Frame.Waiting().toBytes())) {
       link.close(CloseReason.WITHDRAWN);
       return;
     }

@@ -101,6 +101,12 @@ public final class Rendezvous {
     return !draining && turns.next(bridge) != null;
   }
 
+  /// Whether a waiting link is one of several broker links of its info_hash.
+  public boolean isQueued(WaitingLink link) {
+    WaitingLink newest = link.role() == Role.BROKER ? brokers.newest(link) : null;
+    return newest != null && WaitingTable.count(newest) > 1;
+  }
+
   /// Adds the tags of the bridge links with the info_hash of `link`, up to the size of a list.
   public void collectTags(WaitingLink link, Set<Integer> tags) {
     bridges.collectTags(link, tags);
