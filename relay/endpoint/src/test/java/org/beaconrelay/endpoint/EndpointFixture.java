@@ -13,6 +13,7 @@ import org.beaconrelay.endpoint.bridge.BrokerRules;
 import org.beaconrelay.endpoint.bridge.CallerProxyHeader;
 import org.beaconrelay.endpoint.bridge.NamedService;
 import org.beaconrelay.endpoint.bridge.ServiceAddress;
+import org.beaconrelay.endpoint.bridge.plan.TunnelLimit;
 import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.endpoint.broker.SocketAccess;
@@ -97,7 +98,8 @@ public final class EndpointFixture implements AutoCloseable {
         proxyHeader,
         pool,
         maxConnections,
-        Bridge.DEFAULT_MAX_TUNNELS_PER_BROKER,
+        new TunnelLimit(4_096),
+        1_024,
         BrokerRules.CERTIFICATE_IS_ENOUGH,
         false);
   }

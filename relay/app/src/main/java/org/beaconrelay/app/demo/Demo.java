@@ -27,6 +27,7 @@ import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.bridge.BrokerRules;
 import org.beaconrelay.endpoint.bridge.NamedService;
 import org.beaconrelay.endpoint.bridge.ServiceAddress;
+import org.beaconrelay.endpoint.bridge.plan.TunnelLimit;
 import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.endpoint.broker.SocketAccess;
@@ -126,7 +127,8 @@ final class Demo {
         null,
         POOL,
         POOL * 2,
-        Bridge.DEFAULT_MAX_TUNNELS_PER_BROKER,
+        new TunnelLimit(4_096),
+        1_024,
         BrokerRules.CERTIFICATE_IS_ENOUGH,
         false);
   }

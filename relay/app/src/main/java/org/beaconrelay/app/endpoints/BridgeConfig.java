@@ -23,6 +23,7 @@ import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.bridge.BrokerRules;
 import org.beaconrelay.endpoint.bridge.CallerProxyHeader;
 import org.beaconrelay.endpoint.bridge.NamedService;
+import org.beaconrelay.endpoint.bridge.plan.TunnelLimit;
 import org.beaconrelay.endpoint.enrol.BridgeFolder;
 import org.beaconrelay.endpoint.enrol.BridgeIdentity;
 import org.beaconrelay.endpoint.enrol.InvitedBrokers;
@@ -45,7 +46,8 @@ record BridgeConfig(
     List<NamedService> services = services(values);
     CallerProxyHeader proxyHeader = proxyHeader(values);
     int pool = values.get(BridgeOptions.POOL);
-    int maxTunnels = values.get(BridgeOptions.MAX_TUNNELS_PER_BROKER);
+    TunnelLimit tunnels = MaxTunnels.read(values);
+    int perBroker = values.get(BridgeOptions.MAX_TUNNELS_PER_BROKER, tunnels.defaultPerBroker());
     values.get(BridgeOptions.CERTIFICATE_LIFETIME);
     KvEngine store = StoreConfig.ofBridge(values);
     values.get(StoreOptions.MAX_AGE);
@@ -70,7 +72,8 @@ record BridgeConfig(
                 proxyHeader,
                 pool,
                 endpoint.maxConnections(),
-                maxTunnels,
+                tunnels,
+                perBroker,
                 BrokerRules.CERTIFICATE_IS_ENOUGH,
                 endpoint.requirePostQuantum()),
             store,

@@ -14,7 +14,6 @@ import org.beaconrelay.app.log.Retention;
 import org.beaconrelay.app.values.AddressRanges;
 import org.beaconrelay.app.values.ServiceAddresses;
 import org.beaconrelay.app.values.ValueType;
-import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.bridge.NamedService;
 import org.beaconrelay.server.settings.AddressRange;
 
@@ -64,12 +63,22 @@ public final class BridgeOptions {
               "With `--identity`: how long the certificates of this bridge and its brokers are"
                   + " valid. They are renewed at half of that.");
 
+  public static final Option<Integer> MAX_TUNNELS =
+      ALL.addDerived(
+              LIMITS,
+              "max-tunnels",
+              ValueType.count(16, 200_000),
+              "derived from the descriptor limit and the memory")
+          .help(
+              "Tunnels of all brokers. The last eighth is reserved for the brokers that are"
+                  + " connected. Others are turned away, and keep trying.");
+
   public static final Option<Integer> MAX_TUNNELS_PER_BROKER =
-      ALL.add(
+      ALL.addDerived(
               LIMITS,
               "max-tunnels-per-broker",
               ValueType.count(4, 100_000),
-              Bridge.DEFAULT_MAX_TUNNELS_PER_BROKER)
+              "half of `--max-tunnels`, and at least 1024")
           .help(
               "Tunnels of one broker. All processes with the same invitation, or the same subject"
                   + " in their certificates, count as one broker.");

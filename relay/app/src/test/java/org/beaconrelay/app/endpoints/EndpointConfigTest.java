@@ -174,8 +174,18 @@ final class EndpointConfigTest {
   }
 
   @Test
+  void derivesTheTunnelsOfABridgeFromWhatIsScarcest() {
+    long plenty = 1L << 40;
+    assertThat(MaxTunnels.derive(288 << 20, 384 << 20, 1 << 20)).as("the chart").isEqualTo(5_734);
+    assertThat(MaxTunnels.derive(96 << 20, 128 << 20, 1 << 20)).isEqualTo(1_024);
+    assertThat(MaxTunnels.derive(64 << 20, plenty, 1 << 20)).isEqualTo(2_457);
+    assertThat(MaxTunnels.derive(plenty, plenty, 1_024)).isEqualTo(896);
+    assertThat(MaxTunnels.derive(plenty, plenty, Integer.MAX_VALUE)).isEqualTo(200_000);
+  }
+
+  @Test
   void describesWhatIsInEffect() {
-    OptionValues bridge = bridge("--relay-pin", PIN);
+    OptionValues bridge = bridge("--relay-pin", PIN, "--max-tunnels", "5000");
     BufferMemory.read(bridge, 1L << 40);
     parse(bridge);
     assertThat(bridge.line())
@@ -189,8 +199,8 @@ final class EndpointConfigTest {
                  + " store-login=kubernetes store-ca=host store-server-name=none"
                  + " store-namespace=none store-max-age=off service=127.0.0.1:8200(flag) pool=4"
                  + " send-proxy=off caller-addresses=off certificate-lifetime=7d"
-                 + " max-tunnels-per-broker=1024 access-log=off log-address=full retention=7d"
-                 + " max-log-lines-per-broker=2000000 log-level=info")
+                 + " max-tunnels=5000(flag) max-tunnels-per-broker=2500(derived) access-log=off"
+                 + " log-address=full retention=7d max-log-lines-per-broker=2000000 log-level=info")
                 .formatted(PIN, file("ca.pem"), file("bridge.pem"), file("bridge.key")));
     OptionValues broker = broker();
     BrokerConfig.read(broker);

@@ -23,6 +23,7 @@ import org.beaconrelay.endpoint.bridge.plan.BridgeCommands;
 import org.beaconrelay.endpoint.bridge.plan.BridgeLimits;
 import org.beaconrelay.endpoint.bridge.plan.BridgePlan;
 import org.beaconrelay.endpoint.bridge.plan.Guest;
+import org.beaconrelay.endpoint.bridge.plan.TunnelLimit;
 import org.beaconrelay.endpoint.bridge.plan.WaitingLink;
 import org.beaconrelay.endpoint.dial.HttpProxy;
 import org.beaconrelay.endpoint.dial.Relays;
@@ -60,9 +61,6 @@ public final class Bridge implements Endpoint {
   /// The number of services that a bridge can offer.
   public static final int MAX_SERVICES = ServiceOffer.MAX_SERVICES;
 
-  /// A quarter of the links that a relay allows one address by default.
-  public static final int DEFAULT_MAX_TUNNELS_PER_BROKER = 1_024;
-
   private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(10);
 
   /// Until a relay has an address.
@@ -80,6 +78,7 @@ public final class Bridge implements Endpoint {
   /// @param proxyHeader how services learn the callers' addresses, null if they do not
   /// @param pool waiting links per replica and bridge CA, at least 1
   /// @param maxConnections concurrent connections to services, at least 1
+  /// @param maxTunnels of all brokers
   /// @param maxTunnelsPerBroker at least 1
   /// @param brokers decides which brokers are served
   /// @param requirePostQuantum whether brokers without a post-quantum key exchange are refused
@@ -92,6 +91,7 @@ public final class Bridge implements Endpoint {
       @Nullable CallerProxyHeader proxyHeader,
       int pool,
       int maxConnections,
+      TunnelLimit maxTunnels,
       int maxTunnelsPerBroker,
       BrokerRules brokers,
       boolean requirePostQuantum) {
@@ -106,6 +106,7 @@ public final class Bridge implements Endpoint {
           proxyHeader,
           pool,
           maxConnections,
+          maxTunnels,
           maxTunnelsPerBroker,
           rules,
           requirePostQuantum);
@@ -161,6 +162,7 @@ public final class Bridge implements Endpoint {
                 authorities.size(),
                 settings.pool(),
                 settings.maxConnections(),
+                settings.maxTunnels(),
                 settings.maxTunnelsPerBroker(),
                 settings.brokers().issuesCertificates(),
                 CounterRanges.PROTOCOL),

@@ -23,7 +23,8 @@ public enum DenyReason {
           + " needs a new one"),
   OLD_LIST(
       "the bridge cannot read its list of brokers, which is older than its --store-max-age. Access"
-          + " returns when it can");
+          + " returns when it can"),
+  FULL("the bridge holds as many tunnels as it can (--max-tunnels). This broker keeps trying");
 
   private static final DenyReason[] REASONS = values();
 

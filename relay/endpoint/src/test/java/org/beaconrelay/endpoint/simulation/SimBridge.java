@@ -17,6 +17,7 @@ import org.beaconrelay.endpoint.bridge.plan.BridgeCommands;
 import org.beaconrelay.endpoint.bridge.plan.BridgeLimits;
 import org.beaconrelay.endpoint.bridge.plan.BridgePlan;
 import org.beaconrelay.endpoint.bridge.plan.Guest;
+import org.beaconrelay.endpoint.bridge.plan.TunnelLimit;
 import org.beaconrelay.endpoint.bridge.plan.WaitingLink;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.Socket;
@@ -83,6 +84,7 @@ final class SimBridge extends SimProcess implements BridgeCommands {
             settings.authorities,
             settings.pool,
             settings.maxConnections,
+            new TunnelLimit(settings.maxTunnels),
             settings.maxTunnelsPerBroker,
             settings.revokes,
             settings.counters);

@@ -39,6 +39,7 @@ final class WorldSettings {
   int authorities = 1;
   int pool = 4;
   int maxConnections = 10_000;
+  int maxTunnels = 100_000;
   int maxTunnelsPerBroker = 1_024;
 
   /// Whether bridges have invited their brokers, and can revoke them.

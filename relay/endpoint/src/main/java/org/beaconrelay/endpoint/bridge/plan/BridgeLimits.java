@@ -17,6 +17,7 @@ public record BridgeLimits(
     int authorities,
     int pool,
     int maxConnections,
+    TunnelLimit tunnels,
     int maxTunnelsPerBroker,
     boolean revokes,
     CounterRanges counters) {}

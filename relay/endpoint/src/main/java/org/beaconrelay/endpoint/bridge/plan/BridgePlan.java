@@ -15,6 +15,7 @@ import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.beaconrelay.endpoint.tunnel.AcceptedTunnel;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
+import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
 import org.beaconrelay.endpoint.tunnel.shared.SessionId;
@@ -25,7 +26,7 @@ import org.beaconrelay.endpoint.tunnel.shared.SessionId;
 /// | part | its job |
 /// |---|---|
 /// | [LinkPool] | the waiting links at one relay |
-/// | [BrokerTunnels] | the open tunnels, and the quota of each broker |
+/// | [BrokerTunnels] | the open tunnels, their [TunnelLimit], and the quota of each broker |
 /// | [BrokerAccess] | whether the broker of a tunnel may reach a service |
 /// | [AccessChecks] | asks the rules again, and ends what a denied broker has |
 /// | [Sessions] | the session of each tunnel |
@@ -93,7 +94,7 @@ public final class BridgePlan {
     this.random = random;
     this.alarm = new Alarm(loop, this::reconcile);
     this.sweepAlarm = new Alarm(loop, this::sweep);
-    this.tunnels = new BrokerTunnels(loop, limits, memory, events);
+    this.tunnels = new BrokerTunnels(loop, limits, memory, events, () -> reconcile(loop.nowMs()));
     this.sessions = new Sessions(loops, limits, events, random, () -> reconcile(loop.nowMs()));
     this.checks = new AccessChecks(loop, limits, commands, events, listener, tunnels, sessions);
     this.calls = new ServiceCalls(loop, commands, events, listener);
@@ -182,6 +183,7 @@ public final class BridgePlan {
       } else if (tunnels.add(guest)) {
         sweepAlarm.addDeadline(loop.nowMs() + Timeouts.SWEEP_MS);
         checks.add(guest);
+        reconcile(loop.nowMs());
       } else {
         onRejected(
             guest.credentials().enrols()
@@ -213,7 +215,12 @@ public final class BridgePlan {
   private final class GuestEvents implements Guest.Owner {
     @Override
     public void onAllowed(Guest guest, String name, Set<String> services) {
-      if (guest.access.onAllowed(name, services)) {
+      if (!guest.access.onAllowed(name, services)) {
+        return;
+      }
+      if (tunnels.useReserve() && !guest.isShared() && !guest.credentials().enrols()) {
+        turnAway(guest);
+      } else {
         welcome(guest);
       }
     }
@@ -239,7 +246,12 @@ public final class BridgePlan {
         guest.close();
         return;
       }
-      sessions.join(guest, wanted);
+      Sessions.Row session = sessions.find(guest, wanted);
+      if (tunnels.useReserve() && (session == null || !tunnels.needsReplacement(session.guest))) {
+        turnAway(guest);
+        return;
+      }
+      sessions.join(guest, session);
       if (!sessions.wasAwaited(guest)) {
         stepAside();
       }
@@ -266,6 +278,16 @@ public final class BridgePlan {
     public void onRoomElsewhere(Guest guest, ServiceOffer services) {
       queue.withdraw(guest, services);
     }
+  }
+
+  private void turnAway(Guest guest) {
+    guest.access.onDenied();
+    events.onDecision(() -> "turns %s away: the bridge is full".formatted(guest));
+    events.onProblem(
+        ("turned a broker away: %d tunnels are open, and the rest of --max-tunnels %d is reserved"
+                + " for their brokers. Give this bridge more memory and file descriptors")
+            .formatted(limits.tunnels().withoutReserve(), limits.tunnels().max()));
+    guest.tunnel().deny(DenyReason.FULL);
   }
 
   /// Tells an admitted broker what it can reach.
@@ -328,8 +350,9 @@ public final class BridgePlan {
       boolean isNeeded = sessions.needTunnel(authority);
       needsTunnel |= isNeeded;
       // A bridge that takes no more callers is only needed by connections without a tunnel.
-      if (phase == Phase.SERVING
-          || (phase == Phase.STOPPING && isNeeded && nowMs >= asideUntilMs)) {
+      boolean isWanted =
+          phase == Phase.SERVING || (phase == Phase.STOPPING && isNeeded && nowMs >= asideUntilMs);
+      if (isWanted && !tunnels.areAtLimit()) {
         for (Route route : routes) {
           wanted.add(new PoolKey(route, authority));
         }

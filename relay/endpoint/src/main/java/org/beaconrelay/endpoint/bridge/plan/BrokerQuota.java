@@ -34,11 +34,13 @@ final class BrokerQuota {
   final PeerBudget budget;
   private final Map<AcceptedTunnel, SecuredLink> tunnels = new LinkedHashMap<>();
   private final int maxTunnels;
+  private final int maxTotal;
   private int enrolments;
   private int sessions;
 
   BrokerQuota(BridgeLimits limits, MemoryBudget memory) {
     this.maxTunnels = limits.maxTunnelsPerBroker();
+    this.maxTotal = Math.min(TOTAL_FACTOR * maxTunnels, limits.tunnels().ofOneBroker());
     this.budget = new PeerBudget(memory, maxConnections(limits));
   }
 
@@ -55,7 +57,7 @@ final class BrokerQuota {
   boolean addTunnel(AcceptedTunnel tunnel, SecuredLink link) {
     boolean hasRoom =
         tunnels.size() < maxTunnels
-            || (tunnels.size() < TOTAL_FACTOR * maxTunnels
+            || (tunnels.size() < maxTotal
                 && tunnels.keySet().stream().filter(this::takesCallers).count() < maxTunnels);
     if (hasRoom) {
       tunnels.put(tunnel, link);

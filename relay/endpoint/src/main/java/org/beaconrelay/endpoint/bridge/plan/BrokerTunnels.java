@@ -18,6 +18,7 @@ import org.beaconrelay.endpoint.machine.Route;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.beaconrelay.endpoint.tunnel.TunnelFailures;
+import org.beaconrelay.endpoint.tunnel.shared.SharedBridgeTunnel;
 
 /// The open tunnels of a bridge, the quotas of their brokers, and when a tunnel retires.
 ///
@@ -33,11 +34,15 @@ final class BrokerTunnels {
   private final BridgeLimits limits;
   private final MemoryBudget memory;
   private final Events events;
+  private final Runnable onClosed;
   private final Set<Guest> open = new LinkedHashSet<>();
   private final Map<BrokerKey, BrokerQuota> quotas = new LinkedHashMap<>();
   private volatile int count;
 
-  BrokerTunnels(Loop loop, BridgeLimits limits, MemoryBudget memory, Events events) {
+  /// @param onClosed runs when a tunnel no longer counts
+  BrokerTunnels(
+      Loop loop, BridgeLimits limits, MemoryBudget memory, Events events, Runnable onClosed) {
+    this.onClosed = onClosed;
     this.loop = loop;
     this.limits = limits;
     this.memory = memory;
@@ -55,6 +60,23 @@ final class BrokerTunnels {
   /// The number of open tunnels. Any thread.
   int count() {
     return count;
+  }
+
+  /// Whether the bridge must open no further link.
+  boolean areAtLimit() {
+    return count >= limits.tunnels().max();
+  }
+
+  /// Whether the open tunnels have taken from the reserve of the [TunnelLimit].
+  boolean useReserve() {
+    return count > limits.tunnels().withoutReserve();
+  }
+
+  /// Whether a guest's tunnel has ended, or is about to.
+  boolean needsReplacement(Guest guest) {
+    return !isOpen(guest)
+        || guest.link.isExpiring()
+        || (guest.tunnel() instanceof SharedBridgeTunnel shared && shared.isRetiring());
   }
 
   /// The brokers that are connected, or were until the last [#sweep].
@@ -99,6 +121,7 @@ final class BrokerTunnels {
             "the tunnel of %s through %s has ended: %s"
                 .formatted(guest, guest.link.route().name(), TunnelFailures.text(failure)));
     TunnelFailures.report(failure, events);
+    onClosed.run();
   }
 
   private void resetAfter(long delayMs, Guest guest, BooleanSupplier condition) {

@@ -17,6 +17,7 @@ import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.session.BridgeSession;
 import org.beaconrelay.endpoint.tunnel.shared.SessionId;
 import org.beaconrelay.endpoint.tunnel.shared.SharedBridgeTunnel;
+import org.jspecify.annotations.Nullable;
 
 /// The sessions of a bridge: which tunnel may continue which session, and on which event loop each
 /// session runs.
@@ -100,16 +101,22 @@ final class Sessions {
     return needTunnel.stream().anyMatch(row -> row.guest.authority == authority);
   }
 
-  /// Lets an admitted broker's tunnel continue a session, or begin one.
+  /// The session that a guest continues; null if it has to begin one.
   ///
   /// @param wanted the sessions that the broker asks to continue
-  void join(Guest guest, List<SessionId> wanted) {
-    Row row =
-        wanted.stream()
-            .map(rows::get)
-            .filter(known -> known != null && mayContinue(guest, known.guest))
-            .findFirst()
-            .orElse(null);
+  @Nullable Row find(Guest guest, List<SessionId> wanted) {
+    return wanted.stream()
+        .map(rows::get)
+        .filter(known -> known != null && mayContinue(guest, known.guest))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /// Lets an admitted broker's tunnel continue a session, or begin one.
+  ///
+  /// @param found see [#find]
+  void join(Guest guest, @Nullable Row found) {
+    Row row = found;
     boolean continues = row != null;
     if (row == null) {
       if (!guest.quota().addSession()) {

@@ -1,0 +1,27 @@
+package org.beaconrelay.endpoint.bridge.plan;
+
+/// The tunnels that a bridge can hold: `--max-tunnels`. The last eighth is reserved, so that the
+/// brokers of a full bridge can still replace their tunnels and renew their certificates.
+public record TunnelLimit(int max) {
+  private static final int RESERVE_DIVISOR = 8;
+
+  /// The default of `--max-tunnels-per-broker` on the smallest hosts.
+  private static final int MIN_PER_BROKER = 1_024;
+
+  /// The tunnels that a bridge fills with further brokers.
+  int withoutReserve() {
+    return max - max / RESERVE_DIVISOR;
+  }
+
+  /// The default of `--max-tunnels-per-broker`. Thousands of pods can share an invitation, and
+  /// still leave room for others.
+  public int defaultPerBroker() {
+    return Math.max(MIN_PER_BROKER, max / 2);
+  }
+
+  /// What one broker may hold with the tunnels that it is replacing, unless its own limit is
+  /// higher.
+  int ofOneBroker() {
+    return max - 2 * (max / RESERVE_DIVISOR);
+  }
+}
