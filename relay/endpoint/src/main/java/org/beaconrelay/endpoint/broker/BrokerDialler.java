@@ -148,7 +148,7 @@ final class BrokerDialler implements BrokerCommands, BrokerTunnel.Owner {
       try (BrokerLink link =
           BrokerLink.connect(access, relays, loop, List.of((Replica) dial.route()))) {
         dial.onConnected();
-        link.pair(dial.tag(), dial.waitMs(), dial::onWaiting);
+        link.pair(dial.tag(), dial.waitMs(), () -> dial.onWaiting(link.isQueued()));
         if (isPairedOrCancelled.compareAndSet(false, true)) {
           dial.onPaired();
           secure(link);

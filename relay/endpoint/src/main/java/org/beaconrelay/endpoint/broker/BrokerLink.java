@@ -93,6 +93,11 @@ final class BrokerLink implements AutoCloseable {
     return link.channel();
   }
 
+  /// See [DialledLink#isQueued].
+  boolean isQueued() {
+    return link.isQueued();
+  }
+
   /// Announces, and waits for a bridge.
   ///
   /// @param onWaiting runs on an event loop when the relay reports that there is no bridge yet

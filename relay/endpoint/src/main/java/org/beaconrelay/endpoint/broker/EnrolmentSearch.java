@@ -107,7 +107,7 @@ final class EnrolmentSearch {
         tried = List.of(link.replica());
         BridgeTag tag = choice.hasFailed() ? choice.next(listAt(link.replica())) : BridgeTag.NONE;
         if (tag.equals(BridgeTag.NONE)) {
-          pair(link, waitMs, untried.size() == 1);
+          pair(link, waitMs, untried.size() == 1, problems);
         } else {
           link.pair(tag, Math.min(waitMs, Timeouts.PAIRING_HEAD_START_MS), () -> {});
         }
@@ -139,12 +139,13 @@ final class EnrolmentSearch {
   }
 
   /// @param isLast whether there is no other relay where the bridge could wait
-  private void pair(BrokerLink link, long waitMs, boolean isLast) throws IOException {
+  private void pair(BrokerLink link, long waitMs, boolean isLast, DialProblems problems)
+      throws IOException {
     AtomicBoolean waits = new AtomicBoolean(isLast);
     Runnable report =
         () -> {
           if (waits.get() && bridge.status().links() == 0) {
-            bridge.onFailure(DialProblems.NO_BRIDGE_WAITS);
+            bridge.onFailure(DialProblems.whileWaiting(link.isQueued()));
           }
         };
     try {
@@ -154,6 +155,7 @@ final class EnrolmentSearch {
           () -> loop.schedule(Duration.ofMillis(Timeouts.NO_BRIDGE_MS), report));
     } finally {
       waits.set(false);
+      problems.onWaiting(link.isQueued());
     }
   }
 

@@ -215,6 +215,11 @@ public final class DialledLink implements AutoCloseable {
     Waits.await(paired, waitMs == 0 ? Waits.FOREVER : ANSWER_TIMEOUT.plusMillis(waitMs));
   }
 
+  /// Whether the relay has told this link to wait behind many other brokers.
+  public boolean isQueued() {
+    return handshake.isQueued();
+  }
+
   /// Asks the relay which bridges wait. The link is of no further use.
   ///
   /// @throws RejectedException if the relay rejects the announce

@@ -34,6 +34,7 @@ final class RelayHandshake extends ByteToMessageDecoder {
   private final CompletableFuture<Void> paired = new CompletableFuture<>();
   private @Nullable RelayExchange exchange;
   private Runnable onWaiting = () -> {};
+  private volatile boolean isQueued;
   private volatile @Nullable BridgeList list;
   private volatile @Nullable OuterTls outerTls;
 
@@ -97,6 +98,10 @@ final class RelayHandshake extends ByteToMessageDecoder {
     return paired;
   }
 
+  boolean isQueued() {
+    return isQueued;
+  }
+
   @Nullable BridgeList list() {
     return list;
   }
@@ -116,6 +121,7 @@ final class RelayHandshake extends ByteToMessageDecoder {
       context.writeAndFlush(Unpooled.wrappedBuffer(answer));
     }
     if (exchange.isWaiting()) {
+      isQueued = exchange.isQueued();
       onWaiting.run();
     } else if (exchange.isPaired()) {
       context.channel().config().setAutoRead(false);

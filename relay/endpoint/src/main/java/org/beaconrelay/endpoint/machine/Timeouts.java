@@ -56,6 +56,10 @@ public final class Timeouts {
   /// left when the tunnel opens, it is replaced after half of what is left.
   public static final long EXPIRY_MARGIN_MS = 60_000;
 
+  /// A tunnel with a long life is replaced up to this much earlier still. All tunnels of a bridge
+  /// expire with its certificate, and thousands cannot be replaced within a minute.
+  public static final long EXPIRY_SPREAD_MS = 1_800_000;
+
   /// How long a denied broker may take to read the reason, before the bridge resets the tunnel.
   public static final long DENIED_MS = 1_000;
 
@@ -81,6 +85,9 @@ public final class Timeouts {
   /// lookup.
   public static final long LOOKUP_MS = 1_000;
 
+  /// How long they are cached while the broker queues behind many others.
+  public static final long QUEUED_LOOKUP_MS = 10_000;
+
   /// How long a broker waits for the bridge's HELLO.
   public static final long BRIDGE_HELLO_MS = 3_000;
 
@@ -88,9 +95,16 @@ public final class Timeouts {
   /// while tunnels lead to the wrong bridge or end at once.
   public static final long TUNNEL_INTERVAL_MS = 500;
 
-  /// The pause after a failed attempt to get a tunnel through a second relay, and after a bridge
-  /// has denied access permanently.
+  /// The pause after a failed attempt to get a tunnel through a second relay, and the first one
+  /// after a bridge has denied access permanently.
   public static final long SLOW_RETRY_MS = 5_000;
+
+  /// The first pause after a bridge has refused a tunnel in another way.
+  public static final long REFUSAL_PAUSE_MS = 125;
+
+  /// Each further refusal doubles the pause, up to this time: each try uses up a link of the
+  /// bridge.
+  public static final long MAX_REFUSAL_PAUSE_MS = 60_000;
 
   /// For this long after a tunnel was lost, its relay is dialled last: a frozen relay accepts
   /// connections, but does not answer.
@@ -103,7 +117,10 @@ public final class Timeouts {
   /// How often a broker with new callers asks the relays which bridges wait.
   public static final long LIST_MS = 20_000;
 
-  /// The same while callers are refused, and how long an answer is waited for.
+  /// That interval doubles up to this time while the lists have nothing new.
+  public static final long MAX_LIST_MS = 300_000;
+
+  /// The interval while callers are refused, and how long an answer is waited for.
   public static final long QUICK_LIST_MS = 2_000;
 
   /// How long a refused caller waits at most while the broker looks for another bridge.

@@ -306,6 +306,43 @@ final class BrokerPlanTest {
   }
 
   @Test
+  void aRevokedBrokerTriesOnceAMinuteInTheEnd() {
+    world.excuses.allowEndOfTunnel("it was revoked");
+    world.settings.revokes = true;
+    world.addBridge();
+    world.revoke("broker 0");
+    world.addBroker();
+    world.time.run(200_000);
+    world.handshakes = 0;
+    world.time.run(5 * Timeouts.MAX_REFUSAL_PAUSE_MS);
+    assertThat(world.handshakes).isBetween(4, 5);
+  }
+
+  @Test
+  void asksLessAndLessOftenForAListThatStaysTheSame() {
+    world.addBridge();
+    SimBroker broker = world.addBroker();
+    for (int second = 0; second < 1_000; second += 5) {
+      broker.call(Script.sending(1), Script.answering(1));
+      world.time.run(5_000);
+    }
+    assertThat(world.lists).as("after 0, 20, 60, 140, 300, 600 and 900 s").isEqualTo(7);
+  }
+
+  @Test
+  void asksForNoListWhileItWaitsForItsOnlyBridge() {
+    SimBridge bridge = world.addBridge();
+    SimBroker broker = world.addBroker();
+    world.time.run(Timeouts.LIST_MS + 1_000);
+    bridge.kill();
+    world.time.run(1_000);
+    world.lists = 0;
+    broker.call(Script.sending(1), Script.answering(1));
+    world.time.run(10_000);
+    assertThat(world.lists).isZero();
+  }
+
+  @Test
   void callersOfAKilledBridgeAreResetAlsoIfTheNextBridgeAllowsNoFurtherTunnel() {
     world.excuses.allow(ResetReason.PEER_ENDED);
     world.settings.maxTunnelsPerBroker = 1;

@@ -2,18 +2,23 @@ package org.beaconrelay.endpoint.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeEach;
+import org.beaconrelay.endpoint.machine.Timeouts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Many brokers of one bridge, 40 ms from the relay, with handshakes that take processor time.
 final class FleetTest {
+  /// `-Dbeacon.brokers=20000` takes a minute.
+  private static final int LARGE_FLEET = Integer.getInteger("beacon.brokers", 2_000);
+
   private final World world = new World(1);
   private final SimRelay relay = world.addRelay();
 
-  @BeforeEach
-  void makeHandshakesCostly() {
+  FleetTest() {
     world.settings.processors = 1;
     world.settings.delayUs = 20_000;
     relay.processor.handshakeUs = 2_500;
@@ -33,29 +38,158 @@ final class FleetTest {
     return broker.call(Script.sending(1), Script.answering(1));
   }
 
+  /// Opens a connection at each tenth broker, which stays idle for a while.
+  private List<Exchange> hold(long idleMs) {
+    List<Exchange> open =
+        IntStream.range(0, world.brokers.size() / 10)
+            .mapToObj(i -> world.brokers.get(10 * i))
+            .map(broker -> broker.call(Script.sending(1).idleFor(idleMs), Script.answering(1)))
+            .toList();
+    world.time.run(1_000);
+    return open;
+  }
+
+  private List<Exchange> requestAtEach() {
+    return world.brokers.stream().map(FleetTest::request).toList();
+  }
+
+  private void restartRelay() {
+    relay.kill();
+    world.time.run(1_000);
+    relay.start();
+    relay.announces = 0;
+  }
+
+  private void assertWholeAfter(long ms, List<Exchange> exchanges) {
+    world.time.run(ms);
+    assertThat(exchanges.stream().filter(Exchange::isWhole).count()).isEqualTo(exchanges.size());
+  }
+
+  private long served() {
+    return world.brokers.stream().filter(broker -> broker.tunnels() > 0).count();
+  }
+
+  // ---- restarts
+
   @Test
   void aThousandBrokersOutliveTheRelay() {
     addBridge(3_500);
     addBrokers(1_000);
-    world.time.run(15_000);
-    List<Exchange> open =
-        world.brokers.stream()
-            .limit(100)
-            .map(broker -> broker.call(Script.sending(1).idleFor(20_000), Script.answering(1)))
-            .toList();
-    world.time.run(1_000);
+    world.time.run(25_000);
+    List<Exchange> open = hold(20_000);
 
-    relay.kill();
-    world.time.run(1_000);
-    relay.start();
-    int before = relay.announces;
-    List<Exchange> callers = world.brokers.stream().map(FleetTest::request).toList();
-    world.time.run(16_000);
+    restartRelay();
 
-    assertThat(callers).allMatch(Exchange::isWhole);
-    assertThat(relay.announces - before).isLessThanOrEqualTo(3_500);
-    world.time.run(5_000);
-    assertThat(open).allMatch(Exchange::isWhole);
+    assertWholeAfter(16_000, requestAtEach());
+    assertThat(relay.announces).isLessThanOrEqualTo(3_100);
+    assertWholeAfter(5_000, open);
+  }
+
+  @Test
+  void connectionsWaitForTheirBridgeWhileAnotherOneAnswers() {
+    addBridge(2_000);
+    addBridge(12_000);
+    addBrokers(1_000);
+    world.time.run(40_000);
+    assertWholeAfter(30_000, requestAtEach());
+    List<Exchange> open = hold(40_000);
+    assertThat(open.stream().map(each -> each.bridge).distinct()).hasSize(2);
+
+    restartRelay();
+
+    assertWholeAfter(29_000, requestAtEach());
+    assertWholeAfter(20_000, open);
+  }
+
+  @Test
+  void callersWaitInTheQueueForTheSuccessorOfABridge() {
+    SimBridge old = addBridge(3_500);
+    addBrokers(1_000);
+    world.time.run(25_000);
+    List<Exchange> open = hold(20_000);
+
+    addBridge(5_000);
+    world.time.run(500);
+    old.stop(30_000);
+    world.time.run(200);
+
+    assertWholeAfter(16_000, requestAtEach());
+    assertWholeAfter(5_000, open);
+  }
+
+  @Test
+  void tunnelsAreNotAllReplacedInTheLastMinuteOfTheBridgesCertificate() {
+    SimBridge bridge = addBridge(0);
+    bridge.certificate = new SimCertificate("bridge", false, 1_200_000);
+    addBrokers(50);
+    world.time.run(600_000);
+    bridge.certificate = SimCertificate.lasting("bridge");
+    world.handshakes = 0;
+
+    world.time.run(600_000 - Timeouts.EXPIRY_MARGIN_MS - 30_000);
+
+    assertThat(world.handshakes).isGreaterThan(25);
+  }
+
+  // ---- overload
+
+  @Test
+  void noFewerBrokersAreServedEachSecondIfMoreOfThemWait() {
+    assertThat(servedInEightSeconds(4_000)).isGreaterThanOrEqualTo(servedInEightSeconds(1_000));
+  }
+
+  private static long servedInEightSeconds(int brokers) {
+    FleetTest fleet = new FleetTest();
+    fleet.addBrokers(brokers);
+    fleet.world.time.run(12_000);
+    fleet.addBridge(5_000);
+    fleet.world.time.run(8_000);
+    return fleet.served();
+  }
+
+  /// Events show the work of the protocol, and allocated bytes that of passing over all brokers.
+  @Test
+  @Tag("slow")
+  void theWorkForEachBrokerDoesNotGrowWithTheFleet() {
+    Work _ = workForEach(20); // loads the classes
+    Work few = workForEach(LARGE_FLEET / 10);
+    Work many = workForEach(LARGE_FLEET);
+    System.out.printf(
+        "for each of %d brokers: %s; of ten times as many: %s%n", LARGE_FLEET / 10, few, many);
+    assertThat(many.links).isLessThanOrEqualTo(1.2 * few.links);
+    assertThat(many.events).isLessThanOrEqualTo(1.2 * few.events);
+    assertThat(many.bytes).isLessThanOrEqualTo(1.2 * few.bytes);
+  }
+
+  private record Work(double links, double events, double bytes) {}
+
+  /// A cold start and a restart of the relay, on hosts that are fast enough for the larger fleet.
+  private static Work workForEach(int brokers) {
+    ThreadMXBean thread = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long bytes = thread.getCurrentThreadAllocatedBytes();
+    FleetTest fleet = new FleetTest();
+    fleet.world.settings.revokes = true;
+    fleet.relay.processor.handshakeUs = 250;
+    fleet.addBridge(350);
+    fleet.addBrokers(brokers);
+    fleet.world.time.run(55_000);
+    List<Exchange> open = fleet.hold(50_000);
+    int announces = fleet.relay.announces;
+    fleet.restartRelay();
+    fleet.assertWholeAfter(55_000, open);
+    assertThat(fleet.served()).isEqualTo(brokers);
+    return new Work(
+        (double) (announces + fleet.relay.announces) / brokers,
+        (double) fleet.world.time.events() / brokers,
+        (double) (thread.getCurrentThreadAllocatedBytes() - bytes) / brokers);
+  }
+
+  @Test
+  void aBrokerThatQueuesSaysSo() {
+    addBrokers(100);
+    world.time.run(3_000);
+    assertThat(world.brokers.getFirst().state).startsWith("no bridge waits");
+    assertThat(world.brokers.getLast().state).startsWith("many brokers queue");
   }
 
   /// With 64 links on their way, a handshake would take longer than a broker waits.

@@ -53,7 +53,11 @@ final class RawEnd extends SimLink {
 
   /// Announces as a broker, and does not wait for anything.
   static RawEnd stranger(World world) {
-    return new RawEnd(world, SimCertificate.lasting("stranger"), false);
+    return stranger(world, "stranger");
+  }
+
+  static RawEnd stranger(World world, String subject) {
+    return new RawEnd(world, SimCertificate.lasting(subject), false);
   }
 
   private RawEnd afterHandshake() {

@@ -169,7 +169,7 @@ final class SimBroker extends SimProcess implements BrokerCommands {
 
     @Override
     void onWaiting() {
-      dial.onWaiting();
+      dial.onWaiting(isQueued);
     }
 
     @Override

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// A link of an endpoint from its dial to the end of its end-to-end handshake.
 abstract class SimLink {
   static final long ANSWER_TIMEOUT_MS = 10_000;
+  private static final long CONNECT_TIMEOUT_MS = 5_000;
 
   final SimProcess process;
   final SimRelay relay;
@@ -22,6 +23,10 @@ abstract class SimLink {
 
   @Nullable TcpEnd tcp;
   @Nullable SimLink counterpart;
+
+  /// Whether the relay has told it to wait behind many other brokers.
+  boolean isQueued;
+
   private boolean isOver;
 
   SimLink(SimProcess process, SimRelay relay, SimCertificate certificate) {
@@ -82,10 +87,19 @@ abstract class SimLink {
             fail(new IOException(relay.name() + ": connection refused"));
             return;
           }
+          if (relay.processor.backlog() > SimRelay.MAX_BACKLOG) {
+            afterUs(
+                CONNECT_TIMEOUT_MS * 1_000, () -> fail(new IOException("connection timed out")));
+            return;
+          }
           onConnected();
           long handshakeUs =
               Math.max(relay.processor.beginHandshake(), process.processor.beginHandshake());
-          afterUs(roundTripUs * 3 / 2 + handshakeUs, () -> relay.announce(this));
+          if (handshakeUs > ANSWER_TIMEOUT_MS * 1_000) {
+            timeOut();
+          } else {
+            afterUs(roundTripUs * 3 / 2 + handshakeUs, () -> relay.announce(this));
+          }
         });
   }
 

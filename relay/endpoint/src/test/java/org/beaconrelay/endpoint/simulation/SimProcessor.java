@@ -13,6 +13,11 @@ final class SimProcessor {
     this.time = time;
   }
 
+  /// The handshakes that are not done yet.
+  long backlog() {
+    return handshakeUs == 0 ? 0 : Math.max(0, busyUntilUs - time.nowUs()) / handshakeUs;
+  }
+
   /// @return the time until it is done
   long beginHandshake() {
     busyUntilUs = Math.max(busyUntilUs, time.nowUs()) + handshakeUs;

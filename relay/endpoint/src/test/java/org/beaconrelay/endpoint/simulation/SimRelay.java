@@ -13,9 +13,17 @@ import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.RejectReason;
 import org.jspecify.annotations.Nullable;
 
-/// A relay: it pairs a link with the newest one of the other role whose tag suits it, and can fail
-/// in several ways.
+/// A relay: it pairs a link with one of the other role whose tag suits it, and can fail in several
+/// ways. It takes the newest link of a bridge, and the oldest one of a broker.
 final class SimRelay implements Route {
+  /// The default of `--max-pending`, and the kernel's queue of connections in front of it.
+  static final int MAX_BACKLOG = 1_024 + 4_096;
+
+  /// From this many other brokers on, a link is told that it queues.
+  private static final int QUEUE_LENGTH = 16;
+
+  /// The brokers that a relay of an earlier version lets wait.
+  private static final int EARLIER_MAX_WAITING = 256;
 
   enum State {
     UP,
@@ -45,6 +53,10 @@ final class SimRelay implements Route {
 
   /// False for a relay of an earlier version.
   boolean knowsTags = true;
+
+  /// False for a relay of an earlier version: it serves the newest broker first, and displaces the
+  /// oldest.
+  boolean keepsBrokers = true;
 
   /// As if bridges met a replica of an earlier version, and brokers one of this version.
   boolean rejectsTagsOfBridges;
@@ -96,7 +108,9 @@ final class SimRelay implements Route {
 
   private void admit(SimLink link) {
     SequencedSet<SimLink> others = link.isBridge() ? brokers : bridges;
-    SimLink other = others.reversed().stream().filter(link::suits).findFirst().orElse(null);
+    SimLink other =
+        (link.isBridge() && keepsBrokers ? others : others.reversed())
+            .stream().filter(link::suits).findFirst().orElse(null);
     if ((!knowsTags || (rejectsTagsOfBridges && link.isBridge()))
         && !link.tag().equals(BridgeTag.NONE)) {
       end(link, new RejectedException(RejectReason.BAD_FLAGS, 0));
@@ -113,7 +127,11 @@ final class SimRelay implements Route {
         && bridges.size() + pairs().size() >= maxBridgeLinks) {
       end(link, new RejectedException(RejectReason.ADDRESS_LIMIT, 5));
     } else if (other == null) {
+      link.isQueued = keepsBrokers && !link.isBridge() && brokers.size() >= QUEUE_LENGTH;
       (link.isBridge() ? bridges : brokers).add(link);
+      if (!keepsBrokers && brokers.size() > EARLIER_MAX_WAITING) {
+        end(brokers.removeFirst(), new RejectedException(RejectReason.HASH_LIMIT, 1));
+      }
       link.receive(link::onWaiting);
       if (link.waitMs() > 0) {
         time.afterMs(link.waitMs(), () -> onWaitTimeout(link));

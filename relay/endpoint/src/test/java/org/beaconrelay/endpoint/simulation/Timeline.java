@@ -101,6 +101,10 @@ final class Timeline {
     runUntil(() -> false, ms);
   }
 
+  long events() {
+    return scheduled;
+  }
+
   /// Equal only if the same events have happened at the same times.
   long digest() {
     return digest;

@@ -2,9 +2,11 @@ package org.beaconrelay.endpoint.broker.plan;
 
 import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.protocol.BridgeTag;
 
-/// Decides when a broker asks the relays which bridges wait: after a relay has chosen a bridge for
-/// it, and from then on while callers come or a bridge is full.
+/// Decides when a broker asks the relays which bridges wait: after a relay has chosen another
+/// bridge for it, and from then on while callers come or a bridge is full. Each list costs the
+/// relay a handshake, so it asks less and less often while it learns nothing.
 ///
 /// **Thread:** the loop of the plan.
 final class BridgeSearch {
@@ -12,6 +14,13 @@ final class BridgeSearch {
   private final Alarm alarm;
   private long askedMs = Alarm.LONG_AGO;
   private long dueMs = Alarm.NEVER;
+  private long intervalMs = Timeouts.LIST_MS;
+
+  /// Whether it has asked because the interval was over, and has no answer yet.
+  private boolean isRoutine;
+
+  /// The bridge that a relay has chosen last.
+  private int chosenTag = BridgeTag.UNTAGGED;
 
   /// @param alarm makes the plan reconcile
   BridgeSearch(Dials dials, Alarm alarm) {
@@ -22,14 +31,41 @@ final class BridgeSearch {
   /// Asks as soon as that is allowed.
   void askSoon() {
     dueMs = Math.min(dueMs, askedMs + Timeouts.QUICK_LIST_MS);
+    intervalMs = Timeouts.LIST_MS;
+  }
+
+  /// A relay has answered with at least one bridge.
+  void onListed(boolean hasNews) {
+    if (hasNews) {
+      intervalMs = Timeouts.LIST_MS;
+    } else if (isRoutine) {
+      intervalMs = Math.min(2 * intervalMs, Timeouts.MAX_LIST_MS);
+    }
+    isRoutine = false;
+  }
+
+  /// A relay has chosen a bridge for the broker.
+  void onChosen(int tag) {
+    if (tag != chosenTag || tag == BridgeTag.UNTAGGED) {
+      askSoon();
+    }
+    chosenTag = tag;
+  }
+
+  void onCaller(long nowMs) {
+    isRoutine |= askIfOlderThan(intervalMs, nowMs);
   }
 
   /// Asks unless it has done so lately.
-  void askIfOlderThan(long ageMs, long nowMs) {
-    if (askedMs != Alarm.LONG_AGO && nowMs - askedMs >= ageMs && dueMs > nowMs) {
+  ///
+  /// @return whether it asks
+  boolean askIfOlderThan(long ageMs, long nowMs) {
+    boolean asks = askedMs != Alarm.LONG_AGO && nowMs - askedMs >= ageMs && dueMs > nowMs;
+    if (asks) {
       dueMs = nowMs;
       alarm.addDeadline(nowMs);
     }
+    return asks;
   }
 
   /// Call it at each reconcile for as long as it should go on asking.

@@ -147,7 +147,7 @@ public final class BrokerPlan {
   public void onCaller(Call call) {
     long nowMs = loop.nowMs();
     callers.add(call, nowMs);
-    search.askIfOlderThan(Timeouts.LIST_MS, nowMs);
+    search.onCaller(nowMs);
     call.socket().socket().whenClosed(() -> loop.execute(() -> onCallerClosed(call)));
     afterCallersChanged();
   }
@@ -224,7 +224,7 @@ public final class BrokerPlan {
         known.backOff(dial.tag().value(), nowMs, "another bridge has answered to its tag");
       }
       if (dial.target.equals(BridgeTag.NONE)) {
-        search.askSoon();
+        search.onChosen(dial.metTag);
       }
     }
 
@@ -232,9 +232,10 @@ public final class BrokerPlan {
     public void onFailure(Dial dial, IOException problem) {
       long nowMs = loop.nowMs();
       boolean isFinal = problem instanceof DeniedException denied && denied.reason().isFinal();
-      if (dial.purpose != Dial.Purpose.SINGLE) {
-        rowOf(dial.sessions()).tunnels.onFailure(dial, isFinal, nowMs);
-      }
+      long retryMs =
+          dial.purpose == Dial.Purpose.SINGLE
+              ? nowMs + Timeouts.SLOW_RETRY_MS
+              : rowOf(dial.sessions()).tunnels.onFailure(dial, isFinal, nowMs);
       if (dial.purpose == Dial.Purpose.FURTHER
           && dial.state == Dial.State.GREETING
           && !(problem instanceof DeniedException)) {
@@ -246,7 +247,9 @@ public final class BrokerPlan {
         search.askSoon(); // the relay would give the same bridge again
       }
       if (problem instanceof DeniedException) {
-        onDenied(dial, isFinal, nowMs);
+        known.backOff(dial.metTag, nowMs, "it denies access");
+        // Unless the denial is final, other bridges may serve this broker.
+        deniedUntilMs = isFinal ? Math.max(deniedUntilMs, retryMs) : deniedUntilMs;
       } else if (problem instanceof RejectedException rejected
           && rejected.reason() == RejectReason.DRAINING
           && dials.routes().size() == 1) {
@@ -257,17 +260,11 @@ public final class BrokerPlan {
       }
     }
 
-    /// Unless the denial is final, other bridges may serve this broker.
-    private void onDenied(Dial dial, boolean isFinal, long nowMs) {
-      known.backOff(dial.metTag, nowMs, "it denies access");
-      if (isFinal) {
-        deniedUntilMs = nowMs + Timeouts.SLOW_RETRY_MS;
-      }
-    }
-
     @Override
     public void onListed(BridgeList list) {
-      known.onListed(list.tags(), loop.nowMs());
+      if (!list.tags().isEmpty()) { // the links of busy bridges may all be used up
+        search.onListed(known.onListed(list.tags(), loop.nowMs()));
+      }
     }
 
     @Override
@@ -341,11 +338,12 @@ public final class BrokerPlan {
       return;
     }
     alarm.addDeadline(activeLoops.reconcile(nowMs));
-    if (!dispatch() && doAllBridgesStop(nowMs)) {
+    if (!dispatch() && doAllBridgesStop(nowMs) && dials.waitsWithoutQueue()) {
       callers.awaitSuccessor(nowMs);
     }
     reconcileBridges(nowMs);
     boolean wantsTunnel = phase == Phase.SERVING && dial(nowMs);
+    reconcileSearch(nowMs);
     boolean hasRefused =
         callers.refuseLate(
             nowMs,
@@ -373,18 +371,26 @@ public final class BrokerPlan {
         .filter(bridge -> bridge.tunnels() > 0)
         .forEach(bridge -> connected.add(bridge.tag()));
     alarm.addDeadline(known.reconcile(connected, nowMs));
-    if (bridges.stream().anyMatch(bridge -> bridge.notice().isFull() && bridge.connections() > 0)) {
-      search.askRegularly(nowMs); // callers may wait there, and further ones need not come
-    }
-    boolean awaitsList =
-        phase == Phase.SERVING
-            && !singles.areWanted()
-            && search.reconcile(rows.getFirst().sessions, nowMs);
     for (LoopRow row : rows) {
       if (row.report.sessions() > 0 && !row.connected.equals(connected)) {
         row.connected = connected;
         row.sessions.setConnected(connected);
       }
+    }
+  }
+
+  private void reconcileSearch(long nowMs) {
+    if (bridges.stream().anyMatch(bridge -> bridge.notice().isFull() && bridge.connections() > 0)) {
+      search.askRegularly(nowMs); // callers may wait there, and further ones need not come
+    }
+    // The relay gives the broker whichever bridge waits, so a list would tell nothing more.
+    boolean waitsForOnlyBridge = known.all().size() <= 1 && dials.seeksAnyBridge();
+    boolean awaitsList =
+        phase == Phase.SERVING
+            && !singles.areWanted()
+            && !waitsForOnlyBridge
+            && search.reconcile(rows.getFirst().sessions, nowMs);
+    for (LoopRow row : rows) {
       if (row.awaitsSearch && !awaitsList && !row.tunnels.lacksBridge(row.report, nowMs)) {
         row.awaitsSearch = false;
         row.sessions.onSearchEnd();

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.function.Consumer;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.Route;
-import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.endpoint.tunnel.SingleTunnel;
 import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
@@ -68,6 +67,9 @@ public final class Dial {
   /// The tag of the bridge that has answered.
   int metTag = BridgeTag.UNTAGGED;
 
+  /// Whether a bridge has proved itself, and then has not accepted the broker.
+  boolean isRefused;
+
   State state = State.CONNECTING;
 
   /// After this time, another route is dialled in parallel.
@@ -79,6 +81,9 @@ public final class Dial {
 
   /// When the dial began to wait for a bridge.
   long waitingMs;
+
+  /// Whether it began to wait behind many other brokers. Then a bridge may run, and be busy.
+  boolean isQueued;
 
   BrokerCommands.@Nullable Dialling dialling;
 
@@ -132,8 +137,13 @@ public final class Dial {
     dials.post(() -> dials.onStep(this, State.ANNOUNCING));
   }
 
-  public void onWaiting() {
-    dials.post(() -> dials.onStep(this, State.WAITING));
+  /// @param queued whether many other brokers wait at the relay
+  public void onWaiting(boolean queued) {
+    dials.post(
+        () -> {
+          isQueued = queued;
+          dials.onStep(this, State.WAITING);
+        });
   }
 
   public void onPaired() {
@@ -182,11 +192,13 @@ public final class Dial {
         });
   }
 
-  void onDenied(int tag, DeniedException denial) {
+  /// @param tag of the bridge, if it has told it
+  void onRefused(int tag, IOException problem) {
     dials.post(
         () -> {
           metTag = tag;
-          dials.onFailure(this, denial);
+          isRefused = true;
+          dials.onFailure(this, problem);
         });
   }
 }

@@ -11,17 +11,32 @@ import org.jspecify.annotations.Nullable;
 public final class DialProblems {
   public static final String UNRESOLVED = "the name of the relay cannot be resolved";
 
-  /// Contains no duration, so that the text stays the same and is reported once.
-  public static final String NO_BRIDGE_WAITS =
+  private static final String NO_BRIDGE_WAITS =
       "no bridge waits at the relay. Check that it runs, and that it has the same bridge CA";
 
+  private static final String QUEUE =
+      "many brokers queue at the relay for a link of the bridge. If that lasts, see the bridge's"
+          + " log";
+
   private final long waitTimeoutMs;
+  private boolean wasQueued;
   private @Nullable IOException last;
   private @Nullable IOException falseBridge;
   private long falseBridgeMs;
 
   public DialProblems(long waitTimeoutMs) {
     this.waitTimeoutMs = waitTimeoutMs;
+  }
+
+  /// The state of a broker whose link waits. It contains no duration, so that the text stays the
+  /// same and is reported once.
+  public static String whileWaiting(boolean isQueued) {
+    return isQueued ? QUEUE : NO_BRIDGE_WAITS;
+  }
+
+  /// @param isQueued whether a link waits behind many other brokers
+  public void onWaiting(boolean isQueued) {
+    wasQueued = isQueued;
   }
 
   public void onFailure(IOException problem, long nowMs) {
@@ -49,13 +64,20 @@ public final class DialProblems {
   /// Whether the cause is that a relay works, but has no bridge.
   ///
   /// @param isWaiting whether a link waits at a relay at the moment
-  boolean isNoBridge(boolean isWaiting, long nowMs) {
+  private boolean isNoBridge(boolean isWaiting, long nowMs) {
     return recentFalseBridge(nowMs) == null && (isWaiting || isWaitTimeout(last));
   }
 
   static boolean isWaitTimeout(@Nullable IOException problem) {
     return problem instanceof RejectedException rejected
         && rejected.reason() == RejectReason.WAIT_TIMEOUT;
+  }
+
+  /// Like [#cause], but the text stays the same as long as the cause does.
+  String state(boolean isWaiting, long nowMs) {
+    return isNoBridge(isWaiting, nowMs)
+        ? whileWaiting(wasQueued)
+        : String.valueOf(cause(isWaiting, nowMs).getMessage());
   }
 
   /// Why there is no tunnel.
@@ -68,8 +90,8 @@ public final class DialProblems {
     }
     if (isNoBridge(isWaiting, nowMs)) {
       return new IOException(
-          "no bridge within %d s. Check that it runs and has the same bridge CA."
-              .formatted(waitTimeoutMs / 1_000));
+          "no bridge within %d s".formatted(waitTimeoutMs / 1_000)
+              + (wasQueued ? ": " + QUEUE : ". Check that it runs and has the same bridge CA."));
     }
     return last == null ? new IOException("no answer in time") : last;
   }

@@ -173,6 +173,10 @@ final class Dials {
     return runs(dial -> dial.purpose == Dial.Purpose.LIST);
   }
 
+  boolean seeksAnyBridge() {
+    return runs(dial -> dial.target.equals(BridgeTag.NONE));
+  }
+
   boolean runs(Predicate<Dial> which) {
     return running.stream().anyMatch(which);
   }
@@ -231,7 +235,9 @@ final class Dials {
 
   /// Begins a lookup if the routes are old. If the lookup is slow, the old routes are used.
   private boolean hasFreshRoutes(long nowMs) {
-    boolean isOld = nowMs - lookupMs >= Timeouts.LOOKUP_MS;
+    // Thousands of brokers in a queue must not each ask the name server every second.
+    boolean queues = runs(dial -> dial.isQueued && dial.state == Dial.State.WAITING);
+    boolean isOld = nowMs - lookupMs >= (queues ? Timeouts.QUEUED_LOOKUP_MS : Timeouts.LOOKUP_MS);
     if (isOld && !isLookingUp) {
       isLookingUp = true;
       lookupMs = nowMs;
@@ -281,7 +287,8 @@ final class Dials {
     dial.state = next;
     if (next == Dial.State.WAITING) {
       dial.waitingMs = loop.nowMs();
-      events.onDecision(() -> "waits at " + dial);
+      problems.onWaiting(dial.isQueued);
+      events.onDecision(() -> (dial.isQueued ? "queues at " : "waits at ") + dial);
     } else {
       dial.overdueMs = loop.nowMs() + Timeouts.PAIRING_HEAD_START_MS;
     }
@@ -354,6 +361,11 @@ final class Dials {
     return runs(Dials::waitsForAnyBridge);
   }
 
+  /// Whether a relay has no bridge, as far as the broker can tell.
+  boolean waitsWithoutQueue() {
+    return runs(dial -> waitsForAnyBridge(dial) && !dial.isQueued);
+  }
+
   private static boolean waitsForAnyBridge(Dial dial) {
     return dial.state == Dial.State.WAITING && dial.target.equals(BridgeTag.NONE);
   }
@@ -365,7 +377,7 @@ final class Dials {
 
   /// The reason to show in the status. The text stays the same as long as the cause does.
   String state(long nowMs) {
-    return problems.isNoBridge(isWaiting(), nowMs) ? DialProblems.NO_BRIDGE_WAITS : problem(nowMs);
+    return problems.state(isWaiting(), nowMs);
   }
 
   /// When to report that no relay has a bridge. [Alarm#NEVER] unless a link waits at each relay

@@ -65,7 +65,9 @@ public final class KnownBridges {
         .toList();
   }
 
-  void onListed(List<Integer> tags, long nowMs) {
+  /// @return whether one of them is new
+  boolean onListed(List<Integer> tags, long nowMs) {
+    int before = rows.size();
     List<Integer> shuffled = new ArrayList<>(tags);
     Collections.shuffle(shuffled, random); // so that brokers choose different ones of too many
     for (int tag : shuffled) {
@@ -73,6 +75,7 @@ public final class KnownBridges {
         row(tag).forgetMs = nowMs + Timeouts.BRIDGE_GONE_MS;
       }
     }
+    return rows.size() > before;
   }
 
   void onStop(int tag) {

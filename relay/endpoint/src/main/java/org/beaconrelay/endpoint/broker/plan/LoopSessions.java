@@ -373,11 +373,12 @@ final class LoopSessions {
         if (denied.reason().isFinal()) {
           wanted.forEach(row -> row.end(ResetReason.DENIED));
         }
-        dial.onDenied(tunnel.tag(), denied);
+        dial.onRefused(tunnel.tag(), denied);
       } else {
         // In TLS 1.3, the bridge checks the broker's certificate after the broker's handshake is
         // done.
-        dial.onFailure(
+        dial.onRefused(
+            tunnel.tag(),
             new IOException(
                 "%s: the bridge did not accept this broker: %s. See the bridge's log"
                     .formatted(

@@ -26,8 +26,16 @@ final class SharedTunnels {
     /// The same for a dial that no connection or caller waits for.
     long nextOptionalDialMs = Alarm.LONG_AGO;
 
+    /// The pause after the last refusal; 0 if a bridge has accepted the broker since.
+    long refusalPauseMs;
+
     /// Since when connections have needed a tunnel.
     long neededSinceMs = Alarm.NEVER;
+
+    void onNewAccess() {
+      nextDialMs = Alarm.LONG_AGO;
+      refusalPauseMs = 0;
+    }
   }
 
   private final LoopSessions sessions;
@@ -50,26 +58,36 @@ final class SharedTunnels {
   void onSuccess(Dial dial, long nowMs) {
     Target target = targetOf(dial.target);
     target.nextDialMs = nowMs + Timeouts.TUNNEL_INTERVAL_MS;
+    target.refusalPauseMs = 0;
+    any.refusalPauseMs = 0;
+    any.nextDialMs = Math.min(any.nextDialMs, nowMs + Timeouts.TUNNEL_INTERVAL_MS);
     if (dial.hasMissed()) {
       target.nextOptionalDialMs = nowMs + Timeouts.SLOW_RETRY_MS;
     }
   }
 
-  void onFailure(Dial dial, boolean isDenied, long nowMs) {
+  /// @param isFinal whether the bridge has denied access permanently
+  /// @return the time before which its target is not dialled again
+  long onFailure(Dial dial, boolean isFinal, long nowMs) {
     Target target = targetOf(dial.target);
-    if (isDenied) {
-      target.nextDialMs = nowMs + Timeouts.SLOW_RETRY_MS;
+    if (dial.isRefused || isFinal) {
+      long firstMs = isFinal ? Timeouts.SLOW_RETRY_MS : Timeouts.REFUSAL_PAUSE_MS;
+      target.refusalPauseMs =
+          Math.clamp(2 * target.refusalPauseMs, firstMs, Timeouts.MAX_REFUSAL_PAUSE_MS);
+      target.nextDialMs = nowMs + target.refusalPauseMs;
     } else if (dial.state == Dial.State.WAITING) {
       target.nextDialMs = dial.waitingMs + Timeouts.TUNNEL_INTERVAL_MS;
     }
     if (dial.purpose == Dial.Purpose.SPARE || dial.state == Dial.State.GREETING) {
       target.nextOptionalDialMs = nowMs + Timeouts.SLOW_RETRY_MS;
     }
+    return target.nextDialMs;
   }
 
   /// The broker has another certificate, or other relays.
   void forgetAnswers() {
-    any.nextDialMs = Alarm.LONG_AGO;
+    any.onNewAccess();
+    bridges.values().forEach(Target::onNewAccess);
   }
 
   private Target targetOf(BridgeTag tag) {

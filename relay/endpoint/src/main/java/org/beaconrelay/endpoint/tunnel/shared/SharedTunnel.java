@@ -88,8 +88,16 @@ public abstract class SharedTunnel {
             link.frames(), SharedFrame.DATA, SharedFrame.OFFSETS_LENGTH, new Frames());
     this.carriedBytesLeft = counters.maxTunnelBytes();
     long validMs = link.expiresWallMs() - socket.loop().wallMs();
-    this.retireWallMs = link.expiresWallMs() - Math.min(Timeouts.EXPIRY_MARGIN_MS, validMs / 2);
+    this.retireWallMs = link.expiresWallMs() - marginMs(validMs, startMs);
     socket.whenClosed(this::end);
+  }
+
+  /// The millisecond of its start tells one tunnel from another as well as a random number would.
+  private static long marginMs(long validMs, long startMs) {
+    long spreadMs =
+        Math.clamp(validMs / 4 - Timeouts.EXPIRY_MARGIN_MS, 0, Timeouts.EXPIRY_SPREAD_MS);
+    return Math.min(Timeouts.EXPIRY_MARGIN_MS, validMs / 2)
+        + spreadMs * Math.floorMod(startMs, 1_000) / 1_000;
   }
 
   /// Any thread.

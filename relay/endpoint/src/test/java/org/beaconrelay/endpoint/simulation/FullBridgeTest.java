@@ -1,0 +1,92 @@
+package org.beaconrelay.endpoint.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.tunnel.DenyReason;
+import org.junit.jupiter.api.Test;
+
+/// More brokers than `--max-tunnels` allows.
+final class FullBridgeTest {
+  private static final int MAX_TUNNELS = 32;
+  private static final int WITHOUT_RESERVE = 28;
+
+  private final World world = new World(1);
+  private final SimRelay relay = world.addRelay();
+  private final SimBridge bridge;
+
+  FullBridgeTest() {
+    world.settings.processors = 1;
+    world.settings.pool = 1;
+    world.settings.maxTunnels = MAX_TUNNELS;
+    world.excuses.allowEndOfTunnel(DenyReason.FULL.text());
+    bridge = world.addBridge();
+  }
+
+  private List<SimBroker> addBrokers(int count) {
+    List<SimBroker> added = IntStream.range(0, count).mapToObj(_ -> world.addBroker()).toList();
+    world.time.run(5_000);
+    return added;
+  }
+
+  @Test
+  void bothEndsSaySoAndABrokerGetsThePlaceOfOneThatLeaves() {
+    List<SimBroker> served = addBrokers(WITHOUT_RESERVE);
+    SimBroker late = addBrokers(1).getFirst();
+    world.time.run(30_000);
+
+    assertThat(late.tunnels()).isZero();
+    assertThat(late.state).contains("the bridge holds as many tunnels as it can");
+    assertThat(bridge.problems).isNotEmpty().allMatch(line -> line.contains("--max-tunnels 32"));
+    assertThat(served).allMatch(broker -> broker.tunnels() == 1);
+
+    served.getFirst().stop(1_000);
+    world.time.run(Timeouts.MAX_REFUSAL_PAUSE_MS + 1_000);
+    assertThat(late.tunnels()).isOne();
+  }
+
+  @Test
+  void itsBrokersStillReplaceTheirTunnels() {
+    addBrokers(WITHOUT_RESERVE - 1);
+    SimBroker broker = world.addBroker(new SimCertificate("a", false, 200_000));
+    Exchange open = broker.call(Script.sending(1).idleFor(300_000), Script.answering(1));
+    world.time.run(1_000);
+    broker.renew(SimCertificate.lasting("a"));
+    addBrokers(20);
+
+    world.time.run(220_000);
+    Exchange later = broker.call(Script.sending(1), Script.answering(1));
+    world.time.run(100_000);
+
+    assertThat(List.of(open, later)).allMatch(Exchange::isWhole);
+  }
+
+  @Test
+  void tunnelsOfEarlierBrokersLeaveTheReserveToo() {
+    bridge.meetsEarlierBroker = true;
+    IntStream.range(0, WITHOUT_RESERVE + 1)
+        .forEach(i -> RawEnd.broker(world, SimCertificate.lasting("broker " + i)));
+    assertThat(bridge.checked).filteredOn(guest -> guest.isAdmitted()).hasSize(WITHOUT_RESERVE);
+  }
+
+  @Test
+  void noLinkWaitsAtTheLimit() {
+    List<RawEnd> silent =
+        IntStream.range(0, MAX_TUNNELS).mapToObj(i -> RawEnd.stranger(world, "a" + i)).toList();
+    world.time.run(3_000);
+    assertThat(relay.waitingBridges()).isZero();
+    silent.getFirst().hangUp();
+    assertThat(relay.waitingBridges()).isOne();
+  }
+
+  @Test
+  void aBrokerThatIsTurnedAwayTriesLessAndLessOften() {
+    addBrokers(WITHOUT_RESERVE + 1);
+    world.time.run(200_000);
+    world.handshakes = 0;
+    world.time.run(5 * Timeouts.MAX_REFUSAL_PAUSE_MS);
+    assertThat(world.handshakes).isBetween(4, 5);
+  }
+}
