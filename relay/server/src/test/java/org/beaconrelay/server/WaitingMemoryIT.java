@@ -28,15 +28,24 @@ final class WaitingMemoryIT {
   /// The limit for the account of its source address and its table slot.
   private static final int MAX_BYTES_A_SOURCE = 60;
 
+  /// The limit for a broker link's place in the order of turns: an object and two tree nodes.
+  private static final int MAX_BYTES_A_TURN = 140;
+
   @Test
   void needsLittleHeapForALinkThatWaits() throws Exception {
-    assertThat(bytesALink(Source.ONE, 0)).isLessThanOrEqualTo(MAX_BYTES_A_LINK);
+    assertThat(bytesALink(Role.BRIDGE, Source.ONE, 0)).isLessThanOrEqualTo(MAX_BYTES_A_LINK);
   }
 
   @Test
   void needsLittleHeapForALinkWithASourceOfItsOwn() throws Exception {
-    assertThat(bytesALink(Source.EACH, 0))
+    assertThat(bytesALink(Role.BRIDGE, Source.EACH, 0))
         .isLessThanOrEqualTo(MAX_BYTES_A_LINK + MAX_BYTES_A_SOURCE);
+  }
+
+  @Test
+  void needsLittleMoreForABrokerLink() throws Exception {
+    assertThat(bytesALink(Role.BROKER, Source.EACH, 0))
+        .isLessThanOrEqualTo(MAX_BYTES_A_LINK + MAX_BYTES_A_SOURCE + MAX_BYTES_A_TURN);
   }
 
   /// Verifies that the measurement detects additional memory.
@@ -44,7 +53,7 @@ final class WaitingMemoryIT {
   @Tag("system")
   void detectsRetainedMemory() throws Exception {
     int mostBytes = MAX_BYTES_A_LINK + MAX_BYTES_A_SOURCE;
-    assertThat(bytesALink(Source.EACH, mostBytes)).isGreaterThan(mostBytes);
+    assertThat(bytesALink(Role.BRIDGE, Source.EACH, mostBytes)).isGreaterThan(mostBytes);
   }
 
   /// Outer TLS has ended by then, and its memory is free.
@@ -84,13 +93,13 @@ final class WaitingMemoryIT {
   }
 
   /// @param keptBytes additional memory that the test retains for each link
-  private static long bytesALink(Source source, int keptBytes) throws Exception {
+  private static long bytesALink(Role role, Source source, int keptBytes) throws Exception {
     List<TestLink> links = new ArrayList<>();
     try (MeasuredRelay relay = MeasuredRelay.start(false)) {
       try {
-        await(relay, source, WARM_UP_LINKS, links); // one-time allocations
+        await(relay, role, source, WARM_UP_LINKS, links); // one-time allocations
         long beforeBytes = relay.usedHeapBytes(0);
-        await(relay, source, LINKS, links);
+        await(relay, role, source, LINKS, links);
         return (relay.usedHeapBytes(LINKS * keptBytes) - beforeBytes) / LINKS;
       } finally {
         for (TestLink link : links) {
@@ -100,7 +109,8 @@ final class WaitingMemoryIT {
     }
   }
 
-  private static void await(MeasuredRelay relay, Source source, int count, List<TestLink> links)
+  private static void await(
+      MeasuredRelay relay, Role role, Source source, int count, List<TestLink> links)
       throws Exception {
     for (int i = 0; i < count; i++) {
       TestLink link =
@@ -109,7 +119,7 @@ final class WaitingMemoryIT {
             case EACH -> TestLink.connect(relay.address());
           };
       links.add(link);
-      link.send(Announce.of(Role.BRIDGE, InfoHashes.random()).toBytes());
+      link.send(Announce.of(role, InfoHashes.random()).toBytes());
       link.awaitWaiting();
     }
   }
