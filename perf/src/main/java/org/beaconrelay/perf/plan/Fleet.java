@@ -3,6 +3,7 @@ package org.beaconrelay.perf.plan;
 import java.util.Map;
 import java.util.Objects;
 import org.beaconrelay.app.options.BridgeOptions;
+import org.beaconrelay.endpoint.bridge.plan.LinkPool;
 import org.beaconrelay.endpoint.broker.plan.KnownBridges;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.perf.load.Scenario.Kind;
@@ -52,9 +53,16 @@ record Fleet(int clusters, int pods, int bridges, double requestsPerSecond, doub
     return (double) bridges * POOL;
   }
 
-  /// The links that wait at one replica for bridges which some broker uses.
-  double usableWaitingLinks() {
-    return (double) usedBridges() * POOL;
+  /// How often the bridges have to replace their links at one replica, to get so many tunnels
+  /// there. While brokers queue, a pool doubles each time, up to its maximum.
+  int turnsFor(double tunnels) {
+    double left = tunnels / usedBridges();
+    int turns = 0;
+    for (int pool = POOL; pool < LinkPool.CONCURRENT_DIALS && left > 0; pool *= 2) {
+      left -= pool;
+      turns++;
+    }
+    return turns + (int) Math.ceil(Math.max(0, left) / LinkPool.CONCURRENT_DIALS);
   }
 
   /// The links per second with which all brokers ask one replica for the bridges. A broker asks
@@ -79,14 +87,14 @@ record Fleet(int clusters, int pods, int bridges, double requestsPerSecond, doub
             requestsPerSecond * requestBytes * Byte.SIZE / 1e9));
   }
 
-  /// The links of the busiest address, a cluster or a bridge, at all replicas together.
+  /// The tunnels of one cluster, at all replicas together. They count only for its address.
   double tunnelsOfAddress() {
-    return Math.max((double) pods * tunnelsOfBroker(), tunnels() / usedBridges());
+    return (double) pods * tunnelsOfBroker();
   }
 
-  /// What `--max-links-per-address` has to allow.
+  /// What `--max-links-per-address` has to allow, for a cluster and for the full pool of a bridge.
   double linksOfAddress(int replicas) {
-    return tunnelsOfAddress() / replicas + POOL;
+    return Math.max(tunnelsOfAddress() / replicas, LinkPool.CONCURRENT_DIALS);
   }
 
   /// What `--announce-rate-per-address` has to allow while nothing fails.

@@ -36,10 +36,12 @@ record Recovery(double pairs, double seconds, String cause) {
               pairs,
               lostShare * fleet.tunnelsOfAddress() / left / announceRate,
               "--announce-rate-per-address"));
-      double turns = Math.ceil(lostShare * fleet.tunnels() / left / fleet.usableWaitingLinks());
+      double turns = fleet.turnsFor(lostShare * fleet.tunnels() / left);
       limits.add(
           new Recovery(
-              pairs, turns * ROUND_TRIPS * roundTrip.toNanos() / 1e9, "--pool of the bridges"));
+              pairs,
+              turns * ROUND_TRIPS * roundTrip.toNanos() / 1e9,
+              "the round trip to the bridges"));
     }
     return limits.stream().max(Comparator.comparingDouble(Recovery::seconds));
   }

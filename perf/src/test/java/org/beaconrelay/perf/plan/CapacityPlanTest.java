@@ -78,6 +78,10 @@ final class CapacityPlanTest {
   }
 
   private static CapacityPlan largeFleet(int bridges) {
+    return largeFleet(30, bridges);
+  }
+
+  private static CapacityPlan largeFleet(int clusters, int bridges) {
     List<MeasuredRun> runs =
         List.of(
             messages(1),
@@ -85,7 +89,7 @@ final class CapacityPlanTest {
             run("waiting", IDLE.figures()),
             run("pairing", Map.of(Figure.PER_SECOND, 100.0, Figure.CPU_EACH, 100.0)),
             run("bulk", Map.of(Figure.GIB_PER_SECOND, 1.0, Figure.CPU_PER_GIB, 0.945)));
-    Fleet fleet = new Fleet(30, 100, bridges, 1_000, 12_500);
+    Fleet fleet = new Fleet(clusters, 3_000 / clusters, bridges, 1_000, 12_500);
     return plan(new Workload(new Demand(Map.of()), fleet, OptionalDouble.empty()), Costs.of(runs));
   }
 
@@ -109,14 +113,16 @@ final class CapacityPlanTest {
 
   @Test
   void saysWhatLimitsTheReturnOfLinks() {
-    assertThat(report(largeFleet(), 1))
+    assertThat(report(largeFleet(1, 1), 1))
         .contains("4,500 pairs end", "about 23 seconds. The limit is --announce-rate-per-address");
-    assertThat(report(largeFleet(), 100)).contains("The limit is --pool of the bridges");
+    // 4 turns in which the pool grows, and 70 with 64 links
+    assertThat(report(largeFleet(), 100))
+        .contains("about 30 seconds. The limit is the round trip to the bridges");
   }
 
   @Test
   void onlyBridgesThatARelayListsSpeedUpTheReturn() {
-    assertThat(returnSeconds(32)).isLessThan(returnSeconds(8) / 3).isEqualTo(returnSeconds(64));
+    assertThat(returnSeconds(32)).isLessThan(returnSeconds(8) / 2).isEqualTo(returnSeconds(64));
   }
 
   private static double returnSeconds(int bridges) {
@@ -143,9 +149,14 @@ final class CapacityPlanTest {
 
   @Test
   void saysWhichLimitForOneAddressIsTooLow() {
+    assertThat(report(largeFleet(1, 1), 1))
+        .contains("| --max-links-per-address | 12000 | 4096 | no: raise it |");
+  }
+
+  @Test
+  void tunnelsDoNotCountForTheAddressOfABridge() {
     assertThat(report(largeFleet(), 1))
-        .contains(
-            "| --max-links-per-address | 12008 | 4096 | no: raise it |", "| 10/s | 200/s | yes |");
+        .contains("| --max-links-per-address | 400 | 4096 | yes |", "| 10/s | 200/s | yes |");
   }
 
   @Test

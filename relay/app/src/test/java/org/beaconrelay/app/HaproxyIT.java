@@ -70,7 +70,7 @@ final class HaproxyIT {
           pair.exchange();
           bridge = pair.bridge().source();
           broker = pair.broker().source();
-          try (TestLink tooMany = TestLink.connectFrom(bridge.getAddress(), behind)) {
+          try (TestLink tooMany = TestLink.connectFrom(broker.getAddress(), behind)) {
             assertThat(tooMany.awaitRejected()).isEqualTo(RejectReason.ADDRESS_LIMIT);
           }
         }

@@ -149,18 +149,6 @@ final class BrokerLimitsIT {
   }
 
   @Test
-  void idleTunnelsGiveWayWhenTheRelayAllowsNoMoreLinks() throws Exception {
-    try (RawRig rig = new RawRig(RelayFixture.withAddressLimit(12))) {
-      rig.startBridge(TestServer.start(TestServer::echo));
-      for (int i = 0; i < 12; i++) {
-        rig.connect(Role.BROKER, IDENTITIES.broker(), RawPeer.FIRST_VERSION).frames().receive();
-      }
-
-      assertThat(rig.rawSession(OTHER).reachesService(1)).isTrue();
-    }
-  }
-
-  @Test
   void aBrokerLeavesATenthOfTheConnectionsToOthers() throws Exception {
     try (RawRig rig = new RawRig()) {
       rig.startBridge(TestServer.start(TestServer::echo), new ChangingRules(), 10, 2);

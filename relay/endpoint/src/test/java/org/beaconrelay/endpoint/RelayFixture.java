@@ -72,11 +72,6 @@ public final class RelayFixture implements AutoCloseable {
     return start(0, null, maxLinks, false);
   }
 
-  /// The same with a limit on the links of each source address.
-  static RelayFixture withAddressLimit(int maxLinks) throws Exception {
-    return start(0, null, 2_000, maxLinks, false);
-  }
-
   static RelayFixture withCertificate(KeyedCertificate certificate) throws Exception {
     return start(0, certificate, 2_000, true);
   }
@@ -88,16 +83,6 @@ public final class RelayFixture implements AutoCloseable {
 
   private static RelayFixture start(
       int port, @Nullable KeyedCertificate certificate, int maxLinks, boolean requireProof)
-      throws RelayStartException, SSLException {
-    return start(port, certificate, maxLinks, LimitSettings.OFF, requireProof);
-  }
-
-  private static RelayFixture start(
-      int port,
-      @Nullable KeyedCertificate certificate,
-      int maxLinks,
-      int maxLinksPerAddress,
-      boolean requireProof)
       throws RelayStartException, SSLException {
     TlsServer server =
         certificate == null ? null : new TlsServer(CachedKeys.of(certificate.keyManager()));
@@ -117,7 +102,7 @@ public final class RelayFixture implements AutoCloseable {
                 128),
             new LimitSettings( // all ends have one source address
                 maxLinks,
-                maxLinksPerAddress,
+                LimitSettings.OFF,
                 LimitSettings.OFF,
                 LimitSettings.OFF,
                 LimitSettings.DEFAULT_MAX_WAITING_PER_HASH,

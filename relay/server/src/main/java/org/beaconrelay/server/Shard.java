@@ -138,7 +138,7 @@ final class Shard implements Acceptor.Handler, LinkOwner {
     this.openingTools =
         new OpeningTools(
             io, settings, access, relay.proofVerifier(), relay.crypto(), counters, timings);
-    this.pairTools = new PairTools(linkTools, splices, timeouts, () -> load.addPairs(-1));
+    this.pairTools = new PairTools(linkTools, splices, timeouts, access, () -> load.addPairs(-1));
     this.brake = new AcceptBrake(admission, relay.crypto(), settings.limits().maxPending());
     this.remote =
         offers == null
@@ -370,6 +370,10 @@ final class Shard implements Acceptor.Handler, LinkOwner {
   // ---- 4. its pair runs on a shard with little load
 
   private void place(Pair pair) {
+    Link bridge = pair.bridgeLink();
+    if (bridge != null && admission.release(bridge, bridge.ageNs(), System.nanoTime())) {
+      forgetSourcesLater();
+    }
     Shard target = router.forPair(this);
     target.load.addPairs(1);
     if (target == this) {
@@ -431,11 +435,17 @@ final class Shard implements Acceptor.Handler, LinkOwner {
   @Override
   public void onClosed(Link link, CloseReason reason) {
     assert isOwnThread();
-    if (admission.leave(link, System.nanoTime()) && !forgetDue.isScheduled()) {
-      io.deadlines().schedule(forgetDue, FORGET_NS);
+    if (admission.leave(link, System.nanoTime())) {
+      forgetSourcesLater();
     }
     closed.increment(reason); // first, so that a concurrent census notices the change
     budget.close();
+  }
+
+  private void forgetSourcesLater() {
+    if (!forgetDue.isScheduled()) {
+      io.deadlines().schedule(forgetDue, FORGET_NS);
+    }
   }
 
   private void forgetSources() {

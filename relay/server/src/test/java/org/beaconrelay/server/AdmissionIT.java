@@ -4,11 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.beaconrelay.protocol.Announce;
 import org.beaconrelay.protocol.Frame;
+import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.server.link.CloseReason;
@@ -24,6 +29,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Limits on links that send nothing, and on the links of one source address.
 @Timeout(60)
@@ -82,6 +90,87 @@ final class AdmissionIT {
       waitingFrom(crowded, relay);
       assertThat(count(relay, Counter.REFUSED_MAX_PENDING_PER_ADDRESS)).isOne();
       closeLinks();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aPairCountsOnlyForTheAddressOfItsBroker(boolean isAcrossReplicas) throws Exception {
+    InetAddress gateway = SourceAddresses.next().getAddress();
+    try (LinkedRelays relays = LinkedRelays.start(settings -> settings.maxLinksPerAddress = 2)) {
+      TestRelay ofBrokers = isAcrossReplicas ? relays.other() : relays.one();
+      for (InetAddress source : List.of(gateway, gateway, SourceAddresses.next().getAddress())) {
+        InfoHash infoHash = InfoHashes.random();
+        TestLink bridge = from(crowded, relays.one());
+        bridge.send(Announce.of(Role.BRIDGE, infoHash).toBytes());
+        bridge.awaitWaiting();
+        TestLink broker = from(source, ofBrokers);
+        broker.send(Announce.of(Role.BROKER, infoHash).toBytes());
+        assertThat(broker.awaitPaired()).isEqualTo(bridge.awaitPaired());
+        broker.send(new byte[1]);
+        bridge.receive(1); // the pair runs
+      }
+      assertThat(from(gateway, ofBrokers).awaitRejected()).isEqualTo(RejectReason.ADDRESS_LIMIT);
+      waitingFrom(crowded, relays.one());
+      waitingFrom(crowded, relays.one());
+      assertThat(from(crowded, relays.one()).awaitRejected()).isEqualTo(RejectReason.ADDRESS_LIMIT);
+      closeLinks();
+    }
+  }
+
+  /// The replica of the broker can close its link while the last bytes wait at the other one.
+  @ParameterizedTest
+  @CsvSource({"true, false", "false, false", "false, true"})
+  void aBridgeLinkThatCanOutliveItsBrokersCountsAgain(boolean isFinFirst, boolean isAtLimit)
+      throws Exception {
+    try (LinkedRelays relays = LinkedRelays.start(settings -> settings.maxLinksPerAddress = 1)) {
+      TestRelay relay = relays.one();
+      InfoHash infoHash = InfoHashes.random();
+      TestLink bridge = from(crowded, relay);
+      bridge.send(Announce.of(Role.BRIDGE, infoHash).toBytes());
+      bridge.awaitWaiting();
+      TestLink broker = relays.other().announce(Role.BROKER, infoHash);
+      links.add(broker);
+      assertThat(broker.awaitPaired()).isEqualTo(bridge.awaitPaired());
+      if (isFinFirst) {
+        bridge.halfClose();
+        assertThat(broker.isAtEnd()).isTrue();
+      }
+      awaitMostLinks(relay, 0);
+      if (isAtLimit) {
+        waitingFrom(crowded, relay);
+      }
+
+      fillAllBuffers(broker.channel());
+      if (!isFinFirst) {
+        bridge.halfClose();
+      }
+
+      if (isAtLimit) {
+        assertThat(relay.awaitCloseReasons(1)).containsExactly(CloseReason.ADDRESS_LIMIT);
+      }
+      awaitMostLinks(relay, 1);
+      assertThat(from(crowded, relay).awaitRejected()).isEqualTo(RejectReason.ADDRESS_LIMIT);
+      closeLinks();
+      awaitMostLinks(relay, 0);
+    }
+  }
+
+  private static void awaitMostLinks(TestRelay relay, int count) {
+    Patience.until(
+        PATIENCE,
+        "the busiest source has " + count + " links",
+        () -> relay.relay().mostLinksOfOneSource() == count);
+  }
+
+  private static void fillAllBuffers(SocketChannel sender) throws IOException {
+    sender.configureBlocking(false);
+    try (Selector selector = Selector.open()) {
+      sender.register(selector, SelectionKey.OP_WRITE);
+      ByteBuffer bytes = ByteBuffer.allocate(1 << 20);
+      while (selector.select(_ -> {}, 500) > 0) {
+        sender.write(bytes.clear());
+      }
     }
   }
 

@@ -67,7 +67,7 @@ public record RelayMetrics(Relay relay, Census census, RelayFacts facts, SelfAud
               now -> now.facts.settings().limits().maxLinks()),
           gauge(
               "beacon_busiest_source_links",
-              "Open links of the source address that has the most.",
+              "Open links of the source address that has the most, without paired bridge links.",
               now -> now.relay.mostLinksOfOneSource()),
           gauge(
               "beacon_source_links_limit",

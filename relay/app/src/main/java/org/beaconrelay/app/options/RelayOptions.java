@@ -178,8 +178,8 @@ public final class RelayOptions {
   public static final Option<Integer> MAX_LINKS_PER_ADDRESS =
       ALL.add(LIMITS, "max-links-per-address", LIMIT, LimitSettings.DEFAULT_MAX_LINKS_PER_ADDRESS)
           .help(
-              "Open links of one source address; an IPv6 /64 network counts as one address."
-                  + " Further links are rejected with ADDRESS_LIMIT.");
+              "Open links of one source address, without paired bridge links; an IPv6 /64 network"
+                  + " counts as one address. Further links are rejected with ADDRESS_LIMIT.");
 
   public static final Option<Integer> MAX_PENDING =
       ALL.add(LIMITS, "max-pending", LIMIT, LimitSettings.DEFAULT_MAX_PENDING)

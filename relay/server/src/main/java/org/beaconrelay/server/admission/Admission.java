@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /// The limits on links that have not announced yet, and on the links of one source address. A
 /// source is identified by a keyed hash of its address.
 ///
-/// **Thread:** any. All shards share one instance and its lock, which a link takes three times in
-/// its life, for some dozens of nanoseconds. The data plane never takes it.
+/// **Thread:** any. All shards share one instance and its lock, which a link takes three to five
+/// times in its life, for some dozens of nanoseconds. The data plane never takes it.
 public final class Admission {
   /*
    * Memory is bounded. Sources with open links are bounded by the limit on links. After its last
@@ -74,16 +74,20 @@ public final class Admission {
     Refusal refusal = refusalOf(account, nowNs);
     if (refusal == null) {
       account.announcesFullNs = announces.afterTaking(account.announcesFullNs, nowNs);
-      account.links++;
-      linkCounts.onChange(account.links - 1, account.links);
+      addLink(account, link);
       account.pending++;
       pendingCount++;
-      link.account = account;
       link.pending = true;
     }
     queueIfIdle(account, nowNs);
     forgetSome(nowNs);
     return refusal;
+  }
+
+  private void addLink(SourceAccount account, LimitedLink link) {
+    account.links++;
+    linkCounts.onChange(account.links - 1, account.links);
+    link.account = account;
   }
 
   private @Nullable Refusal refusalOf(SourceAccount account, long nowNs) {
@@ -126,6 +130,32 @@ public final class Admission {
         link.account.pending--;
       }
     }
+  }
+
+  /// Removes a bridge link that was paired, and gives its source the token back. A pair counts only
+  /// for the source of its broker, because thousands of brokers can need one bridge.
+  ///
+  /// @param ageNs the time since the link was accepted
+  /// @return whether [#forget] has to be called later
+  public synchronized boolean release(LimitedLink bridge, long ageNs, long nowNs) {
+    SourceAccount account = bridge.account;
+    if (account != null) {
+      account.announcesFullNs = announces.afterReturning(account.announcesFullNs, ageNs);
+    }
+    return leave(bridge, nowNs);
+  }
+
+  /// Takes back [#release], because the link of the broker may close first. It takes no token.
+  ///
+  /// @return the reason for a refusal, or null
+  public synchronized @Nullable Refusal countAgain(
+      LimitedLink bridge, long sourceHash, long nowNs) {
+    SourceAccount account = accountOf(sourceHash, nowNs);
+    if (account.links >= maxLinksPerSource) {
+      return Refusal.MAX_LINKS_PER_ADDRESS;
+    }
+    addLink(account, bridge);
+    return null;
   }
 
   /// Removes a closed link. Idempotent.

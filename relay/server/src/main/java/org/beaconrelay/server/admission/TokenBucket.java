@@ -23,4 +23,12 @@ record TokenBucket(int perSecond) {
   long afterTaking(long fullNs, long nowNs) {
     return perSecond == OFF ? nowNs : Math.max(fullNs - nowNs, 0) + nowNs + SECOND_NS / perSecond;
   }
+
+  /// The same after one token is returned. A full bucket does not get fuller by that.
+  ///
+  /// @param ageNs the time since the token was taken. After a second the bucket has replaced it; to
+  ///   accept it then would let a source hoard tokens for a larger burst
+  long afterReturning(long fullNs, long ageNs) {
+    return perSecond == OFF || ageNs >= SECOND_NS ? fullNs : fullNs - SECOND_NS / perSecond;
+  }
 }

@@ -83,6 +83,13 @@ public final class AccessRules {
     admission.endPending(link);
   }
 
+  /// Counts a paired bridge link for its source address again.
+  ///
+  /// @return why the link is refused, or null
+  @Nullable RejectReason countAgain(Link bridge) {
+    return count(admission.countAgain(bridge, hash(bridge.source()), System.nanoTime()));
+  }
+
   private long hash(PackedAddress source) {
     return sourceHash.of(source.network());
   }

@@ -1,6 +1,7 @@
 package org.beaconrelay.server.link;
 
 import java.net.InetSocketAddress;
+import java.util.concurrent.TimeUnit;
 import org.beaconrelay.protocol.Frame;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.server.admission.LimitedLink;
@@ -101,6 +102,11 @@ public final class Link extends LimitedLink implements ReadyListener {
   /// When the current phase began, by [System#nanoTime].
   public long phaseStartNs() {
     return phaseStartNs;
+  }
+
+  /// The time since the link was accepted, by the wall clock.
+  public long ageNs() {
+    return TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis() - openedMs);
   }
 
   /// Call it before anything changes that a [LinkTally] counts.

@@ -2,12 +2,14 @@ package org.beaconrelay.server.link;
 
 import java.time.Duration;
 import org.beaconrelay.protocol.InfoHash;
+import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.server.linux.Errno;
 import org.beaconrelay.server.splice.Flow;
 import org.beaconrelay.server.splice.Splice;
 import org.beaconrelay.server.time.Deadline;
 import org.beaconrelay.server.time.Deadlines;
+import org.jspecify.annotations.Nullable;
 
 /// A bridge link and a broker link whose bytes are exchanged until both are closed
 /// (docs/protocol.md, section 8).
@@ -26,6 +28,7 @@ public final class Pair implements Splice.Listener {
   private final Deadline deadline = new Deadline(this::onDeadline);
   private PairTools tools;
   private long halfClosedNs;
+  private boolean isBridgeCounted;
 
   private Pair(PairTools tools, long id, InfoHash infoHash, PairEnd bridge, PairEnd broker) {
     this.tools = tools;
@@ -86,6 +89,7 @@ public final class Pair implements Splice.Listener {
       splice.onBridgeReady(readiness, nowNs);
     } else {
       splice.onBrokerReady(readiness, nowNs);
+      countBridgeIfAlone();
     }
   }
 
@@ -140,6 +144,25 @@ public final class Pair implements Splice.Listener {
   public void onHalfClosed(long nowNs) {
     halfClosedNs = nowNs;
     scheduleNext();
+    countBridgeIfAlone();
+  }
+
+  /// A pair counts for the address of its broker. But the broker's replica closes that link once it
+  /// has passed on both FINs, also if the broker's last bytes still wait here. So the bridge link
+  /// counts for its own address again when bytes wait for it after its FIN.
+  private void countBridgeIfAlone() {
+    if (splice.isHalfClosed()
+        && !isBridgeCounted
+        && isOpen()
+        && broker instanceof Hop
+        && splice.toBroker().state() == Flow.State.SHUT
+        && splice.toBridge().next() != Flow.Step.AWAIT_SOURCE) {
+      isBridgeCounted = true;
+      RejectReason refusal = tools.access().countAgain(countingEnd().link());
+      if (refusal != null) {
+        end(CloseReason.of(refusal));
+      }
+    }
   }
 
   @Override
@@ -237,6 +260,11 @@ public final class Pair implements Splice.Listener {
   /// The number of its ends that are links of this relay.
   public int links() {
     return bridge instanceof Paired && broker instanceof Paired ? 2 : 1;
+  }
+
+  /// Null if the bridge is at another replica.
+  public @Nullable Link bridgeLink() {
+    return bridge instanceof Paired paired ? paired.link() : null;
   }
 
   long id() {

@@ -7,7 +7,11 @@ import org.beaconrelay.server.splice.ShardSplices;
 ///
 /// @param onEnded runs when a pair has ended on this shard
 public record PairTools(
-    LinkTools links, ShardSplices splices, TimeoutSettings timeouts, Runnable onEnded) {
+    LinkTools links,
+    ShardSplices splices,
+    TimeoutSettings timeouts,
+    AccessRules access,
+    Runnable onEnded) {
   public ShardIo io() {
     return links.io();
   }

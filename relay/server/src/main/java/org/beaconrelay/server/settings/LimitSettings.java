@@ -7,7 +7,7 @@ import static org.beaconrelay.server.settings.RelaySettings.require;
 /// An address means one IPv4 address, or an IPv6 /64 network.
 ///
 /// @param maxLinks open links, at least 2
-/// @param maxLinksPerAddress open links of one source address
+/// @param maxLinksPerAddress open links of one source address, without paired bridge links
 /// @param maxPending links that have not announced yet
 /// @param maxPendingPerAddress links of one source address that have not announced yet
 /// @param maxWaitingBridges waiting bridge links of one info_hash

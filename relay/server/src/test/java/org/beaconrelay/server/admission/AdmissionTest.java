@@ -62,6 +62,37 @@ final class AdmissionTest {
   }
 
   @Test
+  void aPairedBridgeLinkGivesBackItsPlaceAndOneToken() {
+    admission = new Admission(OFF, OFF, 3, 2);
+    for (int i = 0; i < 10; i++) {
+      LimitedLink bridge = enters(ONE);
+      boolean _ = admission.release(bridge, 0, nowNs);
+      leave(bridge);
+    }
+    List<LimitedLink> waiting = List.of(enters(ONE), enters(ONE));
+    assertThat(refusal(ONE)).isEqualTo(Refusal.ANNOUNCE_RATE_PER_ADDRESS);
+
+    nowNs += SECOND_NS - 1;
+    for (LimitedLink bridge : waiting) {
+      boolean _ = admission.release(bridge, SECOND_NS - 1, nowNs);
+    }
+    enters(ONE);
+    enters(ONE);
+    assertThat(refusal(ONE)).isEqualTo(Refusal.ANNOUNCE_RATE_PER_ADDRESS);
+    assertThat(admission.mostLinksOfOneSource()).isEqualTo(2);
+  }
+
+  @Test
+  void waitingLinksDoNotHoardTokens() {
+    admission = new Admission(OFF, OFF, OFF, 1);
+    LimitedLink bridge = enters(ONE);
+    nowNs += SECOND_NS;
+    enters(ONE);
+    boolean _ = admission.release(bridge, SECOND_NS, nowNs);
+    assertThat(refusal(ONE)).isEqualTo(Refusal.ANNOUNCE_RATE_PER_ADDRESS);
+  }
+
+  @Test
   void limitsPendingLinksOfASource() {
     admission = new Admission(OFF, 2, OFF, OFF);
     LimitedLink first = enters(ONE);
