@@ -77,8 +77,10 @@ public final class SecretFile {
     return OwnerRights.use(
         directory,
         held -> {
-          Files.newDirectoryStream(held).close(); // NFS may answer from its cache until an open(2)
-          return stamp(held);
+          // NFS may answer from its cache until the directory is opened.
+          try (DirectoryStream<Path> _ = Files.newDirectoryStream(held)) {
+            return stamp(held);
+          }
         });
   }
 
