@@ -119,9 +119,9 @@ public final class RelayExchange {
     return waiting && !paired;
   }
 
-  /// Whether the link waits, and other brokers of its info_hash waited at the relay when it began
-  /// to. That does not tell whether a bridge runs. Always false for a bridge, and with a relay that
-  /// does not send this hint.
+  /// Whether the link waits, and many other brokers of its info_hash waited at the relay when it
+  /// began to. That does not tell whether a bridge runs. Always false for a bridge, and with a
+  /// relay that does not send this hint.
   public boolean isQueued() {
     return queued && !paired;
   }

@@ -25,7 +25,7 @@ public sealed interface Frame {
   ///
   /// Its code is no component of the record, so that the pattern `Waiting()` matches every code.
   record Waiting() implements Frame {
-    /// Encodes the frame for a broker while other brokers of its info_hash wait at the relay.
+    /// Encodes the frame for a broker while many other brokers of its info_hash wait at the relay.
     public static byte[] queuedBytes() {
       return FrameLayout.bytes(FrameLayout.TYPE_WAITING, FrameLayout.CODE_QUEUED, 0, 0);
     }

@@ -20,6 +20,7 @@ import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.server.link.CloseReason;
 import org.beaconrelay.server.metrics.Counter;
+import org.beaconrelay.server.rendezvous.Rendezvous;
 import org.beaconrelay.testing.InfoHashes;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.Seeded;
@@ -84,16 +85,22 @@ final class PairingIT {
 
   @ParameterizedTest
   @EnumSource
-  void tellsOnlyABrokerThatOthersWait(Role role) throws Exception {
+  void tellsOnlyABrokerThatManyOthersWait(Role role) throws Exception {
+    List<TestLink> others = new ArrayList<>();
     try (TestRelay relay = TestRelay.start();
-        TestLink unrelated = relay.waiting(Role.BROKER, InfoHashes.random());
-        TestLink first = relay.announce(role, infoHash)) {
-      assertThat(readWaiting(first).isQueued()).isFalse();
-      try (TestLink second = relay.announce(role, infoHash)) {
-        RelayExchange exchange = readWaiting(second);
+        TestLink unrelated = relay.waiting(Role.BROKER, InfoHashes.random())) {
+      while (others.size() < Rendezvous.QUEUE_LENGTH) {
+        others.add(relay.announce(role, infoHash));
+        assertThat(readWaiting(others.getLast()).isQueued()).isFalse();
+      }
+      try (TestLink last = relay.announce(role, infoHash)) {
+        RelayExchange exchange = readWaiting(last);
         assertThat(exchange.isQueued()).isEqualTo(role == Role.BROKER);
         assertThat(exchange.receive(new Frame.Paired(1).toBytes())).isEmpty();
         assertThat(exchange.isQueued()).isFalse();
+      }
+      for (TestLink link : others) {
+        link.close();
       }
     }
   }

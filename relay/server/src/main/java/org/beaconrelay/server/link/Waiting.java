@@ -56,7 +56,7 @@ public final class Waiting implements Phase, Waiter {
   /// Sends WAITING, because there is no counterpart yet. Does nothing if it was sent before.
   ///
   /// @param waitNs the maximum wait, 0 = unlimited
-  /// @param isQueued whether it is a broker link, and others of its info_hash wait
+  /// @param isQueued whether it is a broker link, and many others of its info_hash wait
   public void park(long waitNs, boolean isQueued) {
     if (parked) {
       return;

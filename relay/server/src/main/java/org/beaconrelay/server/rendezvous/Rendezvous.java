@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** shard-confined.
 public final class Rendezvous {
+  /// Fewer waiting links can come from one broker, and a busy bridge serves them within a second.
+  public static final int QUEUE_LENGTH = 16;
+
   private final WaitingTable bridges = new WaitingTable();
   private final WaitingTable brokers = new WaitingTable();
   private final BrokerTurns turns = new BrokerTurns();
@@ -101,10 +104,10 @@ public final class Rendezvous {
     return !draining && turns.next(bridge) != null;
   }
 
-  /// Whether a waiting link is one of several broker links of its info_hash.
+  /// Whether a waiting link is a broker link behind [#QUEUE_LENGTH] others of its info_hash.
   public boolean isQueued(WaitingLink link) {
     WaitingLink newest = link.role() == Role.BROKER ? brokers.newest(link) : null;
-    return newest != null && WaitingTable.count(newest) > 1;
+    return newest != null && WaitingTable.count(newest) > QUEUE_LENGTH;
   }
 
   /// Adds the tags of the bridge links with the info_hash of `link`, up to the size of a list.
