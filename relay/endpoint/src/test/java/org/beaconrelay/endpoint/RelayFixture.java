@@ -105,6 +105,7 @@ public final class RelayFixture implements AutoCloseable {
                 LimitSettings.OFF,
                 LimitSettings.OFF,
                 LimitSettings.OFF,
+                0,
                 LimitSettings.DEFAULT_MAX_WAITING_PER_HASH,
                 LimitSettings.OFF,
                 LimitSettings.OFF,

@@ -11,6 +11,7 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.beaconrelay.protocol.Announce;
 import org.beaconrelay.protocol.Frame;
 import org.beaconrelay.protocol.InfoHash;
@@ -89,6 +90,77 @@ final class AdmissionIT {
       first.awaitWaiting();
       waitingFrom(crowded, relay);
       assertThat(count(relay, Counter.REFUSED_MAX_PENDING_PER_ADDRESS)).isOne();
+      closeLinks();
+    }
+  }
+
+  private static TestRelay startDelaying(Consumer<TestSettings> change) throws Exception {
+    return TestRelay.start(
+        settings -> {
+          settings.maxPendingPerAddress = 1;
+          settings.maxDelayed = 2;
+          change.accept(settings);
+        });
+  }
+
+  private TestLink announceFromCrowded(TestRelay relay) throws Exception {
+    TestLink link = from(crowded, relay);
+    link.send(Announce.of(Role.BRIDGE, InfoHashes.random()).toBytes());
+    return link;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void delaysSomeLinksOfAnAddressThatComesTooFast(boolean isBoundByItsLinks) throws Exception {
+    try (TestRelay relay =
+        startDelaying(
+            settings -> {
+              settings.maxDelayed = isBoundByItsLinks ? 100 : 2;
+              settings.maxLinksPerAddress = isBoundByItsLinks ? 3 : 100;
+            })) {
+      TestLink slow = from(crowded, relay);
+      awaitPending(relay, 1);
+      List<TestLink> later = new ArrayList<>();
+      for (int i = 0; i < 3; i++) {
+        later.add(announceFromCrowded(relay));
+      }
+      Patience.until(
+          PATIENCE,
+          "one is refused",
+          () -> count(relay, Counter.REFUSED_MAX_PENDING_PER_ADDRESS) == 1);
+
+      slow.close();
+
+      List<Frame> answers = new ArrayList<>();
+      for (TestLink link : later) {
+        answers.add(link.receiveFrame());
+      }
+      assertThat(answers)
+          .containsExactlyInAnyOrder(
+              new Frame.Waiting(),
+              new Frame.Waiting(),
+              new Frame.Rejected(RejectReason.ADDRESS_LIMIT, 5));
+      closeLinks();
+    }
+  }
+
+  @Test
+  void rejectsALinkThatWasDelayedForMostOfItsTime() throws Exception {
+    try (TestRelay relay =
+        startDelaying(
+            settings -> {
+              settings.maxPendingPerAddress = 100;
+              settings.announceRatePerAddress = 1;
+              settings.maxDelayed = 100;
+              settings.handshakeTimeout = Duration.ofSeconds(1);
+            })) {
+      for (int i = 0; i < 30; i++) {
+        announceFromCrowded(relay);
+      }
+      Patience.until(
+          PATIENCE,
+          "most are refused",
+          () -> count(relay, Counter.REFUSED_ANNOUNCE_RATE_PER_ADDRESS) > 15);
       closeLinks();
     }
   }

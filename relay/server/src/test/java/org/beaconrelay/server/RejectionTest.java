@@ -54,7 +54,8 @@ final class RejectionTest {
     LinkTools tools = LinkTools.create(new DrivenLoop(), new Owner(), new Surveys(), null);
     Counters<Counter> counters = new Counters<>(Counter.class);
     AccessRules access =
-        new AccessRules(settings.access(), new Admission(9, 9, 9, 9), KeyedHash.random(), counters);
+        new AccessRules(
+            settings.access(), new Admission(9, 9, 9, 9, 0), KeyedHash.random(), counters);
     try (Loopback loopback = new Loopback();
         CryptoThreads crypto = new CryptoThreads(1)) {
       Loopback.Connection connection = loopback.connect();

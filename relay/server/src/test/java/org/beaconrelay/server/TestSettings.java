@@ -33,6 +33,7 @@ final class TestSettings {
   int maxLinksPerAddress = LimitSettings.DEFAULT_MAX_LINKS_PER_ADDRESS;
   int maxPending = LimitSettings.DEFAULT_MAX_PENDING;
   int maxPendingPerAddress = LimitSettings.DEFAULT_MAX_PENDING_PER_ADDRESS;
+  int maxDelayed;
   int announceRatePerAddress = LimitSettings.DEFAULT_ANNOUNCE_RATE_PER_ADDRESS;
   int maxWaitingPerHash = LimitSettings.DEFAULT_MAX_WAITING_PER_HASH;
   long bytesPerSecondPerPair;
@@ -60,6 +61,7 @@ final class TestSettings {
             maxLinksPerAddress,
             maxPending,
             maxPendingPerAddress,
+            maxDelayed,
             maxWaitingPerHash,
             LimitSettings.OFF,
             announceRatePerAddress,

@@ -182,11 +182,17 @@ final class RelayConfigReader {
 
   private LimitSettings limits(DescriptorPlan plan, int eventLoops) {
     int maxWaiting = values.get(RelayOptions.MAX_WAITING_PER_HASH);
+    int maxLinks = maxLinks(plan, eventLoops);
+    // An operator who sets one of these limits expects refusals beyond it.
+    boolean delays =
+        !values.isGiven(RelayOptions.MAX_PENDING_PER_ADDRESS)
+            && !values.isGiven(RelayOptions.ANNOUNCE_RATE_PER_ADDRESS);
     return new LimitSettings(
-        maxLinks(plan, eventLoops),
+        maxLinks,
         values.get(RelayOptions.MAX_LINKS_PER_ADDRESS),
         values.get(RelayOptions.MAX_PENDING),
         values.get(RelayOptions.MAX_PENDING_PER_ADDRESS),
+        delays ? LimitSettings.defaultMaxDelayed(maxLinks) : 0,
         maxWaiting,
         // A broker that is displaced comes back with a new handshake, which slows down all others.
         values.isGiven(RelayOptions.MAX_WAITING_PER_HASH) ? maxWaiting : LimitSettings.OFF,

@@ -111,7 +111,16 @@ final class RelayConfigReaderTest {
                 new EngineSettings(
                     Transport.IO_URING, 4, DataPath.SPLICE, 1 << 20, 48L << 20, plan.maxPipes()),
                 new LimitSettings(
-                    plan.maxLinks(), 4096, 1024, 128, 256, LimitSettings.OFF, 200, 0, 0),
+                    plan.maxLinks(),
+                    4096,
+                    1024,
+                    128,
+                    Math.min(4096, plan.maxLinks() / 8),
+                    256,
+                    LimitSettings.OFF,
+                    200,
+                    0,
+                    0),
                 new TimeoutSettings(
                     Duration.ofSeconds(10),
                     Duration.ZERO,
@@ -183,7 +192,7 @@ final class RelayConfigReaderTest {
                     64 << 10,
                     8L << 20,
                     DescriptorPlan.of(20_000, 2).maxPipes()),
-                new LimitSettings(1000, 400, 30, 20, 16, 16, 5, 64 << 10, 1 << 20),
+                new LimitSettings(1000, 400, 30, 20, 0, 16, 16, 5, 64 << 10, 1 << 20),
                 new TimeoutSettings(
                     Duration.ofSeconds(5),
                     Duration.ofHours(1),
@@ -382,7 +391,7 @@ final class RelayConfigReaderTest {
     int off = LimitSettings.OFF;
     assertThat(settings.limits())
         .isEqualTo(
-            new LimitSettings(settings.limits().maxLinks(), off, off, off, off, off, off, 0, 0));
+            new LimitSettings(settings.limits().maxLinks(), off, off, off, 0, off, off, off, 0, 0));
   }
 
   @Test

@@ -30,11 +30,13 @@ public final class Admission {
   private final int maxPending;
   private final int maxPendingPerSource;
   private final int maxLinksPerSource;
+  private final int maxDelayed;
   private final TokenBucket announces;
   private final TokenBucket notices = new TokenBucket(NOTICES_PER_SECOND);
   private final SourceTable accounts = new SourceTable();
   private final LinkCounts linkCounts = new LinkCounts();
   private int pendingCount;
+  private int delayedCount;
   private final Queue<SourceAccount> idle = new ArrayDeque<>();
 
   /// Each limit is at least 1; [Integer#MAX_VALUE] means unlimited.
@@ -43,8 +45,14 @@ public final class Admission {
   /// @param maxPendingPerSource the same for one source
   /// @param maxLinksPerSource open links of one source
   /// @param announcesPerSecond new links per second of one source, with a burst of the same number
+  /// @param maxDelayed see [#delay]; can be 0
   public Admission(
-      int maxPending, int maxPendingPerSource, int maxLinksPerSource, int announcesPerSecond) {
+      int maxPending,
+      int maxPendingPerSource,
+      int maxLinksPerSource,
+      int announcesPerSecond,
+      int maxDelayed) {
+    this.maxDelayed = maxDelayed;
     this.maxPending = maxPending;
     this.maxPendingPerSource = maxPendingPerSource;
     this.maxLinksPerSource = maxLinksPerSource;
@@ -70,6 +78,7 @@ public final class Admission {
   /// @return the reason for a refusal, or null
   public synchronized @Nullable Refusal enter(LimitedLink link, long sourceHash, long nowNs) {
     endPending(link); // it may be pending already, with an unknown source
+    endDelay(link, nowNs);
     SourceAccount account = accountOf(sourceHash, nowNs);
     Refusal refusal = refusalOf(account, nowNs);
     if (refusal == null) {
@@ -82,6 +91,35 @@ public final class Admission {
     queueIfIdle(account, nowNs);
     forgetSome(nowNs);
     return refusal;
+  }
+
+  /// Lets a link that [#enter] has refused wait until it tries again, if its source only came too
+  /// fast. Meanwhile it counts as an open link of its source, but is not pending.
+  ///
+  /// @return false if the link has to be refused
+  public synchronized boolean delay(
+      LimitedLink link, Refusal refusal, long sourceHash, long nowNs) {
+    boolean passes =
+        refusal == Refusal.MAX_PENDING_PER_ADDRESS || refusal == Refusal.ANNOUNCE_RATE_PER_ADDRESS;
+    if (!passes || delayedCount >= maxDelayed) {
+      return false;
+    }
+    SourceAccount account = accountOf(sourceHash, nowNs);
+    if (account.links >= maxLinksPerSource) {
+      return false;
+    }
+    addLink(account, link);
+    link.delayed = true;
+    delayedCount++;
+    return true;
+  }
+
+  private void endDelay(LimitedLink link, long nowNs) {
+    if (link.delayed) {
+      link.delayed = false;
+      delayedCount--;
+      removeLink(link, nowNs);
+    }
   }
 
   private void addLink(SourceAccount account, LimitedLink link) {
@@ -107,6 +145,7 @@ public final class Admission {
   /// An admitted link is pending.
   public synchronized boolean admitForRejection(LimitedLink link, long sourceHash, long nowNs) {
     endPending(link);
+    endDelay(link, nowNs);
     if (pendingCount >= maxPending) {
       return false;
     }
@@ -163,6 +202,13 @@ public final class Admission {
   /// @return whether [#forget] has to be called later
   public synchronized boolean leave(LimitedLink link, long nowNs) {
     endPending(link);
+    endDelay(link, nowNs);
+    removeLink(link, nowNs);
+    forgetSome(nowNs);
+    return !idle.isEmpty();
+  }
+
+  private void removeLink(LimitedLink link, long nowNs) {
     SourceAccount account = link.account;
     if (account != null) {
       link.account = null;
@@ -170,8 +216,6 @@ public final class Admission {
       linkCounts.onChange(account.links + 1, account.links);
       queueIfIdle(account, nowNs);
     }
-    forgetSome(nowNs);
-    return !idle.isEmpty();
   }
 
   // ---- accounts

@@ -9,4 +9,5 @@ import org.jspecify.annotations.Nullable;
 public class LimitedLink {
   @Nullable SourceAccount account;
   boolean pending;
+  boolean delayed;
 }

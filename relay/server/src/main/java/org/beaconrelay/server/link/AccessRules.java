@@ -51,15 +51,29 @@ public final class AccessRules {
     return count(admission.admitUnidentified(link));
   }
 
+  /// What becomes of a link.
+  ///
+  /// @param refusal null if it is admitted or delayed
+  record Verdict(boolean isDelayed, @Nullable RejectReason refusal) {
+    static final Verdict ADMITTED = new Verdict(false, null);
+    static final Verdict DELAYED = new Verdict(true, null);
+  }
+
   /// Counts a link of a known source address.
   ///
   /// @param withinLimit whether the relay has room for the link
-  /// @return why the link is refused, or null
-  @Nullable RejectReason refuse(Link link, boolean withinLimit) {
+  /// @param mayWait whether the link has the time to ask again
+  Verdict judge(Link link, boolean withinLimit, boolean mayWait) {
     if (draining) {
-      return RejectReason.DRAINING;
+      return new Verdict(false, RejectReason.DRAINING);
     }
-    return count(withinLimit ? enter(link) : Refusal.MAX_LINKS);
+    Refusal refusal = withinLimit ? enter(link) : Refusal.MAX_LINKS;
+    if (refusal == null) {
+      return Verdict.ADMITTED;
+    }
+    return mayWait && admission.delay(link, refusal, hash(link.source()), System.nanoTime())
+        ? Verdict.DELAYED
+        : new Verdict(false, count(refusal));
   }
 
   private @Nullable Refusal enter(Link link) {

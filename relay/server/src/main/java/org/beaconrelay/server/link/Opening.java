@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// | step | waits for | then |
 /// |---|---|---|
-/// | PROXY_HEADER | the header of a trusted proxy | ANNOUNCE |
+/// | PROXY_HEADER | the header of a trusted proxy | DELAY or ANNOUNCE |
+/// | DELAY | its source, which has begun too many handshakes | ANNOUNCE |
 /// | ANNOUNCE | the handshake of the outer TLS and the announce | PROOF, VERDICT, LIST or TLS_END |
 /// | PROOF | the answer to a challenge | VERDICT |
 /// | VERDICT | another thread, which verifies the proof or the client's certificates | TLS_END or LIST |
@@ -39,12 +40,19 @@ import org.jspecify.annotations.Nullable;
 final class Opening implements Phase {
   private enum Step {
     PROXY_HEADER,
+    DELAY,
     ANNOUNCE,
     PROOF,
     VERDICT,
     LIST,
     TLS_END
   }
+
+  /// How often a delayed link asks whether its source has room.
+  private static final long RETRY_NS = 100_000_000L;
+
+  /// Endpoints give up after 10 s, and the handshake needs some of that time.
+  private static final long MAX_DELAY_NS = 8_000_000_000L;
 
   private final Link link;
   private final AccessRules access;
@@ -82,8 +90,14 @@ final class Opening implements Phase {
     }
     // Most announces have arrived by now and belong to another shard. Then this one needs neither a
     // deadline nor a watch.
+    if (step != Step.DELAY) {
+      await(opening.timeoutNs());
+    }
+  }
+
+  private void await(long timeoutNs) {
     if (link.phase() == this) {
-      link.schedule(opening.timeoutNs());
+      link.schedule(timeoutNs);
       if (step != Step.VERDICT && step != Step.LIST) {
         link.startWatching();
       }
@@ -96,7 +110,7 @@ final class Opening implements Phase {
       case PROXY_HEADER -> readProxyHeader();
       case ANNOUNCE -> readAnnounce();
       case PROOF -> readProof();
-      case VERDICT, LIST -> {} // unread data is handled afterwards
+      case DELAY, VERDICT, LIST -> {} // unread data is handled afterwards
       case TLS_END -> readTlsEnd();
     }
   }
@@ -105,6 +119,7 @@ final class Opening implements Phase {
   public void onDeadline() {
     switch (step) {
       case PROXY_HEADER -> shed(RejectReason.HANDSHAKE_TIMEOUT); // the outer TLS has not begun yet
+      case DELAY -> onDelayOver();
       case ANNOUNCE, PROOF, VERDICT, LIST -> reject(RejectReason.HANDSHAKE_TIMEOUT);
       case TLS_END -> link.reset(CloseReason.HANDSHAKE_TIMEOUT);
     }
@@ -159,7 +174,14 @@ final class Opening implements Phase {
   }
 
   private void onSourceKnown() {
-    RejectReason refusal = access.refuse(link, withinLimit);
+    AccessRules.Verdict verdict = access.judge(link, withinLimit, mayWait());
+    if (verdict.isDelayed()) {
+      step = Step.DELAY;
+      link.stopWatching();
+      link.schedule(RETRY_NS);
+      return;
+    }
+    RejectReason refusal = verdict.refusal();
     if (refusal != null && !access.admitForRejection(link)) {
       shed(refusal);
       return;
@@ -172,6 +194,24 @@ final class Opening implements Phase {
     }
     announceReader = new AnnounceReader(refusal);
     readAnnounce();
+  }
+
+  private long elapsedNs() {
+    return System.nanoTime() - link.phaseStartNs();
+  }
+
+  private boolean mayWait() {
+    long timeoutNs = opening.timeoutNs();
+    return elapsedNs()
+        < (timeoutNs == 0 ? MAX_DELAY_NS : Math.min(MAX_DELAY_NS, timeoutNs / 5 * 4));
+  }
+
+  private void onDelayOver() {
+    onSourceKnown();
+    if (step != Step.DELAY) {
+      long timeoutNs = opening.timeoutNs();
+      await(timeoutNs == 0 ? 0 : Math.max(1, timeoutNs - elapsedNs()));
+    }
   }
 
   /// Rejects the link at the lowest cost: without a handshake, and without waiting for its end. A
@@ -317,7 +357,7 @@ final class Opening implements Phase {
 
   private void admit() {
     access.endPending(link);
-    opening.recordHandshake(System.nanoTime() - link.phaseStartNs());
+    opening.recordHandshake(elapsedNs());
     link.owner().onAnnounced(link, Objects.requireNonNull(announce), tag);
   }
 

@@ -20,7 +20,7 @@ final class AdmissionTest {
   private static final long ONE = 17;
   private static final long OTHER = 4711;
 
-  private Admission admission = new Admission(OFF, OFF, OFF, OFF);
+  private Admission admission = new Admission(OFF, OFF, OFF, OFF, 0);
   private long nowNs = Long.MAX_VALUE - 3;
 
   private @Nullable Refusal enter(LimitedLink link, long source) {
@@ -63,7 +63,7 @@ final class AdmissionTest {
 
   @Test
   void aPairedBridgeLinkGivesBackItsPlaceAndOneToken() {
-    admission = new Admission(OFF, OFF, 3, 2);
+    admission = new Admission(OFF, OFF, 3, 2, 0);
     for (int i = 0; i < 10; i++) {
       LimitedLink bridge = enters(ONE);
       boolean _ = admission.release(bridge, 0, nowNs);
@@ -84,7 +84,7 @@ final class AdmissionTest {
 
   @Test
   void waitingLinksDoNotHoardTokens() {
-    admission = new Admission(OFF, OFF, OFF, 1);
+    admission = new Admission(OFF, OFF, OFF, 1, 0);
     LimitedLink bridge = enters(ONE);
     nowNs += SECOND_NS;
     enters(ONE);
@@ -94,7 +94,7 @@ final class AdmissionTest {
 
   @Test
   void limitsPendingLinksOfASource() {
-    admission = new Admission(OFF, 2, OFF, OFF);
+    admission = new Admission(OFF, 2, OFF, OFF, 0);
     LimitedLink first = enters(ONE);
     LimitedLink second = enters(ONE);
     assertThat(refusal(ONE)).isEqualTo(Refusal.MAX_PENDING_PER_ADDRESS);
@@ -114,7 +114,7 @@ final class AdmissionTest {
 
   @Test
   void limitsPendingLinksOfAllSources() {
-    admission = new Admission(2, OFF, OFF, OFF);
+    admission = new Admission(2, OFF, OFF, OFF, 0);
     LimitedLink first = enters(ONE);
     enters(OTHER);
     assertThat(refusal(3)).isEqualTo(Refusal.MAX_PENDING);
@@ -124,7 +124,7 @@ final class AdmissionTest {
 
   @Test
   void limitsLinksOfASource() {
-    admission = new Admission(OFF, OFF, 2, OFF);
+    admission = new Admission(OFF, OFF, 2, OFF, 0);
     LimitedLink first = enters(ONE);
     LimitedLink second = enters(ONE);
     admission.endPending(first);
@@ -137,7 +137,7 @@ final class AdmissionTest {
 
   @Test
   void limitsTheRateOfASource() {
-    admission = new Admission(OFF, OFF, OFF, 10);
+    admission = new Admission(OFF, OFF, OFF, 10, 0);
     for (int i = 0; i < 10; i++) {
       assertThat(refusal(ONE)).isNull(); // closed links count, too
     }
@@ -150,7 +150,7 @@ final class AdmissionTest {
 
   @Test
   void usesNoTokenForARefusedLink() {
-    admission = new Admission(OFF, OFF, 1, 10);
+    admission = new Admission(OFF, OFF, 1, 10, 0);
     LimitedLink only = enters(ONE);
     for (int i = 0; i < 100; i++) {
       assertThat(refusal(ONE)).isEqualTo(Refusal.MAX_LINKS_PER_ADDRESS);
@@ -178,7 +178,7 @@ final class AdmissionTest {
 
   @Test
   void admitsNoRefusedLinkAtThePendingLimit() {
-    admission = new Admission(1, OFF, OFF, OFF);
+    admission = new Admission(1, OFF, OFF, OFF, 0);
     enters(ONE);
     assertThat(admission.admitForRejection(new LimitedLink(), OTHER, nowNs)).isFalse();
   }
@@ -208,7 +208,7 @@ final class AdmissionTest {
 
   @Test
   void keepsTokenBucketsForASecond() {
-    admission = new Admission(OFF, OFF, OFF, 10);
+    admission = new Admission(OFF, OFF, OFF, 10, 0);
     for (int i = 0; i < 9; i++) {
       leave(enters(ONE));
     }
@@ -223,7 +223,7 @@ final class AdmissionTest {
 
   @Test
   void keepsTheAccountOfAReturningSource() {
-    admission = new Admission(OFF, OFF, 1, 10);
+    admission = new Admission(OFF, OFF, 1, 10, 0);
     leave(enters(ONE));
     LimitedLink again = enters(ONE);
     nowNs += SECOND_NS;
@@ -235,7 +235,7 @@ final class AdmissionTest {
 
   @Test
   void limitsAccountsDuringAFlood() {
-    admission = new Admission(OFF, OFF, OFF, 1); // each is remembered for a second
+    admission = new Admission(OFF, OFF, OFF, 1, 0); // each is remembered for a second
     for (long source = 0; source < 10L * Admission.MAX_IDLE_ACCOUNTS; source++) {
       leave(enters(source));
       assertThat(admission.sourceCount()).isLessThanOrEqualTo(Admission.MAX_IDLE_ACCOUNTS);
@@ -248,7 +248,7 @@ final class AdmissionTest {
   /// Works during a flood without a timer.
   @Test
   void removesAccountsAsFastAsItCreatesThem() {
-    admission = new Admission(OFF, OFF, OFF, 100);
+    admission = new Admission(OFF, OFF, OFF, 100, 0);
     for (long source = 0; source < 100_000; source++) {
       nowNs += SECOND_NS / 100_000;
       leave(enters(source));
@@ -270,7 +270,7 @@ final class AdmissionTest {
       int maxPending = 1 + random.nextInt(20);
       int maxPendingPerSource = 1 + random.nextInt(10);
       int maxLinksPerSource = 1 + random.nextInt(10);
-      admission = new Admission(maxPending, maxPendingPerSource, maxLinksPerSource, OFF);
+      admission = new Admission(maxPending, maxPendingPerSource, maxLinksPerSource, OFF, 0);
       Map<Long, Counted> model = new HashMap<>();
       List<Open> open = new ArrayList<>();
       for (int step = 0; step < 1_000; step++) {

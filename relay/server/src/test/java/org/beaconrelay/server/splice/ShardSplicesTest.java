@@ -38,7 +38,7 @@ final class ShardSplicesTest {
     try (EventLoops loops = transport.start(1)) {
       EventLoop loop = loops.loops().getFirst();
       Deadlines deadlines = new Deadlines(loop, onBug);
-      LimitSettings limits = new LimitSettings(10, 10, 10, 10, 10, 10, 10, 0, 0);
+      LimitSettings limits = new LimitSettings(10, 10, 10, 10, 0, 10, 10, 10, 0, 0);
       ShardSplices splices =
           new ShardSplices(
               loop,
