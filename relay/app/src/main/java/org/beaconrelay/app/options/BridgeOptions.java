@@ -78,7 +78,7 @@ public final class BridgeOptions {
               LIMITS,
               "max-tunnels-per-broker",
               ValueType.count(4, 100_000),
-              "half of `--max-tunnels`, and at least 1024")
+              "half of `--max-tunnels`, or more if that is small")
           .help(
               "Tunnels of one broker. All processes with the same invitation, or the same subject"
                   + " in their certificates, count as one broker.");

@@ -106,6 +106,9 @@ public final class Timeouts {
   /// bridge.
   public static final long MAX_REFUSAL_PAUSE_MS = 60_000;
 
+  /// The longest such pause while open connections need a tunnel.
+  public static final long NEEDED_RETRY_MS = 2_000;
+
   /// For this long after a tunnel was lost, its relay is dialled last: a frozen relay accepts
   /// connections, but does not answer.
   public static final long SUSPICION_MS = 10_000;
@@ -196,6 +199,10 @@ public final class Timeouts {
 
   /// How long a connection waits before it displaces one of a broker that exceeds its share.
   public static final long DISPLACE_MS = 5_000;
+
+  /// A relay that has accepted a link of the bridge within this time is not taken to be at its
+  /// limit.
+  public static final long ADDRESS_LIMIT_MS = 2_000;
 
   /// How long a broker may take to close an idle tunnel, before the bridge resets the tunnel.
   public static final long RETIRE_MS = 2_000;

@@ -287,6 +287,19 @@ final class BridgePlanTest {
   }
 
   @Test
+  void aCertificateEndsWhenTheClockJumps() {
+    world.settings.revokes = true;
+    SimBridge bridge = world.addBridge();
+    RawEnd broker = RawEnd.broker(world, expiringIn(1_000_000));
+    broker.greet();
+    assertThat(reachesService(broker)).isTrue();
+    world.time.run(5_000);
+    bridge.clockErrorMs = -1_000_000;
+    world.time.run(Exchange.REVOCATION_MS);
+    assertThat(bridge.resets).containsExactly(ResetReason.DENIED);
+  }
+
+  @Test
   void aCertificateEndsBetweenTwoRoundsOfChecks() {
     world.settings.revokes = true;
     SimBridge bridge = world.addBridge();
@@ -476,6 +489,18 @@ final class BridgePlanTest {
     assertThat(reachesService(RawEnd.session(world, "b"))).isTrue();
     world.time.run(Timeouts.RETIRE_MS);
     assertThat(greedy).filteredOn(RawEnd::isEnded).hasSizeBetween(10, 12);
+  }
+
+  /// It can be the limit on pending links, which passes by itself.
+  @Test
+  void noTunnelGivesWayIfTheRelayAllowsLinksAgainAtOnce() {
+    relay.maxBridgeLinks = 20;
+    world.settings.pool = 1;
+    world.addBridge();
+    List<RawEnd> pods = IntStream.range(0, 20).mapToObj(_ -> RawEnd.session(world, "a")).toList();
+    relay.maxBridgeLinks = Integer.MAX_VALUE;
+    world.time.run(20_000);
+    assertThat(pods).noneMatch(RawEnd::isEnded);
   }
 
   // ---- waiting links

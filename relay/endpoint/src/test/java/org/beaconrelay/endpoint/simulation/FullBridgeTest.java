@@ -64,6 +64,31 @@ final class FullBridgeTest {
   }
 
   @Test
+  void anIdleBrokerKeepsItsPlaceWhenItsTunnelIsReplaced() {
+    addBrokers(WITHOUT_RESERVE - 1);
+    SimBroker broker = world.addBroker(new SimCertificate("a", false, 200_000));
+    world.time.run(1_000);
+    broker.renew(SimCertificate.lasting("a"));
+    world.time.run(133_000);
+    // They use the reserve for ten seconds at a time.
+    for (int i = 0; i < 4; i++) {
+      RawEnd.stranger(world, "silent " + i % 2);
+      world.time.run(5_000);
+    }
+
+    assertThat(broker.problems).isEmpty();
+    assertThat(broker.tunnels()).isOne();
+  }
+
+  @Test
+  void oneBrokerCannotUseUpTheReserve() {
+    addBrokers(WITHOUT_RESERVE);
+    IntStream.range(0, 20).forEach(_ -> RawEnd.stranger(world, "greedy"));
+    world.time.run(5_000);
+    assertThat(relay.waitingBridges()).isPositive();
+  }
+
+  @Test
   void tunnelsOfEarlierBrokersLeaveTheReserveToo() {
     bridge.meetsEarlierBroker = true;
     IntStream.range(0, WITHOUT_RESERVE + 1)

@@ -465,6 +465,30 @@ final class SeveralBridgesTest {
   }
 
   @Test
+  void connectionsDoNotWaitOutThePauseAfterRefusedSpareTunnels() {
+    world.addRelay();
+    world.settings.maxTunnelsPerBroker = 1;
+    SimBridge strict = world.addBridge();
+    world.settings.maxTunnelsPerBroker = 10;
+    SimBroker broker = start(1);
+    List<Exchange> open = pool(broker, 4, 300_000);
+    assertThat(at(strict, open)).isPositive();
+    world.time.run(200_000);
+    int refusals = strict.problems.size();
+    assertThat(world.time.runUntil(() -> strict.problems.size() > refusals, 70_000)).isTrue();
+    world.time.run(1_000);
+
+    for (SimRelay each : world.relays) {
+      each.pairs().stream()
+          .filter(end -> strict.sockets.stream().anyMatch(socket -> socket.tcp == end.peer()))
+          .forEach(end -> each.cut(end, true, true));
+    }
+
+    world.finish();
+    assertThat(open).allMatch(Exchange::isWhole);
+  }
+
+  @Test
   void aKilledBridgeEndsOnlyItsOwnConnections() {
     world.excuses.allow(ResetReason.PEER_ENDED);
     SimBroker broker = start(3);

@@ -32,6 +32,7 @@ final class AccessChecks {
 
   private OptionalLong revision = OptionalLong.empty();
   private boolean awaitsRevision;
+  private long nextRoundWallMs = Alarm.LONG_AGO;
   private long nextRoundMs = Alarm.LONG_AGO;
 
   AccessChecks(
@@ -74,7 +75,9 @@ final class AccessChecks {
 
   private void onSecond(long nowMs) {
     watched.removeIf(guest -> guest.access.isSettled() || !isInUse(guest));
-    if (awaitsRevision || nowMs >= nextRoundMs) {
+    // Certificates end by the wall clock, which can jump.
+    if (awaitsRevision || nowMs >= nextRoundMs || loop.wallMs() >= nextRoundWallMs) {
+      nextRoundWallMs = loop.wallMs() + Timeouts.ACCESS_ROUND_MS;
       nextRoundMs = nowMs + Timeouts.ACCESS_ROUND_MS;
       doubtAll();
     }

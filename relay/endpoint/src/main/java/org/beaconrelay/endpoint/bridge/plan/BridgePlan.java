@@ -188,7 +188,10 @@ public final class BridgePlan {
         onRejected(
             guest.credentials().enrols()
                 ? "too many enrolments use its invitation at the same time"
-                : "it has too many tunnels. " + BrokerQuota.ADVICE);
+                : "it has too many tunnels. "
+                    + (tunnels.areFull()
+                        ? "The bridge is full: see --max-tunnels"
+                        : BrokerQuota.ADVICE));
         guest.reset();
       }
     }
@@ -247,7 +250,11 @@ public final class BridgePlan {
         return;
       }
       Sessions.Row session = sessions.find(guest, wanted);
-      if (tunnels.useReserve() && (session == null || !tunnels.needsReplacement(session.guest))) {
+      boolean isReplacement =
+          session == null
+              ? guest.quota().hasSessionForEachTunnel()
+              : tunnels.needsReplacement(session.guest);
+      if (tunnels.useReserve() && !isReplacement) {
         turnAway(guest);
         return;
       }

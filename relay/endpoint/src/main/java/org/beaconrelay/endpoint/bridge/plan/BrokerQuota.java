@@ -35,12 +35,15 @@ final class BrokerQuota {
   private final Map<AcceptedTunnel, SecuredLink> tunnels = new LinkedHashMap<>();
   private final int maxTunnels;
   private final int maxTotal;
+  private final int maxBorrowed;
   private int enrolments;
   private int sessions;
+  private int borrowed;
 
   BrokerQuota(BridgeLimits limits, MemoryBudget memory) {
     this.maxTunnels = limits.maxTunnelsPerBroker();
     this.maxTotal = Math.min(TOTAL_FACTOR * maxTunnels, limits.tunnels().ofOneBroker());
+    this.maxBorrowed = limits.tunnels().reserveOfOneBroker();
     this.budget = new PeerBudget(memory, maxConnections(limits));
   }
 
@@ -73,6 +76,25 @@ final class BrokerQuota {
 
   void removeTunnel(AcceptedTunnel tunnel) {
     tunnels.remove(tunnel);
+  }
+
+  /// Counts a tunnel from the bridge's reserve, until it or another one of this broker ends.
+  ///
+  /// @return false if the broker has too many
+  boolean borrow() {
+    boolean hasRoom = borrowed < maxBorrowed;
+    borrowed += hasRoom ? 1 : 0;
+    return hasRoom;
+  }
+
+  void giveBack() {
+    borrowed = Math.max(0, borrowed - 1);
+  }
+
+  /// Whether the newest tunnel makes up for one that has ended. An idle broker forgets its session
+  /// with its last tunnel, but the bridge keeps that session for a while.
+  boolean hasSessionForEachTunnel() {
+    return tunnels.size() <= sessions;
   }
 
   /// Counts a tunnel for enrolment.

@@ -67,6 +67,11 @@ final class BrokerTunnels {
     return count >= limits.tunnels().max();
   }
 
+  /// Whether a further tunnel would take from the reserve of the [TunnelLimit].
+  boolean areFull() {
+    return count >= limits.tunnels().withoutReserve();
+  }
+
   /// Whether the open tunnels have taken from the reserve of the [TunnelLimit].
   boolean useReserve() {
     return count > limits.tunnels().withoutReserve();
@@ -96,6 +101,13 @@ final class BrokerTunnels {
     if (!(enrols ? quota.addEnrolment() : quota.addTunnel(guest.tunnel(), guest.link))) {
       return false;
     }
+    if (!enrols && areFull()) {
+      guest.hasBorrowed = quota.borrow();
+      if (!guest.hasBorrowed) {
+        quota.removeTunnel(guest.tunnel());
+        return false;
+      }
+    }
     guest.quota = quota;
     open.add(guest);
     count = open.size();
@@ -114,6 +126,9 @@ final class BrokerTunnels {
       guest.quota().removeEnrolment();
     } else {
       guest.quota().removeTunnel(guest.tunnel());
+      if (guest.hasBorrowed || guest.session != null) {
+        guest.quota().giveBack();
+      }
     }
     Throwable failure = guest.tunnel().failure();
     events.onDecision(

@@ -65,6 +65,9 @@ public final class Guest {
   @Nullable AcceptedTunnel tunnel;
   @Nullable BrokerQuota quota;
 
+  /// Whether its tunnel came while the bridge was full: see [BrokerQuota#borrow].
+  boolean hasBorrowed;
+
   /// Null until the broker's HELLO.
   Sessions.@Nullable Row session;
 

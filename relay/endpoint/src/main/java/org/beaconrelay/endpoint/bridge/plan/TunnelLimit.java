@@ -5,7 +5,7 @@ package org.beaconrelay.endpoint.bridge.plan;
 public record TunnelLimit(int max) {
   private static final int RESERVE_DIVISOR = 8;
 
-  /// The default of `--max-tunnels-per-broker` on the smallest hosts.
+  /// The default of `--max-tunnels-per-broker` on small hosts.
   private static final int MIN_PER_BROKER = 1_024;
 
   /// The tunnels that a bridge fills with further brokers.
@@ -16,7 +16,12 @@ public record TunnelLimit(int max) {
   /// The default of `--max-tunnels-per-broker`. Thousands of pods can share an invitation, and
   /// still leave room for others.
   public int defaultPerBroker() {
-    return Math.max(MIN_PER_BROKER, max / 2);
+    return Math.min(Math.max(MIN_PER_BROKER, max / 2), ofOneBroker());
+  }
+
+  /// What one broker may take from the reserve.
+  int reserveOfOneBroker() {
+    return Math.max(2, max / RESERVE_DIVISOR / RESERVE_DIVISOR);
   }
 
   /// What one broker may hold with the tunnels that it is replacing, unless its own limit is

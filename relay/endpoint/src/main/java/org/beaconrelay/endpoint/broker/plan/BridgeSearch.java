@@ -19,6 +19,8 @@ final class BridgeSearch {
   /// Whether it has asked because the interval was over, and has no answer yet.
   private boolean isRoutine;
 
+  private boolean insists;
+
   /// The bridge that a relay has chosen last.
   private int chosenTag = BridgeTag.UNTAGGED;
 
@@ -32,6 +34,11 @@ final class BridgeSearch {
   void askSoon() {
     dueMs = Math.min(dueMs, askedMs + Timeouts.QUICK_LIST_MS);
     intervalMs = Timeouts.LIST_MS;
+  }
+
+  /// The bridge that the broker knows does not help, so it asks even while it waits for a tunnel.
+  void insist() {
+    insists = true;
   }
 
   /// A relay has answered with at least one bridge.
@@ -76,13 +83,19 @@ final class BridgeSearch {
   }
 
   /// @param loop for the links
+  /// @param waitsForOnlyBridge the relay then gives the broker whichever bridge waits, so a list
+  ///   would tell nothing more
   /// @return whether an answer can come soon
-  boolean reconcile(LoopSessions loop, long nowMs) {
+  boolean reconcile(LoopSessions loop, boolean waitsForOnlyBridge, long nowMs) {
+    if (waitsForOnlyBridge && !insists) {
+      return false;
+    }
     if (nowMs < dueMs) {
       alarm.addDeadline(dueMs);
     } else if (dials.askForLists(loop, nowMs)) {
       askedMs = nowMs;
       dueMs = Alarm.NEVER;
+      insists = false;
     } else {
       return true;
     }

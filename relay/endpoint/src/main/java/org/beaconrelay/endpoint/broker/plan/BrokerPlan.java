@@ -245,6 +245,7 @@ public final class BrokerPlan {
       }
       if (dial.target.equals(BridgeTag.NONE) && dial.state == Dial.State.GREETING) {
         search.askSoon(); // the relay would give the same bridge again
+        search.insist();
       }
       if (problem instanceof DeniedException) {
         known.backOff(dial.metTag, nowMs, "it denies access");
@@ -383,13 +384,14 @@ public final class BrokerPlan {
     if (bridges.stream().anyMatch(bridge -> bridge.notice().isFull() && bridge.connections() > 0)) {
       search.askRegularly(nowMs); // callers may wait there, and further ones need not come
     }
-    // The relay gives the broker whichever bridge waits, so a list would tell nothing more.
-    boolean waitsForOnlyBridge = known.all().size() <= 1 && dials.seeksAnyBridge();
+    boolean waitsForOnlyBridge =
+        bridges.stream().allMatch(bridge -> bridge.sharedRoutes().isEmpty())
+            && known.all().size() <= 1
+            && dials.seeksAnyBridge();
     boolean awaitsList =
         phase == Phase.SERVING
             && !singles.areWanted()
-            && !waitsForOnlyBridge
-            && search.reconcile(rows.getFirst().sessions, nowMs);
+            && search.reconcile(rows.getFirst().sessions, waitsForOnlyBridge, nowMs);
     for (LoopRow row : rows) {
       if (row.awaitsSearch && !awaitsList && !row.tunnels.lacksBridge(row.report, nowMs)) {
         row.awaitsSearch = false;

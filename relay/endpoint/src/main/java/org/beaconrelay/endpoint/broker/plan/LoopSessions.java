@@ -368,6 +368,7 @@ final class LoopSessions {
     }
 
     private void failGreeting(@Nullable IOException failure) {
+      boolean isOverdue = loop.nowMs() >= helloDueMs;
       endGreeting();
       if (failure instanceof DeniedException denied) {
         if (denied.reason().isFinal()) {
@@ -377,14 +378,18 @@ final class LoopSessions {
       } else {
         // In TLS 1.3, the bridge checks the broker's certificate after the broker's handshake is
         // done.
-        dial.onRefused(
-            tunnel.tag(),
+        IOException problem =
             new IOException(
                 "%s: the bridge did not accept this broker: %s. See the bridge's log"
                     .formatted(
                         tunnel.route().name(),
                         failure == null ? "it closed the link" : failure.getMessage()),
-                failure));
+                failure);
+        if (isOverdue) {
+          dial.onFailure(problem); // a bridge that is slow has refused nothing
+        } else {
+          dial.onRefused(tunnel.tag(), problem);
+        }
       }
     }
   }

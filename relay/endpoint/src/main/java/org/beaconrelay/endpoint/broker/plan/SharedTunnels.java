@@ -29,8 +29,17 @@ final class SharedTunnels {
     /// The pause after the last refusal; 0 if a bridge has accepted the broker since.
     long refusalPauseMs;
 
+    long refusedMs = Alarm.LONG_AGO;
+
     /// Since when connections have needed a tunnel.
     long neededSinceMs = Alarm.NEVER;
+
+    /// @param isNeeded whether open connections need the tunnel. They cannot wait for a minute.
+    long notBeforeMs(Dial.@Nullable Purpose purpose, boolean isNeeded) {
+      long pauseMs = isNeeded ? Math.min(refusalPauseMs, Timeouts.NEEDED_RETRY_MS) : refusalPauseMs;
+      long dueMs = Math.max(nextDialMs, refusedMs + pauseMs);
+      return purpose == Dial.Purpose.URGENT ? dueMs : Math.max(dueMs, nextOptionalDialMs);
+    }
 
     void onNewAccess() {
       nextDialMs = Alarm.LONG_AGO;
@@ -44,6 +53,9 @@ final class SharedTunnels {
   private final Alarm alarm;
   private final Target any = new Target();
   private final Map<Integer, Target> bridges = new LinkedHashMap<>();
+
+  /// Whether open connections of this loop need a tunnel.
+  private boolean hasNeed;
 
   /// @param alarm makes the plan reconcile
   SharedTunnels(LoopSessions sessions, Dials dials, KnownBridges known, Alarm alarm) {
@@ -60,28 +72,27 @@ final class SharedTunnels {
     target.nextDialMs = nowMs + Timeouts.TUNNEL_INTERVAL_MS;
     target.refusalPauseMs = 0;
     any.refusalPauseMs = 0;
-    any.nextDialMs = Math.min(any.nextDialMs, nowMs + Timeouts.TUNNEL_INTERVAL_MS);
     if (dial.hasMissed()) {
       target.nextOptionalDialMs = nowMs + Timeouts.SLOW_RETRY_MS;
     }
   }
 
   /// @param isFinal whether the bridge has denied access permanently
-  /// @return the time before which its target is not dialled again
+  /// @return the end of the pause, if the dial was refused
   long onFailure(Dial dial, boolean isFinal, long nowMs) {
     Target target = targetOf(dial.target);
     if (dial.isRefused || isFinal) {
       long firstMs = isFinal ? Timeouts.SLOW_RETRY_MS : Timeouts.REFUSAL_PAUSE_MS;
       target.refusalPauseMs =
           Math.clamp(2 * target.refusalPauseMs, firstMs, Timeouts.MAX_REFUSAL_PAUSE_MS);
-      target.nextDialMs = nowMs + target.refusalPauseMs;
+      target.refusedMs = nowMs;
     } else if (dial.state == Dial.State.WAITING) {
       target.nextDialMs = dial.waitingMs + Timeouts.TUNNEL_INTERVAL_MS;
     }
     if (dial.purpose == Dial.Purpose.SPARE || dial.state == Dial.State.GREETING) {
       target.nextOptionalDialMs = nowMs + Timeouts.SLOW_RETRY_MS;
     }
-    return target.nextDialMs;
+    return nowMs + target.refusalPauseMs;
   }
 
   /// The broker has another certificate, or other relays.
@@ -109,6 +120,7 @@ final class SharedTunnels {
   /// @return whether callers or connections need a tunnel
   boolean reconcile(LoopReport report, boolean servesCallers, long nowMs) {
     boolean needsAny = servesCallers && report.ways() == 0;
+    hasNeed = report.bridges().stream().anyMatch(BridgeReport::needsTunnel);
     dial(BridgeTag.NONE, needsAny ? Dial.Purpose.URGENT : null, Set.of(), false, nowMs);
 
     List<Integer> wanted = servesCallers ? known.wanted(nowMs) : List.of();
@@ -137,11 +149,11 @@ final class SharedTunnels {
     }
     for (int tag : earlier) {
       if (!dial(BridgeTag.of(tag), null, Set.of(), false, nowMs)
-          && nowMs >= bridge(tag).nextDialMs) {
+          && nowMs >= bridge(tag).notBeforeMs(Dial.Purpose.URGENT, false)) {
         bridges.remove(tag);
       }
     }
-    return needsAny || report.bridges().stream().anyMatch(BridgeReport::needsTunnel);
+    return needsAny || hasNeed;
   }
 
   private Dial.@Nullable Purpose purposeOf(BridgeReport bridge, boolean isWanted) {
@@ -181,10 +193,7 @@ final class SharedTunnels {
       boolean needsTags,
       long nowMs) {
     Target target = targetOf(tag);
-    long notBeforeMs =
-        purpose == Dial.Purpose.URGENT
-            ? target.nextDialMs
-            : Math.max(target.nextDialMs, target.nextOptionalDialMs);
+    long notBeforeMs = target.notBeforeMs(purpose, hasNeed && purpose == Dial.Purpose.URGENT);
     Predicate<Dial> isFor =
         dial ->
             dial.sessions() == sessions
