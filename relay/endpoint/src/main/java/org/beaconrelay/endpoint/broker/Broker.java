@@ -106,7 +106,7 @@ public final class Broker implements Endpoint {
 
   private final Settings settings;
   private final EventRecord events;
-  private final EventLoopGroup loops = EndpointLoops.start("beacon-broker");
+  private final EventLoopGroup loops;
   private final ChannelGroup callers = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
   private final CallerListeners listeners;
   private final TunnelVersion newest;
@@ -120,10 +120,13 @@ public final class Broker implements Endpoint {
   /// The listeners run on this loop too, so that a caller usually needs no other thread.
   private final ChannelLoop planLoop;
 
-  private final RelayProbe probe = new RelayProbe(loops);
+  private final RelayProbe probe;
 
-  private Broker(Settings settings, EndpointObserver observer, TunnelVersion newest)
+  private Broker(
+      Settings settings, EndpointObserver observer, TunnelVersion newest, EventLoopGroup loops)
       throws IOException {
+    this.loops = loops;
+    this.probe = new RelayProbe(loops);
     this.settings = settings;
     this.newest = newest;
     this.events = new EventRecord(observer);
@@ -194,7 +197,24 @@ public final class Broker implements Endpoint {
       TunnelVersion newest,
       Map<SocketAddress, Integer> inherited)
       throws IOException {
-    Broker broker = new Broker(settings, observer, newest);
+    return start(settings, observer, newest, inherited, EndpointLoops.start("beacon-broker"));
+  }
+
+  /// Starts a broker on the given event loops, so that a measurement can run thousands in one
+  /// process. [#close] stops the loops, also for the other brokers.
+  public static Broker startOn(EventLoopGroup loops, Settings settings, EndpointObserver observer)
+      throws IOException {
+    return start(settings, observer, TunnelVersion.NEWEST, new HashMap<>(), loops);
+  }
+
+  private static Broker start(
+      Settings settings,
+      EndpointObserver observer,
+      TunnelVersion newest,
+      Map<SocketAddress, Integer> inherited,
+      EventLoopGroup loops)
+      throws IOException {
+    Broker broker = new Broker(settings, observer, newest, loops);
     try {
       broker.listeners.open(inherited);
       broker.begin();
