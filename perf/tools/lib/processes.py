@@ -27,6 +27,8 @@ CPU_CLOCK_OF_PROCESS = 2
 class Part:
     """A relay, bridge or broker. Its output goes to NAME.log in its folder. A with statement ends it."""
 
+    stdin: int | None = None
+
     def __init__(
         self, folder: str, name: str, *arguments: str, launcher: Sequence[str] = (LAUNCHER,), host: Sequence[str] = ()
     ) -> None:
@@ -54,7 +56,7 @@ class Part:
         with self.log.open("a") as log:
             said = self.log.stat().st_size
             command = [*self.host, *self.launcher, *self.arguments]
-            self.process = subprocess.Popen(command, cwd=self.folder, stdout=log, stderr=log)
+            self.process = subprocess.Popen(command, cwd=self.folder, stdin=self.stdin, stdout=log, stderr=log)
         try:
             while not (ready := [line for line in self.said(said) if line.startswith("ready ")]):
                 if self.process.poll() is not None:

@@ -32,17 +32,21 @@ class Site:
     Each process keeps its ports and files, so it can be started again, also with another launcher.
     """
 
-    def __init__(self, *, enrols: bool = False, replicas: int = 0, network: Network | None = None) -> None:
+    def __init__(
+        self, *, enrols: bool = False, replicas: int = 0, network: Network | None = None, limits: bool = False
+    ) -> None:
         """
         enrols: the bridges share one identity, and invite each broker. Otherwise all use the files of `beacon pki`.
         replicas: so many relays will be added, as replicas of each other. With 0, each relay is on its own.
         network: the relays run on its far side.
+        limits: the relays keep their limits for each source address.
         """
         raise_descriptor_limit()
         signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))  # so that the with statement ends
         self.enrols = enrols
         self.bridge_identity = ["--identity", "bridge"]  # or the options of a store
         self.network = network
+        self.limits = limits
         self.relays: list[Part] = []
         self.bridges: list[Part] = []
         self.brokers: list[Part] = []
@@ -73,7 +77,9 @@ class Site:
 
     def add_relay(self, *options: str, launcher: Sequence[str] = THIS_CHECKOUT) -> Part:
         number = len(self.relays)
-        defaults = ["--listen", f"{FAR if self.network else LOOPBACK}:{self.free_port()}", *NO_ADMIN, *NO_LIMITS]
+        defaults = ["--listen", f"{FAR if self.network else LOOPBACK}:{self.free_port()}", *NO_ADMIN]
+        if not self.limits:
+            defaults += NO_LIMITS
         if "--tls=off" not in options:
             defaults += ["--tls-cert", "relay.pem", "--tls-key", "relay.key"]
         if self.replica_hosts:

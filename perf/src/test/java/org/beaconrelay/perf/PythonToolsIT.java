@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.beaconrelay.perf.compare.CompareCommand;
 import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.Tag;
@@ -62,6 +63,21 @@ final class PythonToolsIT {
     return run.errors();
   }
 
+  /// Not through ./fleet, which would build the modules again while other tests use them.
+  private static String[] fleet(String arguments) {
+    Stream<String> java =
+        Stream.of(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "@" + Path.of("../native-config/jvm.options").toAbsolutePath(),
+            "-Djava.library.path=" + Path.of("../relay/app/target/native").toAbsolutePath(),
+            "-cp",
+            System.getProperty("java.class.path"));
+    return Stream.concat(
+            Stream.of(("tools/fleet.py " + arguments).split(" ")),
+            java.map(word -> "--java=" + word))
+        .toArray(String[]::new);
+  }
+
   @Test
   void measuresStarts() throws Exception {
     assertThat(rows("./startup", "--rounds=1"))
@@ -103,6 +119,15 @@ final class PythonToolsIT {
   void readersThatStandStillGoOnLater() throws Exception {
     assertThat(rows("./standstill", "--connections=300", "--seconds=2"))
         .contains("failed connections: 0");
+  }
+
+  @Test
+  @Needs({"ss", "openssl"})
+  @Tag("system")
+  void aStandstillFailsIfCallersAreReset() throws Exception {
+    assertThat(failure(RESETTING, "./standstill", "--connections=20", "--seconds=2"))
+        .contains("a caller has failed")
+        .doesNotContain("Traceback");
   }
 
   @Test
@@ -216,6 +241,58 @@ final class PythonToolsIT {
     assertThat(run.report().lines().filter(row -> row.contains("MISSED")))
         .allMatch(row -> row.contains("30 s at most"));
     assertThat(run.exitCode()).isEqualTo(run.report().contains("MISSED") ? 1 : 0);
+  }
+
+  @Test
+  @Tag("system")
+  @Needs(
+      value = {"ip", "openssl"},
+      root = true)
+  @Timeout(value = 8, unit = TimeUnit.MINUTES)
+  void aFleetSurvivesKilledAndReplacedProcesses() throws Exception {
+    assertThat(rows(fleet("--brokers=20 kill-relay replace-bridge kill-bridge")))
+        .anyMatch(row -> row.matches("\\| kill-relay +\\| 20 of 20 .*\\| 0 of 2 .*"))
+        .anyMatch(row -> row.matches("\\| kill-bridge +\\| 20 of 20 .*"));
+  }
+
+  @Test
+  @Tag("system")
+  @Needs(
+      value = {"ip", "openssl"},
+      root = true)
+  @Timeout(value = 8, unit = TimeUnit.MINUTES)
+  void podsRenewTheirCertificates() throws Exception {
+    assertThat(rows(fleet("--brokers=20 --kind=pods --addresses=1 --lifetime=60 renew")))
+        .anyMatch(row -> row.matches("\\| renew +\\| 20 of 20 .*"));
+  }
+
+  @Test
+  @Tag("system")
+  @Needs(
+      value = {"ip", "openssl"},
+      root = true)
+  @Timeout(value = 8, unit = TimeUnit.MINUTES)
+  void aFleetFailsIfCallersAreReset() throws Exception {
+    assertThat(
+            failure(
+                Map.of(),
+                fleet("--brokers=2 --patience=20 --bridge-option=--service=unix:/missing")))
+        .containsPattern("start: \\d+ callers have failed")
+        .contains("start: 2 brokers do not answer");
+  }
+
+  @Test
+  @Tag("system")
+  @Needs(
+      value = {"ip", "openssl"},
+      root = true)
+  @Timeout(value = 8, unit = TimeUnit.MINUTES)
+  void aFleetFailsIfAnOpenConnectionIsLost() throws Exception {
+    assertThat(
+            failure(
+                Map.of(),
+                fleet("--brokers=11 --patience=20 --bridge-option=--max-connections=1 kill-relay")))
+        .containsPattern("kill-relay: [12] open connections are lost");
   }
 
   @Test

@@ -1,0 +1,5 @@
+/// Runs the brokers of `perf/fleet`, many in one process.
+@NullMarked
+package org.beaconrelay.perf.fleet;
+
+import org.jspecify.annotations.NullMarked;

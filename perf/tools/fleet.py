@@ -1,0 +1,120 @@
+#!/usr/bin/env python3
+"""Runs thousands of brokers of one bridge CA, at relays and bridges with default options. Starts them, and then takes
+the steps. Fails if a caller or an open connection does. Needs root and iproute2.
+"""
+
+from __future__ import annotations
+
+import argparse
+import dataclasses
+import math
+import sys
+import time
+from collections.abc import Callable
+
+from lib.callers import EchoService
+from lib.fleet import addresses
+from lib.fleet.calls import Tally
+from lib.fleet.results import Result, tables
+from lib.fleet.steps import MAX_BROKERS, STEPS, Fleet, start
+from lib.processes import LAUNCHER, build
+from lib.site import Site
+
+# Brokers still ask for lists after they have answered. Those links belong to the same step.
+SETTLING_S = 3
+WEEK_S = 7 * 24 * 3600
+LONGEST_RENEWED_LIFETIME_S = 3600
+
+
+def positive(text: str) -> int:
+    if int(text) < 1:
+        raise argparse.ArgumentTypeError("write 1 or more")
+    return int(text)
+
+
+def parse() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(prog="fleet", description=__doc__)
+    add = parser.add_argument
+    add("steps", nargs="*", metavar="STEP", default=["idle", "kill-relay", "replace-bridge", "kill-bridge"],
+        help=f"of {', '.join(STEPS)}; default: idle kill-relay replace-bridge kill-bridge")  # fmt: skip
+    add("--brokers", type=positive, default=1000, help="default: 1000")
+    add("--bridges", type=positive, default=1, help="default: 1")
+    add("--relays", type=positive, default=1, help="several are replicas; default: 1")
+    add("--kind", choices=("enrolled", "invited", "pods"), default="enrolled",
+        help="brokers start with a certificate (default), an invitation each, or one reusable invitation")  # fmt: skip
+    add("--addresses", type=positive, default=MAX_BROKERS, help="source addresses of the brokers; default: one each")
+    add("--round-trip-ms", type=float, default=40, help="between bridges and relays; default: 40")
+    add("--lifetime", type=positive, default=WEEK_S, metavar="SECONDS", help="of certificates; default: a week")
+    add("--calls-per-second", type=positive, default=50, help="of steady callers, to all brokers together; default: 50")
+    add("--seconds", type=positive, default=20, help="of idle and calls, and after each restart; default: 20")
+    add("--patience", type=positive, default=70, metavar="SECONDS", help="to wait for any answer; default: 70")
+    add("--allow-timeouts", action="store_true", help="a caller may be reset after it has waited for 30 s")
+    add("--max-links", type=float, default=math.inf, help="fail if kill-relay takes more links for each broker")
+    add("--bridge-mib", type=positive, default=384, help="memory limit of a bridge; default: 384, as in the chart")
+    add("--beyond-limit", metavar="TEXT", help="the bridge must serve only some brokers, and say this")
+    add("--relay-option", action="append", default=[], metavar="OPTION", help="as --relay-option=--NAME=VALUE")
+    add("--bridge-option", action="append", default=[], metavar="OPTION", help="the same for bridges")
+    add("--beacon", default=LAUNCHER, help="the absolute path of a launcher for relays and bridges")
+    add("--java", action="append", required=True, help=argparse.SUPPRESS)  # each word of the command for a swarm
+    options = parser.parse_args()
+    if unknown := [step for step in options.steps if step not in STEPS]:
+        parser.error(f"{unknown[0]}: write one of {', '.join(STEPS)}")
+    if options.brokers > MAX_BROKERS:
+        parser.error(f"--brokers: write at most {MAX_BROKERS}")
+    if "renew" in options.steps and options.lifetime > LONGEST_RENEWED_LIFETIME_S:
+        parser.error("renew waits for half of the lifetime: add a short one, such as --lifetime 300")
+    return options
+
+
+def measure(fleet: Fleet, name: str, step: Callable[[Fleet], None]) -> Result:
+    fleet.tally = Tally()
+    fleet.start_clock()
+    begun_s = fleet.begun_s
+    step(fleet)
+    has_called_each = fleet.answered_s > begun_s
+    if has_called_each:
+        time.sleep(SETTLING_S)
+    result = Result(name, len(fleet.brokers), fleet.tally, fleet.meter.take(), time.monotonic() - begun_s,
+                    fleet.answered_s - fleet.begun_s if has_called_each else None)  # fmt: skip
+    print(result.progress(), file=sys.stderr)
+    return result
+
+
+def keep_served(fleet: Fleet, started: Result, message: str) -> Result:
+    """Further steps call only the brokers that have found room. Returns the result without the others."""
+    silent = started.tally.silent
+    if not 0 < len(silent) < len(fleet.brokers):
+        raise SystemExit(f"--beyond-limit: {len(silent)} of {len(fleet.brokers)} brokers do not answer")
+    if not any(message in line for bridge in fleet.bridges for line in bridge.said()):
+        raise SystemExit(f"--beyond-limit: no bridge has said: {message}")
+    fleet.brokers = [broker for broker in fleet.brokers if broker not in silent]
+    return dataclasses.replace(started, tally=Tally())
+
+
+def run(fleet: Fleet, options: argparse.Namespace) -> None:
+    fleet.meter.take()  # the preparation does not count
+    results = [measure(fleet, "start", start)]
+    try:
+        judged = [keep_served(fleet, results[0], options.beyond_limit) if options.beyond_limit else results[0]]
+        for name in options.steps:
+            if judged[-1].tally.silent:
+                break  # each further step would only wait for the same brokers
+            results.append(measure(fleet, name, STEPS[name]))
+            judged.append(results[-1])
+    finally:
+        print(tables(results), end="")
+    if failures := [f"{result.step}: {failure}" for result in judged for failure in result.failures(options)]:
+        raise SystemExit("\n".join(failures))
+
+
+def main() -> None:
+    options = parse()
+    build(options.beacon)  # in the namespace, Maven could download nothing
+    addresses.enter(options.round_trip_ms)
+    replicas = options.relays if options.relays > 1 else 0
+    with Site(enrols=True, replicas=replicas, limits=True) as site, EchoService() as service:
+        run(Fleet(site, service.address, options), options)
+
+
+if __name__ == "__main__":
+    main()
