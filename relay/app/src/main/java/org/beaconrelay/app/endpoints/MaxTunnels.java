@@ -35,7 +35,7 @@ final class MaxTunnels {
   static int derive(long heapBytes, long memoryBytes, int openFiles) {
     long withinMemory = Math.max(MIN_WITHIN_MEMORY, (memoryBytes - BASE_BYTES) / TUNNEL_BYTES);
     long withinHeap = (heapBytes - BASE_HEAP_BYTES) / TUNNEL_HEAP_BYTES;
-    long withinFiles = openFiles - openFiles / 8; // the rest is for connections to services
+    int withinFiles = openFiles - openFiles / 8; // the rest is for connections to services
     return Math.clamp(Math.min(withinFiles, Math.min(withinMemory, withinHeap)), MIN, MAX);
   }
 }
