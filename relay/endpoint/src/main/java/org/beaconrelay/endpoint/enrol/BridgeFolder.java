@@ -13,9 +13,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.beaconrelay.endpoint.pki.CertificateAuthority;
 import org.beaconrelay.endpoint.pki.GitIgnore;
 import org.beaconrelay.endpoint.pki.KeyedCertificateFile;
@@ -145,18 +148,28 @@ public final class BridgeFolder extends BridgeIdentity {
 
   @Override
   boolean add(InvitedBroker broker) throws IOException {
+    List<InvitedBroker> added = new ArrayList<>();
+    add(List.of(broker), added::add);
+    return !added.isEmpty();
+  }
+
+  void add(List<InvitedBroker> brokers, Consumer<InvitedBroker> onAdded) throws IOException {
+    List<InvitedBroker> added = new ArrayList<>();
     try (Change _ = new Change(directory)) {
-      List<InvitedBroker> others = all();
-      for (InvitedBroker other : others) {
-        if (other.name().equals(broker.name())) {
-          if (other.isActive(clock.instant())) {
-            return false;
+      Map<String, List<InvitedBroker>> byName =
+          all().stream().collect(Collectors.groupingBy(InvitedBroker::name));
+      for (InvitedBroker broker : brokers) {
+        List<InvitedBroker> earlier = byName.getOrDefault(broker.name(), List.of());
+        if (earlier.stream().noneMatch(other -> other.isActive(clock.instant()))) {
+          for (InvitedBroker other : earlier) {
+            SecretFile.delete(file(other.id()));
           }
-          SecretFile.delete(file(other.id()));
+          write(broker.after(earlier));
+          added.add(broker);
         }
       }
-      write(broker.after(others));
-      return true;
+    } finally {
+      added.forEach(onAdded); // without the lock, because output can block
     }
   }
 
