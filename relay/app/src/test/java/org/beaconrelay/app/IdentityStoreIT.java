@@ -314,6 +314,38 @@ final class IdentityStoreIT {
     assertThat(succeed("brokers")).containsPattern("cluster +revoked");
   }
 
+  @Test
+  void afterAnUpgradeARevocationNamesABridgeThatHasNotConfirmed() throws Exception {
+    succeed("store", "create");
+    String rights = find("(?s)```hcl\n(.*?) *```", manual());
+    Files.writeString(folder.resolve("policy"), rights);
+    vault("policy write bridge policy");
+    String least = vault("token create -policy=bridge -field=token");
+    Files.writeString(folder.resolve("least"), least);
+    BeaconProcess bridge = startAsService("least");
+    bridge.awaitReady();
+    assertThat(succeed("invite", "a", "b").lines().map(line -> line.split(" ", 2)[0]))
+        .containsExactlyInAnyOrder("a", "b");
+
+    assertThat(run("store", "upgrade").err()).contains(rights.lines().map(String::strip).toList());
+    Patience.until(
+        PATIENCE,
+        "the bridge has confirmed",
+        () -> run("revoke", "a", "--wait=1s").err().contains("bridges have confirmed"));
+
+    Files.writeString(folder.resolve("least"), "withdrawn");
+    Outcome unconfirmed = run("revoke", "b", "--wait=100ms");
+    assertThat(unconfirmed.exitCode()).isEqualTo(1);
+    assertThat(unconfirmed.err())
+        .containsPattern("have not confirmed .*: \\S+/\\d+ \\(last report");
+    assertThat(succeed("brokers")).containsPattern("b +revoked");
+
+    Files.writeString(folder.resolve("least"), least);
+    bridge.terminate();
+    assertThat(bridge.awaitExitCode()).isZero();
+    assertThat(run("revoke", "b").err()).contains("no bridge has reported");
+  }
+
   private BeaconProcess startAsService(String tokenFile) throws IOException {
     List<String> arguments =
         new ArrayList<>(

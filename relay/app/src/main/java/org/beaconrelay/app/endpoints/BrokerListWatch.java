@@ -1,6 +1,8 @@
 package org.beaconrelay.app.endpoints;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -29,6 +31,8 @@ final class BrokerListWatch {
   /// How long a store has to refuse a process before that counts as meant.
   private static final Duration MAX_REFUSED_TIME = Duration.ofSeconds(10);
 
+  private static final Duration MAX_LEAVE_TIME = Duration.ofSeconds(1);
+
   private final BridgeIdentity identity;
   private final Object place;
   private final Terminal terminal;
@@ -41,6 +45,11 @@ final class BrokerListWatch {
 
   private List<String> undone = List.of();
 
+  /// From which [#invitations] was made.
+  private List<InvitedBroker> brokers = List.of();
+
+  private Instant firstEnd = Instant.MAX;
+
   /// @param place what messages call the identity
   BrokerListWatch(BridgeIdentity identity, Object place, Terminal terminal) {
     this.identity = identity;
@@ -50,7 +59,36 @@ final class BrokerListWatch {
   }
 
   void start() {
+    if (identity instanceof StoredIdentity stored) {
+      stored.bridges().join(hostName() + "/" + ProcessHandle.current().pid());
+    }
     Thread.ofVirtual().name("beacon-broker-list").start(this::run);
+  }
+
+  /// From the kernel, because the JDK would ask DNS.
+  private static String hostName() {
+    try {
+      return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+    } catch (IOException _) { // a unit can hide it
+      return System.getenv().getOrDefault("HOSTNAME", "unknown-host");
+    }
+  }
+
+  /// Tells a store that `beacon revoke` need not wait for this process any more.
+  void onStop() throws InterruptedException {
+    if (identity instanceof StoredIdentity stored) {
+      Thread.ofVirtual().name("beacon-leave").start(() -> leave(stored)).join(MAX_LEAVE_TIME);
+    }
+  }
+
+  private void leave(StoredIdentity stored) {
+    try {
+      stored.bridges().leave();
+    } catch (IOException e) {
+      terminal.warn(
+          "%s: %s. `beacon revoke` will name this process, although it has stopped"
+              .formatted(place, IoProblems.text(e)));
+    }
   }
 
   IdentityStatus status() {
@@ -64,7 +102,7 @@ final class BrokerListWatch {
                 .formatted(
                     age.toSeconds(),
                     isTooOld
-                        ? "no broker is served (--store-max-age)"
+                        ? "no broker is served" + (hasLaterFormat() ? "" : " (--store-max-age)")
                         : "revoked brokers may still be served",
                     why.isEmpty() ? "reading it takes too long" : why);
     return new IdentityStatus(new IdentityStatus.BrokerList(age, text, isTooOld), invitations);
@@ -97,7 +135,7 @@ final class BrokerListWatch {
     long begunNs = System.nanoTime();
     Exception failure = null;
     try {
-      invitations = invitationsOf(identity.refresh(), Instant.now());
+      use(List.copyOf(identity.refresh()), Instant.now());
     } catch (IOException | RuntimeException e) { // without this thread, no revocation would arrive
       failure = e;
     }
@@ -117,6 +155,20 @@ final class BrokerListWatch {
     return isRead;
   }
 
+  /// An identity returns the same list while nothing changes, so the comparison costs nothing then.
+  void use(List<InvitedBroker> latest, Instant now) {
+    if (!latest.equals(brokers) || !now.isBefore(firstEnd)) {
+      brokers = latest;
+      invitations = invitationsOf(latest, now);
+      firstEnd =
+          invitations.stream().map(InvitationEnd::end).min(Instant::compareTo).orElse(Instant.MAX);
+    }
+  }
+
+  private boolean hasLaterFormat() {
+    return identity instanceof StoredIdentity stored && stored.hasLaterFormat();
+  }
+
   private void report(@Nullable Exception failure, boolean isRead) {
     if (failure == null) {
       problem = "";
@@ -133,7 +185,9 @@ final class BrokerListWatch {
           why
               + ". This bridge learns of no revocation, and issues no certificates. "
               + (identity.isTooOld()
-                  ? "Its list is older than --store-max-age, so it serves no broker"
+                  ? hasLaterFormat()
+                      ? "It serves no broker"
+                      : "Its list is older than --store-max-age, so it serves no broker"
                   : "It goes on with the list of brokers that it has read last"));
     } else {
       log.onFailure(why);

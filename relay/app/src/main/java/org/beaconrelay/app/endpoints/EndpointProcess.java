@@ -307,6 +307,9 @@ final class EndpointProcess implements EndpointObserver {
         started.endpoint().resetQuiet(config.drainIdleTimeout());
       }
       started.endpoint().drain(config.drainTimeout());
+      if (started.identity() != null) {
+        started.identity().onStop();
+      }
       if (log != null) {
         log.stop(LOG_TIMEOUT);
       }

@@ -62,4 +62,9 @@ final class InvitingBridge implements KeptIdentity {
   public boolean missesRevocations() {
     return watch.isRefused();
   }
+
+  @Override
+  public void onStop() throws InterruptedException {
+    watch.onStop();
+  }
 }

@@ -30,4 +30,7 @@ interface KeptIdentity {
   default boolean missesRevocations() {
     return false;
   }
+
+  /// The endpoint has drained, and the process is about to end. Any thread; blocks for a moment.
+  default void onStop() throws InterruptedException {}
 }

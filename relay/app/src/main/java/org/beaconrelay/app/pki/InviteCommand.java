@@ -2,8 +2,12 @@ package org.beaconrelay.app.pki;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.BadValueException;
@@ -11,6 +15,7 @@ import org.beaconrelay.app.values.Durations;
 import org.beaconrelay.endpoint.bridge.NamedService;
 import org.beaconrelay.endpoint.enrol.BridgeIdentity;
 import org.beaconrelay.endpoint.enrol.Invitation;
+import org.beaconrelay.endpoint.enrol.StoredIdentity;
 import org.beaconrelay.endpoint.pki.PkiException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -19,26 +24,33 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParseResult;
 
-/// `beacon invite NAME`: prints an invitation for a broker.
+/// `beacon invite NAME…`: prints an invitation for each broker.
 @Command(
     name = "invite",
     header = "Invite a broker: print the line with which it joins.",
     description = {
       "The line belongs to the first broker that uses it. It contains a key, so send it",
-      "as you would send a password."
+      "as you would send a password. With several names, each line begins with its",
+      "name, and the order can differ."
     },
-    exitCodeList = {"0:printed", "64:wrong command line", "1:no invitation was created"},
+    exitCodeList = {
+      "0:printed",
+      "64:wrong command line",
+      "1:it has failed; only the printed invitations were created"
+    },
     footer = {
       "  beacon invite cluster-eu-1 --identity /var/lib/beacon-bridge > invitation",
+      "  beacon invite $(cat names) --identity /var/lib/beacon-bridge > invitations",
       "  beacon invite pods --reusable --valid 30d --identity /var/lib/beacon-bridge",
       "  beacon invite pods --again --valid 365d --identity /var/lib/beacon-bridge"
     })
 public final class InviteCommand extends IdentityCommand {
   @Parameters(
       paramLabel = "NAME",
+      arity = "1..*",
       description =
           "Name of the broker, for the logs and lists of the bridge. The relay never sees it.")
-  private String name;
+  private List<String> names;
 
   @Option(
       names = "--valid",
@@ -104,14 +116,29 @@ public final class InviteCommand extends IdentityCommand {
             "--services takes names of services of the bridge, such as --services vault,db");
       }
     }
-    Invitation invitation =
-        again
-            ? identity.inviteAgain(name, hasValid ? valid : null)
-            : identity.invite(name, new TreeSet<>(services), reusable, valid);
-    terminal.out().println(invitation.toText());
+    List<Instant> ends = new ArrayList<>();
+    BiConsumer<String, Invitation> print =
+        (name, invitation) -> {
+          terminal.out().println((names.size() == 1 ? "" : name + " ") + invitation.toText());
+          ends.add(invitation.certificate().getNotAfter().toInstant());
+        };
+    if (again) {
+      for (String name : names) {
+        print.accept(name, identity.inviteAgain(name, hasValid ? valid : null));
+      }
+    } else {
+      identity.invite(names, new TreeSet<>(services), reusable, valid, print);
+    }
     terminal.inform(
-        "broker %s can enrol until %s"
-            .formatted(name, invitation.certificate().getNotAfter().toInstant()));
+        "%s can enrol until %s"
+            .formatted(
+                names.size() == 1 ? "broker " + names.getFirst() : names.size() + " brokers",
+                Collections.min(ends)));
+    if (identity instanceof StoredIdentity stored && stored.isNearlyFull()) {
+      terminal.warn(
+          "the list of brokers is one entry, which holds about 1,400 brokers in Vault, and 490 in"
+              + " OpenBao. For more, run `beacon store upgrade`: see its --help");
+    }
     if (again && hasValid) {
       terminal.inform(
           "the earlier copy still ends at its own time. Give this one to every broker, and restart"

@@ -1,13 +1,18 @@
 package org.beaconrelay.app.pki;
 
 import java.io.IOException;
+import java.time.Duration;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.Terminal;
+import org.beaconrelay.app.values.BadValueException;
+import org.beaconrelay.app.values.Durations;
 import org.beaconrelay.endpoint.enrol.BridgeIdentity;
 import org.beaconrelay.endpoint.enrol.StoredIdentity;
 import org.beaconrelay.endpoint.pki.PkiException;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `beacon revoke NAME`: locks a broker out.
@@ -16,7 +21,8 @@ import picocli.CommandLine.Parameters;
     header = "Lock a broker out.",
     description = {
       "Closes its connections, and no longer accepts its certificate. A new invitation",
-      "lets it in again."
+      "lets it in again. In a store of format 2, the command waits for the bridges,",
+      "and names those that have not confirmed."
     },
     exitCodeList = {
       "0:the revocation is saved",
@@ -28,6 +34,22 @@ public final class RevokeCommand extends IdentityCommand {
   @Parameters(paramLabel = "NAME", description = "A name in the list of `beacon brokers`.")
   private String name;
 
+  @Option(
+      names = "--wait",
+      paramLabel = "TIME",
+      defaultValue = "10s",
+      converter = WaitTime.class,
+      description =
+          "In a store of format 2: how long to wait for the bridges. `0s` does not ask them.")
+  private Duration wait;
+
+  static final class WaitTime implements ITypeConverter<Duration> {
+    @Override
+    public Duration convert(String text) throws BadValueException {
+      return Durations.parse(text, Duration.ZERO, Duration.ofHours(1));
+    }
+  }
+
   @Override
   boolean changes() {
     return true;
@@ -37,6 +59,9 @@ public final class RevokeCommand extends IdentityCommand {
   int run(BridgeIdentity identity, Terminal terminal) throws PkiException {
     if (!revoke(identity)) {
       throw new PkiException("there is no such broker. `beacon brokers` lists them");
+    }
+    if (identity instanceof StoredIdentity stored && stored.hasPages()) {
+      return new RevocationWait(stored, name, terminal).run(wait);
     }
     terminal.inform(
         (identity instanceof StoredIdentity

@@ -14,32 +14,43 @@ import org.beaconrelay.app.terminal.Subcommand;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.endpoint.enrol.BridgeFolder;
 import org.beaconrelay.endpoint.enrol.StoreSetup;
+import org.beaconrelay.endpoint.enrol.StoreUpgrade;
 import org.beaconrelay.endpoint.enrol.StoredIdentity;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParseResult;
 
-/// `beacon store create` and `beacon store import DIR`: put a bridge's identity into a secret
-/// store.
+/// `beacon store create` and `beacon store import DIR` put a bridge's identity into a secret store.
+/// `beacon store upgrade` changes its format.
 @Command(
     name = "store",
     header = "Put the identity of a bridge into OpenBao or Vault.",
-    description = "Prints its info_hash. It never replaces an identity that is there.",
+    description = {
+      "Prints its info_hash. It never replaces an identity that is there.",
+      "",
+      "An upgrade changes the list of brokers to format 2, which holds 40,000. There",
+      "is no way back, and a bridge of an earlier version then serves no broker.",
+      "First upgrade all bridges, and let them read and update the entries 'brokers',",
+      "'bridges' and 'pages/*'. They can go on running. If the upgrade is",
+      "interrupted, repeat it."
+    },
     exitCodeList = {"0:it is there", "64:wrong command line", "1:it was not stored"},
     footer = {
       "  beacon store create --config /etc/beacon/bridge.conf",
+      "  beacon store upgrade --config /etc/beacon/bridge.conf",
       "  beacon store import /var/lib/beacon-bridge \\",
       "    --identity-store https://bao.example.com:8200 --store-token-file token"
     })
 public final class StoreCommand implements Subcommand {
   @Parameters(
       index = "0",
-      paramLabel = "create|import",
-      description = "Create a new bridge CA, or copy the identity in DIR.")
+      paramLabel = "create|import|upgrade",
+      description = "Create a new bridge CA, copy the identity in DIR, or change the format.")
   private String action;
 
   @Parameters(
@@ -50,6 +61,13 @@ public final class StoreCommand implements Subcommand {
       description = "The `--identity` of a bridge.")
   private @Nullable Path directory;
 
+  @Option(
+      names = "--format",
+      paramLabel = "1|2",
+      defaultValue = "1",
+      description = "Format of a new list of brokers. Earlier versions can use only format 1.")
+  private String format;
+
   @Override
   public CommandSpec spec() {
     return StoreFlags.addTo(Subcommand.super.spec());
@@ -57,10 +75,16 @@ public final class StoreCommand implements Subcommand {
 
   @Override
   public int run(ParseResult arguments, Terminal terminal) {
-    if (!action.equals(directory == null ? "create" : "import")) {
+    boolean isUpgrade = action.equals("upgrade") && directory == null;
+    if (!isUpgrade && !action.equals(directory == null ? "create" : "import")) {
       throw new ParameterException(
           arguments.commandSpec().commandLine(),
-          "write `beacon store create`, or `beacon store import DIR`");
+          "write `beacon store create`, `beacon store import DIR`, or `beacon store upgrade`");
+    }
+    if (arguments.hasMatchedOption("--format") && !format.matches(isUpgrade ? "2" : "[12]")) {
+      throw new ParameterException(
+          arguments.commandSpec().commandLine(),
+          isUpgrade ? "an upgrade leads to --format 2 only" : "--format takes 1 or 2");
     }
     OptionValues values = StoreFlags.read(arguments, terminal);
     KvEngine store = StoreConfig.ofCommand(values);
@@ -76,9 +100,19 @@ public final class StoreCommand implements Subcommand {
     }
     try {
       store.requireVersion2();
-      String result = directory == null ? create(store) : copy(directory, store, terminal);
-      terminal.print(StoredIdentity.open(store, InstantSource.system()).infoHash());
+      String result =
+          isUpgrade
+              ? upgrade(store)
+              : directory == null ? create(store) : copy(directory, store, terminal);
+      StoredIdentity identity = StoredIdentity.open(store, InstantSource.system());
+      terminal.print(identity.infoHash());
       terminal.inform(result);
+      if (identity.hasPages()) {
+        terminal.inform("the list has format 2. Bridges need this policy:");
+        store.bridgePolicy().forEach(terminal::inform);
+      } else if (format.equals("2") || identity.isNearlyFull()) {
+        terminal.warn("the list has format 1. To change that, run `beacon store upgrade`");
+      }
       return ExitCode.OK;
     } catch (IOException e) {
       terminal.complain("%s: %s".formatted(store, IoProblems.text(e)));
@@ -88,16 +122,22 @@ public final class StoreCommand implements Subcommand {
     return ExitCode.FAILURE;
   }
 
-  private static String create(KvEngine store) throws IOException, PkiException {
-    return StoreSetup.create(store, InstantSource.system())
+  private static String upgrade(KvEngine store) throws IOException {
+    return StoreUpgrade.run(store, InstantSource.system())
+        ? "upgraded. A bridge of an earlier version serves no broker now"
+        : "the upgrade is complete";
+  }
+
+  private String create(KvEngine store) throws IOException, PkiException {
+    return StoreSetup.create(store, InstantSource.system(), format.equals("2"))
         ? "created a bridge CA"
         : "there is a bridge CA already, which stays";
   }
 
-  private static String copy(Path from, KvEngine store, Terminal terminal)
+  private String copy(Path from, KvEngine store, Terminal terminal)
       throws IOException, PkiException {
     BridgeFolder folder = BridgeFolder.open(from, InstantSource.system());
-    StoreSetup.copy(folder, store);
+    StoreSetup.copy(folder, store, format.equals("2"));
     try {
       folder.markImported();
     } catch (IOException e) {

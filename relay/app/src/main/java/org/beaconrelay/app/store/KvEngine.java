@@ -1,7 +1,9 @@
 package org.beaconrelay.app.store;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.beaconrelay.endpoint.enrol.VersionedEntries;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +67,16 @@ public final class KvEngine implements VersionedEntries {
           "the store would delete the entry `%s` by itself. Set delete_version_after to 0, and run: bao kv undelete -mount=%s -versions=%d %s/%1$s"
               .formatted(name, mount, version, folder));
     }
+  }
+
+  /// The least rights of a bridge in the second format, as lines of a policy.
+  public List<String> bridgePolicy() {
+    return Stream.of("key", "brokers", "bridges", "pages/*")
+        .map(
+            name ->
+                "path \"%s\" { capabilities = [\"read\"%s] }"
+                    .formatted(pathOf(name), name.equals("key") ? "" : ", \"update\""))
+        .toList();
   }
 
   private String pathOf(String name) {

@@ -2,14 +2,20 @@ package org.beaconrelay.app.endpoints;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
+import org.beaconrelay.app.admin.IdentityStatus.InvitationEnd;
+import org.beaconrelay.app.terminal.Terminal;
+import org.beaconrelay.endpoint.enrol.BridgeFolder;
 import org.beaconrelay.endpoint.enrol.InvitedBroker;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -43,6 +49,21 @@ final class InvitationWarningsTest {
         .extracting(String::valueOf)
         .containsExactly(hours.split(" "));
     assertThat(warningsOf(broker(START, valid, false))).isEmpty();
+  }
+
+  @Test
+  void theWatchOfAnUnchangedListWorksOnlyWhenAnInvitationEnds(@TempDir Path directory)
+      throws Exception {
+    Terminal terminal = new Terminal(Map.of(), System.in, System.out, System.err, false);
+    BrokerListWatch watch =
+        new BrokerListWatch(BridgeFolder.openOrCreate(directory, () -> START), "", terminal);
+    List<InvitedBroker> brokers = List.of(broker(START, Duration.ofDays(1), true));
+    watch.use(brokers, START);
+    List<InvitationEnd> first = watch.status().invitations();
+    watch.use(brokers, START.plusSeconds(4));
+    assertThat(watch.status().invitations()).hasSize(1).isSameAs(first);
+    watch.use(brokers, START.plus(Duration.ofDays(1)));
+    assertThat(watch.status().invitations()).isEmpty();
   }
 
   @Test

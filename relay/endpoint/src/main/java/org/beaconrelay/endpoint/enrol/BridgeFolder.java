@@ -147,12 +147,6 @@ public final class BridgeFolder extends BridgeIdentity {
   // ---- the brokers
 
   @Override
-  boolean add(InvitedBroker broker) throws IOException {
-    List<InvitedBroker> added = new ArrayList<>();
-    add(List.of(broker), added::add);
-    return !added.isEmpty();
-  }
-
   void add(List<InvitedBroker> brokers, Consumer<InvitedBroker> onAdded) throws IOException {
     List<InvitedBroker> added = new ArrayList<>();
     try (Change _ = new Change(directory)) {

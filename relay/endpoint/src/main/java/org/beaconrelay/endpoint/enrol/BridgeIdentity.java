@@ -7,14 +7,21 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -72,10 +79,12 @@ public abstract sealed class BridgeIdentity permits BridgeFolder, StoredIdentity
   /// All brokers that have been invited, sorted by name.
   public abstract List<InvitedBroker> all() throws IOException;
 
-  /// Adds a broker, in place of one of the same name that is not active.
+  /// Adds each broker in place of one of the same name, unless that is active.
   ///
-  /// @return false if an active one has the name
-  abstract boolean add(InvitedBroker broker) throws IOException;
+  /// @param brokers with different names
+  /// @param onAdded gets each as soon as it is saved, because a later one can fail
+  abstract void add(List<InvitedBroker> brokers, Consumer<InvitedBroker> onAdded)
+      throws IOException;
 
   /// Changes what is known of a broker.
   ///
@@ -196,41 +205,95 @@ public abstract sealed class BridgeIdentity permits BridgeFolder, StoredIdentity
   public Invitation invite(
       String name, SortedSet<String> services, boolean reusable, Duration valid)
       throws IOException, PkiException {
-    if (!NAME.matcher(name).matches()) {
-      throw new PkiException(
-          "a name has 1 to 64 letters, digits, dots, hyphens and underscores, and begins with a"
-              + " letter or digit");
-    }
+    List<Invitation> made = new ArrayList<>();
+    invite(List.of(name), services, reusable, valid, (_, invitation) -> made.add(invitation));
+    return made.getFirst();
+  }
+
+  /// Invites several brokers, with few writes. If a name is invalid or taken, it invites none,
+  /// unless another process takes the name at the same time.
+  ///
+  /// @param onSaved gets each name with its invitation, in any order. These are valid even if the
+  ///   call fails later.
+  public void invite(
+      List<String> names,
+      SortedSet<String> services,
+      boolean reusable,
+      Duration valid,
+      BiConsumer<String, Invitation> onSaved)
+      throws IOException, PkiException {
+    requireValid(names);
     SequencedMap<String, String> relay = relay();
     if (relay.isEmpty()) {
       throw new PkiException("no bridge has used this identity yet. Start the bridge first");
     }
-    KeyPair keys = CertificateAuthority.newKeys();
-    X509Certificate certificate = authority.issueEnrolment(newId(), keys.getPublic(), valid);
-    InvitedBroker broker =
-        new InvitedBroker(
-            idOf(certificate),
-            name,
-            services,
-            reusable,
-            clock.instant(),
-            certificate.getNotAfter().toInstant(),
-            "",
-            null,
-            null,
-            null);
-    if (!add(broker)) {
-      throw new PkiException(
-          (findReusable(name) == null
-                  ? "there is a broker %s already. To invite it again, revoke it first: beacon"
-                      + " revoke %1$s"
-                  : "there is a reusable invitation %s already. To extend it: beacon invite %1$s"
-                      + " --again --valid 365d. To replace it, revoke it first, which cuts off"
-                      + " its brokers")
-              .formatted(name));
+    if (names.size() > 1) { // for one name, the write decides alone
+      requireFree(Set.copyOf(names));
     }
-    return new Invitation(
-        relay, authority.own().certificate(), certificate, keys.getPrivate(), reusable);
+    Map<String, Invitation> unsaved = new LinkedHashMap<>();
+    List<InvitedBroker> brokers = new ArrayList<>();
+    for (String name : names) {
+      KeyPair keys = CertificateAuthority.newKeys();
+      X509Certificate certificate = authority.issueEnrolment(newId(), keys.getPublic(), valid);
+      Instant end = certificate.getNotAfter().toInstant();
+      brokers.add(
+          new InvitedBroker(
+              idOf(certificate),
+              name,
+              services,
+              reusable,
+              clock.instant(),
+              end,
+              "",
+              null,
+              null,
+              null));
+      unsaved.put(
+          name,
+          new Invitation(
+              relay, authority.own().certificate(), certificate, keys.getPrivate(), reusable));
+    }
+    add(
+        brokers,
+        broker ->
+            onSaved.accept(broker.name(), Objects.requireNonNull(unsaved.remove(broker.name()))));
+    if (!unsaved.isEmpty()) {
+      throw taken(unsaved.keySet().iterator().next());
+    }
+  }
+
+  private static void requireValid(List<String> names) throws PkiException {
+    Set<String> earlier = new HashSet<>();
+    for (String name : names) {
+      if (!NAME.matcher(name).matches()) {
+        throw new PkiException(
+            "a name has 1 to 64 letters, digits, dots, hyphens and underscores, and begins with a"
+                + " letter or digit"
+                + (names.size() == 1 ? "" : ". Check name number " + (earlier.size() + 1)));
+      }
+      if (!earlier.add(name)) {
+        throw new PkiException("the name %s is given twice".formatted(name));
+      }
+    }
+  }
+
+  private void requireFree(Set<String> names) throws IOException, PkiException {
+    for (InvitedBroker broker : all()) {
+      if (names.contains(broker.name()) && broker.isActive(clock.instant())) {
+        throw taken(broker.name());
+      }
+    }
+  }
+
+  private PkiException taken(String name) throws IOException {
+    return new PkiException(
+        (findReusable(name) == null
+                ? "there is a broker %s already. To invite it again, revoke it first: beacon"
+                    + " revoke %1$s"
+                : "there is a reusable invitation %s already. To extend it: beacon invite %1$s"
+                    + " --again --valid 365d. To replace it, revoke it first, which cuts off"
+                    + " its brokers")
+            .formatted(name));
   }
 
   /// Issues a reusable invitation again, with the present relay options. Earlier copies stay valid

@@ -8,8 +8,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Properties;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// @param certifiedUntil when its latest certificate expires; null if it has none
 /// @param seen when it was last connected, to the minute; null if never
 /// @param denied why it is locked out; null if it is not
+/// @param laterFields lines that a later version has added. They are written back as they are.
 public record InvitedBroker(
     String id,
     String name,
@@ -36,18 +39,66 @@ public record InvitedBroker(
     String key,
     @Nullable Instant certifiedUntil,
     @Nullable Instant seen,
-    @Nullable DenyReason denied) {
+    @Nullable DenyReason denied,
+    String laterFields) {
   /// How long after its certificate has expired a broker can still get a new one.
   static final Duration MAX_ABSENCE = Duration.ofDays(90);
 
+  private static final Set<String> FIELDS =
+      Set.of(
+          "name",
+          "services",
+          "reusable",
+          "invited",
+          "invited-until",
+          "key",
+          "certified-until",
+          "seen",
+          "denied");
+
+  public InvitedBroker(
+      String id,
+      String name,
+      SortedSet<String> services,
+      boolean reusable,
+      @Nullable Instant invited,
+      Instant invitedUntil,
+      String key,
+      @Nullable Instant certifiedUntil,
+      @Nullable Instant seen,
+      @Nullable DenyReason denied) {
+    this(
+        id, name, services, reusable, invited, invitedUntil, key, certifiedUntil, seen, denied, "");
+  }
+
   InvitedBroker withCertificate(String newKey, Instant until) {
     return new InvitedBroker(
-        id, name, services, reusable, invited, invitedUntil, newKey, until, seen, denied);
+        id,
+        name,
+        services,
+        reusable,
+        invited,
+        invitedUntil,
+        newKey,
+        until,
+        seen,
+        denied,
+        laterFields);
   }
 
   InvitedBroker withInvitedUntil(Instant until) {
     return new InvitedBroker(
-        id, name, services, reusable, invited, until, key, certifiedUntil, seen, denied);
+        id,
+        name,
+        services,
+        reusable,
+        invited,
+        until,
+        key,
+        certifiedUntil,
+        seen,
+        denied,
+        laterFields);
   }
 
   /// This broker as the successor of others. It counts as invited after those of its name even if
@@ -63,17 +114,47 @@ public record InvitedBroker(
       }
     }
     return new InvitedBroker(
-        id, name, services, reusable, time, invitedUntil, key, certifiedUntil, seen, denied);
+        id,
+        name,
+        services,
+        reusable,
+        time,
+        invitedUntil,
+        key,
+        certifiedUntil,
+        seen,
+        denied,
+        laterFields);
   }
 
   InvitedBroker withSeen(Instant now) {
     return new InvitedBroker(
-        id, name, services, reusable, invited, invitedUntil, key, certifiedUntil, now, denied);
+        id,
+        name,
+        services,
+        reusable,
+        invited,
+        invitedUntil,
+        key,
+        certifiedUntil,
+        now,
+        denied,
+        laterFields);
   }
 
   InvitedBroker withDenied(DenyReason reason) {
     return new InvitedBroker(
-        id, name, services, reusable, invited, invitedUntil, key, certifiedUntil, seen, reason);
+        id,
+        name,
+        services,
+        reusable,
+        invited,
+        invitedUntil,
+        key,
+        certifiedUntil,
+        seen,
+        reason,
+        laterFields);
   }
 
   /// Whether it can use the bridge: now, after enrolment, or when it is back.
@@ -112,16 +193,17 @@ public record InvitedBroker(
     seen=%s
     denied=%s
     """
-        .formatted(
-            name,
-            String.join(",", services),
-            reusable,
-            orEmpty(invited),
-            invitedUntil,
-            key,
-            orEmpty(certifiedUntil),
-            orEmpty(seen),
-            orEmpty(denied));
+            .formatted(
+                name,
+                String.join(",", services),
+                reusable,
+                orEmpty(invited),
+                invitedUntil,
+                key,
+                orEmpty(certifiedUntil),
+                orEmpty(seen),
+                orEmpty(denied))
+        + laterFields;
   }
 
   private static String orEmpty(@Nullable Object value) {
@@ -148,13 +230,21 @@ public record InvitedBroker(
           values.getProperty("key"),
           instant(values.getProperty("certified-until")),
           instant(values.getProperty("seen")),
-          denied.isEmpty() ? null : DenyReason.valueOf(denied));
+          denied.isEmpty() ? null : DenyReason.valueOf(denied),
+          FIELDS.containsAll(values.keySet()) ? "" : laterFieldsOf(text));
     } catch (RuntimeException e) { // a value is missing or has another form
       throw new IOException(
           "brokers/%s is damaged. Restore it from a backup, or delete it and invite again"
               .formatted(id),
           e);
     }
+  }
+
+  private static String laterFieldsOf(String text) {
+    return text.lines()
+        .filter(line -> line.matches("[\\w.-]+=.*") && !FIELDS.contains(line.split("=", 2)[0]))
+        .map(line -> line + "\n")
+        .collect(Collectors.joining());
   }
 
   private static @Nullable Instant instant(String text) {

@@ -5,80 +5,100 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.beaconrelay.endpoint.net.Waits;
+import org.jspecify.annotations.Nullable;
 
-/// Writes the changes that brokers cause in a [StoredIdentity]: all that wait with one write, and
-/// under load once a second. Every write makes the check-and-set of other processes fail, so
-/// `beacon revoke` needs these gaps.
+/// Writes the changes that brokers cause in a [StoredIdentity]: all that wait with one write for
+/// each entry, and under load once a second. Every write makes the check-and-set of other processes
+/// fail, so commands need these gaps.
 ///
 /// **Thread:** any; blocks. **Owns:** a virtual thread while changes wait.
 final class RecordChanges {
-  /// Changes the list in the store.
-  interface Store {
-    /// @return the list that the store has then
-    BrokerList update(UnaryOperator<BrokerList> change) throws IOException;
-  }
-
   static final int BURST = 10;
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-  private record Change(String id, UnaryOperator<InvitedBroker> function) {}
+  private record Change(
+      String id,
+      UnaryOperator<InvitedBroker> function,
+      CompletableFuture<Optional<InvitedBroker>> result) {}
 
-  private record Batch(List<Change> changes, CompletableFuture<BrokerList> result) {
-    Batch() {
-      this(new ArrayList<>(), new CompletableFuture<>());
-    }
-  }
-
-  private final Store store;
+  private final StoredList list;
   private final InstantSource clock;
   private final Allowance writes = new Allowance(BURST, INTERVAL);
-  private Batch waiting = new Batch();
+  private List<Change> waiting = new ArrayList<>();
   private boolean isWriting;
 
-  RecordChanges(Store store, InstantSource clock) {
-    this.store = store;
+  RecordChanges(StoredList list, InstantSource clock) {
+    this.list = list;
     this.clock = clock;
   }
 
-  /// @return the list that the store has afterwards
-  BrokerList apply(String id, UnaryOperator<InvitedBroker> change) throws IOException {
-    return Waits.await(add(new Change(id, change)), Waits.FOREVER); // the store has timeouts
+  /// See [BridgeIdentity#change].
+  @Nullable InvitedBroker apply(String id, UnaryOperator<InvitedBroker> function)
+      throws IOException {
+    Change change = new Change(id, function, new CompletableFuture<>());
+    add(change);
+    return Waits.await(change.result(), Waits.FOREVER).orElse(null); // the store has timeouts
   }
 
-  private synchronized CompletableFuture<BrokerList> add(Change change) {
-    waiting.changes().add(change);
+  private synchronized void add(Change change) {
+    waiting.add(change);
     if (!isWriting) {
       isWriting = true;
       Thread.ofVirtual().name("beacon-store-changes").start(this::writeAll);
     }
-    return waiting.result();
   }
 
   private void writeAll() {
     do {
       Waits.sleep(writes.delay(clock.instant()));
-      Batch batch = take();
+      List<Change> batch = take();
       try {
-        batch.result().complete(store.update(list -> applyAll(batch.changes(), list)));
+        write(batch);
       } catch (IOException | RuntimeException e) {
-        batch.result().completeExceptionally(e);
+        batch.forEach(change -> change.result().completeExceptionally(e));
       }
       writes.take(clock.instant());
     } while (goesOn());
   }
 
-  private synchronized Batch take() {
-    Batch batch = waiting;
-    waiting = new Batch();
+  private synchronized List<Change> take() {
+    List<Change> batch = waiting;
+    waiting = new ArrayList<>();
     return batch;
   }
 
   private synchronized boolean goesOn() {
-    isWriting = !waiting.changes().isEmpty();
+    isWriting = !waiting.isEmpty();
     return isWriting;
+  }
+
+  private void write(List<Change> batch) throws IOException {
+    ListHead head =
+        list.changeHead(before -> before.with(applyAll(batch, before.list()))).content();
+    Map<Integer, List<Change>> byPage = new TreeMap<>();
+    for (Change change : batch) {
+      InvitedBroker broker = list.known.find(change.id());
+      if (broker == null || !head.hasPages() || head.list().brokers().containsKey(change.id())) {
+        complete(change, head.list());
+      } else {
+        byPage.computeIfAbsent(ListPage.of(broker), _ -> new ArrayList<>()).add(change);
+      }
+    }
+    for (Map.Entry<Integer, List<Change>> page : byPage.entrySet()) {
+      BrokerList after =
+          list.changePage(page.getKey(), before -> applyAll(page.getValue(), before));
+      page.getValue().forEach(change -> complete(change, after));
+    }
+  }
+
+  private static void complete(Change change, BrokerList after) {
+    change.result().complete(Optional.ofNullable(after.brokers().get(change.id())));
   }
 
   private static BrokerList applyAll(List<Change> changes, BrokerList list) {

@@ -2,7 +2,9 @@ package org.beaconrelay.endpoint.enrol;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -11,6 +13,7 @@ import org.beaconrelay.endpoint.pki.CertificateFile;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.pki.PrivateKeyFile;
+import org.jspecify.annotations.Nullable;
 
 /// Puts a bridge's identity into a secret store. It never replaces an entry, and continues where an
 /// earlier attempt has stopped.
@@ -19,7 +22,9 @@ import org.beaconrelay.endpoint.pki.PrivateKeyFile;
 /// |---|---|
 /// | `key` | `ca` and `key`: certificate and key of the bridge CA; `origin`: `created` or `imported` |
 /// | `bridge` | `ca` and `info_hash`, for reviewers. Written last: after that, a missing entry was lost |
-/// | `brokers` | a [BrokerList] |
+/// | `brokers` | a [ListHead] |
+/// | `pages/NN` | in the second format: a [ListPage] |
+/// | `bridges` | in the second format: the [BridgeRegister] |
 public final class StoreSetup {
   static final String BROKERS = "brokers";
   private static final String KEY = "key";
@@ -30,10 +35,17 @@ public final class StoreSetup {
 
   private StoreSetup() {}
 
+  /// See [#create(VersionedEntries, InstantSource, boolean)], in the first format.
+  public static boolean create(VersionedEntries store, InstantSource clock)
+      throws IOException, PkiException {
+    return create(store, clock, false);
+  }
+
   /// Creates a bridge CA, unless there is one.
   ///
+  /// @param hasPages whether a new list gets the second format, which earlier versions cannot use
   /// @return whether it is new
-  public static boolean create(VersionedEntries store, InstantSource clock)
+  public static boolean create(VersionedEntries store, InstantSource clock, boolean hasPages)
       throws IOException, PkiException {
     if (isFinished(store)) {
       return false;
@@ -43,25 +55,39 @@ public final class StoreSetup {
     VersionedEntries.Entry key = requireKey(store);
     KeyedCertificate ca = parseKey(key);
     if (CREATED.equals(key.fields().get(ORIGIN))) { // else the list comes from the directory
-      store.write(
-          BROKERS, new BrokerList(BridgeIdentity.infoHashOf(ca), "", Map.of()).toFields(), 0);
+      BrokerList empty = new BrokerList(BridgeIdentity.infoHashOf(ca), "", Map.of());
+      addList(store, empty, hasPages ? StoreUpgrade.split(empty) : List.of());
       addPublic(store, ca);
     }
     return isNew;
   }
 
+  /// See [#copy(BridgeFolder, VersionedEntries, boolean)], in the first format.
+  public static void copy(BridgeFolder folder, VersionedEntries store) throws IOException {
+    copy(folder, store, false);
+  }
+
   /// Copies the identity of a directory, which stays as it is.
   ///
+  /// @param hasPages whether the list gets the second format, which earlier versions cannot use
   /// @throws IOException if the store has an identity already, even the same one
-  public static void copy(BridgeFolder folder, VersionedEntries store) throws IOException {
+  public static void copy(BridgeFolder folder, VersionedEntries store, boolean hasPages)
+      throws IOException {
     KeyedCertificate ca = folder.authority().own();
+    Instant now = folder.clock.instant();
     BrokerList list =
         new BrokerList(
-                folder.infoHash(),
-                folder.readRelay(),
-                folder.all().stream()
-                    .collect(Collectors.toMap(InvitedBroker::id, broker -> broker)))
-            .withinLimit(folder.clock.instant());
+            folder.infoHash(),
+            folder.readRelay(),
+            folder.all().stream().collect(Collectors.toMap(InvitedBroker::id, broker -> broker)));
+    List<BrokerList> pages = new ArrayList<>();
+    if (hasPages) {
+      for (BrokerList page : StoreUpgrade.split(list)) {
+        pages.add(page.withinLimit(now, ListPage.FULL_ADVICE));
+      }
+    } else {
+      list = list.withinLimit(now, "Add --format 2, which has room for 40,000 brokers");
+    }
     boolean isFinished = isFinished(store);
     addKey(store, ca, "imported");
     if (!readKey(store).certificate().equals(ca.certificate())) {
@@ -72,8 +98,27 @@ public final class StoreSetup {
           "this identity is there already, and stays as it is: a second import could undo"
               + " revocations");
     }
-    store.write(BROKERS, list.toFields(), 0);
+    addList(store, list, pages);
     addPublic(store, ca);
+  }
+
+  /// @param pages with the brokers of the list; empty for the first format
+  private static void addList(VersionedEntries store, BrokerList list, List<BrokerList> pages)
+      throws IOException {
+    if (pages.isEmpty()) {
+      store.write(BROKERS, list.toFields(), 0);
+      return;
+    }
+    // Pages without a head are left by an earlier attempt, and can lack later revocations.
+    List<VersionedEntries.@Nullable Entry> before = StoreUpgrade.readPages(store);
+    if (store.read(BROKERS) == null) {
+      if (!StoreUpgrade.writePages(store, before, pages)) {
+        throw new IOException(
+            "another command is writing the pages, or one was deleted. Try again");
+      }
+      StoreUpgrade.addRegister(store);
+      store.write(BROKERS, new ListHead(list.without(_ -> true)).withPages(pages).toFields(), 0);
+    }
   }
 
   /// @throws IOException if it was finished, but has lost an entry. A new one would cut off all

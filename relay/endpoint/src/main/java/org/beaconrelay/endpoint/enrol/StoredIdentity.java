@@ -1,23 +1,23 @@
 package org.beaconrelay.endpoint.enrol;
 
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import org.beaconrelay.endpoint.net.Waits;
+import java.util.stream.Collectors;
+import org.beaconrelay.endpoint.enrol.BridgeRegister.Bridge;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.jspecify.annotations.Nullable;
@@ -25,50 +25,45 @@ import org.jspecify.annotations.Nullable;
 /// The identity of a bridge in a secret store: see [StoreSetup].
 ///
 /// It decides from the list of brokers that it has read last, so a store that is sealed or gone
-/// ends no connection, unless that list has a maximum age. Each change reads the list again, and is
-/// written only if nobody else came first.
+/// ends no connection, unless that list has a maximum age. Each change reads its entry again, and
+/// is written only if nobody else came first.
 ///
 /// **Thread:** any; blocks, but not to look up a broker that it has known before.
 public final class StoredIdentity extends BridgeIdentity {
   /// The [#REFRESH_INTERVAL], a second for the read, and one until the bridge checks its tunnels.
   public static final Duration REVOCATION_TIME = Duration.ofSeconds(6);
 
-  /// The store audits each request, so a broker that was seen is not written more often.
-  private static final Duration SEEN_INTERVAL = Duration.ofHours(1);
-
   /// Limits the reads that unknown brokers can cause.
   private static final long LOOKUP_INTERVAL_NS = 250_000_000;
 
-  private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(20);
-  private static final int MAX_PAUSE_MS = 500;
+  /// After this time, a refresh leaves further pages to the next one, which must not be late.
+  private static final long UPKEEP_NS = 2_000_000_000;
 
-  private interface Change {
-    BrokerList apply(BrokerList list) throws IOException;
-  }
+  private static final String UPGRADE_ADVICE =
+      "`beacon store upgrade` makes room for 40,000 brokers";
 
-  private record Version(BrokerList list, long number) {}
-
-  private final VersionedEntries store;
+  private final StoreTurns store;
   private final Duration maxAge;
+  private final StoredList list;
   private final RecordChanges changes;
-
-  /// Held for each request, so that an old answer never replaces a newer one.
-  private final ReentrantLock turn = new ReentrantLock(true);
-
-  private final Map<String, Instant> unwrittenSeen = new ConcurrentHashMap<>();
-  private final Set<String> knownIds = ConcurrentHashMap.newKeySet();
-  private final AtomicLong withdrawals = new AtomicLong();
-  private volatile BrokerList current;
+  private final SeenTimes seen;
+  private final BridgeRegister bridges;
 
   private volatile long lookupNs = System.nanoTime() - LOOKUP_INTERVAL_NS;
+  private volatile int upkeepPage;
 
-  private StoredIdentity(VersionedEntries store, InstantSource clock, Duration maxAge)
+  /// The version of the head with the latest revocation by this process.
+  private volatile long revokedVersion;
+
+  private StoredIdentity(VersionedEntries entries, InstantSource clock, Duration maxAge)
       throws IOException, PkiException {
-    super(StoreSetup.readKey(store), clock);
-    this.store = store;
-    this.current = new BrokerList(infoHash(), "", Map.of());
+    super(StoreSetup.readKey(entries), clock);
+    this.store = new StoreTurns(entries);
     this.maxAge = maxAge;
-    this.changes = new RecordChanges(change -> update(change::apply), clock);
+    this.list = new StoredList(store, infoHash(), revocations, clock, this::onRead);
+    this.changes = new RecordChanges(list, clock);
+    this.seen = new SeenTimes(list);
+    this.bridges = new BridgeRegister(store, clock);
   }
 
   /// Reads the identity. It never creates one: a wrong mount looks like an empty store.
@@ -82,7 +77,7 @@ public final class StoredIdentity extends BridgeIdentity {
       throws IOException {
     try {
       StoredIdentity identity = new StoredIdentity(store, clock, maxAge);
-      identity.refresh();
+      identity.list.read();
       return identity;
     } catch (PkiException e) {
       throw new IOException("the entry `key` " + e.problem(), e);
@@ -92,30 +87,73 @@ public final class StoredIdentity extends BridgeIdentity {
   /// Reads the list as a bridge does, but not the key, and writes nothing.
   ///
   /// @return the number of brokers in it
-  public static int countBrokers(VersionedEntries store) throws IOException {
-    return readFrom(store).list().brokers().size();
+  public static int countBrokers(VersionedEntries entries) throws IOException {
+    StoreTurns store = new StoreTurns(entries);
+    ListHead head = ListHead.parse(store.read(StoreSetup.BROKERS));
+    Set<String> ids = new HashSet<>(head.list().brokers().keySet());
+    for (int page = 0; page < head.stamps().size(); page++) {
+      ids.addAll(
+          ListPage.parse(page, store.read(ListPage.entryOf(page)).fields()).brokers().keySet());
+    }
+    return ids.size();
   }
 
-  /// Also writes which brokers were seen.
+  /// Whether the store had the second format at the last read.
+  public boolean hasPages() {
+    return list.head().content().hasPages();
+  }
+
+  /// Whether the list has the first format, and the store may soon refuse it.
+  public boolean isNearlyFull() {
+    return !hasPages() && list.head().list().isNearlyFull();
+  }
+
+  /// Whether a later version has changed the format. Then no broker is served.
+  public boolean hasLaterFormat() {
+    return list.hasLaterFormat();
+  }
+
+  public BridgeRegister bridges() {
+    return bridges;
+  }
+
+  /// Also writes which brokers were seen, and the report of a bridge that has joined [#bridges].
   @Override
   public Collection<InvitedBroker> refresh() throws IOException {
-    Map<String, Instant> seen = Map.copyOf(unwrittenSeen);
-    update(
-        list ->
-            list.map(
-                broker -> {
-                  Instant minute = seen.get(broker.id());
-                  return minute != null && isSeenDue(broker, minute)
-                      ? broker.withSeen(minute)
-                      : broker;
-                }));
-    seen.forEach(unwrittenSeen::remove);
-    return current.brokers().values();
+    long begunNs = System.nanoTime();
+    StoredList.Head head = list.read();
+    try {
+      bridges.report(head);
+    } finally { // a policy without the register must not keep revocations from being written back
+      keepUp(begunNs);
+    }
+    return list.known.all();
+  }
+
+  private void keepUp(long begunNs) throws IOException {
+    if (list.head().lacksRevocations() || list.head().content().isStripped()) {
+      list.changeHead(head -> head);
+    }
+    if (!hasPages()) {
+      seen.writeToHead();
+      return;
+    }
+    for (int left = ListPage.COUNT; left > 0; left--) {
+      int page = (upkeepPage + 1) % ListPage.COUNT;
+      upkeepPage = page;
+      seen.writeToPage(page, clock.instant());
+      if (list.needsRepair(page) || list.mayLackRenewal(page)) {
+        list.changePage(page, brokers -> brokers);
+      }
+      if (System.nanoTime() - begunNs > UPKEEP_NS) {
+        return;
+      }
+    }
   }
 
   @Override
   public boolean isTooOld() {
-    return maxAge.isPositive() && age().compareTo(maxAge) > 0;
+    return hasLaterFormat() || (maxAge.isPositive() && age().compareTo(maxAge) > 0);
   }
 
   @Override
@@ -125,185 +163,145 @@ public final class StoredIdentity extends BridgeIdentity {
 
   @Override
   long withdrawals() {
-    return withdrawals.get();
+    return list.known.withdrawals();
   }
 
   // ---- reading
 
   @Override
   String readRelay() {
-    return current.relay();
+    return list.head().list().relay();
   }
 
   @Override
   public List<InvitedBroker> all() {
-    return current.brokers().values().stream()
-        .sorted(Comparator.comparing(InvitedBroker::name))
-        .toList();
+    return list.known.all().stream().sorted(Comparator.comparing(InvitedBroker::name)).toList();
   }
 
   /// A broker that is unknown may have been invited since the last read.
   @Override
   @Nullable InvitedBroker find(String id) throws IOException {
-    if (ID.matcher(id).matches() && !knownIds.contains(id)) {
+    if (ID.matcher(id).matches() && !list.known.wasKnown(id)) {
       long askedNs = System.nanoTime();
-      pause(Duration.ofNanos(lookupNs + LOOKUP_INTERVAL_NS - askedNs));
-      takeTurn();
-      try {
-        if (age().toNanos() > System.nanoTime() - askedNs) {
-          lookupNs = System.nanoTime();
-          read();
-        }
-      } finally {
-        turn.unlock();
-      }
+      StoreTurns.pause(Duration.ofNanos(lookupNs + LOOKUP_INTERVAL_NS - askedNs));
+      store.run(
+          _ -> {
+            if (!list.known.wasKnown(id) && age().toNanos() > System.nanoTime() - askedNs) {
+              lookupNs = System.nanoTime();
+              list.read();
+            }
+            return id;
+          });
     }
-    return current.brokers().get(id);
-  }
-
-  /// @return what the store has, which can lack revocations of [#current]
-  private Version read() throws IOException {
-    long begunNs = System.nanoTime();
-    Version version = readFrom(store);
-    if (!version.list().infoHash().equals(infoHash())) {
-      throw new IOException("the entry `brokers` belongs to another bridge CA");
-    }
-    use(version.list());
-    onRead(begunNs);
-    return version;
-  }
-
-  private static Version readFrom(VersionedEntries store) throws IOException {
-    VersionedEntries.Entry entry = store.read(StoreSetup.BROKERS);
-    if (entry == null) {
-      throw new IOException(
-          "the entry `brokers` is missing. Restore it if it was deleted, or repeat the `beacon"
-              + " store` command that has failed");
-    }
-    return new Version(BrokerList.parse(entry.fields()), entry.version());
-  }
-
-  private void use(BrokerList list) {
-    list.brokers().values().forEach(revocations::remember);
-    BrokerList before = current;
-    current = list.map(revocations::applyTo);
-    if (before.brokers().values().stream().anyMatch(this::hasLostAccess)) {
-      withdrawals.incrementAndGet();
-    }
-    knownIds.addAll(current.brokers().keySet());
-  }
-
-  private boolean hasLostAccess(InvitedBroker before) {
-    InvitedBroker now = current.brokers().get(before.id());
-    return before.denied() == null && (now == null || now.denied() != null);
+    return list.known.find(id);
   }
 
   // ---- changing
 
   @Override
   void writeRelay(String text, Predicate<String> replaces) throws IOException {
-    update(list -> replaces.test(list.relay()) ? list.withRelay(text) : list);
+    list.changeHead(
+        head -> replaces.test(head.list().relay()) ? head.with(head.list().withRelay(text)) : head);
   }
 
   @Override
-  boolean add(InvitedBroker broker) throws IOException {
+  void add(List<InvitedBroker> brokers, Consumer<InvitedBroker> onAdded) throws IOException {
     Instant now = clock.instant();
-    return update(
-            list -> {
-              BrokerList others =
-                  list.without(other -> other.name().equals(broker.name()) && !other.isActive(now));
-              return others.has(broker.name())
-                  ? list
-                  : others.with(broker.after(list.brokers().values())).withinLimit(now);
-            })
-        .brokers()
-        .containsKey(broker.id());
+    StoredList.Head after =
+        list.changeHead(
+            head ->
+                head.hasPages()
+                    ? head
+                    : head.with(
+                        head.list().withNew(brokers, now).withinLimit(now, UPGRADE_ADVICE)));
+    if (!after.content().hasPages()) {
+      tell(brokers, after.list(), onAdded);
+      return;
+    }
+    // Only the page decides whether a name is free.
+    Set<String> names = brokers.stream().map(InvitedBroker::name).collect(Collectors.toSet());
+    list.moveToPages(broker -> names.contains(broker.name()));
+    Map<Integer, List<InvitedBroker>> byPage =
+        brokers.stream()
+            .collect(Collectors.groupingBy(ListPage::of, TreeMap::new, Collectors.toList()));
+    for (Map.Entry<Integer, List<InvitedBroker>> part : byPage.entrySet()) {
+      BrokerList page =
+          list.changePage(
+              part.getKey(),
+              before ->
+                  before.withNew(part.getValue(), now).withinLimit(now, ListPage.FULL_ADVICE));
+      tell(part.getValue(), page, onAdded);
+    }
+  }
+
+  private static void tell(
+      List<InvitedBroker> wanted, BrokerList saved, Consumer<InvitedBroker> onAdded) {
+    wanted.stream().filter(broker -> saved.brokers().containsKey(broker.id())).forEach(onAdded);
   }
 
   @Override
   @Nullable InvitedBroker change(String id, UnaryOperator<InvitedBroker> change)
       throws IOException {
-    return changes.apply(id, change).brokers().get(id);
+    return changes.apply(id, change);
   }
 
   @Override
   void recordSeen(String id, Instant minute) {
-    InvitedBroker broker = current.brokers().get(id);
-    if (broker != null && isSeenDue(broker, minute)) {
-      unwrittenSeen.put(id, minute);
+    InvitedBroker broker = list.known.find(id);
+    if (broker != null) {
+      seen.add(broker, minute);
     }
   }
 
-  private static boolean isSeenDue(InvitedBroker broker, Instant minute) {
-    return broker.seen() == null || !minute.isBefore(broker.seen().plus(SEEN_INTERVAL));
-  }
+  // ---- revoking
 
+  /// In both formats, that is one write of the head, where bridges find it with their next request.
   @Override
   public boolean revoke(String name) throws IOException {
-    return update(
-            list ->
-                list.map(
-                    broker ->
-                        broker.name().equals(name)
-                            ? broker.withDenied(DenyReason.REVOKED)
-                            : broker))
-        .has(name);
+    AtomicBoolean isFound = new AtomicBoolean();
+    StoredList.Head after =
+        list.changeHead(
+            head -> {
+              List<InvitedBroker> named = new ArrayList<>();
+              if (head.hasPages()) {
+                named.addAll(list.readPage(ListPage.of(name)).named(name));
+              }
+              named.addAll(head.list().named(name)); // last, because these count
+              isFound.set(!named.isEmpty());
+              BrokerList revoked =
+                  head.list()
+                      .edit(
+                          brokers ->
+                              named.forEach(
+                                  each ->
+                                      brokers.put(each.id(), each.withDenied(DenyReason.REVOKED))));
+              return head.hasPages() && isFound.get()
+                  ? head.with(revoked).withRevocation()
+                  : head.with(revoked);
+            });
+    revokedVersion = after.entry().version();
+    return isFound.get();
   }
 
-  /// Reads, changes and writes, until nobody else has come between. A write without an answer may
-  /// have happened, so that is tried once more too.
-  ///
-  /// @return the list that the store has then
-  private BrokerList update(Change change) throws IOException {
-    long endNs = System.nanoTime() + CHANGE_TIMEOUT.toNanos();
-    boolean hasFailed = false;
-    for (int pauseMs = 10; ; pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS)) {
-      takeTurn();
-      try {
-        Version before = read();
-        BrokerList after = change.apply(current);
-        try {
-          if (after.equals(before.list()) || write(after, before.number())) {
-            return after;
-          }
-        } catch (IOException e) {
-          if (hasFailed) {
-            throw e;
-          }
-          hasFailed = true;
-        }
-      } finally {
-        turn.unlock();
+  /// @param awaited have not confirmed yet
+  /// @param silent have not confirmed, and have missed their hourly report
+  public record Confirmations(List<Bridge> confirmed, List<Bridge> awaited, List<Bridge> silent) {}
+
+  /// For the second format: reads which bridges have confirmed the last [#revoke] of this object.
+  public Confirmations readConfirmations() throws IOException {
+    Confirmations all = new Confirmations(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    for (Bridge bridge : bridges.read()) {
+      if (bridge.version() >= revokedVersion) {
+        all.confirmed().add(bridge);
+      } else {
+        (bridge.isSilent(clock.instant()) ? all.silent() : all.awaited()).add(bridge);
       }
-      if (System.nanoTime() - endNs > 0) {
-        throw new IOException("others keep changing the list of brokers. Try again");
-      }
-      pause(Duration.ofMillis(ThreadLocalRandom.current().nextInt(pauseMs)));
     }
+    return all;
   }
 
-  private boolean write(BrokerList list, long replaced) throws IOException {
-    boolean isWritten = store.write(StoreSetup.BROKERS, list.toFields(), replaced);
-    if (isWritten) {
-      use(list);
-    }
-    return isWritten;
-  }
-
-  private void takeTurn() throws IOException {
-    try {
-      if (!turn.tryLock(CHANGE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
-        throw new IOException("the store answers too slowly");
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException();
-    }
-  }
-
-  private static void pause(Duration time) throws InterruptedIOException {
-    if (time.isPositive() && !Waits.sleep(time)) {
-      throw new InterruptedIOException();
-    }
+  /// Moves revoked brokers to their pages, so that the head stays small.
+  public void fileRevocations() throws IOException {
+    list.moveToPages(broker -> broker.denied() != null);
   }
 }

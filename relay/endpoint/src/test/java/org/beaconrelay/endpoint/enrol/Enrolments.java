@@ -45,7 +45,8 @@ final class Enrolments implements BeforeEachCallback, AfterEachCallback {
   /// Where the identity is.
   enum Form {
     DIRECTORY,
-    STORE
+    STORE,
+    PAGES
   }
 
   Enrolments() {
@@ -59,8 +60,8 @@ final class Enrolments implements BeforeEachCallback, AfterEachCallback {
   @Override
   public void beforeEach(ExtensionContext context) throws Exception {
     directory = Files.createTempDirectory("bridge");
-    if (form == Form.STORE) {
-      StoreSetup.create(store, () -> now);
+    if (form != Form.DIRECTORY) {
+      StoreSetup.create(store, () -> now, form == Form.PAGES);
       folder = StoredIdentity.open(store, () -> now);
     } else {
       folder = BridgeFolder.openOrCreate(directory, () -> now);
@@ -87,7 +88,7 @@ final class Enrolments implements BeforeEachCallback, AfterEachCallback {
 
   /// The same identity in another process.
   BridgeIdentity another() throws Exception {
-    return form == Form.STORE
+    return form != Form.DIRECTORY
         ? StoredIdentity.open(store, () -> now)
         : BridgeFolder.open(directory, () -> now);
   }
@@ -98,10 +99,9 @@ final class Enrolments implements BeforeEachCallback, AfterEachCallback {
 
   /// In the store, the restore gets a new version, as with `bao kv rollback`.
   Backup backUp() throws IOException {
-    if (form == Form.STORE) {
-      Map<String, String> fields = Objects.requireNonNull(store.read("brokers")).fields();
-      return () ->
-          store.write("brokers", fields, Objects.requireNonNull(store.read("brokers")).version());
+    if (form != Form.DIRECTORY) {
+      Map<String, VersionedEntries.Entry> backup = Map.copyOf(store.entries);
+      return () -> backup.forEach((name, entry) -> store.replace(name, entry.fields()));
     }
     Map<Path, String> files = new HashMap<>();
     for (Path file : records()) {

@@ -1,0 +1,85 @@
+package org.beaconrelay.app.pki;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.beaconrelay.app.terminal.ExitCode;
+import org.beaconrelay.app.terminal.IoProblems;
+import org.beaconrelay.app.terminal.Terminal;
+import org.beaconrelay.endpoint.enrol.BridgeRegister.Bridge;
+import org.beaconrelay.endpoint.enrol.StoredIdentity;
+import org.beaconrelay.endpoint.enrol.StoredIdentity.Confirmations;
+
+/// The end of `beacon revoke` in a store of the second format: it waits for the bridges.
+///
+/// @param broker whose revocation is saved
+record RevocationWait(StoredIdentity identity, String broker, Terminal terminal) {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+
+  /// @param atMost zero not to ask the bridges
+  /// @return an [ExitCode]
+  int run(Duration atMost) {
+    terminal.inform("broker %s is revoked in the store".formatted(broker));
+    int exitCode = atMost.isZero() ? ExitCode.OK : await(atMost);
+    try {
+      identity.fileRevocations();
+    } catch (IOException e) {
+      terminal.warn(
+          "cannot move the revocation to its page: %s. It holds all the same, and the next one moves it"
+              .formatted(IoProblems.text(e)));
+    }
+    return exitCode;
+  }
+
+  private int await(Duration atMost) {
+    long endNs = System.nanoTime() + atMost.toNanos();
+    try {
+      Confirmations bridges = identity.readConfirmations();
+      while (!bridges.awaited().isEmpty() && System.nanoTime() - endNs < 0) {
+        Thread.sleep(POLL_INTERVAL);
+        bridges = identity.readConfirmations();
+      }
+      return tell(bridges);
+    } catch (IOException e) {
+      terminal.complain(
+          "cannot read which bridges have confirmed it: %s. Repeat this command"
+              .formatted(IoProblems.text(e)));
+      return ExitCode.FAILURE;
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      terminal.complain("interrupted before the bridges have confirmed it");
+      return ExitCode.FAILURE;
+    }
+  }
+
+  private int tell(Confirmations bridges) {
+    if (!bridges.confirmed().isEmpty()) {
+      terminal.inform(
+          "these bridges have confirmed it, and end its connections: "
+              + bridges.confirmed().stream().map(Bridge::name).collect(Collectors.joining(", ")));
+    } else if (bridges.awaited().isEmpty()) {
+      terminal.warn(
+          "no bridge has reported to the store in the last hour. If one runs, see `beacon status`"
+              + " there");
+    }
+    if (!bridges.silent().isEmpty()) {
+      terminal.warn(
+          "these bridges were killed, or are cut off from the store and still serve the broker: "
+              + describe(bridges.silent()));
+    }
+    if (!bridges.awaited().isEmpty()) {
+      terminal.complain(
+          "these bridges have not confirmed it, and may still serve the broker: %s. See `beacon status` there, or stop them"
+              .formatted(describe(bridges.awaited())));
+      return ExitCode.FAILURE;
+    }
+    return ExitCode.OK;
+  }
+
+  private static String describe(List<Bridge> bridges) {
+    return bridges.stream()
+        .map(bridge -> "%s (last report %s)".formatted(bridge.name(), bridge.reported()))
+        .collect(Collectors.joining(", "));
+  }
+}

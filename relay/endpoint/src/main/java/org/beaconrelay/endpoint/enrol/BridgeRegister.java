@@ -1,0 +1,141 @@
+package org.beaconrelay.endpoint.enrol;
+
+import java.io.IOException;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.beaconrelay.endpoint.enrol.VersionedEntries.Entry;
+import org.jspecify.annotations.Nullable;
+
+/// The entry `bridges` of the second format, with a field for each process of a bridge. There it
+/// confirms the revocations that it has read, so that `beacon revoke` can name those that have not.
+///
+/// **Thread:** any; blocks.
+public final class BridgeRegister {
+  /// @param name host and process
+  /// @param reported when it has written its field last
+  /// @param version of the [ListHead] that it had read then
+  public record Bridge(String id, String name, Instant reported, long version) {
+    /// Whether it has missed its hourly report. It was killed, or is cut off from the store.
+    public boolean isSilent(Instant now) {
+      return reported.plus(INTERVAL).plus(GRACE).isBefore(now);
+    }
+  }
+
+  static final String ENTRY = "bridges";
+
+  /// Bounds the entry, also if a bridge crashes in a loop.
+  static final int MAX_BRIDGES = 200;
+
+  private static final Duration INTERVAL = Duration.ofHours(1);
+  private static final Duration GRACE = Duration.ofMinutes(10);
+
+  /// A bridge that is cut off serves its brokers until their certificates end: a week by default.
+  private static final Duration KEPT = Duration.ofDays(7);
+
+  private record Report(Instant time, long version, long revocations) {}
+
+  private final StoreTurns store;
+  private final InstantSource clock;
+  private final String id = UUID.randomUUID().toString();
+
+  /// Null unless this process is a bridge that serves.
+  private volatile @Nullable String name;
+
+  private volatile @Nullable Report last;
+
+  BridgeRegister(StoreTurns store, InstantSource clock) {
+    this.store = store;
+    this.clock = clock;
+  }
+
+  /// Makes this process report as a bridge, from the next refresh on.
+  public void join(String hostAndProcess) {
+    name = hostAndProcess.replaceAll("[^!-~]", "_");
+  }
+
+  /// Call it when this process serves no broker any more.
+  public void leave() throws IOException {
+    name = null;
+    if (last != null) {
+      change(fields -> fields.remove(id));
+    }
+  }
+
+  /// Writes once an hour, and after each revocation.
+  ///
+  /// @param head up to which this process knows all changes
+  void report(StoredList.Head head) throws IOException {
+    Report report =
+        new Report(clock.instant(), head.entry().version(), head.content().revocations());
+    if (!head.content().hasPages()) {
+      last = null;
+    } else if (name != null && isDue(report)) {
+      String time = report.time().truncatedTo(ChronoUnit.SECONDS).toString();
+      change(
+          fields -> {
+            fields.compute(
+                id, (_, _) -> name == null ? null : name + " " + time + " " + report.version());
+            prune(fields, report.time());
+          });
+      last = report;
+    }
+  }
+
+  private boolean isDue(Report report) {
+    Report before = last;
+    return before == null
+        || report.revocations() != before.revocations()
+        || report.version() < before.version() // a restore
+        || Duration.between(before.time(), report.time()).abs().compareTo(INTERVAL) >= 0;
+  }
+
+  private void prune(Map<String, String> fields, Instant now) {
+    List<Bridge> others = parse(fields).stream().filter(each -> !each.id().equals(id)).toList();
+    for (int i = 0; i < others.size(); i++) {
+      if (i + 1 >= MAX_BRIDGES || others.get(i).reported().plus(KEPT).isBefore(now)) {
+        fields.remove(others.get(i).id());
+      }
+    }
+  }
+
+  /// The latest report comes first.
+  List<Bridge> read() throws IOException {
+    return store.run(_ -> parse(store.read(ENTRY).fields()));
+  }
+
+  private static List<Bridge> parse(Map<String, String> fields) {
+    return fields.entrySet().stream()
+        .filter(field -> field.getKey().matches("[0-9a-f-]{36}"))
+        .map(field -> parse(field.getKey(), field.getValue()))
+        .sorted(Comparator.comparing(Bridge::reported).reversed())
+        .toList();
+  }
+
+  private static Bridge parse(String id, String text) {
+    String[] words = text.split(" ", -1);
+    try {
+      return new Bridge(id, words[0], Instant.parse(words[1]), Long.parseLong(words[2]));
+    } catch (DateTimeException | NumberFormatException | IndexOutOfBoundsException _) {
+      return new Bridge(id, id, Instant.EPOCH, 0); // it has confirmed nothing
+    }
+  }
+
+  private void change(Consumer<Map<String, String>> editor) throws IOException {
+    store.run(
+        writer -> {
+          Entry before = store.read(ENTRY);
+          Map<String, String> fields = new HashMap<>(before.fields());
+          editor.accept(fields);
+          return writer.write(ENTRY, fields, before.version()) ? fields : null;
+        });
+  }
+}

@@ -1,0 +1,136 @@
+package org.beaconrelay.endpoint.enrol;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.ThreadLocalRandom;
+import org.beaconrelay.endpoint.tunnel.DenyReason;
+
+/// The entry `brokers`, which bridges read every few seconds. In the first format, it has all
+/// brokers. In the second, it has a stamp for each [ListPage], and only the brokers that are on
+/// their way to a page. A record here counts instead of its copy there.
+///
+/// A program that knows only the first format can still read and rewrite this entry. It drops the
+/// fields that it does not know, but keeps records. So one revoked record marks the format too.
+///
+/// @param stamps for each page, its [ListPage#digestOf] and a random number; empty in the first
+///   format
+/// @param revocations counts them in the second format. Bridges confirm each change of it.
+/// @param isStripped whether an earlier program has dropped the fields of the second format
+record ListHead(BrokerList list, List<String> stamps, long revocations, boolean isStripped) {
+  /// The store has a format that this program does not know.
+  static final class LaterFormatException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    LaterFormatException() {
+      super("the list of brokers has a later format than this program knows. Upgrade Beacon");
+    }
+  }
+
+  private static final String FORMAT = "format";
+  private static final String STAMPS = "pages";
+  private static final String REVOCATIONS = "revocations";
+
+  /// An earlier `beacon brokers` shows this name. No invitation can have it, nor this id.
+  private static final InvitedBroker MARK =
+      new InvitedBroker(
+          "f".repeat(32),
+          "(format 2: upgrade Beacon to see the brokers)",
+          new TreeSet<>(),
+          false,
+          null,
+          Instant.EPOCH,
+          "",
+          null,
+          null,
+          DenyReason.REVOKED);
+
+  /// Turns the relay options into comments. Without any, an earlier `beacon invite` refuses.
+  private static final String HIDDEN = "#2 ";
+
+  ListHead {
+    stamps = List.copyOf(stamps);
+  }
+
+  /// In the first format.
+  ListHead(BrokerList list) {
+    this(list, List.of(), 0, false);
+  }
+
+  /// @throws IOException if it is damaged, or has a later format
+  static ListHead parse(VersionedEntries.Entry entry) throws IOException {
+    Map<String, String> fields = new HashMap<>(entry.fields());
+    String format = fields.remove(FORMAT);
+    if (format != null && !format.equals("2")) {
+      throw new LaterFormatException();
+    }
+    if (fields.remove(MARK.id()) == null && format == null) {
+      return new ListHead(BrokerList.parse(fields));
+    }
+    String stampText = fields.remove(STAMPS);
+    String count = fields.remove(REVOCATIONS);
+    List<String> stamps = stampText == null ? List.of() : List.of(stampText.split(" "));
+    boolean isStripped = stamps.size() != ListPage.COUNT;
+    BrokerList list = BrokerList.parse(fields);
+    return new ListHead(
+        list.withRelay(list.relay().replaceAll("(?m)^" + HIDDEN, "")),
+        isStripped ? Collections.nCopies(ListPage.COUNT, "lost-" + entry.version()) : stamps,
+        count != null && count.matches("\\d{1,18}") ? Long.parseLong(count) : entry.version(),
+        isStripped);
+  }
+
+  Map<String, String> toFields() {
+    if (!hasPages()) {
+      return list.toFields();
+    }
+    Map<String, String> fields =
+        list.with(MARK).withRelay(list.relay().replaceAll("(?m)^(?=.)", HIDDEN)).toFields();
+    fields.put(FORMAT, "2");
+    fields.put(STAMPS, String.join(" ", stamps));
+    fields.put(REVOCATIONS, Long.toString(revocations));
+    return fields;
+  }
+
+  boolean hasPages() {
+    return !stamps.isEmpty();
+  }
+
+  ListHead with(BrokerList next) {
+    return new ListHead(next, stamps, revocations, false);
+  }
+
+  ListHead withRevocation() {
+    return new ListHead(list, stamps, revocations + 1, false);
+  }
+
+  /// In the second format.
+  ///
+  /// @param pages all of them, as the store has them
+  ListHead withPages(List<BrokerList> pages) {
+    return new ListHead(
+        list, pages.stream().map(page -> newStamp(ListPage.digestOf(page))).toList(), 0, false);
+  }
+
+  /// Makes every bridge read a page again.
+  ListHead withStamp(int page, String digest) {
+    List<String> next = new ArrayList<>(stamps);
+    next.set(page, newStamp(digest));
+    return new ListHead(list, next, revocations, false);
+  }
+
+  boolean describes(int page, String digest) {
+    return stamps.get(page).startsWith(digest);
+  }
+
+  /// Two writers can stamp a page in the wrong order. Without the random number, a bridge that has
+  /// the earlier content would not notice the later one.
+  private static String newStamp(String digest) {
+    return digest + "-" + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
+  }
+}

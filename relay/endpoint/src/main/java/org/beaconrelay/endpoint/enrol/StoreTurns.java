@@ -1,0 +1,103 @@
+package org.beaconrelay.endpoint.enrol;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.beaconrelay.endpoint.net.Waits;
+import org.jspecify.annotations.Nullable;
+
+/// Lets the threads of a process use a store in turns, so that an old answer never replaces a newer
+/// one. It repeats a change until no other process has come between its read and its write.
+///
+/// **Thread:** any; blocks.
+final class StoreTurns {
+  interface Writer {
+    /// @return false if the attempt has to be repeated
+    boolean write(String name, Map<String, String> fields, long version) throws IOException;
+  }
+
+  interface Attempt<T> {
+    /// @return null to be called again
+    @Nullable T run(Writer writer) throws IOException;
+  }
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final int MAX_PAUSE_MS = 500;
+
+  private final VersionedEntries store;
+  private final ReentrantLock turn = new ReentrantLock(true);
+
+  StoreTurns(VersionedEntries store) {
+    this.store = store;
+  }
+
+  /// A write without an answer may have happened, so the first such failure is repeated too.
+  private final class TolerantWriter implements Writer {
+    private boolean hasFailed;
+
+    @Override
+    public boolean write(String name, Map<String, String> fields, long version) throws IOException {
+      try {
+        return store.write(name, fields, version);
+      } catch (IOException e) {
+        if (hasFailed) {
+          throw e;
+        }
+        hasFailed = true;
+        return false;
+      }
+    }
+  }
+
+  <T> T run(Attempt<T> attempt) throws IOException {
+    long endNs = System.nanoTime() + TIMEOUT.toNanos();
+    Writer writer = new TolerantWriter();
+    for (int pauseMs = 10; ; pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS)) {
+      takeTurn();
+      try {
+        T result = attempt.run(writer);
+        if (result != null) {
+          return result;
+        }
+      } finally {
+        turn.unlock();
+      }
+      if (System.nanoTime() - endNs > 0) {
+        throw new IOException("others keep changing the list of brokers. Try again");
+      }
+      pause(Duration.ofMillis(ThreadLocalRandom.current().nextInt(pauseMs)));
+    }
+  }
+
+  /// @throws IOException if it is missing
+  VersionedEntries.Entry read(String name) throws IOException {
+    VersionedEntries.Entry entry = store.read(name);
+    if (entry == null) {
+      throw new IOException(
+          "the entry `%s` is missing. Restore it if it was deleted, or repeat the `beacon store` command that has failed"
+              .formatted(name));
+    }
+    return entry;
+  }
+
+  private void takeTurn() throws IOException {
+    try {
+      if (!turn.tryLock(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
+        throw new IOException("the store answers too slowly");
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException();
+    }
+  }
+
+  static void pause(Duration time) throws InterruptedIOException {
+    if (time.isPositive() && !Waits.sleep(time)) {
+      throw new InterruptedIOException();
+    }
+  }
+}

@@ -1,0 +1,349 @@
+package org.beaconrelay.endpoint.enrol;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.beaconrelay.endpoint.enrol.VersionedEntries.Entry;
+
+/// Reads and changes the entries with the brokers of a store: the [ListHead], and in the second
+/// format each [ListPage]. All that it reads or writes goes to the [KnownBrokers].
+///
+/// A page is read when its stamp in the head has changed. A writer changes the page first, then the
+/// stamp. If it dies between them, the next process that reads the page mends the stamp.
+///
+/// **Thread:** any; blocks.
+final class StoredList {
+  interface Change<T> {
+    /// Can be called several times, also with its own result.
+    T apply(T before) throws IOException;
+  }
+
+  /// @param lacksRevocations whether [Revocations] knows more
+  record Head(Entry entry, ListHead content, boolean lacksRevocations) {
+    BrokerList list() {
+      return content.list();
+    }
+  }
+
+  /// @param stamp that the head had before the page was read
+  /// @param ends of the certificates of its brokers
+  private record Page(
+      Entry entry,
+      BrokerList list,
+      String digest,
+      String stamp,
+      boolean lacksRevocations,
+      Instant readAt,
+      NavigableSet<Instant> ends) {}
+
+  /// While many pages are read, the head is read this often, because revocations appear there.
+  private static final long HEAD_INTERVAL_NS = 1_000_000_000;
+
+  /// Another bridge may have renewed a certificate, which changes no stamp. So its page is read
+  /// once at this time before the end that is known here, and with each refresh in the last
+  /// seconds.
+  private static final Duration EARLY_LOOK = Duration.ofMinutes(5);
+
+  private static final Duration LAST_LOOKS = Duration.ofSeconds(10);
+
+  final KnownBrokers known = new KnownBrokers();
+
+  private final StoreTurns store;
+  private final String infoHash;
+  private final Revocations revocations;
+  private final InstantSource clock;
+  private final LongConsumer onRead;
+  private final Map<Integer, Page> pages = new ConcurrentHashMap<>();
+  private volatile Head head;
+  private volatile boolean hasLaterFormat;
+  private long headNs;
+
+  /// @param onRead see [BridgeIdentity#onRead]
+  StoredList(
+      StoreTurns store,
+      String infoHash,
+      Revocations revocations,
+      InstantSource clock,
+      LongConsumer onRead) {
+    this.store = store;
+    this.infoHash = infoHash;
+    this.revocations = revocations;
+    this.clock = clock;
+    this.onRead = onRead;
+    this.head =
+        new Head(
+            new Entry(Map.of(), 0), new ListHead(new BrokerList(infoHash, "", Map.of())), false);
+  }
+
+  /// As it was read last.
+  Head head() {
+    return head;
+  }
+
+  boolean hasLaterFormat() {
+    return hasLaterFormat;
+  }
+
+  // ---- reading
+
+  /// Reads the head, and the pages whose stamps have changed.
+  ///
+  /// @return the head up to which all changes are known now
+  Head read() throws IOException {
+    return store.run(
+        _ -> {
+          Head first = readHead();
+          long begunNs = headNs;
+          for (int page = 0; page < ListPage.COUNT; page++) {
+            if (isStale(page) && System.nanoTime() - headNs > HEAD_INTERVAL_NS) {
+              readHead();
+            }
+            if (isStale(page)) {
+              readPage(page);
+            }
+          }
+          onRead.accept(isCurrent() ? headNs : begunNs);
+          return first;
+        });
+  }
+
+  private Head readHead() throws IOException {
+    long begunNs = System.nanoTime();
+    Entry entry = store.read(StoreSetup.BROKERS);
+    if (!entry.equals(head.entry())) {
+      try {
+        use(entry, ListHead.parse(entry));
+      } catch (ListHead.LaterFormatException e) {
+        hasLaterFormat = true;
+        throw e;
+      }
+    }
+    hasLaterFormat = false;
+    headNs = begunNs;
+    if (isCurrent()) {
+      onRead.accept(begunNs);
+    }
+    return head;
+  }
+
+  private boolean isCurrent() {
+    for (int page = 0; page < ListPage.COUNT; page++) {
+      if (isStale(page)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean isStale(int number) {
+    Page page = pages.get(number);
+    return head.content().hasPages() && (page == null || !page.stamp().equals(stampOf(number)));
+  }
+
+  private String stampOf(int page) {
+    return head.content().hasPages() ? head.content().stamps().get(page) : "";
+  }
+
+  /// Call it only within a change of the head.
+  BrokerList readPage(int number) throws IOException {
+    return loadPage(number).list();
+  }
+
+  private Page loadPage(int number) throws IOException {
+    Entry entry = store.read(ListPage.entryOf(number));
+    Page last = pages.get(number);
+    BrokerList list =
+        last != null && last.entry().equals(entry)
+            ? last.list()
+            : ListPage.parse(number, entry.fields());
+    return use(number, entry, list, false);
+  }
+
+  private void use(Entry entry, ListHead content) throws IOException {
+    BrokerList list = requireOwn(StoreSetup.BROKERS, content.list());
+    list.brokers().values().forEach(revocations::remember);
+    BrokerList applied = list.map(revocations::applyTo);
+    applied.brokers().values().forEach(known::put);
+    if (!content.hasPages()) { // else a broker that has left is known until its page is read
+      known.remove(broker -> !list.brokers().containsKey(broker.id()));
+      pages.clear();
+    }
+    // After a restore, a record can leave the head without a new stamp.
+    head.list().brokers().values().stream()
+        .filter(broker -> !list.brokers().containsKey(broker.id()))
+        .forEach(broker -> pages.remove(ListPage.of(broker)));
+    head = new Head(entry, content, !applied.equals(list));
+  }
+
+  /// @param isWritten whether this process has just written it, so that it is surely the latest
+  private Page use(int number, Entry entry, BrokerList list, boolean isWritten) throws IOException {
+    requireOwn(ListPage.entryOf(number), list).brokers().values().forEach(revocations::remember);
+    BrokerList applied = withRevocations(list);
+    Page page =
+        new Page(
+            entry,
+            list,
+            ListPage.digestOf(list),
+            stampOf(number),
+            !applied.equals(list),
+            clock.instant(),
+            applied.brokers().values().stream()
+                .filter(broker -> broker.denied() == null)
+                .map(InvitedBroker::certifiedUntil)
+                .filter(Objects::nonNull)
+                .collect(Collectors.toCollection(TreeSet::new)));
+    if (head.content().hasPages()) {
+      applied.without(this::isInHead).brokers().values().forEach(known::put);
+      if (isWritten || isStamped(number, page)) { // else a node that lags may have answered
+        known.remove(
+            broker ->
+                !list.brokers().containsKey(broker.id())
+                    && ListPage.of(broker) == number
+                    && !isInHead(broker));
+      }
+      pages.put(number, page);
+    }
+    return page;
+  }
+
+  private BrokerList requireOwn(String entry, BrokerList list) throws IOException {
+    if (!list.infoHash().equals(infoHash)) {
+      throw new IOException("the entry `%s` belongs to another bridge CA".formatted(entry));
+    }
+    return list;
+  }
+
+  private boolean isInHead(InvitedBroker broker) {
+    return head.list().brokers().containsKey(broker.id());
+  }
+
+  /// A copy of a record of the head has not lost its revocation, but waits for it.
+  private BrokerList withRevocations(BrokerList page) {
+    return page.map(broker -> isInHead(broker) ? broker : revocations.applyTo(broker));
+  }
+
+  private boolean isStamped(int number, Page page) {
+    return !head.content().hasPages() || head.content().describes(number, page.digest());
+  }
+
+  /// Whether [#changePage] would mend it: after a restore, or if a writer has died.
+  boolean needsRepair(int number) {
+    Page page = pages.get(number);
+    return page != null && (page.lacksRevocations() || !isStamped(number, page));
+  }
+
+  /// Whether a certificate ends soon that another bridge may have renewed.
+  boolean mayLackRenewal(int number) {
+    Page page = pages.get(number);
+    Instant now = clock.instant();
+    return page != null
+        && (hasEnd(page, page.readAt().plus(EARLY_LOOK), now.plus(EARLY_LOOK))
+            || hasEnd(page, page.readAt(), now.plus(LAST_LOOKS)));
+  }
+
+  private static boolean hasEnd(Page page, Instant after, Instant until) {
+    Instant end = page.ends().higher(after);
+    return end != null && !end.isAfter(until);
+  }
+
+  // ---- changing
+
+  /// Also writes back what the head has lost.
+  ///
+  /// @return what the store has then
+  Head changeHead(Change<ListHead> change) throws IOException {
+    return store.run(
+        writer -> {
+          Head before = readHead();
+          ListHead after =
+              change.apply(before.content().with(before.list().map(revocations::applyTo)));
+          if (!after.equals(before.content())) {
+            Map<String, String> fields = after.toFields();
+            if (!writer.write(StoreSetup.BROKERS, fields, before.entry().version())) {
+              return null;
+            }
+            use(new Entry(fields, before.entry().version() + 1), after);
+          }
+          return head;
+        });
+  }
+
+  /// Also writes back what the page has lost, and mends its stamp.
+  ///
+  /// @return what the store has then
+  BrokerList changePage(int number, Change<BrokerList> change) throws IOException {
+    Page page = writePage(number, change);
+    if (!isStamped(number, page)) {
+      changeHead(
+          content ->
+              !content.hasPages() || content.describes(number, page.digest())
+                  ? content
+                  : content.withStamp(number, page.digest()));
+    }
+    return page.list();
+  }
+
+  private Page writePage(int number, Change<BrokerList> change) throws IOException {
+    return store.run(
+        writer -> {
+          Page before = loadPage(number);
+          BrokerList after = change.apply(withRevocations(before.list()));
+          // Only a write shows that a page with another stamp is the latest one.
+          if (after.equals(before.list()) && isStamped(number, before)) {
+            return before;
+          }
+          Map<String, String> fields = ListPage.toFields(after);
+          long version = before.entry().version();
+          return writer.write(ListPage.entryOf(number), fields, version)
+              ? use(number, new Entry(fields, version + 1), after, true)
+              : null;
+        });
+  }
+
+  /// Moves records from the head to their pages. It does nothing in the first format.
+  ///
+  /// @return whether all have moved; false if one has changed meanwhile
+  boolean moveToPages(Predicate<InvitedBroker> moves) throws IOException {
+    for (int number : inHead(moves).stream().map(ListPage::of).distinct().toList()) {
+      Page page =
+          writePage(
+              number,
+              list -> {
+                readHead(); // after the page, or this could overwrite a record that has moved
+                return list.edit(
+                    brokers ->
+                        inHead(moves.and(broker -> ListPage.of(broker) == number))
+                            .forEach(each -> brokers.put(each.id(), revocations.applyTo(each))));
+              });
+      changeHead(
+          content ->
+              content.hasPages()
+                  ? content
+                      .with(
+                          content
+                              .list()
+                              .without(each -> each.equals(page.list().brokers().get(each.id()))))
+                      .withStamp(number, page.digest())
+                  : content);
+    }
+    return inHead(moves).isEmpty();
+  }
+
+  private Collection<InvitedBroker> inHead(Predicate<InvitedBroker> wanted) {
+    ListHead content = head.content();
+    return content.hasPages()
+        ? content.list().brokers().values().stream().filter(wanted).toList()
+        : List.of();
+  }
+}
