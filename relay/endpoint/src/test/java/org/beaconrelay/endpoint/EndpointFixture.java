@@ -13,7 +13,6 @@ import org.beaconrelay.endpoint.bridge.BrokerRules;
 import org.beaconrelay.endpoint.bridge.CallerProxyHeader;
 import org.beaconrelay.endpoint.bridge.NamedService;
 import org.beaconrelay.endpoint.bridge.ServiceAddress;
-import org.beaconrelay.endpoint.bridge.plan.TunnelLimit;
 import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.endpoint.broker.SocketAccess;
@@ -98,7 +97,7 @@ public final class EndpointFixture implements AutoCloseable {
         proxyHeader,
         pool,
         maxConnections,
-        new TunnelLimit(4_096),
+        4_096,
         1_024,
         BrokerRules.CERTIFICATE_IS_ENOUGH,
         false);

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.bridge.BrokerRules;
-import org.beaconrelay.endpoint.bridge.plan.TunnelLimit;
 import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.protocol.Role;
@@ -57,7 +56,7 @@ final class RawRig implements AutoCloseable {
                 null,
                 2,
                 maxConnections,
-                new TunnelLimit(4_096),
+                4_096,
                 maxTunnels,
                 rules,
                 false),

@@ -27,7 +27,6 @@ import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.bridge.BrokerRules;
 import org.beaconrelay.endpoint.bridge.NamedService;
 import org.beaconrelay.endpoint.bridge.ServiceAddress;
-import org.beaconrelay.endpoint.bridge.plan.TunnelLimit;
 import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.endpoint.broker.SocketAccess;
@@ -127,7 +126,7 @@ final class Demo {
         null,
         POOL,
         POOL * 2,
-        new TunnelLimit(4_096),
+        4_096,
         1_024,
         BrokerRules.CERTIFICATE_IS_ENOUGH,
         false);

@@ -23,7 +23,6 @@ import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.bridge.BrokerRules;
 import org.beaconrelay.endpoint.bridge.CallerProxyHeader;
 import org.beaconrelay.endpoint.bridge.NamedService;
-import org.beaconrelay.endpoint.bridge.plan.TunnelLimit;
 import org.beaconrelay.endpoint.enrol.BridgeFolder;
 import org.beaconrelay.endpoint.enrol.BridgeIdentity;
 import org.beaconrelay.endpoint.enrol.InvitedBrokers;
@@ -46,8 +45,10 @@ record BridgeConfig(
     List<NamedService> services = services(values);
     CallerProxyHeader proxyHeader = proxyHeader(values);
     int pool = values.get(BridgeOptions.POOL);
-    TunnelLimit tunnels = MaxTunnels.read(values);
-    int perBroker = values.get(BridgeOptions.MAX_TUNNELS_PER_BROKER, tunnels.defaultPerBroker());
+    int tunnels = MaxTunnels.read(values);
+    int perBroker =
+        values.get(
+            BridgeOptions.MAX_TUNNELS_PER_BROKER, Bridge.defaultMaxTunnelsPerBroker(tunnels));
     values.get(BridgeOptions.CERTIFICATE_LIFETIME);
     KvEngine store = StoreConfig.ofBridge(values);
     values.get(StoreOptions.MAX_AGE);

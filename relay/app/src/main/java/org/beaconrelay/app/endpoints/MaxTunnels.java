@@ -2,7 +2,6 @@ package org.beaconrelay.app.endpoints;
 
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.OptionValues;
-import org.beaconrelay.endpoint.bridge.plan.TunnelLimit;
 import org.beaconrelay.server.HostLimits;
 
 /// `--max-tunnels`: what heap, memory and file descriptors allow a bridge.
@@ -25,10 +24,10 @@ final class MaxTunnels {
 
   private MaxTunnels() {}
 
-  static TunnelLimit read(OptionValues values) {
+  static int read(OptionValues values) {
     HostLimits host = HostLimits.read();
     int derived = derive(Runtime.getRuntime().maxMemory(), host.memoryBytes(), host.openFiles());
-    return new TunnelLimit(values.get(BridgeOptions.MAX_TUNNELS, derived));
+    return values.get(BridgeOptions.MAX_TUNNELS, derived);
   }
 
   /// @param memoryBytes of the container, or else of the host

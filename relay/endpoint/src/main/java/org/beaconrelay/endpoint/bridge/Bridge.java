@@ -91,7 +91,7 @@ public final class Bridge implements Endpoint {
       @Nullable CallerProxyHeader proxyHeader,
       int pool,
       int maxConnections,
-      TunnelLimit maxTunnels,
+      int maxTunnels,
       int maxTunnelsPerBroker,
       BrokerRules brokers,
       boolean requirePostQuantum) {
@@ -162,7 +162,7 @@ public final class Bridge implements Endpoint {
                 authorities.size(),
                 settings.pool(),
                 settings.maxConnections(),
-                settings.maxTunnels(),
+                new TunnelLimit(settings.maxTunnels()),
                 settings.maxTunnelsPerBroker(),
                 settings.brokers().issuesCertificates(),
                 CounterRanges.PROTOCOL),
@@ -200,6 +200,11 @@ public final class Bridge implements Endpoint {
         String service, OpenRequest request, Loop loop, Consumer<@Nullable LocalSocket> result) {
       services.connect(service, request, loop, result);
     }
+  }
+
+  /// The default of [Settings#maxTunnelsPerBroker].
+  public static int defaultMaxTunnelsPerBroker(int maxTunnels) {
+    return new TunnelLimit(maxTunnels).defaultPerBroker();
   }
 
   /// Starts a bridge. It returns at once; see [EndpointObserver#onReady].
