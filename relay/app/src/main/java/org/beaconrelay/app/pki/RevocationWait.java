@@ -70,7 +70,7 @@ record RevocationWait(StoredIdentity identity, String broker, Terminal terminal)
     }
     if (!bridges.awaited().isEmpty()) {
       terminal.complain(
-          "these bridges have not confirmed it, and may still serve the broker: %s. See `beacon status` there, or stop them"
+          "these bridges have not confirmed it, and may still serve the broker: %s. See `beacon status` there, or stop them. If they have ended, the revocation is complete"
               .formatted(describe(bridges.awaited())));
       return ExitCode.FAILURE;
     }

@@ -124,6 +124,12 @@ record ListHead(BrokerList list, List<String> stamps, long revocations, boolean 
     return new ListHead(list, next, revocations, false);
   }
 
+  /// With a stamp that fits no content. Each bridge then writes the page, so it either reads a
+  /// change that is under way, or makes its check-and-set fail.
+  ListHead withSpoiltStamp(int page) {
+    return withStamp(page, "spoilt");
+  }
+
   boolean describes(int page, String digest) {
     return stamps.get(page).startsWith(digest);
   }

@@ -41,14 +41,12 @@ final class SeenTimes {
     return broker.seen() == null || !minute.isBefore(broker.seen().plus(BROKER_INTERVAL));
   }
 
-  /// For the first format.
+  /// For the first format. It reads the head even if there is nothing to write.
   void writeToHead() throws IOException {
     Map<String, Instant> seen = new HashMap<>();
     pages.forEach(page -> seen.putAll(page.unwritten()));
-    if (!seen.isEmpty()) {
-      list.changeHead(head -> head.with(apply(seen, head.list())));
-      pages.forEach(page -> page.unwritten().entrySet().removeIf(seen.entrySet()::contains));
-    }
+    list.changeHead(head -> head.with(apply(seen, head.list())));
+    pages.forEach(page -> page.unwritten().entrySet().removeIf(seen.entrySet()::contains));
   }
 
   /// Does nothing if the page was written too recently.

@@ -121,8 +121,15 @@ public final class StoredIdentity extends BridgeIdentity {
   @Override
   public Collection<InvitedBroker> refresh() throws IOException {
     long begunNs = System.nanoTime();
+    if (!hasPages()) {
+      seen.writeToHead(); // also reads the list, and writes back what it has lost
+      if (!hasPages()) {
+        return list.known.all();
+      }
+    }
     StoredList.Head head = list.read();
     try {
+      list.mendStamps(); // first, or the report could confirm a revocation that is missing here
       bridges.report(head);
     } finally { // a policy without the register must not keep revocations from being written back
       keepUp(begunNs);
@@ -134,15 +141,11 @@ public final class StoredIdentity extends BridgeIdentity {
     if (list.head().lacksRevocations() || list.head().content().isStripped()) {
       list.changeHead(head -> head);
     }
-    if (!hasPages()) {
-      seen.writeToHead();
-      return;
-    }
-    for (int left = ListPage.COUNT; left > 0; left--) {
+    for (int left = ListPage.COUNT; left > 0 && hasPages(); left--) {
       int page = (upkeepPage + 1) % ListPage.COUNT;
       upkeepPage = page;
       seen.writeToPage(page, clock.instant());
-      if (list.needsRepair(page) || list.mayLackRenewal(page)) {
+      if (list.lacksRevocations(page) || list.mayLackRenewal(page)) {
         list.changePage(page, brokers -> brokers);
       }
       if (System.nanoTime() - begunNs > UPKEEP_NS) {
@@ -193,7 +196,11 @@ public final class StoredIdentity extends BridgeIdentity {
             return id;
           });
     }
-    return list.known.find(id);
+    InvitedBroker broker = list.known.find(id);
+    if (broker != null) {
+      list.onAsked(broker);
+    }
+    return broker;
   }
 
   // ---- changing
@@ -263,8 +270,8 @@ public final class StoredIdentity extends BridgeIdentity {
         list.changeHead(
             head -> {
               List<InvitedBroker> named = new ArrayList<>();
-              if (head.hasPages()) {
-                named.addAll(list.readPage(ListPage.of(name)).named(name));
+              if (head.hasPages()) { // a mere read could return a page without the latest broker
+                named.addAll(list.changePage(ListPage.of(name), page -> page).named(name));
               }
               named.addAll(head.list().named(name)); // last, because these count
               isFound.set(!named.isEmpty());

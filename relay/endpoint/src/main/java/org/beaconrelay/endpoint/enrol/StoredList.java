@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
@@ -20,7 +21,8 @@ import org.beaconrelay.endpoint.enrol.VersionedEntries.Entry;
 /// format each [ListPage]. All that it reads or writes goes to the [KnownBrokers].
 ///
 /// A page is read when its stamp in the head has changed. A writer changes the page first, then the
-/// stamp. If it dies between them, the next process that reads the page mends the stamp.
+/// stamp. If it dies between them, the next process that reads the page mends the stamp. A lockout
+/// cannot wait for that, so its writer first spoils the stamp, which makes every bridge look.
 ///
 /// **Thread:** any; blocks.
 final class StoredList {
@@ -65,6 +67,10 @@ final class StoredList {
   private final InstantSource clock;
   private final LongConsumer onRead;
   private final Map<Integer, Page> pages = new ConcurrentHashMap<>();
+
+  /// The pages that were not read since [#onAsked] had a doubt.
+  private final Set<Integer> doubted = ConcurrentHashMap.newKeySet();
+
   private volatile Head head;
   private volatile boolean hasLaterFormat;
   private long headNs;
@@ -110,7 +116,7 @@ final class StoredList {
               readHead();
             }
             if (isStale(page)) {
-              readPage(page);
+              loadPage(page);
             }
           }
           onRead.accept(isCurrent() ? headNs : begunNs);
@@ -155,12 +161,8 @@ final class StoredList {
     return head.content().hasPages() ? head.content().stamps().get(page) : "";
   }
 
-  /// Call it only within a change of the head.
-  BrokerList readPage(int number) throws IOException {
-    return loadPage(number).list();
-  }
-
   private Page loadPage(int number) throws IOException {
+    doubted.remove(number);
     Entry entry = store.read(ListPage.entryOf(number));
     Page last = pages.get(number);
     BrokerList list =
@@ -237,18 +239,28 @@ final class StoredList {
     return !head.content().hasPages() || head.content().describes(number, page.digest());
   }
 
-  /// Whether [#changePage] would mend it: after a restore, or if a writer has died.
-  boolean needsRepair(int number) {
+  /// Whether [#changePage] would write some back, as after a restore.
+  boolean lacksRevocations(int number) {
     Page page = pages.get(number);
-    return page != null && (page.lacksRevocations() || !isStamped(number, page));
+    return page != null && page.lacksRevocations();
   }
 
-  /// Whether a certificate ends soon that another bridge may have renewed.
+  /// A broker without a valid certificate in its record may have one from another bridge. Its end
+  /// must become known here, or nothing would look for the renewal.
+  void onAsked(InvitedBroker broker) {
+    Instant end = broker.certifiedUntil();
+    if (broker.denied() == null && (end == null || !end.isAfter(clock.instant()))) {
+      doubted.add(ListPage.of(broker));
+    }
+  }
+
+  /// Whether another bridge may have issued a certificate that this one has to know now.
   boolean mayLackRenewal(int number) {
     Page page = pages.get(number);
     Instant now = clock.instant();
     return page != null
-        && (hasEnd(page, page.readAt().plus(EARLY_LOOK), now.plus(EARLY_LOOK))
+        && (doubted.contains(number)
+            || hasEnd(page, page.readAt().plus(EARLY_LOOK), now.plus(EARLY_LOOK))
             || hasEnd(page, page.readAt(), now.plus(LAST_LOOKS)));
   }
 
@@ -294,6 +306,17 @@ final class StoredList {
     return page.list();
   }
 
+  /// Settles the pages that do not fit their stamps. A writer has died or is not done yet, or a
+  /// node that lags has answered, so they can lack a lockout.
+  void mendStamps() throws IOException {
+    for (int number = 0; number < ListPage.COUNT; number++) {
+      Page page = pages.get(number);
+      if (page != null && !isStamped(number, page)) {
+        changePage(number, brokers -> brokers);
+      }
+    }
+  }
+
   private Page writePage(int number, Change<BrokerList> change) throws IOException {
     return store.run(
         writer -> {
@@ -303,12 +326,23 @@ final class StoredList {
           if (after.equals(before.list()) && isStamped(number, before)) {
             return before;
           }
+          if (locksOut(before.list(), after)) {
+            changeHead(content -> content.hasPages() ? content.withSpoiltStamp(number) : content);
+          }
           Map<String, String> fields = ListPage.toFields(after);
           long version = before.entry().version();
           return writer.write(ListPage.entryOf(number), fields, version)
               ? use(number, new Entry(fields, version + 1), after, true)
               : null;
         });
+  }
+
+  /// Whether the change has a lockout that bridges do not find in the head.
+  private boolean locksOut(BrokerList before, BrokerList after) {
+    return before.brokers().values().stream()
+        .filter(broker -> broker.denied() == null && !isInHead(broker))
+        .map(broker -> after.brokers().getOrDefault(broker.id(), broker))
+        .anyMatch(broker -> broker.denied() != null);
   }
 
   /// Moves records from the head to their pages. It does nothing in the first format.

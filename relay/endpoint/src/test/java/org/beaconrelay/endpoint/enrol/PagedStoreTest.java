@@ -2,6 +2,7 @@ package org.beaconrelay.endpoint.enrol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -133,6 +134,28 @@ final class PagedStoreTest {
     assertThat(find(bridge, broker).key()).isEqualTo("next");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aBridgeLearnsOfTheCertificatesOfABrokerThatHadNone(boolean wasOffline) throws Exception {
+    InvitedBroker broker = addOne();
+    if (wasOffline) {
+      site.folder().change(broker.id(), it -> it.withCertificate("old", site.now.minusSeconds(1)));
+    }
+    StoredIdentity bridge = open();
+    Instant end = site.now.plusSeconds(600);
+    site.folder().change(broker.id(), it -> it.withCertificate("first", end));
+    assertThat(bridge.find(broker.id())).isNotNull(); // it connects
+    bridge.refresh();
+    store.requests.clear();
+    bridge.refresh();
+    assertThat(store.requests).containsExactly("brokers");
+
+    site.folder().change(broker.id(), it -> it.withCertificate("next", end.plusSeconds(300)));
+    site.now = end.minusSeconds(4);
+    bridge.refresh();
+    assertThat(find(bridge, broker).key()).isEqualTo("next");
+  }
+
   // ---- names and revocations
 
   @Test
@@ -179,18 +202,43 @@ final class PagedStoreTest {
     assertThat(bridge.withdrawals()).isEqualTo(1);
   }
 
-  @Test
-  void aLockoutByOneBridgeReachesTheOthersEvenIfThatDiesBeforeTheStamp() throws Exception {
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void aLockoutHoldsEverywhereOrNowhereIfItsBridgeDiesAtAnyWrite(int writes) throws Exception {
     InvitedBroker broker = addOne();
     StoredIdentity other = open();
-    store.writesLeft = 1;
-    assertThatThrownBy(
-            () -> site.folder().change(broker.id(), it -> it.withDenied(DenyReason.TWO_KEYS)))
-        .hasMessage("sealed");
+    store.writesLeft = writes;
+    Throwable death =
+        catchThrowable(
+            () -> site.folder().change(broker.id(), it -> it.withDenied(DenyReason.TWO_KEYS)));
     store.writesLeft = Integer.MAX_VALUE;
-    startBridge("its successor");
+    other.refresh();
+    assertThat(find(other, broker)).isEqualTo(find(open(), broker));
+    assertThat(other.withdrawals()).isEqualTo(writes == 2 ? 1 : 0);
+    assertThat(death).hasMessage("sealed");
+  }
+
+  @Test
+  void aBridgeThatReadsThePageJustBeforeALockoutLearnsOfIt() throws Exception {
+    InvitedBroker broker = addOne();
+    StoredIdentity other = open();
+    store.beforeWrite = () -> store.beforeWrite = other::refresh;
+    site.folder().change(broker.id(), it -> it.withDenied(DenyReason.TWO_KEYS));
     other.refresh();
     assertThat(find(other, broker).denied()).isEqualTo(DenyReason.TWO_KEYS);
+  }
+
+  @Test
+  void aPageFromANodeThatLagsHidesNoBrokerFromARevocation() throws Exception {
+    addOne();
+    revokeAndFile();
+    VersionedEntries.Entry earlier = store.entry(PAGE);
+    InvitedBroker next = addOne();
+    StoredIdentity command = open();
+    VersionedEntries.Entry latest = store.entries.put(PAGE, earlier);
+    store.beforeWrite = () -> store.entries.put(PAGE, latest);
+    assertThat(command.revoke(NAME)).isTrue();
+    assertThat(find(open(), next).denied()).isEqualTo(DenyReason.REVOKED);
   }
 
   @Test
@@ -266,6 +314,23 @@ final class PagedStoreTest {
     store.entries.remove(PAGE);
     assertThatThrownBy(bridge::refresh).hasMessageContaining("missing");
     assertThat(command.readConfirmations().awaited()).hasSize(1);
+  }
+
+  @Test
+  void aBridgeConfirmsNothingFromAPageOfANodeThatLags() throws Exception {
+    InvitedBroker broker = addOne();
+    StoredIdentity bridge = startBridge("a");
+    VersionedEntries.Entry earlier = store.entry(PAGE);
+    StoredIdentity command = open();
+    command.revoke(NAME);
+    command.fileRevocations();
+    VersionedEntries.Entry latest = store.entries.put(PAGE, earlier);
+    store.beforeWrite = () -> store.entries.put(PAGE, latest);
+    store.requests.clear();
+    bridge.refresh();
+    assertThat(store.requests).endsWith("!bridges");
+    assertThat(find(bridge, broker).denied()).isEqualTo(DenyReason.REVOKED);
+    assertThat(command.readConfirmations().confirmed()).hasSize(1);
   }
 
   @Test

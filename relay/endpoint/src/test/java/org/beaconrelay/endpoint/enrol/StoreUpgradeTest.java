@@ -180,6 +180,16 @@ final class StoreUpgradeTest {
   }
 
   @Test
+  void aRefreshOfTheFirstFormatReadsTheListOnce() throws Exception {
+    InvitedBroker broker = Records.add(site.folder(), 1, site.now).getFirst();
+    site.folder().recordSeen(broker.id(), site.now);
+    store.requests.clear();
+    site.folder().refresh();
+    site.folder().refresh();
+    assertThat(store.requests).containsExactly("brokers", "!brokers", "brokers");
+  }
+
+  @Test
   void anEarlierVersionFindsNoBrokerAndCannotInvite() throws Exception {
     site.invite("broker");
     upgrade();
