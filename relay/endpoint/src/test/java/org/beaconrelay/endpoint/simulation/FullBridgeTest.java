@@ -80,6 +80,42 @@ final class FullBridgeTest {
     assertThat(broker.tunnels()).isOne();
   }
 
+  private List<SimBroker> addPods(int count) {
+    return IntStream.range(0, count)
+        .mapToObj(_ -> world.addBroker(SimCertificate.lasting("pods")))
+        .toList();
+  }
+
+  @Test
+  void connectionsOfPodsContinueAfterOthersHaveTakenTheirPlaces() {
+    List<Exchange> open =
+        addPods(4).stream()
+            .map(pod -> pod.call(Script.sending(1).idleFor(100_000), Script.answering(1)))
+            .toList();
+    world.time.run(1_000);
+    List<TcpEnd> ofPods = relay.pairs();
+    addBrokers(WITHOUT_RESERVE - 4);
+    ofPods.forEach(end -> relay.cut(end, false, true));
+    addBrokers(4);
+
+    world.time.run(120_000);
+
+    assertThat(open).allMatch(Exchange::isWhole);
+  }
+
+  @Test
+  void aPodThatHasLeftMakesRoomForOneOtherPod() {
+    SimBroker leaving = addPods(1).getFirst();
+    addBrokers(WITHOUT_RESERVE - 1);
+    leaving.kill();
+    addBrokers(1);
+
+    List<SimBroker> later = addPods(3);
+    world.time.run(10_000);
+
+    assertThat(later).filteredOn(pod -> pod.tunnels() > 0).hasSize(1);
+  }
+
   @Test
   void oneBrokerCannotUseUpTheReserve() {
     addBrokers(WITHOUT_RESERVE);

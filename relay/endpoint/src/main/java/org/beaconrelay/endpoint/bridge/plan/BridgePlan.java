@@ -252,11 +252,14 @@ public final class BridgePlan {
       Sessions.Row session = sessions.find(guest, wanted);
       boolean isReplacement =
           session == null
-              ? guest.quota().hasSessionForEachTunnel()
+              ? guest.quota().takeVacatedPlace()
               : tunnels.needsReplacement(session.guest);
       if (tunnels.useReserve() && !isReplacement) {
         turnAway(guest);
         return;
+      }
+      if (session != null && !tunnels.isOpen(session.guest)) {
+        tunnels.onPlaceRegained(guest);
       }
       sessions.join(guest, session);
       if (!sessions.wasAwaited(guest)) {

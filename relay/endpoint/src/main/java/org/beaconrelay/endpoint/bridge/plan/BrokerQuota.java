@@ -3,11 +3,14 @@ package org.beaconrelay.endpoint.bridge.plan;
 import static java.util.Objects.requireNonNull;
 
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.SequencedSet;
 import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.beaconrelay.endpoint.session.PeerBudget;
 import org.beaconrelay.endpoint.tunnel.AcceptedTunnel;
 import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
+import org.beaconrelay.endpoint.tunnel.shared.SessionId;
 import org.beaconrelay.endpoint.tunnel.shared.SharedBridgeTunnel;
 
 /// Limits what one broker uses of a bridge, so that it cannot keep other brokers out. All processes
@@ -33,6 +36,7 @@ final class BrokerQuota {
 
   final PeerBudget budget;
   private final Map<AcceptedTunnel, SecuredLink> tunnels = new LinkedHashMap<>();
+  private final SequencedSet<SessionId> vacated = new LinkedHashSet<>();
   private final int maxTunnels;
   private final int maxTotal;
   private final int maxBorrowed;
@@ -91,10 +95,24 @@ final class BrokerQuota {
     borrowed = Math.max(0, borrowed - 1);
   }
 
-  /// Whether the newest tunnel makes up for one that has ended. An idle broker forgets its session
+  void onSessionState(SessionId id, boolean isUnused) {
+    if (isUnused) {
+      vacated.add(id);
+    } else {
+      vacated.remove(id);
+    }
+  }
+
+  /// Lets a new session take the place of an unused one, once. An idle broker forgets its session
   /// with its last tunnel, but the bridge keeps that session for a while.
-  boolean hasSessionForEachTunnel() {
-    return tunnels.size() <= sessions;
+  ///
+  /// @return false if there is none
+  boolean takeVacatedPlace() {
+    boolean hasOne = !vacated.isEmpty();
+    if (hasOne) {
+      vacated.removeFirst();
+    }
+    return hasOne;
   }
 
   /// Counts a tunnel for enrolment.

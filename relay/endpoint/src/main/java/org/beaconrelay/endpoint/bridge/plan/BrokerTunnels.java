@@ -84,6 +84,14 @@ final class BrokerTunnels {
         || (guest.tunnel() instanceof SharedBridgeTunnel shared && shared.isRetiring());
   }
 
+  /// A guest's tunnel replaces one that has ended already, so its broker has not grown by it.
+  void onPlaceRegained(Guest guest) {
+    if (guest.hasBorrowed) {
+      guest.hasBorrowed = false;
+      guest.quota().giveBack();
+    }
+  }
+
   /// The brokers that are connected, or were until the last [#sweep].
   int brokers() {
     return quotas.size();

@@ -167,6 +167,7 @@ final class Sessions {
     Row row = requireNonNull(rows.get(id));
     inUse.addAndGet((state.isInUse() ? 1 : 0) - (row.state.isInUse() ? 1 : 0));
     row.state = state;
+    quota.onSessionState(id, state == ServedSession.State.UNUSED);
     events.onDecision(() -> "a session of %s %s".formatted(row.guest, state.text));
     needTunnel.remove(row);
     if (state == ServedSession.State.NEEDS_TUNNEL) {
