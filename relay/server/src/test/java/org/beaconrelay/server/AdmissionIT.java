@@ -98,7 +98,6 @@ final class AdmissionIT {
     return TestRelay.start(
         settings -> {
           settings.maxPendingPerAddress = 1;
-          settings.maxDelayed = 2;
           change.accept(settings);
         });
   }
@@ -115,7 +114,7 @@ final class AdmissionIT {
     try (TestRelay relay =
         startDelaying(
             settings -> {
-              settings.maxDelayed = isBoundByItsLinks ? 100 : 2;
+              settings.maxDelayed = isBoundByItsLinks ? 100 : 4;
               settings.maxLinksPerAddress = isBoundByItsLinks ? 3 : 100;
             })) {
       TestLink slow = from(crowded, relay);

@@ -195,7 +195,8 @@ public final class RelayOptions {
               LimitSettings.DEFAULT_MAX_PENDING_PER_ADDRESS)
           .help(
               "The same for one source address. Further links are rejected with ADDRESS_LIMIT, or"
-                  + " reset.");
+                  + " reset. They are delayed first, unless you set this or"
+                  + " `--announce-rate-per-address`.");
 
   public static final Option<Integer> MAX_WAITING_PER_HASH =
       ALL.add(LIMITS, "max-waiting-per-hash", LIMIT, LimitSettings.DEFAULT_MAX_WAITING_PER_HASH)
@@ -211,7 +212,8 @@ public final class RelayOptions {
               LimitSettings.DEFAULT_ANNOUNCE_RATE_PER_ADDRESS)
           .help(
               "New links per second of one source address. Further links are rejected with"
-                  + " RATE_LIMITED, or reset.");
+                  + " RATE_LIMITED, or reset. They are delayed first, unless you set this or"
+                  + " `--max-pending-per-address`.");
 
   public static final Option<Long> BYTE_RATE_PER_PAIR =
       ALL.add(LIMITS, "byte-rate-per-pair", BYTE_RATE_LIMIT, 0L)

@@ -115,7 +115,7 @@ final class RelayConfigReaderTest {
                     4096,
                     1024,
                     128,
-                    Math.min(4096, plan.maxLinks() / 8),
+                    Math.min(4096, plan.maxLinks() / 4),
                     256,
                     LimitSettings.OFF,
                     200,

@@ -1,5 +1,7 @@
 package org.beaconrelay.server.admission;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
@@ -96,18 +98,22 @@ public final class Admission {
   /// Lets a link that [#enter] has refused wait until it tries again, if its source only came too
   /// fast. Meanwhile it counts as an open link of its source, but is not pending.
   ///
+  /// @param wasDelayed whether this is a further try. Then it also waits while the relay is busy.
   /// @return false if the link has to be refused
   public synchronized boolean delay(
-      LimitedLink link, Refusal refusal, long sourceHash, long nowNs) {
+      LimitedLink link, Refusal refusal, boolean wasDelayed, long sourceHash, long nowNs) {
     boolean passes =
-        refusal == Refusal.MAX_PENDING_PER_ADDRESS || refusal == Refusal.ANNOUNCE_RATE_PER_ADDRESS;
+        refusal == Refusal.MAX_PENDING_PER_ADDRESS
+            || refusal == Refusal.ANNOUNCE_RATE_PER_ADDRESS
+            || (wasDelayed && refusal == Refusal.MAX_PENDING);
     if (!passes || delayedCount >= maxDelayed) {
       return false;
     }
     SourceAccount account = accountOf(sourceHash, nowNs);
-    if (account.links >= maxLinksPerSource) {
+    if (account.links >= maxLinksPerSource || 2 * account.delayed >= maxDelayed) {
       return false;
     }
+    account.delayed++;
     addLink(account, link);
     link.delayed = true;
     delayedCount++;
@@ -118,6 +124,7 @@ public final class Admission {
     if (link.delayed) {
       link.delayed = false;
       delayedCount--;
+      requireNonNull(link.account).delayed--;
       removeLink(link, nowNs);
     }
   }

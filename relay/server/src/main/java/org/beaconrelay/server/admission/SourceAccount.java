@@ -10,6 +10,7 @@ final class SourceAccount {
   final long hash;
   int links;
   int pending;
+  int delayed;
 
   /// The times at which the buckets for announces and for REJECTED frames are full again: see
   /// [TokenBucket].

@@ -174,7 +174,7 @@ final class Opening implements Phase {
   }
 
   private void onSourceKnown() {
-    AccessRules.Verdict verdict = access.judge(link, withinLimit, mayWait());
+    AccessRules.Verdict verdict = access.judge(link, withinLimit, mayWait(), step == Step.DELAY);
     if (verdict.isDelayed()) {
       step = Step.DELAY;
       link.stopWatching();
@@ -207,10 +207,14 @@ final class Opening implements Phase {
   }
 
   private void onDelayOver() {
-    onSourceKnown();
-    if (step != Step.DELAY) {
-      long timeoutNs = opening.timeoutNs();
-      await(timeoutNs == 0 ? 0 : Math.max(1, timeoutNs - elapsedNs()));
+    try {
+      onSourceKnown();
+      if (step != Step.DELAY) {
+        long timeoutNs = opening.timeoutNs();
+        await(timeoutNs == 0 ? 0 : Math.max(1, timeoutNs - elapsedNs()));
+      }
+    } catch (RuntimeException | AssertionError e) {
+      link.onBug(e);
     }
   }
 

@@ -11,7 +11,8 @@ import static org.beaconrelay.server.settings.RelaySettings.require;
 /// @param maxPending links that have not announced yet
 /// @param maxPendingPerAddress links of one source address that have not announced yet
 /// @param maxDelayed links that wait before their handshake, because their source has reached
-///   `maxPendingPerAddress` or `announceRatePerAddress`; 0 = they are refused at once
+///   `maxPendingPerAddress` or `announceRatePerAddress`. One source gets half of them. 0 = they are
+///   refused at once
 /// @param maxWaitingBridges waiting bridge links of one info_hash
 /// @param maxWaitingBrokers waiting broker links of one info_hash
 /// @param announceRatePerAddress new links per second of one source address, with a burst of the
@@ -51,9 +52,9 @@ public record LimitSettings(
     require(bytesPerSecond >= 0, "bytesPerSecond is not negative");
   }
 
-  /// Delayed links have proved nothing, so they get only a small part of the relay.
+  /// Delayed links have proved nothing, so they get only a part of the relay.
   public static int defaultMaxDelayed(int maxLinks) {
-    return Math.min(DEFAULT_MAX_LINKS_PER_ADDRESS, maxLinks / 8);
+    return Math.min(DEFAULT_MAX_LINKS_PER_ADDRESS, maxLinks / 4);
   }
 
   /// The default limits with the given number of links.

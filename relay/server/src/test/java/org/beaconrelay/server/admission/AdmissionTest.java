@@ -45,6 +45,22 @@ final class AdmissionTest {
   }
 
   @Test
+  void delaysBoundedNumbersOfLinksInAllAndOfOneSource() {
+    admission = new Admission(OFF, OFF, OFF, OFF, 4);
+    Refusal tooFast = Refusal.ANNOUNCE_RATE_PER_ADDRESS;
+    LimitedLink first = new LimitedLink();
+    assertThat(admission.delay(first, tooFast, false, 1, 0)).isTrue();
+    assertThat(admission.delay(new LimitedLink(), tooFast, false, 1, 0)).isTrue();
+    assertThat(admission.delay(new LimitedLink(), tooFast, false, 1, 0)).isFalse();
+    assertThat(admission.delay(new LimitedLink(), Refusal.MAX_PENDING, false, 2, 0)).isFalse();
+    assertThat(admission.delay(new LimitedLink(), Refusal.MAX_PENDING, true, 2, 0)).isTrue();
+    assertThat(admission.delay(new LimitedLink(), tooFast, false, 3, 0)).isTrue();
+    assertThat(admission.delay(new LimitedLink(), tooFast, false, 4, 0)).isFalse();
+    admission.leave(first, 0);
+    assertThat(admission.delay(new LimitedLink(), tooFast, false, 1, 0)).isTrue();
+  }
+
+  @Test
   void knowsTheMostLinksOfOneSource(Random random) {
     List<List<LimitedLink>> sources =
         Stream.<List<LimitedLink>>generate(ArrayList::new).limit(4).toList();
