@@ -136,6 +136,16 @@ final class BrokerPlanTest {
   }
 
   @Test
+  void theSecondTunnelLeadsThroughTheThirdRelayIfTheSecondIsDown() {
+    world.addRelay().kill();
+    world.addRelay();
+    world.addBridge();
+    SimBroker broker = world.addBroker();
+    world.time.run(10_000);
+    assertThat(broker.tunnels()).isEqualTo(2);
+  }
+
+  @Test
   void tunnelsThatEndAtOnceAreNotReplacedInALoop() {
     world.addBridge();
     world.addBroker();

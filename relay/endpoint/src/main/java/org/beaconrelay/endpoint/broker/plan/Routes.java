@@ -25,6 +25,7 @@ public final class Routes {
   private final class Row {
     final Backoff backoff = new Backoff(random);
     long pausedUntilMs = Alarm.LONG_AGO;
+    long failedMs = Alarm.LONG_AGO;
     long lostMs = Alarm.LONG_AGO;
     long untaggedUntilMs = Alarm.LONG_AGO;
   }
@@ -48,8 +49,9 @@ public final class Routes {
     return rows.size();
   }
 
-  /// The routes that are not paused. The last one that succeeded comes first, except that routes in
-  /// `used` go to the end, followed by those that have just lost a tunnel.
+  /// The routes that are not paused. The last one that succeeded comes first, and those whose last
+  /// dial has failed take turns behind the others. Routes in `used` go to the end, followed by
+  /// those that have just lost a tunnel.
   public List<Route> ready(Set<Route> used, long nowMs) {
     return rows.entrySet().stream()
         .filter(row -> row.getValue().pausedUntilMs <= nowMs)
@@ -58,6 +60,7 @@ public final class Routes {
                     (Map.Entry<Route, Row> row) ->
                         nowMs - row.getValue().lostMs < Timeouts.SUSPICION_MS)
                 .thenComparing(row -> used.contains(row.getKey()))
+                .thenComparingLong(row -> row.getValue().failedMs)
                 .thenComparing(row -> !row.getKey().equals(lastGood)))
         .map(Map.Entry::getKey)
         .toList();
@@ -79,7 +82,12 @@ public final class Routes {
 
   void onSuccess(Route route) {
     lastGood = route;
-    update(route, row -> row.backoff.afterSuccess());
+    update(
+        route,
+        row -> {
+          row.backoff.afterSuccess();
+          row.failedMs = Alarm.LONG_AGO;
+        });
   }
 
   /// Pauses a route for as long as the relay has asked, or by the backoff.
@@ -91,6 +99,7 @@ public final class Routes {
               problem instanceof RejectedException rejected
                   ? row.backoff.afterRejection(rejected)
                   : row.backoff.afterFailure(Duration.ofMillis(nowMs - row.pausedUntilMs));
+          row.failedMs = nowMs;
           row.pausedUntilMs = Math.max(row.pausedUntilMs, nowMs + pause.toMillis());
         });
   }
