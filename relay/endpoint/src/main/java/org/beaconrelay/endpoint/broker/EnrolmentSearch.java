@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import org.beaconrelay.client.RejectedException;
 import org.beaconrelay.endpoint.broker.plan.DialProblems;
 import org.beaconrelay.endpoint.broker.plan.Routes;
 import org.beaconrelay.endpoint.dial.Relays;
@@ -24,6 +26,7 @@ import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
 import org.beaconrelay.endpoint.tunnel.shared.SharedTunnel;
 import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
 import org.beaconrelay.protocol.BridgeTag;
+import org.beaconrelay.protocol.RejectReason;
 import org.jspecify.annotations.Nullable;
 
 /// Opens one tunnel with an enrolment certificate. It tries the relays in turn until a bridge has
@@ -56,8 +59,7 @@ final class EnrolmentSearch {
     DialProblems problems = new DialProblems(atMost.toMillis());
     while (true) {
       List<Replica> all = lookUp(problems);
-      long waitMs = all.size() == 1 ? dueMs - loop.nowMs() : Timeouts.PAIRING_HEAD_START_MS;
-      BrokerTunnel found = tryEach(all, Math.max(1, waitMs), problems);
+      BrokerTunnel found = tryEach(all, () -> waitMs(all.size(), dueMs), problems);
       if (found != null) {
         return found;
       }
@@ -71,12 +73,19 @@ final class EnrolmentSearch {
     }
   }
 
+  private long waitMs(int relayCount, long dueMs) {
+    long leftMs = dueMs - loop.nowMs();
+    return relayCount == 1
+        ? Math.max(1, leftMs)
+        : Math.max(Timeouts.PAIRING_HEAD_START_MS, Math.min(choice.waitMs(), leftMs));
+  }
+
   /// Tries each relay once, and waits only briefly for a bridge there.
   ///
   /// @throws IOException why no bridge was found
   BrokerTunnel findOnce() throws IOException {
     DialProblems problems = new DialProblems(Timeouts.PAIRING_HEAD_START_MS);
-    BrokerTunnel found = tryEach(lookUp(problems), Timeouts.PAIRING_HEAD_START_MS, problems);
+    BrokerTunnel found = tryEach(lookUp(problems), () -> Timeouts.PAIRING_HEAD_START_MS, problems);
     if (found == null) {
       throw problems.cause(false, loop.nowMs());
     }
@@ -92,7 +101,8 @@ final class EnrolmentSearch {
     return all;
   }
 
-  private @Nullable BrokerTunnel tryEach(List<Replica> all, long waitMs, DialProblems problems) {
+  private @Nullable BrokerTunnel tryEach(
+      List<Replica> all, LongSupplier waitMs, DialProblems problems) {
     List<Replica> untried = new ArrayList<>(all);
     untried.retainAll(routes.ready(Set.of(), loop.nowMs()));
     // A relay that hangs costs ten seconds, so those with a tunnel go first.
@@ -107,9 +117,9 @@ final class EnrolmentSearch {
         tried = List.of(link.replica());
         BridgeTag tag = choice.hasFailed() ? choice.next(listAt(link.replica())) : BridgeTag.NONE;
         if (tag.equals(BridgeTag.NONE)) {
-          pair(link, waitMs, untried.size() == 1, problems);
+          pair(link, waitMs.getAsLong(), untried.size() == 1, problems);
         } else {
-          link.pair(tag, Math.min(waitMs, Timeouts.PAIRING_HEAD_START_MS), () -> {});
+          link.pair(tag, Math.min(waitMs.getAsLong(), Timeouts.PAIRING_HEAD_START_MS), () -> {});
         }
         return secure(link);
       } catch (IOException e) {
@@ -153,6 +163,11 @@ final class EnrolmentSearch {
           BridgeTag.NONE,
           waitMs,
           () -> loop.schedule(Duration.ofMillis(Timeouts.NO_BRIDGE_MS), report));
+    } catch (RejectedException e) {
+      if (e.reason() == RejectReason.WAIT_TIMEOUT) {
+        choice.onWaitTimeout(link.isQueued());
+      }
+      throw e;
     } finally {
       waits.set(false);
       problems.onWaiting(link.isQueued());
