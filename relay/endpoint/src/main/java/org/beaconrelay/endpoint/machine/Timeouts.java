@@ -40,7 +40,11 @@ public final class Timeouts {
   /// balancers and NAT from dropping an idle tunnel.
   public static final long KEEPALIVE_MS = 4_000;
 
-  /// The same while a tunnel of its session waits for an answer.
+  /// A bridge with many brokers sends those PINGs only at multiples of this time, and one or two
+  /// such ticks early.
+  public static final long KEEPALIVE_TICK_MS = 250;
+
+  /// A tunnel sends a PING after this time, while a tunnel of its session waits for an answer.
   public static final long PROBE_MS = 1_000;
 
   /// A tunnel is dead if nothing arrives for this long after a PING.
@@ -76,6 +80,14 @@ public final class Timeouts {
   /// The same for a relay that has accepted the connection, but has given no tunnel yet. The bridge
   /// may be waiting at another relay.
   public static final long PAIRING_HEAD_START_MS = 2_000;
+
+  /// The same for a dial that queues behind many others. The bridge is probably only busy, and a
+  /// further dial of each broker would make the queue longer.
+  public static final long QUEUED_HEAD_START_MS = 10_000;
+
+  /// How long a broker of a fleet may dial what can wait, once its turn has come. That is enough to
+  /// try three relays.
+  public static final long TURN_MS = 6_000;
 
   /// How long a broker waits at a relay before it reports that there is no bridge. A busy bridge
   /// replaces its waiting links faster.
@@ -170,6 +182,13 @@ public final class Timeouts {
 
   /// A longer handshake shows that the bridge is overloaded. Brokers give up after three seconds.
   public static final long SLOW_HANDSHAKE_MS = 1_000;
+
+  /// The dials that can wait are spread over this time for each broker of a bridge. So it gets
+  /// about 30 of them a second, which take a quarter of a slow core.
+  public static final long SPREAD_PER_BROKER_MS = 32;
+
+  /// The longest time over which they are spread.
+  public static final long MAX_SPREAD_MS = 300_000;
 
   /// How often a bridge replaces a waiting link while connections need a tunnel.
   public static final long LINK_RENEWAL_MS = 600;

@@ -48,6 +48,21 @@ final class FullBridgeTest {
   }
 
   @Test
+  void secondTunnelsMakeRoomForFurtherBrokers() {
+    world.addRelay();
+    bridge.plan.onRoutes(List.copyOf(world.relays));
+    assertThat(addBrokers(WITHOUT_RESERVE / 2 - 1)).allMatch(broker -> broker.tunnels() == 2);
+
+    addBrokers(WITHOUT_RESERVE / 2 + 1);
+    world.time.run(2 * Timeouts.MAX_REFUSAL_PAUSE_MS);
+    assertThat(world.brokers).allMatch(broker -> broker.tunnels() == 1);
+
+    world.brokers.stream().skip(WITHOUT_RESERVE / 4).forEach(SimBroker::kill);
+    world.time.run(Timeouts.SWEEP_MS + Timeouts.MAX_REFUSAL_PAUSE_MS);
+    assertThat(world.brokers.getFirst().tunnels()).isEqualTo(2);
+  }
+
+  @Test
   void itsBrokersStillReplaceTheirTunnels() {
     addBrokers(WITHOUT_RESERVE - 1);
     SimBroker broker = world.addBroker(new SimCertificate("a", false, 200_000));

@@ -113,7 +113,7 @@ final class EmbeddedEnds {
     SharedBrokerTunnel.Owner owner =
         new SharedBrokerTunnel.Owner() {
           @Override
-          public void onNotice() {}
+          public void onNotice(String text) {}
 
           @Override
           public void onHello(SessionId id, boolean continues, ServiceOffer offer) {

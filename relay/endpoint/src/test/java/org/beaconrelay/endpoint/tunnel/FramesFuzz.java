@@ -208,6 +208,7 @@ public final class FramesFuzz {
             RawPeer.frame(RawPeer.REWIND, 1, 0L, 0L),
             RawPeer.frame(RawPeer.NOTICE, 1, (byte) 1, (byte) 1, (byte) 'a'),
             RawPeer.frame(RawPeer.NOTICE, 2, (byte) 1, (byte) 'a'),
+            RawPeer.frame(RawPeer.NOTICE, 3, 4_096, (byte) 1),
             RawPeer.frame(RawPeer.NOTICE, 9)));
   }
 

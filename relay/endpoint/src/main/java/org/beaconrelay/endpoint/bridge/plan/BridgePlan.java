@@ -33,6 +33,7 @@ import org.beaconrelay.endpoint.tunnel.shared.SessionId;
 /// | [ConnectionQueue] | `--max-connections` |
 /// | [ServiceCalls] | connects to the service, and reports the result |
 /// | [Notices] | tells brokers that the bridge is full, or that a service is down |
+/// | [FleetNotices] | tells many brokers to spread their dials, and to keep no spare tunnel |
 ///
 /// **Thread:** the first loop, except where a method says otherwise.
 public final class BridgePlan {
@@ -58,6 +59,7 @@ public final class BridgePlan {
   private final ServiceCalls calls;
   private final ConnectionQueue queue;
   private final Notices notices;
+  private final FleetNotices fleetNotices;
   private final LinkPool.Owner poolEvents = new PoolEvents();
   private final Guest.Owner guestEvents = new GuestEvents();
   private final Alarm alarm;
@@ -102,6 +104,7 @@ public final class BridgePlan {
         new ConnectionQueue(
             loop, limits.maxConnections(), events, calls, tunnels::brokers, this::onRoomChanged);
     this.notices = new Notices(loop, tunnels, queue);
+    this.fleetNotices = new FleetNotices(sessions, limits.tunnels());
   }
 
   // ---- figures
@@ -314,6 +317,7 @@ public final class BridgePlan {
                     enrols ? "only to enrol" : describe(services)));
     guest.tunnel().offer(enrols ? ServiceOffer.ENROLMENT : services);
     notices.tell(guest);
+    fleetNotices.tell(guest);
     // A bridge that stops still enrols: its links can be the newest at a relay for a minute.
     if (phase != Phase.SERVING && !enrols) {
       guest.tunnel().stop(); // after SERVICES, which must be the first frame, and before HELLO
@@ -335,6 +339,7 @@ public final class BridgePlan {
     tunnels.sweep(queue::hasConnectionsOf);
     queue.sweep(nowMs);
     notices.onChange();
+    tunnels.all().forEach(fleetNotices::tell);
     if (tunnels.brokers() > 0) {
       sweepAlarm.addDeadline(nowMs + Timeouts.SWEEP_MS);
     }

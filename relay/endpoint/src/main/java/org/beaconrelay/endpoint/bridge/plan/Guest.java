@@ -11,6 +11,7 @@ import org.beaconrelay.endpoint.tunnel.AcceptedTunnel;
 import org.beaconrelay.endpoint.tunnel.Answer;
 import org.beaconrelay.endpoint.tunnel.BridgeNotice;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
+import org.beaconrelay.endpoint.tunnel.FleetNotice;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
@@ -61,6 +62,8 @@ public final class Guest {
 
   /// What the broker was told last.
   BridgeNotice notice = BridgeNotice.NONE;
+
+  FleetNotice fleetNotice = FleetNotice.NONE;
 
   @Nullable AcceptedTunnel tunnel;
   @Nullable BrokerQuota quota;

@@ -86,6 +86,11 @@ final class Sessions {
     return rows.isEmpty();
   }
 
+  /// The number of sessions, including unused ones.
+  int count() {
+    return rows.size();
+  }
+
   /// The guest of the newest tunnel in this guest's session; itself if it has no session.
   Guest newestBeside(Guest guest) {
     return guest.session == null ? guest : guest.session.guest;

@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.beaconrelay.endpoint.machine.Route;
 import org.beaconrelay.endpoint.tunnel.BridgeNotice;
+import org.beaconrelay.endpoint.tunnel.FleetNotice;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 
 /// What a broker has with one bridge process. All bridges without a tag count as one.
@@ -25,12 +26,13 @@ public record BridgeReport(
     int tunnels,
     int connections,
     ServiceOffer offer,
-    BridgeNotice notice) {
+    BridgeNotice notice,
+    FleetNotice fleet) {
 
   /// A bridge with which there is no session.
   static BridgeReport unmet(int tag) {
     return new BridgeReport(
-        tag, false, false, Set.of(), 0, 0, ServiceOffer.NONE, BridgeNotice.NONE);
+        tag, false, false, Set.of(), 0, 0, ServiceOffer.NONE, BridgeNotice.NONE, FleetNotice.NONE);
   }
 
   /// Adds up the reports of each bridge, in the order of their tags.
@@ -51,6 +53,7 @@ public record BridgeReport(
         tunnels + other.tunnels,
         connections + other.connections,
         current.offer,
-        current.notice);
+        current.notice,
+        current.fleet);
   }
 }

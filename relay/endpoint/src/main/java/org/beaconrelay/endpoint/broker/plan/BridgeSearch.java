@@ -11,10 +11,15 @@ import org.beaconrelay.protocol.BridgeTag;
 /// **Thread:** the loop of the plan.
 final class BridgeSearch {
   private final Dials dials;
+  private final Pace pace;
+  private final Pace.Turn turn;
   private final Alarm alarm;
   private long askedMs = Alarm.LONG_AGO;
   private long dueMs = Alarm.NEVER;
   private long intervalMs = Timeouts.LIST_MS;
+
+  /// When it has last asked without waiting for its turn.
+  private long hurriedMs = Alarm.LONG_AGO;
 
   /// Whether it has asked because the interval was over, and has no answer yet.
   private boolean isRoutine;
@@ -25,8 +30,10 @@ final class BridgeSearch {
   private int chosenTag = BridgeTag.UNTAGGED;
 
   /// @param alarm makes the plan reconcile
-  BridgeSearch(Dials dials, Alarm alarm) {
+  BridgeSearch(Dials dials, Pace pace, Alarm alarm) {
     this.dials = dials;
+    this.pace = pace;
+    this.turn = pace.newTurn();
     this.alarm = alarm;
   }
 
@@ -90,14 +97,19 @@ final class BridgeSearch {
     if (waitsForOnlyBridge && !insists) {
       return false;
     }
+    // If a service is down, the callers of all brokers are refused for as long.
+    boolean hurries = pace.isHurried(nowMs) && nowMs - hurriedMs >= pace.spreadMs();
     if (nowMs < dueMs) {
       alarm.addDeadline(dueMs);
-    } else if (dials.askForLists(loop, nowMs)) {
+    } else if (hurries || turn.hasCome(nowMs)) {
+      if (!dials.askForLists(loop, hurries || pace.spreadMs() == 0, nowMs)) {
+        return true;
+      }
       askedMs = nowMs;
+      hurriedMs = hurries ? nowMs : hurriedMs;
       dueMs = Alarm.NEVER;
       insists = false;
-    } else {
-      return true;
+      turn.end();
     }
     long overdueMs = askedMs + Timeouts.QUICK_LIST_MS;
     boolean waits = nowMs < overdueMs && dials.awaitsList();

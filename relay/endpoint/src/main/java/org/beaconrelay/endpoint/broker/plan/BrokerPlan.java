@@ -46,6 +46,7 @@ public final class BrokerPlan {
   private final Dials dials;
   private final SingleTunnels singles;
   private final KnownBridges known;
+  private final Pace pace;
   private final BridgeSearch search;
   private final List<LoopRow> rows = new ArrayList<>();
   private final ActiveLoops activeLoops;
@@ -79,13 +80,14 @@ public final class BrokerPlan {
     this.callers = new Callers(limits, events);
     this.dials = new Dials(loop, commands, limits, events, random, new DialResults(), alarm);
     this.singles = new SingleTunnels(loop, limits, events, dials, rows, this::reconcile);
-    this.known = new KnownBridges(events, random);
-    this.search = new BridgeSearch(dials, alarm);
+    this.pace = new Pace(random, alarm);
+    this.known = new KnownBridges(events, random, pace::spreadMs);
+    this.search = new BridgeSearch(dials, pace, alarm);
     PeerBudget budget = new PeerBudget(memory, Integer.MAX_VALUE);
     for (Loop each : loops) {
       LoopSessions.Plan plan = new LoopMessages(rows.size());
       LoopSessions ofLoop = new LoopSessions(each, plan, budget, events, limits, defaultService);
-      rows.add(new LoopRow(ofLoop, new SharedTunnels(ofLoop, dials, known, alarm)));
+      rows.add(new LoopRow(ofLoop, new SharedTunnels(ofLoop, dials, known, pace, alarm)));
     }
     this.activeLoops = new ActiveLoops(rows);
   }
@@ -247,6 +249,9 @@ public final class BrokerPlan {
         search.askSoon(); // the relay would give the same bridge again
         search.insist();
       }
+      if (dial.target.equals(BridgeTag.NONE) && dial.isRefused) {
+        pace.hurry(nowMs);
+      }
       if (problem instanceof DeniedException) {
         known.backOff(dial.metTag, nowMs, "it denies access");
         // Unless the denial is final, other bridges may serve this broker.
@@ -292,6 +297,7 @@ public final class BrokerPlan {
             sessions.addAndGet(report.sessions() - rows.get(index).report.sessions());
             rows.get(index).report = report;
             bridges = BridgeReport.sum(rows.stream().flatMap(row -> row.report.bridges().stream()));
+            pace.onReports(bridges);
           });
     }
 
@@ -306,7 +312,11 @@ public final class BrokerPlan {
 
     @Override
     public void onServiceMissing() {
-      post(search::askSoon);
+      post(
+          () -> {
+            pace.hurry(loop.nowMs());
+            search.askSoon();
+          });
     }
 
     @Override
@@ -314,6 +324,7 @@ public final class BrokerPlan {
       post(
           () -> {
             rows.get(index).awaitsSearch = true;
+            pace.hurry(loop.nowMs());
             search.askIfOlderThan(Timeouts.QUICK_LIST_MS, loop.nowMs());
           });
     }
@@ -343,6 +354,12 @@ public final class BrokerPlan {
       callers.awaitSuccessor(nowMs);
     }
     reconcileBridges(nowMs);
+    boolean mayWaitForRoom =
+        bridges.stream().anyMatch(bridge -> bridge.notice().isFull() && bridge.connections() > 0);
+    if (mayWaitForRoom) { // further callers need not come
+      pace.hurry(nowMs);
+      search.askRegularly(nowMs);
+    }
     boolean wantsTunnel = phase == Phase.SERVING && dial(nowMs);
     reconcileSearch(nowMs);
     boolean hasRefused =
@@ -381,9 +398,6 @@ public final class BrokerPlan {
   }
 
   private void reconcileSearch(long nowMs) {
-    if (bridges.stream().anyMatch(bridge -> bridge.notice().isFull() && bridge.connections() > 0)) {
-      search.askRegularly(nowMs); // callers may wait there, and further ones need not come
-    }
     boolean waitsForOnlyBridge =
         bridges.stream().allMatch(bridge -> bridge.sharedRoutes().isEmpty())
             && known.all().size() <= 1

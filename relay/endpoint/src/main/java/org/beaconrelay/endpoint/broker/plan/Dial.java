@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.function.Consumer;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.Route;
+import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.endpoint.tunnel.SingleTunnel;
 import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
@@ -72,7 +73,7 @@ public final class Dial {
 
   State state = State.CONNECTING;
 
-  /// After this time, another route is dialled in parallel.
+  /// After this time, the dial is slow.
   long overdueMs;
 
   /// Whether a caller was refused while this dial ran. If the dial then fails, the operator is told
@@ -117,6 +118,16 @@ public final class Dial {
   /// Whether another bridge has answered than the one that the broker wants.
   boolean hasMissed() {
     return target.kind() == BridgeTag.Kind.VALUE && target.value() != metTag;
+  }
+
+  /// Whether it waits behind many other brokers.
+  boolean queues() {
+    return isQueued && state == State.WAITING;
+  }
+
+  /// After this time, another route is dialled in parallel.
+  long headStartEndMs() {
+    return queues() ? waitingMs + Timeouts.QUEUED_HEAD_START_MS : overdueMs;
   }
 
   /// The loop for the link.

@@ -74,6 +74,9 @@ final class Dials {
 
   private boolean isLookingUp;
 
+  /// How often only one relay was asked for its list.
+  private int singleLists;
+
   /// @param alarm makes the owner reconcile
   Dials(
       Loop loop,
@@ -110,9 +113,9 @@ final class Dials {
     Map<Route, Integer> counts = new HashMap<>();
     for (Dial dial : own) {
       counts.merge(dial.route(), 1, Integer::sum);
-      if (nowMs < dial.overdueMs) {
+      if (nowMs < dial.headStartEndMs()) {
         missing--;
-        alarm.addDeadline(dial.overdueMs);
+        alarm.addDeadline(dial.headStartEndMs());
       }
     }
     if (missing <= 0 || !hasFreshRoutes(nowMs)) {
@@ -153,19 +156,25 @@ final class Dials {
     return routes.ready(Set.of(), nowMs).stream().anyMatch(route -> knowsTags(route, nowMs));
   }
 
-  /// Asks each relay which bridges wait.
+  /// Asks which bridges wait.
   ///
+  /// @param atEach false to ask only one relay, and another one the next time
   /// @return false if it has to be called again, because the relays are being looked up
-  boolean askForLists(LoopSessions on, long nowMs) {
+  boolean askForLists(LoopSessions on, boolean atEach, long nowMs) {
     if (!hasFreshRoutes(nowMs)) {
       return false;
     }
-    for (Route route : routes.ready(Set.of(), nowMs)) {
-      if (knowsTags(route, nowMs)
-          && !runs(dial -> dial.purpose == Dial.Purpose.LIST && dial.route().equals(route))) {
-        begin(route, on, Dial.Purpose.LIST, BridgeTag.LIST, nowMs);
-      }
+    List<Route> asked =
+        routes.ready(Set.of(), nowMs).stream()
+            .filter(route -> knowsTags(route, nowMs))
+            .filter(
+                route ->
+                    !runs(dial -> dial.purpose == Dial.Purpose.LIST && dial.route().equals(route)))
+            .toList();
+    if (!atEach && !asked.isEmpty()) {
+      asked = List.of(asked.get(Math.floorMod(singleLists++, asked.size())));
     }
+    asked.forEach(route -> begin(route, on, Dial.Purpose.LIST, BridgeTag.LIST, nowMs));
     return true;
   }
 
@@ -208,7 +217,7 @@ final class Dials {
     dial.dialling = commands.dial(dial);
   }
 
-  /// Ends dials that are no longer needed, when their head start is over.
+  /// Ends dials that are no longer needed, when they are overdue.
   void cancelOverdue(Predicate<Dial> which, long nowMs) {
     running.stream().filter(which).toList().forEach(dial -> cancelIfOverdue(dial, nowMs));
   }
@@ -236,7 +245,7 @@ final class Dials {
   /// Begins a lookup if the routes are old. If the lookup is slow, the old routes are used.
   private boolean hasFreshRoutes(long nowMs) {
     // Thousands of brokers in a queue must not each ask the name server every second.
-    boolean queues = runs(dial -> dial.isQueued && dial.state == Dial.State.WAITING);
+    boolean queues = runs(Dial::queues);
     boolean isOld = nowMs - lookupMs >= (queues ? Timeouts.QUEUED_LOOKUP_MS : Timeouts.LOOKUP_MS);
     if (isOld && !isLookingUp) {
       isLookingUp = true;

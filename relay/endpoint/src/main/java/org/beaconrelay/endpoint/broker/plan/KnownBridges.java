@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.beaconrelay.endpoint.machine.Alarm;
@@ -33,9 +34,12 @@ public final class KnownBridges {
 
   private final Events events;
   private final RandomGenerator random;
+  private final LongSupplier spreadMs;
   private final Map<Integer, Row> rows = new LinkedHashMap<>();
 
-  KnownBridges(Events events, RandomGenerator random) {
+  /// @param spreadMs how long the dial of a bridge can have to wait for its turn
+  KnownBridges(Events events, RandomGenerator random, LongSupplier spreadMs) {
+    this.spreadMs = spreadMs;
     this.events = events;
     this.random = random;
   }
@@ -72,7 +76,7 @@ public final class KnownBridges {
     Collections.shuffle(shuffled, random); // so that brokers choose different ones of too many
     for (int tag : shuffled) {
       if (rows.size() < MAX_KNOWN || rows.containsKey(tag)) {
-        row(tag).forgetMs = nowMs + Timeouts.BRIDGE_GONE_MS;
+        row(tag).forgetMs = nowMs + goneMs();
       }
     }
     return rows.size() > before;
@@ -104,6 +108,10 @@ public final class KnownBridges {
     row(tag).backoffUntilMs = Alarm.LONG_AGO;
   }
 
+  private long goneMs() {
+    return spreadMs.getAsLong() + Timeouts.BRIDGE_GONE_MS;
+  }
+
   private Row row(int tag) {
     if (!rows.containsKey(tag)) {
       events.onDecision(() -> "has found " + nameOf(tag));
@@ -126,7 +134,7 @@ public final class KnownBridges {
         row.forgetMs = Alarm.NEVER;
       } else if (row.forgetMs == Alarm.NEVER
           && (!connected.isEmpty() || row.stops || rows.size() > MAX_USED)) {
-        row.forgetMs = nowMs + Timeouts.BRIDGE_GONE_MS;
+        row.forgetMs = nowMs + goneMs();
       }
       if (nowMs >= Math.max(row.forgetMs, row.backoffUntilMs)) {
         rows.remove(entry.getKey());

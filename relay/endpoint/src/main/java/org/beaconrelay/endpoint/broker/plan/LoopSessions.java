@@ -40,9 +40,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** its loop, except where a method says otherwise.
 final class LoopSessions {
-  /// Each leads through a different relay, so that one relay can fail.
-  private static final int MAX_SHARED_TUNNELS = 2;
-
   /// Sends messages to the plan.
   interface Plan {
     void onReport(LoopReport report);
@@ -272,7 +269,7 @@ final class LoopSessions {
       row.offer = offer;
       onAccepted.accept(offer);
       tunnel.join(row.session, row.tunnels);
-      if (row.surplus(new HashSet<>(), MAX_SHARED_TUNNELS).contains(tunnel)) {
+      if (row.surplus(new HashSet<>(), row.maxSharedTunnels()).contains(tunnel)) {
         tunnel.sendClose(false); // the tunnel was dialled for another session
       }
       reconcile(loop.nowMs());
@@ -317,8 +314,8 @@ final class LoopSessions {
     }
 
     @Override
-    public void onNotice() {
-      events.onDecision(() -> "%s %s".formatted(bridge(), tunnel.notice().text()));
+    public void onNotice(String text) {
+      events.onDecision(() -> "%s %s".formatted(bridge(), text));
       reconcileSoon();
     }
 
@@ -456,7 +453,7 @@ final class LoopSessions {
     for (SessionRow row : List.copyOf(sessions.sequencedValues().reversed())) {
       Set<Route> kept = keptByTag.computeIfAbsent(row.tag, _ -> new HashSet<>());
       List<SharedBrokerTunnel> surplus =
-          row.surplus(kept, isActive && row.takesCallers() ? MAX_SHARED_TUNNELS : 0);
+          row.surplus(kept, isActive && row.takesCallers() ? row.maxSharedTunnels() : 0);
       row.surplusSinceMs = surplus.isEmpty() ? Alarm.NEVER : Math.min(row.surplusSinceMs, nowMs);
       boolean isFinished = row.session.size() == 0 && !row.takesCallers();
       if (isFinished || nowMs - row.surplusSinceMs >= Timeouts.SURPLUS_MS) {

@@ -11,6 +11,7 @@ import org.beaconrelay.endpoint.machine.Route;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.session.BrokerSession;
 import org.beaconrelay.endpoint.tunnel.BridgeNotice;
+import org.beaconrelay.endpoint.tunnel.FleetNotice;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.endpoint.tunnel.shared.SessionId;
 import org.beaconrelay.endpoint.tunnel.shared.SharedBrokerTunnel;
@@ -98,6 +99,17 @@ final class SessionRow {
     return tunnels.isEmpty() ? BridgeNotice.NONE : tunnels.all().getFirst().notice();
   }
 
+  /// Each tunnel is told when it begins, so the newest one knows best.
+  FleetNotice fleetNotice() {
+    return tunnels.isEmpty() ? FleetNotice.NONE : tunnels.all().getLast().fleetNotice();
+  }
+
+  /// The shared tunnels that the session may keep. Each leads through a different relay, so that
+  /// one relay can fail.
+  int maxSharedTunnels() {
+    return fleetNotice().forbidsSpare() ? 1 : 2;
+  }
+
   BridgeReport report() {
     return new BridgeReport(
         tag,
@@ -110,7 +122,8 @@ final class SessionRow {
         tunnels.all().size(),
         session.size(),
         offer,
-        notice());
+        notice(),
+        fleetNotice());
   }
 
   /// Whether the session has connections, but no active tunnel.

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// **Thread:** the loop of the plan.
 final class SharedTunnels {
   private static final class Target {
+    /// For the dials that no connection or caller waits for.
+    final Pace.Turn turn;
+
     /// No dial begins before this time.
     long nextDialMs = Alarm.LONG_AGO;
 
@@ -33,6 +36,10 @@ final class SharedTunnels {
 
     /// Since when connections have needed a tunnel.
     long neededSinceMs = Alarm.NEVER;
+
+    Target(Pace.Turn turn) {
+      this.turn = turn;
+    }
 
     /// @param isNeeded whether open connections need the tunnel. They cannot wait for a minute.
     long notBeforeMs(Dial.@Nullable Purpose purpose, boolean isNeeded) {
@@ -51,18 +58,21 @@ final class SharedTunnels {
   private final Dials dials;
   private final KnownBridges known;
   private final Alarm alarm;
-  private final Target any = new Target();
+  private final Pace pace;
+  private final Target any;
   private final Map<Integer, Target> bridges = new LinkedHashMap<>();
 
   /// Whether open connections of this loop need a tunnel.
   private boolean hasNeed;
 
   /// @param alarm makes the plan reconcile
-  SharedTunnels(LoopSessions sessions, Dials dials, KnownBridges known, Alarm alarm) {
+  SharedTunnels(LoopSessions sessions, Dials dials, KnownBridges known, Pace pace, Alarm alarm) {
     this.sessions = sessions;
     this.dials = dials;
     this.known = known;
+    this.pace = pace;
     this.alarm = alarm;
+    this.any = new Target(pace.newTurn());
   }
 
   // ---- the results of dials
@@ -106,7 +116,7 @@ final class SharedTunnels {
   }
 
   private Target bridge(int tag) {
-    return bridges.computeIfAbsent(tag, _ -> new Target());
+    return bridges.computeIfAbsent(tag, _ -> new Target(pace.newTurn()));
   }
 
   // ---- new dials
@@ -163,7 +173,11 @@ final class SharedTunnels {
     if (isWanted && bridge.sharedRoutes().isEmpty()) {
       return Dial.Purpose.FURTHER;
     }
-    boolean wantsSpare = isWanted && bridge.sharedRoutes().size() == 1 && dials.routes().size() > 1;
+    boolean wantsSpare =
+        isWanted
+            && bridge.sharedRoutes().size() == 1
+            && dials.routes().size() > 1
+            && !bridge.fleet().forbidsSpare();
     return wantsSpare ? Dial.Purpose.SPARE : null;
   }
 
@@ -203,7 +217,9 @@ final class SharedTunnels {
       dials.cancelOverdue(isFor, nowMs);
     } else if (nowMs < notBeforeMs) {
       alarm.addDeadline(notBeforeMs);
-    } else {
+    } else if (!purpose.isOptional()
+        || (purpose == Dial.Purpose.FURTHER && pace.isHurried(nowMs))
+        || target.turn.hasCome(nowMs)) {
       dials.reconcile(
           new Dials.Demand(1, isFor, used, purpose, tag, needsTags, () -> sessions), nowMs);
     }

@@ -8,6 +8,11 @@ import org.beaconrelay.endpoint.machine.Timeouts;
 ///
 /// **Thread:** the loop of its tunnel.
 final class PathProbe {
+  /// An end that leads lets the peer send one of this many PINGs, to measure its round trip.
+  private static final int PINGS_PER_ROUND = 16;
+
+  private boolean leads;
+  private int pings;
   private long receivedMs;
 
   /// When the oldest unanswered frame was sent.
@@ -17,6 +22,12 @@ final class PathProbe {
 
   PathProbe(long nowMs) {
     this.receivedMs = nowMs;
+  }
+
+  /// An end with many tunnels sends their PINGs together, and before the peers would. Waking up for
+  /// each one costs more than sending it.
+  void setLeading(boolean isLeading) {
+    leads = isLeading;
   }
 
   void onReceived(long nowMs) {
@@ -33,6 +44,7 @@ final class PathProbe {
   void onPinged(long nowMs) {
     onAsked(nowMs);
     pingedMs = nowMs;
+    pings++;
   }
 
   /// Returns [Alarm#NEVER] if no frame is unanswered.
@@ -52,6 +64,10 @@ final class PathProbe {
       return pingedMs + Timeouts.DEAD_PATH_MS;
     }
     long keepaliveMs = receivedMs + Timeouts.KEEPALIVE_MS;
+    if (leads && pings % PINGS_PER_ROUND != PINGS_PER_ROUND - 1) {
+      keepaliveMs -=
+          Timeouts.KEEPALIVE_TICK_MS + Math.floorMod(keepaliveMs, Timeouts.KEEPALIVE_TICK_MS);
+    }
     return doubtMs == Alarm.NEVER
         ? keepaliveMs
         : Math.min(keepaliveMs, Math.max(doubtMs, receivedMs) + Timeouts.PROBE_MS);

@@ -21,6 +21,7 @@ import org.beaconrelay.endpoint.session.RefuseReason;
 import org.beaconrelay.endpoint.tunnel.AcceptedTunnel;
 import org.beaconrelay.endpoint.tunnel.BridgeNotice;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
+import org.beaconrelay.endpoint.tunnel.FleetNotice;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.jspecify.annotations.Nullable;
@@ -101,11 +102,21 @@ public final class SharedBridgeTunnel extends SharedTunnel implements AcceptedTu
 
   /// Sends a notice, if the protocol has them. Call it after [#offer].
   public void tell(BridgeNotice notice) {
+    tell(SharedFrame.OF_BRIDGE, notice.toBytes());
+  }
+
+  /// The same for the other kind of notice.
+  public void tell(FleetNotice notice) {
+    socket.execute(() -> path.setLeading(notice.spreadMs() > 0));
+    tell(SharedFrame.OF_FLEET, notice.toBytes());
+  }
+
+  private void tell(int kind, byte[] payload) {
     if (link.flowControl().supportsSeveralBridges()) {
       socket.execute(
           () -> {
             if (!hasEnded()) {
-              writer.send(SharedFrame.NOTICE, SharedFrame.OF_BRIDGE, notice.toBytes());
+              writer.send(SharedFrame.NOTICE, kind, payload);
               flush();
             }
           });

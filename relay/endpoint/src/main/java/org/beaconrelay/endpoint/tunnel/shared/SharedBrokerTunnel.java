@@ -15,6 +15,7 @@ import org.beaconrelay.endpoint.session.ProtocolException;
 import org.beaconrelay.endpoint.tunnel.BridgeNotice;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
+import org.beaconrelay.endpoint.tunnel.FleetNotice;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,8 +37,10 @@ public final class SharedBrokerTunnel extends SharedTunnel {
     /// @param relayStops whether this is because the relay stops
     void onRetiring(boolean relayStops);
 
-    /// The bridge has sent another [#notice].
-    void onNotice();
+    /// The bridge has sent another [#notice] or [#fleetNotice].
+    ///
+    /// @param text what it says about the bridge
+    void onNotice(String text);
 
     /// The bridge stops. The session gets no further connections.
     void onStop();
@@ -51,6 +54,7 @@ public final class SharedBrokerTunnel extends SharedTunnel {
   private final Owner owner;
   private ServiceOffer offer = ServiceOffer.NONE;
   private BridgeNotice notice = BridgeNotice.NONE;
+  private FleetNotice fleetNotice = FleetNotice.NONE;
   private int tag;
   private @Nullable BrokerSession session;
 
@@ -99,11 +103,18 @@ public final class SharedBrokerTunnel extends SharedTunnel {
     return notice;
   }
 
+  public FleetNotice fleetNotice() {
+    return fleetNotice;
+  }
+
   @Override
   void onNotice(int kind, ByteBuf payload) throws ProtocolException {
     if (kind == SharedFrame.OF_BRIDGE) {
       notice = BridgeNotice.read(payload);
-      owner.onNotice();
+      owner.onNotice(notice.text());
+    } else if (kind == SharedFrame.OF_FLEET) {
+      fleetNotice = FleetNotice.read(payload);
+      owner.onNotice(fleetNotice.text());
     }
   }
 

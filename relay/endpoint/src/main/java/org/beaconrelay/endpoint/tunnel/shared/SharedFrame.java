@@ -2,6 +2,7 @@ package org.beaconrelay.endpoint.tunnel.shared;
 
 import java.util.Arrays;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
+import org.beaconrelay.endpoint.tunnel.FleetNotice;
 
 /// The messages of a shared tunnel. Each has a [FrameHeader].
 public enum SharedFrame {
@@ -56,6 +57,9 @@ public enum SharedFrame {
 
   /// The number of a NOTICE with the services for which the broker has another bridge with room.
   static final int ROOM_ELSEWHERE = 2;
+
+  /// The number of a NOTICE that has a [FleetNotice].
+  static final int OF_FLEET = 3;
 
   /// The flags of OPEN.
   static final int ABORTED = 1;

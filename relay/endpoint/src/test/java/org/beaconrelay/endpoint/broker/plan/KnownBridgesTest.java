@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 final class KnownBridgesTest {
   private final KnownBridges known =
-      new KnownBridges(new EventRecord(new RecordingObserver()), new SplittableRandom(1));
+      new KnownBridges(new EventRecord(new RecordingObserver()), new SplittableRandom(1), () -> 0);
 
   @Test
   void relaysCannotFillItOrDisplaceAConnectedBridge() {

@@ -1,0 +1,73 @@
+package org.beaconrelay.endpoint.broker.plan;
+
+import java.util.List;
+import java.util.random.RandomGenerator;
+import org.beaconrelay.endpoint.machine.Alarm;
+import org.beaconrelay.endpoint.machine.Timeouts;
+
+/// Spreads the dials that nothing waits for over the time that the bridges ask for. A restart makes
+/// all brokers want them at the same moment. They would then take the processors of relay and
+/// bridge from the brokers that have no tunnel at all.
+///
+/// **Thread:** the loop of the plan.
+final class Pace {
+  private final RandomGenerator random;
+  private final Alarm alarm;
+  private long spreadMs;
+  private long hurriedUntilMs = Alarm.LONG_AGO;
+
+  /// @param alarm makes the plan reconcile
+  Pace(RandomGenerator random, Alarm alarm) {
+    this.random = random;
+    this.alarm = alarm;
+  }
+
+  /// Without any tunnel, the last wish of the bridges still holds: their other brokers are there.
+  void onReports(List<BridgeReport> bridges) {
+    spreadMs =
+        bridges.stream()
+            .filter(bridge -> bridge.tunnels() > 0)
+            .mapToLong(bridge -> bridge.fleet().spreadMs())
+            .max()
+            .orElse(spreadMs);
+  }
+
+  /// 0 if the bridges have few brokers.
+  long spreadMs() {
+    return spreadMs;
+  }
+
+  /// The bridges that the broker has do not serve its callers, so it needs another one.
+  void hurry(long nowMs) {
+    hurriedUntilMs = nowMs + Timeouts.TURN_MS;
+  }
+
+  boolean isHurried(long nowMs) {
+    return nowMs < hurriedUntilMs;
+  }
+
+  Turn newTurn() {
+    return new Turn();
+  }
+
+  /// The time in which dials of one kind may begin.
+  final class Turn {
+    private long beginMs = Alarm.LONG_AGO;
+
+    /// Ask only while a dial is wanted: the wait begins with the first question.
+    boolean hasCome(long nowMs) {
+      if (spreadMs == 0) {
+        return true;
+      }
+      if (nowMs >= beginMs + Timeouts.TURN_MS) {
+        beginMs = nowMs + random.nextLong(spreadMs);
+      }
+      alarm.addDeadline(nowMs < beginMs ? beginMs : Alarm.NEVER);
+      return nowMs >= beginMs;
+    }
+
+    void end() {
+      beginMs = Alarm.LONG_AGO;
+    }
+  }
+}

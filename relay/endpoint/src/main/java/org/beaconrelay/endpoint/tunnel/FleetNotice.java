@@ -1,0 +1,42 @@
+package org.beaconrelay.endpoint.tunnel;
+
+import io.netty.buffer.ByteBuf;
+import java.nio.ByteBuffer;
+import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.session.ProtocolException;
+
+/// What a bridge asks of each of its many brokers: the payload of a NOTICE. On the wire, it is 4
+/// bytes for `spreadMs`, and 1 byte for `forbidsSpare`.
+///
+/// @param spreadMs a dial that nothing waits for begins at a random moment within this time
+/// @param forbidsSpare whether the bridge has no room for a second tunnel of each broker
+public record FleetNotice(long spreadMs, boolean forbidsSpare) {
+  /// What holds until the first notice.
+  public static final FleetNotice NONE = new FleetNotice(0, false);
+
+  private static final int LENGTH = 5;
+
+  /// What it says about the bridge, for messages.
+  public String text() {
+    return "spreads dials that can wait over %d s, and has %s for a second tunnel"
+        .formatted(spreadMs / 1_000, forbidsSpare ? "no room" : "room");
+  }
+
+  public byte[] toBytes() {
+    return ByteBuffer.allocate(LENGTH)
+        .putInt((int) spreadMs)
+        .put((byte) (forbidsSpare ? 1 : 0))
+        .array();
+  }
+
+  /// Ignores further bytes, which a later version may add.
+  ///
+  /// @throws ProtocolException if the payload is too short
+  public static FleetNotice read(ByteBuf in) throws ProtocolException {
+    if (in.readableBytes() < LENGTH) {
+      throw new ProtocolException("the bridge sent a notice that is too short");
+    }
+    return new FleetNotice(
+        Math.min(in.readUnsignedInt(), Timeouts.MAX_SPREAD_MS), in.readBoolean());
+  }
+}
