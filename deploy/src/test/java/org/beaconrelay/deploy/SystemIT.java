@@ -58,6 +58,7 @@ final class SystemIT {
   /// The archive needs no other program, and can be installed twice.
   @Test
   @Needs(value = "mmdebstrap", root = true)
+  @Tag("system")
   void archiveWorksInAMinimalDebian() throws Exception {
     check("boot/minimal", Release.make().archive());
   }

@@ -43,6 +43,7 @@ final class WaitingMemoryIT {
   }
 
   @Test
+  @Tag("system")
   void needsLittleMoreForABrokerLink() throws Exception {
     assertThat(bytesALink(Role.BROKER, Source.EACH, 0))
         .isLessThanOrEqualTo(MAX_BYTES_A_LINK + MAX_BYTES_A_SOURCE + MAX_BYTES_A_TURN);
