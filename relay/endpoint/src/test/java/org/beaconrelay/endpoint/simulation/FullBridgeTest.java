@@ -2,8 +2,10 @@ package org.beaconrelay.endpoint.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.beaconrelay.endpoint.RawPeer;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.junit.jupiter.api.Test;
@@ -12,6 +14,7 @@ import org.junit.jupiter.api.Test;
 final class FullBridgeTest {
   private static final int MAX_TUNNELS = 32;
   private static final int WITHOUT_RESERVE = 28;
+  private static final int RESERVE_OF_ONE_BROKER = 2;
 
   private final World world = new World(1);
   private final SimRelay relay = world.addRelay();
@@ -58,7 +61,7 @@ final class FullBridgeTest {
     assertThat(world.brokers).allMatch(broker -> broker.tunnels() == 1);
 
     world.brokers.stream().skip(WITHOUT_RESERVE / 4).forEach(SimBroker::kill);
-    world.time.run(Timeouts.SWEEP_MS + Timeouts.MAX_REFUSAL_PAUSE_MS);
+    world.time.run(Timeouts.RESUME_MS + Timeouts.MAX_REFUSAL_PAUSE_MS);
     assertThat(world.brokers.getFirst().tunnels()).isEqualTo(2);
   }
 
@@ -102,7 +105,7 @@ final class FullBridgeTest {
   }
 
   @Test
-  void connectionsOfPodsContinueAfterOthersHaveTakenTheirPlaces() {
+  void connectionsOfPodsContinueWhileOthersWantTheirPlaces() {
     List<Exchange> open =
         addPods(4).stream()
             .map(pod -> pod.call(Script.sending(1).idleFor(100_000), Script.answering(1)))
@@ -137,6 +140,158 @@ final class FullBridgeTest {
     IntStream.range(0, 20).forEach(_ -> RawEnd.stranger(world, "greedy"));
     world.time.run(5_000);
     assertThat(relay.waitingBridges()).isPositive();
+  }
+
+  @Test
+  void itsBrokersKeepTheirPlacesWhileTheRelayRestarts() {
+    List<SimBroker> served = addBrokers(WITHOUT_RESERVE);
+    List<Exchange> open =
+        served.stream()
+            .limit(WITHOUT_RESERVE / 2)
+            .map(broker -> broker.call(Script.sending(1).idleFor(100_000), Script.answering(1)))
+            .toList();
+    world.time.run(1_000);
+
+    relay.kill();
+    addBrokers(WITHOUT_RESERVE);
+    relay.start();
+    world.time.run(120_000);
+
+    assertThat(world.brokers).filteredOn(broker -> broker.tunnels() > 0).isEqualTo(served);
+    assertThat(open).allMatch(Exchange::isWhole);
+    assertThat(relay.waitingBridges()).isPositive();
+  }
+
+  @Test
+  void podsReturnAllAtOnce() {
+    world.settings.pool = 16;
+    bridge.kill();
+    SimBridge fast = world.addBridge();
+    addBrokers(WITHOUT_RESERVE - 16);
+    List<SimBroker> pods = addPods(16);
+    world.time.run(5_000);
+
+    relay.kill();
+    world.time.run(1_000);
+    relay.start();
+    world.time.run(10_000);
+
+    assertThat(pods).allMatch(pod -> pod.tunnels() == 1);
+    assertThat(fast.problems).isEmpty();
+  }
+
+  @Test
+  void aNewPodDoesNotGetThePlaceOfOneWithConnections() {
+    SimBroker pod = addPods(1).getFirst();
+    Exchange open = pod.call(Script.sending(1).idleFor(100_000), Script.answering(1));
+    world.time.run(1_000);
+    TcpEnd ofPod = relay.pairs().getFirst();
+    addBrokers(WITHOUT_RESERVE - 1);
+    relay.cut(ofPod, false, true);
+
+    SimBroker other = addPods(1).getFirst();
+    world.time.run(120_000);
+
+    assertThat(open.isWhole()).isTrue();
+    assertThat(other.tunnels()).isZero();
+  }
+
+  @Test
+  void thePlaceOfAKilledBrokerIsFreeWhenItsSessionEnds() {
+    addBrokers(WITHOUT_RESERVE).getFirst().kill();
+    world.time.run(Timeouts.RESUME_MS + 1_000);
+    assertThat(addBrokers(1).getFirst().tunnels()).isOne();
+  }
+
+  @Test
+  void thePlaceOfABrokerThatStopsIsFreeAtOnce() {
+    addBrokers(WITHOUT_RESERVE).getFirst().stop(1_000);
+    assertThat(addBrokers(1).getFirst().tunnels()).isOne();
+  }
+
+  private RawEnd greedy() {
+    return RawEnd.broker(world, SimCertificate.lasting("greedy"));
+  }
+
+  @Test
+  void sessionsThatHaveHadOnePlaceInTurnsGetNoFurtherOne() {
+    addBrokers(WITHOUT_RESERVE - 1);
+    List<byte[]> sessions = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      RawEnd tunnel = greedy();
+      sessions.add(tunnel.greet());
+      tunnel.hangUp();
+    }
+
+    assertThat(sessions.stream().filter(id -> greedy().greet(id).length > 0).count()).isOne();
+  }
+
+  @Test
+  void aSessionThatKeepsItsRetiringTunnelsCannotUseUpTheReserve() {
+    addBrokers(WITHOUT_RESERVE - 1);
+    RawEnd newest = greedy();
+    byte[] id = newest.greet();
+    for (int i = 0; i < RESERVE_OF_ONE_BROKER + 1; i++) {
+      newest.send(RawPeer.frame(RawPeer.CLOSE, 0));
+      RawEnd lost = greedy();
+      lost.greet(id);
+      lost.hangUp();
+      newest = greedy();
+      newest.greet(id);
+    }
+
+    assertThat(relay.pairs()).hasSize(WITHOUT_RESERVE + RESERVE_OF_ONE_BROKER);
+  }
+
+  @Test
+  void aTunnelCanBeReplacedAgainAndAgain() {
+    addBrokers(WITHOUT_RESERVE - 1);
+    RawEnd old = greedy();
+    byte[] id = old.greet();
+    for (int i = 0; i < 2 * RESERVE_OF_ONE_BROKER; i++) {
+      old.send(RawPeer.frame(RawPeer.CLOSE, 0));
+      RawEnd next = greedy();
+      assertThat(next.greet(id)).isEqualTo(id);
+      old.hangUp();
+      old = next;
+    }
+  }
+
+  @Test
+  void aLostSecondTunnelIsNotReplacedFromTheReserve() {
+    byte[] id = greedy().greet();
+    RawEnd second = greedy();
+    second.greet(id);
+    second.hangUp();
+
+    assertThat(addBrokers(WITHOUT_RESERVE - 1)).allMatch(broker -> broker.tunnels() == 1);
+    assertThat(greedy().greet(id)).isEmpty();
+  }
+
+  @Test
+  void sessionsWithoutATunnelLeaveRoomForOtherBrokers() {
+    world.settings.maxTunnelsPerBroker = MAX_TUNNELS / 2;
+    bridge.kill();
+    world.addBridge();
+    for (int i = 0; i < WITHOUT_RESERVE; i++) {
+      RawEnd tunnel = greedy();
+      tunnel.greet();
+      tunnel.send(RawPeer.open(1, 0));
+      tunnel.hangUp();
+    }
+
+    assertThat(addBrokers(4)).allMatch(broker -> broker.tunnels() == 1);
+  }
+
+  @Test
+  void oneInvitationCannotUseUpTheReserve() {
+    addBrokers(WITHOUT_RESERVE);
+    bridge.meetsEarlierBroker = true;
+    for (int i = 0; i < MAX_TUNNELS - WITHOUT_RESERVE; i++) {
+      RawEnd.broker(world, new SimCertificate("greedy", true, SimCertificate.FOREVER_MS));
+    }
+
+    assertThat(relay.pairs()).hasSize(WITHOUT_RESERVE + RESERVE_OF_ONE_BROKER);
   }
 
   @Test

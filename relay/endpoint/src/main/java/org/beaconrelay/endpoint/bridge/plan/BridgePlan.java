@@ -224,7 +224,7 @@ public final class BridgePlan {
       if (!guest.access.onAllowed(name, services)) {
         return;
       }
-      if (tunnels.useReserve() && !guest.isShared() && !guest.credentials().enrols()) {
+      if (!guest.isShared() && !guest.credentials().enrols() && !tunnels.accommodate(guest, null)) {
         turnAway(guest);
       } else {
         welcome(guest);
@@ -253,16 +253,9 @@ public final class BridgePlan {
         return;
       }
       Sessions.Row session = sessions.find(guest, wanted);
-      boolean isReplacement =
-          session == null
-              ? guest.quota().takeVacatedPlace()
-              : tunnels.needsReplacement(session.guest);
-      if (tunnels.useReserve() && !isReplacement) {
+      if (!tunnels.accommodate(guest, session)) {
         turnAway(guest);
         return;
-      }
-      if (session != null && !tunnels.isOpen(session.guest)) {
-        tunnels.onPlaceRegained(guest);
       }
       sessions.join(guest, session);
       if (!sessions.wasAwaited(guest)) {
@@ -297,8 +290,9 @@ public final class BridgePlan {
     guest.access.onDenied();
     events.onDecision(() -> "turns %s away: the bridge is full".formatted(guest));
     events.onProblem(
-        ("turned a broker away: %d tunnels are open, and the rest of --max-tunnels %d is reserved"
-                + " for their brokers. Give this bridge more memory and file descriptors")
+        ("turned a broker away: %d tunnels are open or expected back, and the rest of"
+                + " --max-tunnels %d is reserved for their brokers. Give this bridge more memory"
+                + " and file descriptors")
             .formatted(limits.tunnels().withoutReserve(), limits.tunnels().max()));
     guest.tunnel().deny(DenyReason.FULL);
   }

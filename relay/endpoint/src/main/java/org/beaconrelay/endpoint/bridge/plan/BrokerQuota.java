@@ -6,11 +6,11 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.SequencedSet;
+import java.util.function.IntConsumer;
 import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.beaconrelay.endpoint.session.PeerBudget;
 import org.beaconrelay.endpoint.tunnel.AcceptedTunnel;
 import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
-import org.beaconrelay.endpoint.tunnel.shared.SessionId;
 import org.beaconrelay.endpoint.tunnel.shared.SharedBridgeTunnel;
 
 /// Limits what one broker uses of a bridge, so that it cannot keep other brokers out. All processes
@@ -36,7 +36,11 @@ final class BrokerQuota {
 
   final PeerBudget budget;
   private final Map<AcceptedTunnel, SecuredLink> tunnels = new LinkedHashMap<>();
-  private final SequencedSet<SessionId> vacated = new LinkedHashSet<>();
+
+  /// The sessions that have lost their last tunnel, and keep its place at the bridge.
+  private final SequencedSet<Sessions.Row> away = new LinkedHashSet<>();
+
+  private final IntConsumer onAwayChanged;
   private final int maxTunnels;
   private final int maxTotal;
   private final int maxBorrowed;
@@ -44,7 +48,9 @@ final class BrokerQuota {
   private int sessions;
   private int borrowed;
 
-  BrokerQuota(BridgeLimits limits, MemoryBudget memory) {
+  /// @param onAwayChanged gets each change in the number of places that are kept
+  BrokerQuota(BridgeLimits limits, MemoryBudget memory, IntConsumer onAwayChanged) {
+    this.onAwayChanged = onAwayChanged;
     this.maxTunnels = limits.maxTunnelsPerBroker();
     this.maxTotal = Math.min(TOTAL_FACTOR * maxTunnels, limits.tunnels().ofOneBroker());
     this.maxBorrowed = limits.tunnels().reserveOfOneBroker();
@@ -68,6 +74,10 @@ final class BrokerQuota {
                 && tunnels.keySet().stream().filter(this::takesCallers).count() < maxTunnels);
     if (hasRoom) {
       tunnels.put(tunnel, link);
+      // Otherwise one broker could fill the bridge with sessions that it leaves.
+      if (tunnels.size() + away.size() > Math.max(maxTunnels, maxTotal)) {
+        releasePlace(away.getFirst());
+      }
     }
     return hasRoom;
   }
@@ -82,44 +92,54 @@ final class BrokerQuota {
     tunnels.remove(tunnel);
   }
 
-  /// Counts a tunnel from the bridge's reserve, until it or another one of this broker ends.
+  /// Counts a tunnel that comes while the bridge is full, until it gets a place or ends. Only its
+  /// HELLO shows whether one of the kept places is for it.
   ///
   /// @return false if the broker has too many
   boolean borrow() {
-    boolean hasRoom = borrowed < maxBorrowed;
+    boolean hasRoom = borrowed < maxBorrowed + away.size();
     borrowed += hasRoom ? 1 : 0;
     return hasRoom;
   }
 
   void giveBack() {
-    borrowed = Math.max(0, borrowed - 1);
+    borrowed--;
   }
 
-  void onSessionState(SessionId id, boolean isUnused) {
-    if (isUnused) {
-      vacated.add(id);
-    } else {
-      vacated.remove(id);
+  void keepPlace(Sessions.Row session) {
+    if (away.add(session)) {
+      onAwayChanged.accept(1);
     }
   }
 
-  /// Lets a new session take the place of an unused one, once. An idle broker forgets its session
-  /// with its last tunnel, but the bridge keeps that session for a while.
+  /// @return whether a place was kept for this session
+  boolean releasePlace(Sessions.Row session) {
+    boolean wasKept = away.remove(session);
+    if (wasKept) {
+      onAwayChanged.accept(-1);
+    }
+    return wasKept;
+  }
+
+  /// Releases the place of a session without connections. An idle broker forgets its session with
+  /// its last tunnel, and returns with a new one.
   ///
   /// @return false if there is none
-  boolean takeVacatedPlace() {
-    boolean hasOne = !vacated.isEmpty();
-    if (hasOne) {
-      vacated.removeFirst();
-    }
-    return hasOne;
+  boolean releaseUnusedPlace() {
+    return away.stream()
+        .filter(session -> session.state == ServedSession.State.UNUSED)
+        .findFirst()
+        .map(this::releasePlace)
+        .orElse(false);
   }
 
   /// Counts a tunnel for enrolment.
   ///
+  /// @param isFromReserve whether the bridge is full
   /// @return false if the broker has too many
-  boolean addEnrolment() {
-    boolean hasRoom = enrolments < MAX_ENROLMENT_TUNNELS;
+  boolean addEnrolment(boolean isFromReserve) {
+    boolean hasRoom =
+        enrolments < MAX_ENROLMENT_TUNNELS && (!isFromReserve || enrolments < maxBorrowed);
     enrolments += hasRoom ? 1 : 0;
     return hasRoom;
   }

@@ -19,8 +19,13 @@ import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.beaconrelay.endpoint.tunnel.TunnelFailures;
 import org.beaconrelay.endpoint.tunnel.shared.SharedBridgeTunnel;
+import org.jspecify.annotations.Nullable;
 
 /// The open tunnels of a bridge, the quotas of their brokers, and when a tunnel retires.
+///
+/// A tunnel has a *place* outside the reserve of the [TunnelLimit], or has borrowed from the
+/// reserve. A session keeps the place of its last tunnel. Otherwise further brokers would take it
+/// while a relay restarts, and those that return would fill the reserve for good.
 ///
 /// **Thread:** the loop of the plan, except where a method says otherwise.
 final class BrokerTunnels {
@@ -38,6 +43,9 @@ final class BrokerTunnels {
   private final Set<Guest> open = new LinkedHashSet<>();
   private final Map<BrokerKey, BrokerQuota> quotas = new LinkedHashMap<>();
   private volatile int count;
+
+  /// The places that are kept for sessions without a tunnel.
+  private int kept;
 
   /// @param onClosed runs when a tunnel no longer counts
   BrokerTunnels(
@@ -69,26 +77,52 @@ final class BrokerTunnels {
 
   /// Whether a further tunnel would take from the reserve of the [TunnelLimit].
   boolean areFull() {
-    return count >= limits.tunnels().withoutReserve();
+    return count + kept >= limits.tunnels().withoutReserve();
   }
 
-  /// Whether the open tunnels have taken from the reserve of the [TunnelLimit].
-  boolean useReserve() {
-    return count > limits.tunnels().withoutReserve();
+  /// Gives an admitted broker's open tunnel a place. Without one, it may stay in the reserve if it
+  /// replaces the tunnels of its session.
+  ///
+  /// @param session the session that it continues, if any
+  /// @return false if the bridge is full for it
+  boolean accommodate(Guest guest, Sessions.@Nullable Row session) {
+    if (takeKeptPlace(guest, session) || count + kept <= limits.tunnels().withoutReserve()) {
+      giveBack(guest);
+      return true;
+    }
+    return session != null
+        && !session.tunnels.isEmpty()
+        && session.tunnels.stream().allMatch(BrokerTunnels::isAboutToEnd);
   }
 
-  /// Whether a guest's tunnel has ended, or is about to.
-  boolean needsReplacement(Guest guest) {
-    return !isOpen(guest)
-        || guest.link.isExpiring()
+  private static boolean takeKeptPlace(Guest guest, Sessions.@Nullable Row session) {
+    return session == null
+        ? guest.isShared() && guest.quota().releaseUnusedPlace()
+        : session.quota.releasePlace(session);
+  }
+
+  private static boolean isAboutToEnd(Guest guest) {
+    return guest.link.isExpiring()
         || (guest.tunnel() instanceof SharedBridgeTunnel shared && shared.isRetiring());
   }
 
-  /// A guest's tunnel replaces one that has ended already, so its broker has not grown by it.
-  void onPlaceRegained(Guest guest) {
+  private static void giveBack(Guest guest) {
     if (guest.hasBorrowed) {
       guest.hasBorrowed = false;
       guest.quota().giveBack();
+    }
+  }
+
+  /// The place of a tunnel that has ended goes to its replacement, or is kept for one.
+  private static void leave(Guest guest, Sessions.Row session) {
+    session.tunnels.remove(guest);
+    if (session.tunnels.isEmpty() && session.state != ServedSession.State.ENDED) {
+      session.quota.keepPlace(session);
+    } else if (!guest.hasBorrowed) {
+      session.tunnels.stream()
+          .filter(other -> other.hasBorrowed)
+          .findFirst()
+          .ifPresent(BrokerTunnels::giveBack);
     }
   }
 
@@ -105,8 +139,8 @@ final class BrokerTunnels {
     BrokerQuota quota =
         quotas.computeIfAbsent(
             new BrokerKey(guest.authority, guest.credentials().subject()),
-            _ -> new BrokerQuota(limits, memory));
-    if (!(enrols ? quota.addEnrolment() : quota.addTunnel(guest.tunnel(), guest.link))) {
+            _ -> new BrokerQuota(limits, memory, change -> kept += change));
+    if (!(enrols ? quota.addEnrolment(areFull()) : quota.addTunnel(guest.tunnel(), guest.link))) {
       return false;
     }
     if (!enrols && areFull()) {
@@ -134,9 +168,10 @@ final class BrokerTunnels {
       guest.quota().removeEnrolment();
     } else {
       guest.quota().removeTunnel(guest.tunnel());
-      if (guest.hasBorrowed || guest.session != null) {
-        guest.quota().giveBack();
+      if (guest.session != null) {
+        leave(guest, guest.session);
       }
+      giveBack(guest);
     }
     Throwable failure = guest.tunnel().failure();
     events.onDecision(

@@ -2,6 +2,7 @@ package org.beaconrelay.endpoint.bridge.plan;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -29,6 +30,12 @@ final class Sessions {
     final SessionId id;
     final ServedSession served;
 
+    /// Counts this session; it is the quota of the session's first tunnel.
+    final BrokerQuota quota;
+
+    /// The guests of its open tunnels.
+    final List<Guest> tunnels = new ArrayList<>(2);
+
     /// The guest of the session's newest tunnel.
     Guest guest;
 
@@ -37,6 +44,7 @@ final class Sessions {
     Row(SessionId id, ServedSession served, Guest guest) {
       this.id = id;
       this.served = served;
+      this.quota = guest.quota();
       this.guest = guest;
     }
   }
@@ -133,6 +141,7 @@ final class Sessions {
       row = begin(guest);
     }
     row.guest = guest;
+    row.tunnels.add(guest);
     guest.session = row;
     events.onDecision(() -> "%s %s a session".formatted(guest, continues ? "continues" : "begins"));
     row.served.add((SharedBridgeTunnel) guest.tunnel(), guest, row.id, continues);
@@ -156,7 +165,7 @@ final class Sessions {
             loop,
             new BridgeSession(
                 guest.link.flowControl(), loop, quota.budget, events, limits.counters()),
-            state -> planLoop.execute(() -> onState(id, state, loop, quota)));
+            state -> planLoop.execute(() -> onState(id, state, loop)));
     Row row = new Row(id, served, guest);
     rows.put(id, row);
     load.merge(loop, 1, Integer::sum);
@@ -167,12 +176,10 @@ final class Sessions {
     return row;
   }
 
-  /// @param quota counts this session; it is the quota of the session's first tunnel
-  private void onState(SessionId id, ServedSession.State state, Loop loop, BrokerQuota quota) {
+  private void onState(SessionId id, ServedSession.State state, Loop loop) {
     Row row = requireNonNull(rows.get(id));
     inUse.addAndGet((state.isInUse() ? 1 : 0) - (row.state.isInUse() ? 1 : 0));
     row.state = state;
-    quota.onSessionState(id, state == ServedSession.State.UNUSED);
     events.onDecision(() -> "a session of %s %s".formatted(row.guest, state.text));
     needTunnel.remove(row);
     if (state == ServedSession.State.NEEDS_TUNNEL) {
@@ -180,7 +187,8 @@ final class Sessions {
     } else if (state == ServedSession.State.ENDED) {
       rows.remove(id);
       load.merge(loop, -1, Integer::sum);
-      quota.removeSession();
+      row.quota.releasePlace(row);
+      row.quota.removeSession();
     }
     onChange.run();
   }
