@@ -22,6 +22,7 @@ import org.beaconrelay.endpoint.bridge.plan.AccessListener;
 import org.beaconrelay.endpoint.bridge.plan.BridgeCommands;
 import org.beaconrelay.endpoint.bridge.plan.BridgeLimits;
 import org.beaconrelay.endpoint.bridge.plan.BridgePlan;
+import org.beaconrelay.endpoint.bridge.plan.DialSpread;
 import org.beaconrelay.endpoint.bridge.plan.Guest;
 import org.beaconrelay.endpoint.bridge.plan.TunnelLimit;
 import org.beaconrelay.endpoint.bridge.plan.WaitingLink;
@@ -165,6 +166,7 @@ public final class Bridge implements Endpoint {
                 new TunnelLimit(settings.maxTunnels()),
                 settings.maxTunnelsPerBroker(),
                 settings.brokers().issuesCertificates(),
+                DialSpread.DEFAULT,
                 CounterRanges.PROTOCOL),
             services.offer(),
             new Commands(),

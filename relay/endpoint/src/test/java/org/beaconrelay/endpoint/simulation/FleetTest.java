@@ -19,6 +19,7 @@ final class FleetTest {
   private final SimRelay relay = world.addRelay();
 
   FleetTest() {
+    world.settings.logsDecisions = false;
     world.settings.processors = 1;
     world.settings.delayUs = 20_000;
     relay.processor.handshakeUs = 2_500;

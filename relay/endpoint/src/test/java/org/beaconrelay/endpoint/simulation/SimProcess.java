@@ -184,7 +184,9 @@ abstract class SimProcess implements Events {
 
   @Override
   public void onDecision(Supplier<String> decision) {
-    world.log(this, decision.get()); // always built, so that each text is tried in every state
+    if (settings.logsDecisions) {
+      world.log(this, decision.get()); // built even without a log, to try each text in every state
+    }
   }
 
   @Override

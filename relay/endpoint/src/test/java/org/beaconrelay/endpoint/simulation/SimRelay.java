@@ -127,7 +127,8 @@ final class SimRelay implements Route {
         && bridges.size() + pairs().size() >= maxBridgeLinks) {
       end(link, new RejectedException(RejectReason.ADDRESS_LIMIT, 5));
     } else if (other == null) {
-      link.isQueued = keepsBrokers && !link.isBridge() && brokers.size() >= QUEUE_LENGTH;
+      int ahead = brokers.size() + world.settings.unseenBrokers;
+      link.isQueued = keepsBrokers && !link.isBridge() && ahead >= QUEUE_LENGTH;
       (link.isBridge() ? bridges : brokers).add(link);
       if (!keepsBrokers && brokers.size() > EARLIER_MAX_WAITING) {
         end(brokers.removeFirst(), new RejectedException(RejectReason.HASH_LIMIT, 1));

@@ -45,10 +45,17 @@ final class WorldSettings {
   /// Whether bridges have invited their brokers, and can revoke them.
   boolean revokes;
 
+  /// Further brokers, which are not simulated. Bridges count them when they pace their brokers, and
+  /// relays when they tell a link that it queues.
+  int unseenBrokers;
+
+  /// False saves the time that the texts of the debug log take.
+  boolean logsDecisions = true;
+
   @Override
   public String toString() {
     return ("processors=%d memory=%d %s late=%d us delay=%d us bytes/s=%d socket=%d wait=%d ms"
-            + " ready=%d callers=%d pool=%d connections=%d revokes=%s")
+            + " ready=%d callers=%d pool=%d connections=%d revokes=%s unseen=%d")
         .formatted(
             processors,
             memoryBytes,
@@ -62,6 +69,7 @@ final class WorldSettings {
             maxCallers,
             pool,
             maxConnections,
-            revokes);
+            revokes,
+            unseenBrokers);
   }
 }

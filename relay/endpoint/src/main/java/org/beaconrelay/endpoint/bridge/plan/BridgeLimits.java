@@ -20,4 +20,5 @@ public record BridgeLimits(
     TunnelLimit tunnels,
     int maxTunnelsPerBroker,
     boolean revokes,
+    DialSpread spread,
     CounterRanges counters) {}

@@ -104,7 +104,7 @@ public final class BridgePlan {
         new ConnectionQueue(
             loop, limits.maxConnections(), events, calls, tunnels::brokers, this::onRoomChanged);
     this.notices = new Notices(loop, tunnels, queue);
-    this.fleetNotices = new FleetNotices(sessions, limits.tunnels());
+    this.fleetNotices = new FleetNotices(sessions, limits);
   }
 
   // ---- figures

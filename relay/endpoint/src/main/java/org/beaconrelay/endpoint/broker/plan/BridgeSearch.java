@@ -10,6 +10,10 @@ import org.beaconrelay.protocol.BridgeTag;
 ///
 /// **Thread:** the loop of the plan.
 final class BridgeSearch {
+  /// While a caller waits for its service, the broker asks this often in the time of the [Pace].
+  /// Even if all brokers do, a relay then gets at most 250 questions a second.
+  private static final int AWAITED_LISTS = 8;
+
   private final Dials dials;
   private final Pace pace;
   private final Pace.Turn turn;
@@ -26,6 +30,9 @@ final class BridgeSearch {
 
   private boolean insists;
 
+  /// Whether it asks before its turn, because a caller waits for its service.
+  private boolean isAwaited;
+
   /// The bridge that a relay has chosen last.
   private int chosenTag = BridgeTag.UNTAGGED;
 
@@ -41,6 +48,12 @@ final class BridgeSearch {
   void askSoon() {
     dueMs = Math.min(dueMs, askedMs + Timeouts.QUICK_LIST_MS);
     intervalMs = Timeouts.LIST_MS;
+  }
+
+  /// A caller waits for a bridge with its service. Its deadline can come before the next turn.
+  void onServiceMissing(long nowMs) {
+    askSoon();
+    isAwaited = nowMs - askedMs >= pace.spreadMs() / AWAITED_LISTS;
   }
 
   /// The bridge that the broker knows does not help, so it asks even while it waits for a tunnel.
@@ -101,7 +114,7 @@ final class BridgeSearch {
     boolean hurries = pace.isHurried(nowMs) && nowMs - hurriedMs >= pace.spreadMs();
     if (nowMs < dueMs) {
       alarm.addDeadline(dueMs);
-    } else if (hurries || turn.hasCome(nowMs)) {
+    } else if (hurries || isAwaited || turn.hasCome(nowMs)) {
       if (!dials.askForLists(loop, hurries || pace.spreadMs() == 0, nowMs)) {
         return true;
       }
@@ -109,6 +122,7 @@ final class BridgeSearch {
       hurriedMs = hurries ? nowMs : hurriedMs;
       dueMs = Alarm.NEVER;
       insists = false;
+      isAwaited = false;
       turn.end();
     }
     long overdueMs = askedMs + Timeouts.QUICK_LIST_MS;

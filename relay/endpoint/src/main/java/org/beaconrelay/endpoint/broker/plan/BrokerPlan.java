@@ -315,7 +315,7 @@ public final class BrokerPlan {
       post(
           () -> {
             pace.hurry(loop.nowMs());
-            search.askSoon();
+            search.onServiceMissing(loop.nowMs());
           });
     }
 

@@ -127,7 +127,9 @@ public final class Dial {
 
   /// After this time, another route is dialled in parallel.
   long headStartEndMs() {
-    return queues() ? waitingMs + Timeouts.QUEUED_HEAD_START_MS : overdueMs;
+    // A short --wait-timeout must still be enough to try three relays.
+    long queuedMs = waitingMs + Math.min(Timeouts.QUEUED_HEAD_START_MS, waitMs / 3);
+    return queues() ? Math.max(overdueMs, queuedMs) : overdueMs;
   }
 
   /// The loop for the link.

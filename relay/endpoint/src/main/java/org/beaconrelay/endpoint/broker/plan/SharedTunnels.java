@@ -184,13 +184,16 @@ final class SharedTunnels {
   /// Whether connections have waited long for a bridge with a tag. It may wait without its tag,
   /// because it has met a replica of an earlier version.
   private boolean isOverdue(LoopReport report, long nowMs) {
+    // In a fleet, a restart makes each dial slow, and a further one would make it slower.
+    long patienceMs =
+        pace.spreadMs() > 0 ? Timeouts.QUEUED_HEAD_START_MS : Timeouts.PAIRING_HEAD_START_MS;
     boolean isOverdue = false;
     for (BridgeReport bridge : report.bridges()) {
       Target target = bridge(bridge.tag());
       boolean isNeeded = bridge.needsTunnel() && bridge.tag() != BridgeTag.UNTAGGED;
       target.neededSinceMs = isNeeded ? Math.min(target.neededSinceMs, nowMs) : Alarm.NEVER;
       if (isNeeded) {
-        long dueMs = target.neededSinceMs + Timeouts.PAIRING_HEAD_START_MS;
+        long dueMs = target.neededSinceMs + patienceMs;
         isOverdue |= nowMs >= dueMs;
         alarm.addDeadline(nowMs < dueMs ? dueMs : Alarm.NEVER);
       }

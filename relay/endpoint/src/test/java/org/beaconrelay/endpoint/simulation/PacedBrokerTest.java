@@ -1,0 +1,121 @@
+package org.beaconrelay.endpoint.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import org.beaconrelay.endpoint.machine.CallerRefusal;
+import org.beaconrelay.endpoint.machine.Timeouts;
+import org.junit.jupiter.api.Test;
+
+/// A few brokers of a large fleet, whose callers and connections cannot wait for their turn.
+final class PacedBrokerTest {
+  /// What a bridge asks of 2,000 brokers.
+  private static final long SPREAD_MS = 65_536;
+
+  private final World world = new World(1);
+
+  PacedBrokerTest() {
+    world.settings.processors = 1;
+    world.settings.unseenBrokers = 2_000;
+    IntStream.range(0, 3).forEach(_ -> world.addRelay());
+  }
+
+  private static Exchange request(SimBroker broker) {
+    return broker.call(Script.sending(1), Script.answering(1));
+  }
+
+  private void addBrokersOf(SimBridge bridge, int count) {
+    world.time.run(500);
+    IntStream.range(0, count).forEach(_ -> world.addBroker());
+    world.time.run(3 * SPREAD_MS);
+    assertThat(bridge.plan.sessions()).isEqualTo(count);
+  }
+
+  private List<Exchange> requestAServiceThatHasGone(int brokers) {
+    world.addBridge();
+    world.settings.service = "vault";
+    world.settings.wantedService = "vault";
+    SimBridge only = world.addBridge();
+    addBrokersOf(only, brokers);
+    only.kill();
+    world.time.run(1_000);
+    world.lists = 0;
+    return world.brokers.stream().map(PacedBrokerTest::request).toList();
+  }
+
+  /// With several brokers, because the turn of one can come in time by chance.
+  @Test
+  void callersFindTheSuccessorOfTheOnlyBridgeWithTheirService() {
+    List<Exchange> waiting = requestAServiceThatHasGone(4);
+    world.time.run(4_000);
+
+    world.addBridge();
+    world.time.run(10_000);
+
+    assertThat(waiting).allMatch(Exchange::isWhole);
+  }
+
+  @Test
+  void aCallerThatWaitsForItsServiceCausesFewLists() {
+    world.excuses.allow(CallerRefusal.values());
+    requestAServiceThatHasGone(1);
+
+    world.time.run(world.settings.waitTimeoutMs);
+
+    assertThat(world.lists).as("one from each relay, and then few").isLessThanOrEqualTo(7);
+  }
+
+  @Test
+  void queuesAtRelaysWithoutTheBridgeDoNotUseUpAShortWaitTimeout() {
+    world.settings.waitTimeoutMs = 8_000;
+    world.addBridge().plan.onRoutes(List.of(world.relays.getLast()));
+
+    Exchange caller = request(world.addBroker());
+    world.time.run(world.settings.waitTimeoutMs);
+
+    assertThat(caller.isWhole()).isTrue();
+  }
+
+  /// The broker has a connection to the first of two bridges.
+  private Exchange openBesideAnotherBridge() {
+    addBrokersOf(world.addBridge(), 1);
+    SimBroker broker = world.brokers.getFirst();
+    Exchange open = broker.call(Script.sending(1).idleFor(600_000), Script.answering(1));
+    world.time.run(1_000);
+    world.addBridge();
+    world.time.run(Timeouts.MAX_LIST_MS);
+    request(broker);
+    world.time.run(3 * SPREAD_MS);
+    assertThat(broker.tunnels()).isEqualTo(4);
+    return open;
+  }
+
+  @Test
+  void aConnectionOutlivesQueuesAtRelaysThatItsBridgeHasLeft() {
+    Exchange open = openBesideAnotherBridge();
+
+    open.bridge.plan.onRoutes(List.of(world.relays.getLast()));
+    world.relays.forEach(SimRelay::kill);
+    world.time.run(500);
+    world.relays.forEach(SimRelay::start);
+    world.time.run(120_000);
+
+    assertThat(open.isWhole()).isTrue();
+  }
+
+  @Test
+  void aConnectionThatQueuesSeeksNoBridgeWithoutATagAtFirst() {
+    Exchange open = openBesideAnotherBridge();
+    open.bridge.plan.onRoutes(List.of());
+    world.time.run(1_000);
+    world.bridges.getLast().kill();
+    world.relays.forEach(relay -> relay.pairs().forEach(end -> relay.cut(end, true, true)));
+    world.time.run(1_000);
+    world.dials = 0;
+
+    world.time.run(Timeouts.QUEUED_HEAD_START_MS - 2_000);
+
+    assertThat(world.dials).isZero();
+  }
+}
