@@ -65,16 +65,18 @@ final class BrokerTurns {
   void add(WaitingLink broker) {
     long wantedTag = broker.takesAnyBridge() ? ANY_BRIDGE : broker.tag();
     Place place = new Place(broker, wantedTag, broker.waiter().source(), ++lastNumber);
+    // A link comes back if its hop to another replica has failed. Its turn had come, so it is next.
+    boolean isBack = broker.place != null;
     broker.place = place;
     all.add(place);
     Place older = olderOf(place);
-    giveTurn(place, older == null ? ++lastNumber : takeTurn(older));
+    long turn = older == null ? place.arrival : takeTurn(older);
+    giveTurn(place, isBack ? -place.arrival : turn);
   }
 
   /// Removes a link. Its source keeps its turn.
   void remove(WaitingLink broker) {
     Place place = requireNonNull(broker.place);
-    broker.place = null;
     all.remove(place);
     if (place.turn != NO_TURN) {
       long turn = takeTurn(place);
@@ -107,6 +109,7 @@ final class BrokerTurns {
   /// after [#MAX_SUSPECTS], or it would lose against the other line for ever, and block its own.
   private @Nullable Choice next(WaitingLink bridge, long wantedTag) {
     Place start = new Place(bridge, wantedTag, 0, 0);
+    start.turn = Long.MIN_VALUE;
     Choice suspect = null;
     int suspects = 0;
     for (Place newest : turns.tailSet(start, false)) {

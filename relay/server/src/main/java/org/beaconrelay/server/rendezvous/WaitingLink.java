@@ -34,7 +34,7 @@ public final class WaitingLink {
   /// The number of links in the ring. Only the newest link has a valid value.
   int ringSize;
 
-  /// Of a broker link, while it waits.
+  /// Of a broker link that waits, or has waited.
   BrokerTurns.@Nullable Place place;
 
   /// @param hash the [KeyedHash] of `infoHash`; only the lower half is stored

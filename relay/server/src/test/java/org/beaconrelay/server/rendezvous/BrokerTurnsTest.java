@@ -8,6 +8,8 @@ import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.Role;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a crowd of brokers can do to the others. [RendezvousModel] has the exact order.
 final class BrokerTurnsTest {
@@ -57,6 +59,21 @@ final class BrokerTurnsTest {
       assertThat(served()).isSameAs(newest);
       assertThat(served()).isSameAs(expected);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aBrokerWhoseHopFailsKeepsItsTurn(int olderLinks) {
+    IntStream.range(0, olderLinks).forEach(_ -> waiting(MODEST, Liveness.ALIVE));
+    WaitingLink modest = waiting(MODEST, Liveness.ALIVE);
+    WaitingLink greedy = waiting(GREEDY, Liveness.ALIVE);
+    WaitingLink remote = new WaitingLink(Role.BRIDGE, INFO_HASH, TAG, 0, () -> Liveness.ALIVE);
+    assertThat(rendezvous.takeBroker(remote)).isSameAs(modest);
+
+    assertThat(rendezvous.announce(modest)).isEqualTo(new MatchResult.Waiting(null));
+
+    assertThat(served()).isSameAs(modest);
+    assertThat(served()).isSameAs(greedy);
   }
 
   @Test
