@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// source is identified by a keyed hash of its address.
 ///
 /// **Thread:** any. All shards share one instance and its lock, which a link takes three to five
-/// times in its life, for some dozens of nanoseconds. The data plane never takes it.
+/// times in its life, for some dozens of nanoseconds. A delayed link takes it again for each try.
+/// Nothing takes it to move bytes.
 public final class Admission {
   /*
    * Memory is bounded. Sources with open links are bounded by the limit on links. After its last
@@ -80,12 +81,13 @@ public final class Admission {
   /// @return the reason for a refusal, or null
   public synchronized @Nullable Refusal enter(LimitedLink link, long sourceHash, long nowNs) {
     endPending(link); // it may be pending already, with an unknown source
-    endDelay(link, nowNs);
     SourceAccount account = accountOf(sourceHash, nowNs);
-    Refusal refusal = refusalOf(account, nowNs);
+    Refusal refusal = refusalOf(link, account, nowNs);
     if (refusal == null) {
       account.announcesFullNs = announces.afterTaking(account.announcesFullNs, nowNs);
-      addLink(account, link);
+      if (!endDelay(link)) {
+        addLink(account, link);
+      }
       account.pending++;
       pendingCount++;
       link.pending = true;
@@ -98,15 +100,16 @@ public final class Admission {
   /// Lets a link that [#enter] has refused wait until it tries again, if its source only came too
   /// fast. Meanwhile it counts as an open link of its source, but is not pending.
   ///
-  /// @param wasDelayed whether this is a further try. Then it also waits while the relay is busy.
   /// @return false if the link has to be refused
   public synchronized boolean delay(
-      LimitedLink link, Refusal refusal, boolean wasDelayed, long sourceHash, long nowNs) {
-    boolean passes =
-        refusal == Refusal.MAX_PENDING_PER_ADDRESS
-            || refusal == Refusal.ANNOUNCE_RATE_PER_ADDRESS
-            || (wasDelayed && refusal == Refusal.MAX_PENDING);
-    if (!passes || delayedCount >= maxDelayed) {
+      LimitedLink link, Refusal refusal, long sourceHash, long nowNs) {
+    boolean isTooFast =
+        refusal == Refusal.MAX_PENDING_PER_ADDRESS || refusal == Refusal.ANNOUNCE_RATE_PER_ADDRESS;
+    if (link.delayed) {
+      // It cannot wait in the kernel while the relay is busy, as a new link does.
+      return isTooFast || refusal == Refusal.MAX_PENDING;
+    }
+    if (!isTooFast || delayedCount >= maxDelayed) {
       return false;
     }
     SourceAccount account = accountOf(sourceHash, nowNs);
@@ -120,13 +123,15 @@ public final class Admission {
     return true;
   }
 
-  private void endDelay(LimitedLink link, long nowNs) {
-    if (link.delayed) {
-      link.delayed = false;
-      delayedCount--;
-      requireNonNull(link.account).delayed--;
-      removeLink(link, nowNs);
+  /// @return whether the link was delayed. Then it still counts as an open link of its source.
+  private boolean endDelay(LimitedLink link) {
+    if (!link.delayed) {
+      return false;
     }
+    link.delayed = false;
+    delayedCount--;
+    requireNonNull(link.account).delayed--;
+    return true;
   }
 
   private void addLink(SourceAccount account, LimitedLink link) {
@@ -135,14 +140,14 @@ public final class Admission {
     link.account = account;
   }
 
-  private @Nullable Refusal refusalOf(SourceAccount account, long nowNs) {
+  private @Nullable Refusal refusalOf(LimitedLink link, SourceAccount account, long nowNs) {
     if (pendingCount >= maxPending) {
       return Refusal.MAX_PENDING;
     }
     if (account.pending >= maxPendingPerSource) {
       return Refusal.MAX_PENDING_PER_ADDRESS;
     }
-    if (account.links >= maxLinksPerSource) {
+    if (!link.delayed && account.links >= maxLinksPerSource) {
       return Refusal.MAX_LINKS_PER_ADDRESS;
     }
     return announces.has(account.announcesFullNs, nowNs) ? null : Refusal.ANNOUNCE_RATE_PER_ADDRESS;
@@ -152,7 +157,9 @@ public final class Admission {
   /// An admitted link is pending.
   public synchronized boolean admitForRejection(LimitedLink link, long sourceHash, long nowNs) {
     endPending(link);
-    endDelay(link, nowNs);
+    if (endDelay(link)) {
+      removeLink(link, nowNs);
+    }
     if (pendingCount >= maxPending) {
       return false;
     }
@@ -209,7 +216,7 @@ public final class Admission {
   /// @return whether [#forget] has to be called later
   public synchronized boolean leave(LimitedLink link, long nowNs) {
     endPending(link);
-    endDelay(link, nowNs);
+    boolean _ = endDelay(link);
     removeLink(link, nowNs);
     forgetSome(nowNs);
     return !idle.isEmpty();

@@ -63,8 +63,7 @@ public final class AccessRules {
   ///
   /// @param withinLimit whether the relay has room for the link
   /// @param mayWait whether the link has the time to ask again
-  /// @param wasDelayed whether it has asked before
-  Verdict judge(Link link, boolean withinLimit, boolean mayWait, boolean wasDelayed) {
+  Verdict judge(Link link, boolean withinLimit, boolean mayWait) {
     if (draining) {
       return new Verdict(false, RejectReason.DRAINING);
     }
@@ -72,8 +71,7 @@ public final class AccessRules {
     if (refusal == null) {
       return Verdict.ADMITTED;
     }
-    return mayWait
-            && admission.delay(link, refusal, wasDelayed, hash(link.source()), System.nanoTime())
+    return mayWait && admission.delay(link, refusal, hash(link.source()), System.nanoTime())
         ? Verdict.DELAYED
         : new Verdict(false, count(refusal));
   }

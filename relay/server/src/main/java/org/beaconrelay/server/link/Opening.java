@@ -174,7 +174,7 @@ final class Opening implements Phase {
   }
 
   private void onSourceKnown() {
-    AccessRules.Verdict verdict = access.judge(link, withinLimit, mayWait(), step == Step.DELAY);
+    AccessRules.Verdict verdict = access.judge(link, withinLimit, mayWait());
     if (verdict.isDelayed()) {
       step = Step.DELAY;
       link.stopWatching();

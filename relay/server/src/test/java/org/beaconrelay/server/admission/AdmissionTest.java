@@ -49,15 +49,51 @@ final class AdmissionTest {
     admission = new Admission(OFF, OFF, OFF, OFF, 4);
     Refusal tooFast = Refusal.ANNOUNCE_RATE_PER_ADDRESS;
     LimitedLink first = new LimitedLink();
-    assertThat(admission.delay(first, tooFast, false, 1, 0)).isTrue();
-    assertThat(admission.delay(new LimitedLink(), tooFast, false, 1, 0)).isTrue();
-    assertThat(admission.delay(new LimitedLink(), tooFast, false, 1, 0)).isFalse();
-    assertThat(admission.delay(new LimitedLink(), Refusal.MAX_PENDING, false, 2, 0)).isFalse();
-    assertThat(admission.delay(new LimitedLink(), Refusal.MAX_PENDING, true, 2, 0)).isTrue();
-    assertThat(admission.delay(new LimitedLink(), tooFast, false, 3, 0)).isTrue();
-    assertThat(admission.delay(new LimitedLink(), tooFast, false, 4, 0)).isFalse();
+    assertThat(admission.delay(first, tooFast, 1, 0)).isTrue();
+    assertThat(admission.delay(new LimitedLink(), tooFast, 1, 0)).isTrue();
+    assertThat(admission.delay(new LimitedLink(), tooFast, 1, 0)).isFalse();
+    assertThat(admission.delay(new LimitedLink(), Refusal.MAX_PENDING, 2, 0)).isFalse();
+    assertThat(admission.delay(first, Refusal.MAX_PENDING, 1, 0)).isTrue();
+    assertThat(admission.delay(new LimitedLink(), tooFast, 2, 0)).isTrue();
+    assertThat(admission.delay(new LimitedLink(), tooFast, 3, 0)).isTrue();
+    assertThat(admission.delay(new LimitedLink(), tooFast, 4, 0)).isFalse();
     admission.leave(first, 0);
-    assertThat(admission.delay(new LimitedLink(), tooFast, false, 1, 0)).isTrue();
+    assertThat(admission.delay(new LimitedLink(), tooFast, 1, 0)).isTrue();
+  }
+
+  @Test
+  void aDelayedLinkKeepsItsPlaceWhileItTriesAgain() {
+    admission = new Admission(OFF, 1, 2, OFF, 1);
+    Refusal tooFast = Refusal.MAX_PENDING_PER_ADDRESS;
+    LimitedLink slow = enters(ONE);
+    LimitedLink delayed = new LimitedLink();
+    assertThat(admission.delay(delayed, tooFast, ONE, nowNs)).isTrue();
+
+    assertThat(enter(delayed, ONE)).isEqualTo(tooFast);
+    assertThat(admission.delay(new LimitedLink(), tooFast, OTHER, nowNs))
+        .as("on another shard meanwhile")
+        .isFalse();
+    assertThat(admission.delay(delayed, tooFast, ONE, nowNs)).isTrue();
+
+    admission.endPending(slow);
+    assertThat(enter(delayed, ONE)).as("the last link of its source").isNull();
+    assertThat(admission.mostLinksOfOneSource()).isEqualTo(2);
+    assertThat(admission.delay(new LimitedLink(), tooFast, OTHER, nowNs)).isTrue();
+  }
+
+  @Test
+  void aDelayedLinkThatIsRejectedLeavesTheAccountOfItsSource() {
+    admission = new Admission(OFF, 1, OFF, OFF, 1);
+    Refusal tooFast = Refusal.MAX_PENDING_PER_ADDRESS;
+    enters(ONE);
+    LimitedLink delayed = new LimitedLink();
+    assertThat(admission.delay(delayed, tooFast, ONE, nowNs)).isTrue();
+
+    assertThat(admission.admitForRejection(delayed, ONE, nowNs)).isTrue();
+    assertThat(admission.mostLinksOfOneSource()).isOne();
+    assertThat(admission.delay(new LimitedLink(), tooFast, OTHER, nowNs)).isTrue();
+    leave(delayed);
+    assertThat(refusal(ONE)).isEqualTo(tooFast);
   }
 
   @Test
