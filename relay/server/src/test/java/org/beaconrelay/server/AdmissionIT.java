@@ -11,6 +11,7 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import org.beaconrelay.protocol.Announce;
 import org.beaconrelay.protocol.Frame;
@@ -139,6 +140,81 @@ final class AdmissionIT {
               new Frame.Waiting(),
               new Frame.Waiting(),
               new Frame.Rejected(RejectReason.ADDRESS_LIMIT, 5));
+      assertThat(count(relay, Counter.LINKS_DELAYED)).isEqualTo(2);
+      closeLinks();
+    }
+  }
+
+  /// A delayed link counts as an open link of its source.
+  private TestLink delayedBehindOne(TestRelay relay) throws IOException {
+    from(crowded, relay);
+    awaitPending(relay, 1);
+    TestLink delayed = from(crowded, relay);
+    awaitMostLinks(relay, 2);
+    return delayed;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "false, true", "true, false"})
+  void beginsNoHandshakeForADelayedLinkThatIsGone(boolean hasTls, boolean isReset)
+      throws Exception {
+    TlsServer identity = hasTls ? TestIdentity.make("relay") : null;
+    try (TestRelay relay =
+        startDelaying(
+            settings -> {
+              settings.maxDelayed = 2;
+              settings.eventLoops = 1; // sees the two ends in their order
+              settings.outerTls = identity == null ? null : () -> identity;
+            })) {
+      TestLink gone = delayedBehindOne(relay);
+      if (hasTls || isReset) {
+        gone.send(new byte[1]);
+      }
+      if (isReset) {
+        gone.reset();
+      } else {
+        gone.close();
+      }
+      links.getFirst().close();
+
+      assertThat(relay.awaitCloseReasons(2)).contains(CloseReason.ADDRESS_LIMIT);
+      assertThat(count(relay, Counter.REFUSED_MAX_PENDING_PER_ADDRESS)).isOne();
+      awaitMostLinks(relay, 0);
+    }
+  }
+
+  @Test
+  void completesTheTlsHandshakeOfADelayedLink() throws Exception {
+    TlsServer identity = TestIdentity.make("relay");
+    try (TestRelay relay =
+        startDelaying(
+            settings -> {
+              settings.maxDelayed = 2;
+              settings.outerTls = () -> identity;
+            })) {
+      FutureTask<TestLink> handshake = new FutureTask<>(delayedBehindOne(relay)::secure);
+      Thread.startVirtualThread(handshake);
+      links.getFirst().close();
+
+      TestLink link = handshake.get();
+      link.send(Announce.of(Role.BRIDGE, InfoHashes.random()).toBytes());
+      link.accepted().awaitWaiting();
+      closeLinks();
+    }
+  }
+
+  @Test
+  void pairsADelayedLinkThatHasSentAllItsBytes() throws Exception {
+    InfoHash infoHash = InfoHashes.random();
+    try (TestRelay relay = startDelaying(settings -> settings.maxDelayed = 2);
+        TestLink bridge = relay.waiting(Role.BRIDGE, infoHash)) {
+      TestLink broker = delayedBehindOne(relay);
+      broker.send(Announce.of(Role.BROKER, infoHash).toBytes());
+      broker.halfClose();
+      links.getFirst().close();
+
+      assertThat(broker.awaitPaired()).isEqualTo(bridge.awaitPaired());
+      assertThat(bridge.isAtEnd()).isTrue();
       closeLinks();
     }
   }
@@ -160,6 +236,7 @@ final class AdmissionIT {
           PATIENCE,
           "most are refused",
           () -> count(relay, Counter.REFUSED_ANNOUNCE_RATE_PER_ADDRESS) > 15);
+      assertThat(count(relay, Counter.LINKS_DELAYED)).as("each counts once").isLessThan(30);
       closeLinks();
     }
   }

@@ -46,6 +46,11 @@ public record RelayMetrics(Relay relay, Census census, RelayFacts facts, SelfAud
               "Links that a limit closed without a REJECTED frame, to save the cost of a TLS"
                   + " handshake.",
               Counter.CLOSED_UNTOLD),
+          count(
+              "beacon_delayed_links_total",
+              "Links that had to wait for their handshake, because their source address opened"
+                  + " links too fast.",
+              Counter.LINKS_DELAYED),
           gauge(
               "beacon_links",
               "state",

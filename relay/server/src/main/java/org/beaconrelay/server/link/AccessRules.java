@@ -53,10 +53,10 @@ public final class AccessRules {
 
   /// What becomes of a link.
   ///
+  /// @param delayedBy null if it is admitted or refused
   /// @param refusal null if it is admitted or delayed
-  record Verdict(boolean isDelayed, @Nullable RejectReason refusal) {
-    static final Verdict ADMITTED = new Verdict(false, null);
-    static final Verdict DELAYED = new Verdict(true, null);
+  record Verdict(@Nullable Refusal delayedBy, @Nullable RejectReason refusal) {
+    static final Verdict ADMITTED = new Verdict(null, null);
   }
 
   /// Counts a link of a known source address.
@@ -65,15 +65,15 @@ public final class AccessRules {
   /// @param mayWait whether the link has the time to ask again
   Verdict judge(Link link, boolean withinLimit, boolean mayWait) {
     if (draining) {
-      return new Verdict(false, RejectReason.DRAINING);
+      return new Verdict(null, RejectReason.DRAINING);
     }
     Refusal refusal = withinLimit ? enter(link) : Refusal.MAX_LINKS;
     if (refusal == null) {
       return Verdict.ADMITTED;
     }
     return mayWait && admission.delay(link, refusal, hash(link.source()), System.nanoTime())
-        ? Verdict.DELAYED
-        : new Verdict(false, count(refusal));
+        ? new Verdict(refusal, null)
+        : new Verdict(null, count(refusal));
   }
 
   private @Nullable Refusal enter(Link link) {

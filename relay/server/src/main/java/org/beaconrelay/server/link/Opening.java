@@ -15,6 +15,7 @@ import org.beaconrelay.server.admission.Refusal;
 import org.beaconrelay.server.linux.Errno;
 import org.beaconrelay.server.linux.PackedAddress;
 import org.beaconrelay.server.linux.Readiness;
+import org.beaconrelay.server.linux.TcpInfo;
 import org.beaconrelay.server.metrics.Counter;
 import org.beaconrelay.server.proof.ProofVerdict;
 import org.beaconrelay.server.proof.ShownCertificates;
@@ -48,7 +49,8 @@ final class Opening implements Phase {
     TLS_END
   }
 
-  /// How often a delayed link asks whether its source has room.
+  /// How often a delayed link asks whether its source has room. The links have no order: in a
+  /// queue, every link of a source that stays too fast would wait for most of its time.
   private static final long RETRY_NS = 100_000_000L;
 
   /// Endpoints give up after 10 s, and the handshake needs some of that time.
@@ -59,6 +61,7 @@ final class Opening implements Phase {
   private final OpeningTools opening;
   private final boolean withinLimit;
   private @Nullable ProxyReader proxyReader;
+  private @Nullable Refusal delayedBy;
   private @Nullable OuterTls tls;
   private @Nullable AnnounceReader announceReader;
   private @Nullable Challenge challenge;
@@ -110,7 +113,8 @@ final class Opening implements Phase {
       case PROXY_HEADER -> readProxyHeader();
       case ANNOUNCE -> readAnnounce();
       case PROOF -> readProof();
-      case DELAY, VERDICT, LIST -> {} // unread data is handled afterwards
+      case DELAY -> shedIfGone(readiness);
+      case VERDICT, LIST -> {} // unread data is handled afterwards
       case TLS_END -> readTlsEnd();
     }
   }
@@ -175,9 +179,13 @@ final class Opening implements Phase {
 
   private void onSourceKnown() {
     AccessRules.Verdict verdict = access.judge(link, withinLimit, mayWait());
-    if (verdict.isDelayed()) {
-      step = Step.DELAY;
-      link.stopWatching();
+    delayedBy = verdict.delayedBy();
+    if (delayedBy != null) {
+      if (step != Step.DELAY) {
+        step = Step.DELAY;
+        opening.counters().increment(Counter.LINKS_DELAYED);
+        link.startWatching();
+      }
       link.schedule(RETRY_NS);
       return;
     }
@@ -204,6 +212,23 @@ final class Opening implements Phase {
     long timeoutNs = opening.timeoutNs();
     return elapsedNs()
         < (timeoutNs == 0 ? MAX_DELAY_NS : Math.min(MAX_DELAY_NS, timeoutNs / 5 * 4));
+  }
+
+  /// A link that is gone would take the token and the handshake of one that still waits. Without
+  /// outer TLS, a FIN can follow a whole announce and early data.
+  private void shedIfGone(int readiness) {
+    if ((readiness & ~Readiness.READABLE) == 0) {
+      return;
+    }
+    TcpInfo info = link.tcpInfo();
+    boolean mayGoOn =
+        info.isEstablished()
+            || (info.isCloseWait()
+                && !opening.hasOuterTls()
+                && link.syscalls().hasUnread(link.fd()));
+    if (!mayGoOn) {
+      shed(Objects.requireNonNull(delayedBy).countedBy(opening.counters()));
+    }
   }
 
   private void onDelayOver() {

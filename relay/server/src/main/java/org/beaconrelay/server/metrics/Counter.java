@@ -4,6 +4,8 @@ package org.beaconrelay.server.metrics;
 public enum Counter {
   /// Links accepted.
   LINKS_OPENED,
+  /// Links that were delayed before their handshake, because their source came too fast.
+  LINKS_DELAYED,
   /// Pairs opened.
   PAIRS_OPENED,
   /// Pairs closed.
