@@ -48,6 +48,12 @@ record Fleet(int clusters, int pods, int bridges, double requestsPerSecond, doub
     return (double) brokers() * tunnelsOfBroker();
   }
 
+  /// The tunnels of one bridge when another has failed, and its brokers have chosen others.
+  double tunnelsOfBridge() {
+    long left = Math.max(1, Math.min(bridges - 1, BridgeList.MAX_TAGS));
+    return (double) brokers() * TUNNELS * Math.min(left, KnownBridges.MAX_USED) / left;
+  }
+
   /// The links of all bridges that wait at one replica.
   double waitingLinks() {
     return (double) bridges * POOL;

@@ -9,8 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeSet;
+import org.beaconrelay.app.endpoints.MaxTunnels;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.RelayOptions;
+import org.beaconrelay.endpoint.bridge.plan.TunnelLimit;
 import org.beaconrelay.perf.RelayConfiguration;
 import org.beaconrelay.perf.results.Figure;
 import org.beaconrelay.perf.results.MeasuredRun;
@@ -26,6 +28,9 @@ record PlanText(
 
   /// That of jvm.options.
   private static final long DEFAULT_HEAP_BYTES = 192 << 20;
+
+  /// Less is not worth setting, and leaves a small bridge none for its own files.
+  private static final int USUAL_OPEN_FILES = 1_024;
 
   Section question() {
     Workload workload = plan.workload();
@@ -119,6 +124,9 @@ record PlanText(
       sections.add(addressLimits());
     }
     sections.add(settings());
+    if (plan.workload().fleet().brokers() > 0) {
+      sections.add(bridgeSettings());
+    }
     sections.add(basis());
     return sections;
   }
@@ -175,6 +183,43 @@ record PlanText(
     return new Section(
         "Settings of each replica",
         "Run beacon doctor on its node for those of the kernel.",
+        table);
+  }
+
+  private Section bridgeSettings() {
+    Fleet fleet = plan.workload().fleet();
+    int tunnels = (int) Math.ceil(fleet.tunnelsOfBridge());
+    TunnelLimit limit = TunnelLimit.holding(tunnels);
+    String title = "Settings of each bridge";
+    if (limit.max() > MaxTunnels.MAX) {
+      return new Section(
+          title,
+          ("A bridge would need %s and a reserve, but --max-tunnels is at most %d. Divide the"
+                  + " brokers among several bridge CAs.")
+              .formatted(count(tunnels, "tunnel"), MaxTunnels.MAX),
+          null);
+    }
+    int openFiles = (int) Math.max(USUAL_OPEN_FILES, MaxTunnels.openFilesFor(limit.max()));
+    long memoryBytes = MaxTunnels.memoryBytesFor(limit.max());
+    TextTable table = new TextTable(List.of("setting", "at least"));
+    table.add(List.of("LimitNOFILE, ulimit -n", String.valueOf(openFiles)));
+    table.add(List.of("memory limit of the container", mib((double) memoryBytes)));
+    table.add(List.of("--max-tunnels, by default derived from these", String.valueOf(limit.max())));
+    int ofCluster = Math.ceilDiv(tunnels, fleet.clusters());
+    // A small bridge derives more than it needs. The default heap is never the limit.
+    TunnelLimit derived = new TunnelLimit(MaxTunnels.derive(memoryBytes, memoryBytes, openFiles));
+    if (ofCluster > derived.defaultPerBroker()) {
+      table.add(
+          List.of(
+              "--max-tunnels-per-broker, if a cluster shares one invitation",
+              String.valueOf(ofCluster)));
+    }
+    return new Section(
+        title,
+        ("A bridge holds up to %s, or half as many if brokers use only one replica. The settings"
+                + " are for idle tunnels: add memory for buffers, and a file descriptor for each"
+                + " connection.")
+            .formatted(count(tunnels, "tunnel")),
         table);
   }
 

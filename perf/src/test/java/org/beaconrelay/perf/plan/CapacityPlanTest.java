@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
+import org.beaconrelay.app.endpoints.MaxTunnels;
 import org.beaconrelay.perf.RelayConfiguration;
 import org.beaconrelay.perf.load.Scenario;
 import org.beaconrelay.perf.results.Figure;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class CapacityPlanTest {
   private static final long GIB = 1L << 30;
@@ -82,6 +84,10 @@ final class CapacityPlanTest {
   }
 
   private static CapacityPlan largeFleet(int clusters, int bridges) {
+    return planOf(new Fleet(clusters, 3_000 / clusters, bridges, 1_000, 12_500));
+  }
+
+  private static CapacityPlan planOf(Fleet fleet) {
     List<MeasuredRun> runs =
         List.of(
             messages(1),
@@ -89,7 +95,6 @@ final class CapacityPlanTest {
             run("waiting", IDLE.figures()),
             run("pairing", Map.of(Figure.PER_SECOND, 100.0, Figure.CPU_EACH, 100.0)),
             run("bulk", Map.of(Figure.GIB_PER_SECOND, 1.0, Figure.CPU_PER_GIB, 0.945)));
-    Fleet fleet = new Fleet(clusters, 3_000 / clusters, bridges, 1_000, 12_500);
     return plan(new Workload(new Demand(Map.of()), fleet, OptionalDouble.empty()), Costs.of(runs));
   }
 
@@ -157,6 +162,48 @@ final class CapacityPlanTest {
   void tunnelsDoNotCountForTheAddressOfABridge() {
     assertThat(report(largeFleet(), 1))
         .contains("| --max-links-per-address | 400 | 4096 | yes |", "| 10/s | 200/s | yes |");
+  }
+
+  @Test
+  void givesTheMemoryOfABridge() {
+    assertThat(report(largeFleet(), 1))
+        .containsSubsequence(
+            "Settings of each bridge",
+            "holds up to 6,000 tunnels",
+            "| LimitNOFILE, ulimit -n | 7836 |",
+            "| memory limit of the container | 428 MiB |",
+            "| --max-tunnels, by default derived from these | 6857 |")
+        .doesNotContain("--max-tunnels-per-broker");
+  }
+
+  @Test
+  void namesTheLimitOfOneInvitationOnlyIfItsDefaultIsTooLow() {
+    assertThat(report(largeFleet(1, 1), 1)).contains("shares one invitation | 6000 |");
+    assertThat(report(planOf(new Fleet(1, 100, 1, 1, 1)), 1))
+        .contains("holds up to 200 tunnels")
+        .doesNotContain("--max-tunnels-per-broker");
+  }
+
+  @Test
+  void saysThatABridgeCannotHoldTooManyTunnels() {
+    assertThat(report(planOf(new Fleet(1_400, 100, 1, 1, 1)), 1))
+        .contains("would need 280,000 tunnels", "--max-tunnels is at most 200000")
+        .doesNotContain("derived from these");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 6000", "9, 6000", "17, 3000", "64, 1500"})
+  void bridgesShareTheBrokersOnlyIfEachBrokerUsesSome(int bridges, int tunnels) {
+    assertThat(largeFleet(bridges).workload().fleet().tunnelsOfBridge()).isEqualTo(tunnels);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1_024, 4_800, 6_857, 45_713, 200_000})
+  void aBridgeDerivesThePlannedLimitFromThePlannedSettings(int maxTunnels) {
+    long memoryBytes = MaxTunnels.memoryBytesFor(maxTunnels);
+    long heapBytes = Math.min(4 * GIB, memoryBytes / 4 * 3);
+    int openFiles = (int) MaxTunnels.openFilesFor(maxTunnels);
+    assertThat(MaxTunnels.derive(heapBytes, memoryBytes, openFiles)).isEqualTo(maxTunnels);
   }
 
   @Test

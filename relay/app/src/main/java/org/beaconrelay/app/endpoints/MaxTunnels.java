@@ -5,7 +5,7 @@ import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.server.HostLimits;
 
 /// `--max-tunnels`: what heap, memory and file descriptors allow a bridge.
-final class MaxTunnels {
+public final class MaxTunnels {
   /// What an idle tunnel takes, as `perf/fleet` measures it, with room for garbage.
   private static final long TUNNEL_BYTES = 40 << 10;
 
@@ -20,7 +20,12 @@ final class MaxTunnels {
   private static final int MIN_WITHIN_MEMORY = 1_024;
 
   private static final int MIN = 16;
-  private static final int MAX = 200_000;
+
+  /// The largest value of the option.
+  public static final int MAX = 200_000;
+
+  /// One in so many file descriptors is left for connections to services.
+  private static final int FILES_DIVISOR = 8;
 
   private MaxTunnels() {}
 
@@ -31,10 +36,20 @@ final class MaxTunnels {
   }
 
   /// @param memoryBytes of the container, or else of the host
-  static int derive(long heapBytes, long memoryBytes, int openFiles) {
+  public static int derive(long heapBytes, long memoryBytes, int openFiles) {
     long withinMemory = Math.max(MIN_WITHIN_MEMORY, (memoryBytes - BASE_BYTES) / TUNNEL_BYTES);
     long withinHeap = (heapBytes - BASE_HEAP_BYTES) / TUNNEL_HEAP_BYTES;
-    int withinFiles = openFiles - openFiles / 8; // the rest is for connections to services
+    int withinFiles = openFiles - openFiles / FILES_DIVISOR;
     return Math.clamp(Math.min(withinFiles, Math.min(withinMemory, withinHeap)), MIN, MAX);
+  }
+
+  /// The memory that a bridge needs for this limit. The default heap is then large enough.
+  public static long memoryBytesFor(int maxTunnels) {
+    return BASE_BYTES + maxTunnels * TUNNEL_BYTES;
+  }
+
+  /// The file descriptors that a bridge needs for this limit.
+  public static long openFilesFor(int maxTunnels) {
+    return (long) maxTunnels * FILES_DIVISOR / (FILES_DIVISOR - 1);
   }
 }

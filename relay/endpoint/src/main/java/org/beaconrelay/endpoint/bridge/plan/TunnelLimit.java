@@ -8,6 +8,13 @@ public record TunnelLimit(int max) {
   /// The default of `--max-tunnels-per-broker` on small hosts.
   private static final int MIN_PER_BROKER = 1_024;
 
+  /// A limit that has room for so many tunnels beside its reserve.
+  public static TunnelLimit holding(int tunnels) {
+    return new TunnelLimit(
+        (int)
+            Math.min(Integer.MAX_VALUE, (long) tunnels * RESERVE_DIVISOR / (RESERVE_DIVISOR - 1)));
+  }
+
   /// The tunnels that a bridge fills with further brokers.
   int withoutReserve() {
     return max - max / RESERVE_DIVISOR;
