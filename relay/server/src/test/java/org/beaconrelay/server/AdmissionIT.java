@@ -266,6 +266,31 @@ final class AdmissionIT {
     }
   }
 
+  /// Anyone with a CA of their own can play both roles. The last broker finds no room for a bridge.
+  @Test
+  void aSourceInBothRolesHoldsAtMostTwiceItsLimit() throws Exception {
+    int limit = 5;
+    InfoHash infoHash = InfoHashes.random();
+    try (TestRelay relay = TestRelay.start(settings -> settings.maxLinksPerAddress = limit)) {
+      for (int brokers = 1; brokers <= limit; brokers++) {
+        TestLink broker = from(crowded, relay);
+        broker.send(Announce.of(Role.BROKER, infoHash).toBytes());
+        broker.awaitWaiting();
+        if (brokers < limit) {
+          TestLink bridge = from(crowded, relay);
+          bridge.send(Announce.of(Role.BRIDGE, infoHash).toBytes());
+          assertThat(bridge.awaitPaired()).isEqualTo(broker.awaitPaired());
+          broker.send(new byte[1]);
+          bridge.receive(1); // the pair runs
+        }
+      }
+      assertThat(relay.relay().mostLinksOfOneSource()).isEqualTo(limit);
+      assertThat(from(crowded, relay).awaitRejected()).isEqualTo(RejectReason.ADDRESS_LIMIT);
+      closeLinks();
+      awaitMostLinks(relay, 0);
+    }
+  }
+
   /// The replica of the broker can close its link while the last bytes wait at the other one.
   @ParameterizedTest
   @CsvSource({"true, false", "false, false", "false, true"})
