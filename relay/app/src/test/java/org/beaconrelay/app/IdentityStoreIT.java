@@ -318,7 +318,7 @@ final class IdentityStoreIT {
   void afterAnUpgradeARevocationNamesABridgeThatHasNotConfirmed() throws Exception {
     succeed("store", "create");
     String rights = find("(?s)```hcl\n(.*?) *```", manual());
-    Files.writeString(folder.resolve("policy"), rights);
+    Files.writeString(folder.resolve("policy"), rights.replaceAll(".*/(bridges|pages).*", ""));
     vault("policy write bridge policy");
     String least = vault("token create -policy=bridge -field=token");
     Files.writeString(folder.resolve("least"), least);
@@ -328,6 +328,13 @@ final class IdentityStoreIT {
         .containsExactlyInAnyOrder("a", "b");
 
     assertThat(run("store", "upgrade").err()).contains(rights.lines().map(String::strip).toList());
+    bridge.awaitErr("format 2 also needs");
+    Outcome withEarlierPolicy = run("revoke", "a", "--wait=1ms");
+    assertThat(withEarlierPolicy.exitCode()).isEqualTo(1);
+    assertThat(withEarlierPolicy.err()).contains("have not confirmed");
+
+    Files.writeString(folder.resolve("policy"), rights);
+    vault("policy write bridge policy");
     Patience.until(
         PATIENCE,
         "the bridge has confirmed",

@@ -103,7 +103,9 @@ final class BrokerListWatch {
                     age.toSeconds(),
                     isTooOld
                         ? "no broker is served" + (hasLaterFormat() ? "" : " (--store-max-age)")
-                        : "revoked brokers may still be served",
+                        : hasSuspendedPages()
+                            ? "the brokers of changed pages are not served"
+                            : "revoked brokers may still be served",
                     why.isEmpty() ? "reading it takes too long" : why);
     return new IdentityStatus(new IdentityStatus.BrokerList(age, text, isTooOld), invitations);
   }
@@ -169,6 +171,10 @@ final class BrokerListWatch {
     return identity instanceof StoredIdentity stored && stored.hasLaterFormat();
   }
 
+  private boolean hasSuspendedPages() {
+    return identity instanceof StoredIdentity stored && stored.hasSuspendedPages();
+  }
+
   private void report(@Nullable Exception failure, boolean isRead) {
     if (failure == null) {
       problem = "";
@@ -180,6 +186,11 @@ final class BrokerListWatch {
     problem = why;
     if (isRead) {
       log.onFailure("cannot write to the list of brokers: " + why);
+    } else if (hasSuspendedPages() && !identity.isTooOld()) {
+      log.onFailure(
+          why
+              + ". This bridge may have missed a revocation, so it serves no broker of a changed"
+              + " page");
     } else if (identity instanceof StoredIdentity) {
       log.onFailure(
           why

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import org.beaconrelay.app.terminal.Quoted;
+import org.beaconrelay.endpoint.enrol.VersionedEntries.RefusedException;
 
 /// An answer of a secret store.
 ///
@@ -106,11 +107,14 @@ final class StoreAnswer {
     if (status >= SERVER_ERROR) {
       throw new StoreOutageException(said, null);
     }
+    if (status == FORBIDDEN) {
+      throw new RefusedException(said + ". " + refusalAdvice);
+    }
     throw new IOException(
         switch (status / 100) {
           case 2 -> said + ", unlike a KV engine of version 2";
           case 3 -> said + ", and no token follows a redirect. Give the address of its active node";
-          default -> status == FORBIDDEN ? said + ". " + refusalAdvice : said;
+          default -> said;
         });
   }
 

@@ -131,6 +131,11 @@ public abstract sealed class BridgeIdentity permits BridgeFolder, StoredIdentity
     return false;
   }
 
+  /// Whether the part of the list with this broker is so old that it is not served.
+  boolean isTooOldFor(InvitedBroker broker) {
+    return isTooOld();
+  }
+
   /// The brokers whose revocation the list was found to have lost, since the last call.
   public List<String> takeUndoneRevocations() {
     return revocations.takeUndone();

@@ -8,15 +8,19 @@ import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.beaconrelay.endpoint.enrol.VersionedEntries.Entry;
 import org.jspecify.annotations.Nullable;
 
 /// The entry `bridges` of the second format, with a field for each process of a bridge. There it
 /// confirms the revocations that it has read, so that `beacon revoke` can name those that have not.
+///
+/// A bridge whose policy forbids that puts its field into the [ListHead], and confirms nothing.
 ///
 /// **Thread:** any; blocks.
 public final class BridgeRegister {
@@ -51,6 +55,7 @@ public final class BridgeRegister {
   private volatile @Nullable String name;
 
   private volatile @Nullable Report last;
+  private volatile boolean isInHead;
 
   BridgeRegister(StoreTurns store, InstantSource clock) {
     this.store = store;
@@ -65,8 +70,11 @@ public final class BridgeRegister {
   /// Call it when this process serves no broker any more.
   public void leave() throws IOException {
     name = null;
+    if (isInHead) {
+      change(StoreSetup.BROKERS, fields -> fields.remove(id));
+    }
     if (last != null) {
-      change(fields -> fields.remove(id));
+      change(ENTRY, fields -> fields.remove(id));
     }
   }
 
@@ -79,15 +87,43 @@ public final class BridgeRegister {
     if (!head.content().hasPages()) {
       last = null;
     } else if (name != null && isDue(report)) {
-      String time = report.time().truncatedTo(ChronoUnit.SECONDS).toString();
-      change(
-          fields -> {
-            fields.compute(
-                id, (_, _) -> name == null ? null : name + " " + time + " " + report.version());
-            prune(fields, report.time());
-          });
+      write(ENTRY, report.time(), report.version());
       last = report;
+      if (parse(head.entry().fields()).stream()
+          .anyMatch(each -> each.id().equals(id) || isForgotten(each, report.time()))) {
+        change(
+            StoreSetup.BROKERS,
+            fields -> {
+              fields.remove(id);
+              prune(fields, report.time());
+            });
+        isInHead = false;
+      }
     }
+  }
+
+  /// Call it if the store refuses what a [#report] needs. It writes if no report is in force.
+  void reportInHead(StoredList.Head head) throws IOException {
+    Instant now = clock.instant();
+    Report before = last;
+    if (name != null
+        && head.content().hasPages()
+        && (before == null || !isRecent(before.time(), now))
+        && parse(head.entry().fields()).stream()
+            .noneMatch(each -> each.id().equals(id) && isRecent(each.reported(), now))) {
+      isInHead = true;
+      write(StoreSetup.BROKERS, now, 0);
+    }
+  }
+
+  private void write(String entry, Instant now, long version) throws IOException {
+    String time = now.truncatedTo(ChronoUnit.SECONDS).toString();
+    change(
+        entry,
+        fields -> {
+          fields.compute(id, (_, _) -> name == null ? null : name + " " + time + " " + version);
+          prune(fields, now);
+        });
   }
 
   private boolean isDue(Report report) {
@@ -95,13 +131,21 @@ public final class BridgeRegister {
     return before == null
         || report.revocations() != before.revocations()
         || report.version() < before.version() // a restore
-        || Duration.between(before.time(), report.time()).abs().compareTo(INTERVAL) >= 0;
+        || !isRecent(before.time(), report.time());
+  }
+
+  private static boolean isRecent(Instant reported, Instant now) {
+    return Duration.between(reported, now).abs().compareTo(INTERVAL) < 0;
+  }
+
+  private static boolean isForgotten(Bridge bridge, Instant now) {
+    return bridge.reported().plus(KEPT).isBefore(now);
   }
 
   private void prune(Map<String, String> fields, Instant now) {
     List<Bridge> others = parse(fields).stream().filter(each -> !each.id().equals(id)).toList();
     for (int i = 0; i < others.size(); i++) {
-      if (i + 1 >= MAX_BRIDGES || others.get(i).reported().plus(KEPT).isBefore(now)) {
+      if (i + 1 >= MAX_BRIDGES || isForgotten(others.get(i), now)) {
         fields.remove(others.get(i).id());
       }
     }
@@ -109,7 +153,16 @@ public final class BridgeRegister {
 
   /// The latest report comes first.
   List<Bridge> read() throws IOException {
-    return store.run(_ -> parse(store.read(ENTRY).fields()));
+    return store.run(
+        _ -> {
+          // The head first, because a bridge leaves it after its report in the other entry.
+          List<Bridge> inHead = parse(store.read(StoreSetup.BROKERS).fields());
+          Map<String, Bridge> byId = new LinkedHashMap<>();
+          Stream.concat(parse(store.read(ENTRY).fields()).stream(), inHead.stream())
+              .sorted(Comparator.comparing(Bridge::reported).reversed())
+              .forEach(bridge -> byId.putIfAbsent(bridge.id(), bridge));
+          return List.copyOf(byId.values());
+        });
   }
 
   private static List<Bridge> parse(Map<String, String> fields) {
@@ -129,13 +182,13 @@ public final class BridgeRegister {
     }
   }
 
-  private void change(Consumer<Map<String, String>> editor) throws IOException {
+  private void change(String entry, Consumer<Map<String, String>> editor) throws IOException {
     store.run(
         writer -> {
-          Entry before = store.read(ENTRY);
+          Entry before = store.read(entry);
           Map<String, String> fields = new HashMap<>(before.fields());
           editor.accept(fields);
-          return writer.write(ENTRY, fields, before.version()) ? fields : null;
+          return writer.write(entry, fields, before.version()) ? fields : null;
         });
   }
 }

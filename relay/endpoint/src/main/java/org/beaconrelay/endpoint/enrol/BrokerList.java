@@ -94,6 +94,12 @@ record BrokerList(
     return brokers.values().stream().filter(broker -> broker.name().equals(name)).toList();
   }
 
+  boolean locksOutAnyOf(BrokerList earlier) {
+    return earlier.brokers.values().stream()
+        .filter(broker -> broker.denied() == null)
+        .anyMatch(broker -> brokers.getOrDefault(broker.id(), broker).denied() != null);
+  }
+
   /// Adds each broker in place of those of its name, unless one of them is active.
   BrokerList withNew(Collection<InvitedBroker> invited, Instant now) {
     Map<String, List<InvitedBroker>> byName =

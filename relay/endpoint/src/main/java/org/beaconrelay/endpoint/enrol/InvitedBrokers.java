@@ -115,7 +115,7 @@ public final class InvitedBrokers implements BrokerRules {
     if (reason == null && isExpired(broker, certificate)) {
       reason = DenyReason.EXPIRED;
     }
-    if (reason == null && identity.isTooOld()) {
+    if (reason == null && identity.isTooOldFor(broker)) {
       reason = DenyReason.OLD_LIST;
     }
     if (reason != null) {

@@ -21,7 +21,7 @@ import org.beaconrelay.endpoint.tunnel.DenyReason;
 ///
 /// @param stamps for each page, its [ListPage#digestOf] and a random number; empty in the first
 ///   format
-/// @param revocations counts them in the second format. Bridges confirm each change of it.
+/// @param revocations counts them and lockouts in the second format. Bridges confirm each change.
 /// @param isStripped whether an earlier program has dropped the fields of the second format
 record ListHead(BrokerList list, List<String> stamps, long revocations, boolean isStripped) {
   /// The store has a format that this program does not know.

@@ -79,8 +79,7 @@ final class RecordChanges {
   }
 
   private void write(List<Change> batch) throws IOException {
-    ListHead head =
-        list.changeHead(before -> before.with(applyAll(batch, before.list()))).content();
+    ListHead head = list.changeHead(before -> applyAll(batch, before)).content();
     Map<Integer, List<Change>> byPage = new TreeMap<>();
     for (Change change : batch) {
       InvitedBroker broker = list.known.find(change.id());
@@ -99,6 +98,13 @@ final class RecordChanges {
 
   private static void complete(Change change, BrokerList after) {
     change.result().complete(Optional.ofNullable(after.brokers().get(change.id())));
+  }
+
+  private static ListHead applyAll(List<Change> changes, ListHead head) {
+    ListHead after = head.with(applyAll(changes, head.list()));
+    return head.hasPages() && after.list().locksOutAnyOf(head.list())
+        ? after.withRevocation()
+        : after;
   }
 
   private static BrokerList applyAll(List<Change> changes, BrokerList list) {

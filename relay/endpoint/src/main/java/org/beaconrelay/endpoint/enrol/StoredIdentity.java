@@ -18,6 +18,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.beaconrelay.endpoint.enrol.BridgeRegister.Bridge;
+import org.beaconrelay.endpoint.enrol.VersionedEntries.RefusedException;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.jspecify.annotations.Nullable;
@@ -127,6 +128,16 @@ public final class StoredIdentity extends BridgeIdentity {
         return list.known.all();
       }
     }
+    try {
+      refreshPages(begunNs);
+    } catch (RefusedException e) {
+      bridges.reportInHead(list.head());
+      throw e;
+    }
+    return list.known.all();
+  }
+
+  private void refreshPages(long begunNs) throws IOException {
     StoredList.Head head = list.read();
     try {
       list.mendStamps(); // first, or the report could confirm a revocation that is missing here
@@ -134,7 +145,6 @@ public final class StoredIdentity extends BridgeIdentity {
     } finally { // a policy without the register must not keep revocations from being written back
       keepUp(begunNs);
     }
-    return list.known.all();
   }
 
   private void keepUp(long begunNs) throws IOException {
@@ -160,13 +170,23 @@ public final class StoredIdentity extends BridgeIdentity {
   }
 
   @Override
+  boolean isTooOldFor(InvitedBroker broker) {
+    return isTooOld() || list.refused.isSuspended(broker);
+  }
+
+  /// Whether some brokers are not served because the store refuses their page.
+  public boolean hasSuspendedPages() {
+    return list.refused.hasSuspended();
+  }
+
+  @Override
   public Duration revocationTime() {
     return REVOCATION_TIME;
   }
 
   @Override
   long withdrawals() {
-    return list.known.withdrawals();
+    return list.known.withdrawals() + list.refused.suspensions();
   }
 
   // ---- reading

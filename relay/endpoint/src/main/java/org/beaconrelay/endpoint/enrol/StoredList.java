@@ -16,6 +16,7 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.beaconrelay.endpoint.enrol.VersionedEntries.Entry;
+import org.beaconrelay.endpoint.enrol.VersionedEntries.RefusedException;
 
 /// Reads and changes the entries with the brokers of a store: the [ListHead], and in the second
 /// format each [ListPage]. All that it reads or writes goes to the [KnownBrokers].
@@ -60,6 +61,7 @@ final class StoredList {
   private static final Duration LAST_LOOKS = Duration.ofSeconds(10);
 
   final KnownBrokers known = new KnownBrokers();
+  final RefusedPages refused = new RefusedPages();
 
   private final StoreTurns store;
   private final String infoHash;
@@ -116,12 +118,24 @@ final class StoredList {
               readHead();
             }
             if (isStale(page)) {
-              loadPage(page);
+              loadStalePage(page);
             }
           }
+          refused.onCurrent(first.content());
           onRead.accept(isCurrent() ? headNs : begunNs);
           return first;
         });
+  }
+
+  private void loadStalePage(int number) throws IOException {
+    try {
+      loadPage(number);
+    } catch (RefusedException e) {
+      // The head again, because a token that has just expired must cut nobody off.
+      refused.onRefused(readHead().content(), this::isStale, known.all());
+      throw new RefusedException(
+          e.getMessage() + ": format 2 also needs `read` and `update` on `bridges` and `pages/*`");
+    }
   }
 
   private Head readHead() throws IOException {
@@ -180,6 +194,7 @@ final class StoredList {
     if (!content.hasPages()) { // else a broker that has left is known until its page is read
       known.remove(broker -> !list.brokers().containsKey(broker.id()));
       pages.clear();
+      refused.onCurrent(content);
     }
     // After a restore, a record can leave the head without a new stamp.
     head.list().brokers().values().stream()
@@ -326,8 +341,12 @@ final class StoredList {
           if (after.equals(before.list()) && isStamped(number, before)) {
             return before;
           }
-          if (locksOut(before.list(), after)) {
-            changeHead(content -> content.hasPages() ? content.withSpoiltStamp(number) : content);
+          if (after.locksOutAnyOf(before.list().without(this::isInHead))) {
+            changeHead(
+                content ->
+                    content.hasPages()
+                        ? content.withSpoiltStamp(number).withRevocation()
+                        : content);
           }
           Map<String, String> fields = ListPage.toFields(after);
           long version = before.entry().version();
@@ -335,14 +354,6 @@ final class StoredList {
               ? use(number, new Entry(fields, version + 1), after, true)
               : null;
         });
-  }
-
-  /// Whether the change has a lockout that bridges do not find in the head.
-  private boolean locksOut(BrokerList before, BrokerList after) {
-    return before.brokers().values().stream()
-        .filter(broker -> broker.denied() == null && !isInHead(broker))
-        .map(broker -> after.brokers().getOrDefault(broker.id(), broker))
-        .anyMatch(broker -> broker.denied() != null);
   }
 
   /// Moves records from the head to their pages. It does nothing in the first format.

@@ -17,6 +17,15 @@ public interface VersionedEntries {
     }
   }
 
+  /// The store works, but refuses this process or this request.
+  final class RefusedException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    public RefusedException(String message) {
+      super(message);
+    }
+  }
+
   /// @return null if there is none, or it was deleted
   @Nullable Entry read(String name) throws IOException;
 

@@ -22,8 +22,8 @@ public enum DenyReason {
       "its certificate has expired, and it has not renewed it. If its invitation has ended, it"
           + " needs a new one"),
   OLD_LIST(
-      "the bridge cannot read its list of brokers, which is older than its --store-max-age. Access"
-          + " returns when it can"),
+      "the bridge cannot read its list of brokers, which is older than its --store-max-age, or may"
+          + " lack a revocation. Access returns when it can"),
   FULL("the bridge holds as many tunnels as it can (--max-tunnels). This broker keeps trying");
 
   private static final DenyReason[] REASONS = values();
