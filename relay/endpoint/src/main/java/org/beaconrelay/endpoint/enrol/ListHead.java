@@ -36,6 +36,7 @@ record ListHead(BrokerList list, List<String> stamps, long revocations, boolean 
   private static final String FORMAT = "format";
   private static final String STAMPS = "pages";
   private static final String REVOCATIONS = "revocations";
+  private static final String SPOILT = "spoilt";
 
   /// An earlier `beacon brokers` shows this name. No invitation can have it, nor this id.
   private static final InvitedBroker MARK =
@@ -127,7 +128,11 @@ record ListHead(BrokerList list, List<String> stamps, long revocations, boolean 
   /// With a stamp that fits no content. Each bridge then writes the page, so it either reads a
   /// change that is under way, or makes its check-and-set fail.
   ListHead withSpoiltStamp(int page) {
-    return withStamp(page, "spoilt");
+    return withStamp(page, SPOILT);
+  }
+
+  boolean isSpoilt(int page) {
+    return describes(page, SPOILT);
   }
 
   boolean describes(int page, String digest) {

@@ -316,9 +316,16 @@ final class StoredList {
           content ->
               !content.hasPages() || content.describes(number, page.digest())
                   ? content
-                  : content.withStamp(number, page.digest()));
+                  : stamp(content, number, page));
     }
     return page.list();
+  }
+
+  /// A stamp that was spoilt since the page was written announces a further change, so it stays.
+  private static ListHead stamp(ListHead head, int number, Page page) {
+    return head.isSpoilt(number) && !head.stamps().get(number).equals(page.stamp())
+        ? head
+        : head.withStamp(number, page.digest());
   }
 
   /// Settles the pages that do not fit their stamps. A writer has died or is not done yet, or a
@@ -371,15 +378,11 @@ final class StoredList {
                         inHead(moves.and(broker -> ListPage.of(broker) == number))
                             .forEach(each -> brokers.put(each.id(), revocations.applyTo(each))));
               });
+      Predicate<InvitedBroker> hasMoved = each -> each.equals(page.list().brokers().get(each.id()));
       changeHead(
           content ->
               content.hasPages()
-                  ? content
-                      .with(
-                          content
-                              .list()
-                              .without(each -> each.equals(page.list().brokers().get(each.id()))))
-                      .withStamp(number, page.digest())
+                  ? stamp(content.with(content.list().without(hasMoved)), number, page)
                   : content);
     }
     return inHead(moves).isEmpty();

@@ -14,12 +14,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.function.UnaryOperator;
 import org.beaconrelay.endpoint.enrol.BridgeRegister.Bridge;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -222,10 +225,47 @@ final class PagedStoreTest {
   void aBridgeThatReadsThePageJustBeforeALockoutLearnsOfIt() throws Exception {
     InvitedBroker broker = addOne();
     StoredIdentity other = open();
-    store.beforeWrite = () -> store.beforeWrite = other::refresh;
+    beforeSecondWrite(other::refresh);
     site.folder().change(broker.id(), it -> it.withDenied(DenyReason.TWO_KEYS));
     other.refresh();
     assertThat(find(other, broker).denied()).isEqualTo(DenyReason.TWO_KEYS);
+  }
+
+  @Test
+  void aLateStampHidesNoLockoutWhoseBridgeDies() throws Exception {
+    InvitedBroker broker = addOne();
+    StoredIdentity other = open();
+    ListHead head = ListHead.parse(store.entry("brokers"));
+    store.replace("brokers", head.withSpoiltStamp(ListPage.of(NAME)).toFields());
+    StoredIdentity mender = open();
+    CompletableFuture<Void> hasSpoilt = new CompletableFuture<>();
+    CompletableFuture<Void> goesOn = new CompletableFuture<>();
+    FutureTask<?> lockout =
+        new FutureTask<>(
+            () -> site.folder().change(broker.id(), it -> it.withDenied(DenyReason.TWO_KEYS)));
+    beforeSecondWrite( // the mender has written the page, but not its stamp
+        () -> {
+          beforeSecondWrite(
+              () -> {
+                hasSpoilt.complete(null);
+                goesOn.join();
+              });
+          Thread.ofVirtual().start(lockout);
+          hasSpoilt.join();
+        });
+    mender.refresh();
+    assertThat(other.find("0".repeat(32))).isNull(); // reads the page before the lockout
+    store.writesLeft = 1;
+    goesOn.complete(null);
+    assertThatThrownBy(lockout::get).hasRootCauseMessage("sealed");
+
+    store.writesLeft = Integer.MAX_VALUE;
+    other.refresh();
+    assertThat(find(other, broker).denied()).isEqualTo(DenyReason.TWO_KEYS);
+  }
+
+  private void beforeSecondWrite(Executable other) {
+    store.beforeWrite = () -> store.beforeWrite = other;
   }
 
   @Test
