@@ -252,12 +252,10 @@ public final class StoredIdentity extends BridgeIdentity {
         brokers.stream()
             .collect(Collectors.groupingBy(ListPage::of, TreeMap::new, Collectors.toList()));
     for (Map.Entry<Integer, List<InvitedBroker>> part : byPage.entrySet()) {
-      BrokerList page =
-          list.changePage(
-              part.getKey(),
-              before ->
-                  before.withNew(part.getValue(), now).withinLimit(now, ListPage.FULL_ADVICE));
-      tell(part.getValue(), page, onAdded);
+      list.changePage(
+          part.getKey(),
+          before -> before.withNew(part.getValue(), now).withinLimit(now, ListPage.FULL_ADVICE),
+          page -> tell(part.getValue(), page, onAdded));
     }
   }
 

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -23,7 +24,8 @@ import org.beaconrelay.endpoint.enrol.VersionedEntries.RefusedException;
 ///
 /// A page is read when its stamp in the head has changed. A writer changes the page first, then the
 /// stamp. If it dies between them, the next process that reads the page mends the stamp. A lockout
-/// cannot wait for that, so its writer first spoils the stamp, which makes every bridge look.
+/// or an invitation cannot wait for that, so its writer first spoils the stamp, which makes every
+/// bridge look.
 ///
 /// **Thread:** any; blocks.
 final class StoredList {
@@ -310,7 +312,14 @@ final class StoredList {
   ///
   /// @return what the store has then
   BrokerList changePage(int number, Change<BrokerList> change) throws IOException {
+    return changePage(number, change, _ -> {});
+  }
+
+  /// @param onSaved gets the page before its stamp is written, which can still fail
+  BrokerList changePage(int number, Change<BrokerList> change, Consumer<BrokerList> onSaved)
+      throws IOException {
     Page page = writePage(number, change);
+    onSaved.accept(page.list());
     if (!isStamped(number, page)) {
       changeHead(
           content ->
@@ -348,19 +357,26 @@ final class StoredList {
           if (after.equals(before.list()) && isStamped(number, before)) {
             return before;
           }
-          if (after.locksOutAnyOf(before.list().without(this::isInHead))) {
-            changeHead(
-                content ->
-                    content.hasPages()
-                        ? content.withSpoiltStamp(number).withRevocation()
-                        : content);
-          }
+          announce(number, before.list(), after);
           Map<String, String> fields = ListPage.toFields(after);
           long version = before.entry().version();
           return writer.write(ListPage.entryOf(number), fields, version)
               ? use(number, new Entry(fields, version + 1), after, true)
               : null;
         });
+  }
+
+  /// Spoils the stamp before a lockout or an invitation that bridges do not find in the head.
+  private void announce(int number, BrokerList before, BrokerList after) throws IOException {
+    boolean locksOut = after.locksOutAnyOf(before.without(this::isInHead));
+    Set<String> ids = after.without(this::isInHead).brokers().keySet();
+    if (locksOut || !before.brokers().keySet().containsAll(ids)) {
+      changeHead(
+          content ->
+              content.hasPages()
+                  ? (locksOut ? content.withRevocation() : content).withSpoiltStamp(number)
+                  : content);
+    }
   }
 
   /// Moves records from the head to their pages. It does nothing in the first format.

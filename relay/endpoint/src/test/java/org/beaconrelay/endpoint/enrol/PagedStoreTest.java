@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -166,6 +167,19 @@ final class PagedStoreTest {
     store.beforeWrite = () -> Records.add(open(), 1, site.now);
     assertThatThrownBy(() -> site.invite(NAME)).hasMessageContaining("already");
     assertThat(open().all()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void anInvitationWorksOrLeavesItsNameFreeIfAnyWriteFails(int writes) throws Exception {
+    StoredIdentity bridge = open();
+    List<InvitedBroker> printed = new ArrayList<>();
+    store.writesLeft = writes;
+    assertThatThrownBy(() -> open().add(List.of(Records.of(NAME, site.now)), printed::add))
+        .hasMessage("sealed");
+    store.writesLeft = Integer.MAX_VALUE;
+    assertThat(printed).isEqualTo(open().all()).hasSize(writes / 2);
+    assertThat(bridge.refresh()).containsExactlyElementsOf(printed);
   }
 
   @Test
