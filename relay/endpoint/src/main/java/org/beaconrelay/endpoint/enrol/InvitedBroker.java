@@ -71,6 +71,21 @@ public record InvitedBroker(
         id, name, services, reusable, invited, invitedUntil, key, certifiedUntil, seen, denied, "");
   }
 
+  InvitedBroker withName(String newName) {
+    return new InvitedBroker(
+        id,
+        newName,
+        services,
+        reusable,
+        invited,
+        invitedUntil,
+        key,
+        certifiedUntil,
+        seen,
+        denied,
+        laterFields);
+  }
+
   InvitedBroker withCertificate(String newKey, Instant until) {
     return new InvitedBroker(
         id,

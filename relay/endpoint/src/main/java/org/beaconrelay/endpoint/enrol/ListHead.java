@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
@@ -23,7 +24,14 @@ import org.beaconrelay.endpoint.tunnel.DenyReason;
 ///   format
 /// @param revocations counts them and lockouts in the second format. Bridges confirm each change.
 /// @param isStripped whether an earlier program has dropped the fields of the second format
-record ListHead(BrokerList list, List<String> stamps, long revocations, boolean isStripped) {
+/// @param unchecked the ids of the brokers that an earlier program has invited in the second
+///   format. It cannot see whether a page has their names.
+record ListHead(
+    BrokerList list,
+    List<String> stamps,
+    long revocations,
+    boolean isStripped,
+    Set<String> unchecked) {
   /// The store has a format that this program does not know.
   static final class LaterFormatException extends IOException {
     private static final long serialVersionUID = 1L;
@@ -53,15 +61,19 @@ record ListHead(BrokerList list, List<String> stamps, long revocations, boolean 
           DenyReason.REVOKED);
 
   /// Turns the relay options into comments. Without any, an earlier `beacon invite` refuses.
+  ///
+  /// An earlier bridge writes its own options, though. So this also begins the name in a record, or
+  /// an invitation of that name would remove a revocation.
   private static final String HIDDEN = "#2 ";
 
   ListHead {
     stamps = List.copyOf(stamps);
+    unchecked = Set.copyOf(unchecked);
   }
 
   /// In the first format.
   ListHead(BrokerList list) {
-    this(list, List.of(), 0, false);
+    this(list, List.of(), 0, false, Set.of());
   }
 
   /// @throws IOException if it is damaged, or has a later format
@@ -78,12 +90,17 @@ record ListHead(BrokerList list, List<String> stamps, long revocations, boolean 
     String count = fields.remove(REVOCATIONS);
     List<String> stamps = stampText == null ? List.of() : List.of(stampText.split(" "));
     boolean isStripped = stamps.size() != ListPage.COUNT;
-    BrokerList list = BrokerList.parse(fields);
+    BrokerList shown = BrokerList.parse(fields);
+    BrokerList list = shown.map(broker -> broker.withName(broker.name().replace(HIDDEN, "")));
     return new ListHead(
         list.withRelay(list.relay().replaceAll("(?m)^" + HIDDEN, "")),
         isStripped ? Collections.nCopies(ListPage.COUNT, "lost-" + entry.version()) : stamps,
         count != null && count.matches("\\d{1,18}") ? Long.parseLong(count) : entry.version(),
-        isStripped);
+        isStripped,
+        shown
+            .without(broker -> broker.denied() != null || broker.name().startsWith(HIDDEN))
+            .brokers()
+            .keySet());
   }
 
   Map<String, String> toFields() {
@@ -91,7 +108,10 @@ record ListHead(BrokerList list, List<String> stamps, long revocations, boolean 
       return list.toFields();
     }
     Map<String, String> fields =
-        list.with(MARK).withRelay(list.relay().replaceAll("(?m)^(?=.)", HIDDEN)).toFields();
+        list.map(broker -> isUnchecked(broker) ? broker : broker.withName(HIDDEN + broker.name()))
+            .with(MARK)
+            .withRelay(list.relay().replaceAll("(?m)^(?=.)", HIDDEN))
+            .toFields();
     fields.put(FORMAT, "2");
     fields.put(STAMPS, String.join(" ", stamps));
     fields.put(REVOCATIONS, Long.toString(revocations));
@@ -102,12 +122,16 @@ record ListHead(BrokerList list, List<String> stamps, long revocations, boolean 
     return !stamps.isEmpty();
   }
 
+  boolean isUnchecked(InvitedBroker broker) {
+    return broker.denied() == null && unchecked.contains(broker.id());
+  }
+
   ListHead with(BrokerList next) {
-    return new ListHead(next, stamps, revocations, false);
+    return new ListHead(next, stamps, revocations, false, unchecked);
   }
 
   ListHead withRevocation() {
-    return new ListHead(list, stamps, revocations + 1, false);
+    return new ListHead(list, stamps, revocations + 1, false, unchecked);
   }
 
   /// In the second format.
@@ -115,14 +139,18 @@ record ListHead(BrokerList list, List<String> stamps, long revocations, boolean 
   /// @param pages all of them, as the store has them
   ListHead withPages(List<BrokerList> pages) {
     return new ListHead(
-        list, pages.stream().map(page -> newStamp(ListPage.digestOf(page))).toList(), 0, false);
+        list,
+        pages.stream().map(page -> newStamp(ListPage.digestOf(page))).toList(),
+        0,
+        false,
+        Set.of());
   }
 
   /// Makes every bridge read a page again.
   ListHead withStamp(int page, String digest) {
     List<String> next = new ArrayList<>(stamps);
     next.set(page, newStamp(digest));
-    return new ListHead(list, next, revocations, false);
+    return new ListHead(list, next, revocations, false, unchecked);
   }
 
   /// With a stamp that fits no content. Each bridge then writes the page, so it either reads a

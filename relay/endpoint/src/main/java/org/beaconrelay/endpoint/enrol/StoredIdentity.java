@@ -151,6 +151,7 @@ public final class StoredIdentity extends BridgeIdentity {
     if (list.head().lacksRevocations() || list.head().content().isStripped()) {
       list.changeHead(head -> head);
     }
+    list.checkNames();
     for (int left = ListPage.COUNT; left > 0 && hasPages(); left--) {
       int page = (upkeepPage + 1) % ListPage.COUNT;
       upkeepPage = page;

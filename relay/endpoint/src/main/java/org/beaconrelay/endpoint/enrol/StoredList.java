@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -190,7 +191,8 @@ final class StoredList {
 
   private void use(Entry entry, ListHead content) throws IOException {
     BrokerList list = requireOwn(StoreSetup.BROKERS, content.list());
-    list.brokers().values().forEach(revocations::remember);
+    // An unchecked broker must not count as the successor of one that has its name.
+    list.without(content::isUnchecked).brokers().values().forEach(revocations::remember);
     BrokerList applied = list.map(revocations::applyTo);
     applied.brokers().values().forEach(known::put);
     if (!content.hasPages()) { // else a broker that has left is known until its page is read
@@ -384,24 +386,51 @@ final class StoredList {
   /// @return whether all have moved; false if one has changed meanwhile
   boolean moveToPages(Predicate<InvitedBroker> moves) throws IOException {
     for (int number : inHead(moves).stream().map(ListPage::of).distinct().toList()) {
-      Page page =
-          writePage(
-              number,
-              list -> {
-                readHead(); // after the page, or this could overwrite a record that has moved
-                return list.edit(
-                    brokers ->
-                        inHead(moves.and(broker -> ListPage.of(broker) == number))
-                            .forEach(each -> brokers.put(each.id(), revocations.applyTo(each))));
-              });
-      Predicate<InvitedBroker> hasMoved = each -> each.equals(page.list().brokers().get(each.id()));
-      changeHead(
-          content ->
-              content.hasPages()
-                  ? stamp(content.with(content.list().without(hasMoved)), number, page)
-                  : content);
+      moveToPage(number, moves.and(broker -> ListPage.of(broker) == number));
     }
     return inHead(moves).isEmpty();
+  }
+
+  private void moveToPage(int number, Predicate<InvitedBroker> moves) throws IOException {
+    Set<InvitedBroker> dropped = new HashSet<>();
+    Page page =
+        writePage(
+            number,
+            list -> {
+              readHead(); // after the page, or this could overwrite a record that has moved
+              dropped.clear();
+              dropped.addAll(inHead(moves.and(broker -> hasTakenName(broker, list))));
+              return list.edit(
+                  brokers ->
+                      inHead(moves.and(broker -> !dropped.contains(broker)))
+                          .forEach(each -> brokers.put(each.id(), revocations.applyTo(each))));
+            });
+    Predicate<InvitedBroker> isDone =
+        each -> dropped.contains(each) || each.equals(page.list().brokers().get(each.id()));
+    changeHead(
+        content ->
+            content.hasPages()
+                ? stamp(content.with(content.list().without(isDone)), number, page)
+                : content);
+  }
+
+  /// Moves the brokers that an earlier program has invited to their pages, or drops them if their
+  /// names are taken.
+  void checkNames() throws IOException {
+    if (!inHead(this::isUnchecked).isEmpty()) {
+      moveToPages(this::isUnchecked);
+      read(); // forgets those that were dropped
+    }
+  }
+
+  private boolean isUnchecked(InvitedBroker broker) {
+    return head.content().isUnchecked(broker);
+  }
+
+  private boolean hasTakenName(InvitedBroker broker, BrokerList page) {
+    return isUnchecked(broker)
+        && page.edit(all -> all.putAll(head.list().brokers())).named(broker.name()).stream()
+            .anyMatch(other -> !other.id().equals(broker.id()) && other.isActive(clock.instant()));
   }
 
   private Collection<InvitedBroker> inHead(Predicate<InvitedBroker> wanted) {

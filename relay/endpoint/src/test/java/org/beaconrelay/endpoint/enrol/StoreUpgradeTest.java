@@ -222,6 +222,42 @@ final class StoreUpgradeTest {
     assertThat(open().all()).hasSize(3).contains(late, brokers.getLast());
   }
 
+  /// As an earlier `beacon invite` does, when an earlier bridge has written its relay options.
+  private InvitedBroker inviteAsEarlierVersion(String name) throws IOException {
+    site.pass(Duration.ofSeconds(1));
+    InvitedBroker broker = Records.of(name, site.now);
+    Records.writeAsEarlierVersion(store, list -> list.withNew(List.of(broker), site.now));
+    return broker;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anEarlierVersionCannotTakeTheNameOfABroker(boolean bridgeRuns) throws Exception {
+    InvitedBroker owner = Records.add(site.folder(), 1, site.now).getFirst();
+    upgrade();
+    StoredIdentity bridge = open();
+    inviteAsEarlierVersion(owner.name());
+    InvitedBroker free = inviteAsEarlierVersion("with-free-name");
+    if (bridgeRuns) {
+      assertThat(bridge.refresh()).containsExactlyInAnyOrder(owner, free);
+    } else {
+      open().setRelay(Map.of("relay", "a:1")); // rewrites the head
+      upgrade();
+    }
+    assertThat(open().all()).containsExactly(owner, free);
+  }
+
+  @Test
+  void anEarlierVersionRemovesNoRevocationWithAnInvitation() throws Exception {
+    InvitedBroker revoked = Records.add(site.folder(), 1, site.now).getFirst();
+    upgrade();
+    open().revoke(revoked.name());
+    InvitedBroker next = inviteAsEarlierVersion(revoked.name());
+    open().refresh();
+    assertThat(denialOf(open(), revoked)).isEqualTo(DenyReason.REVOKED);
+    assertThat(denialOf(open(), next)).isNull();
+  }
+
   @Test
   void aCopyDoesNotBringBackABrokerThatAFullListHasDropped() throws Exception {
     InvitedBroker broker = Records.add(site.folder(), 1, site.now).getFirst();
