@@ -351,6 +351,9 @@ final class IdentityStoreIT {
     bridge.terminate();
     assertThat(bridge.awaitExitCode()).isZero();
     assertThat(run("revoke", "b").err()).contains("no bridge has reported");
+
+    vault("kv rollback -mount=beacon -version=1 identity/pages/03"); // that of `a`
+    assertThat(succeed("brokers")).containsPattern("a +revoked");
   }
 
   private BeaconProcess startAsService(String tokenFile) throws IOException {

@@ -48,6 +48,14 @@ public final class KvEngine implements VersionedEntries {
   }
 
   @Override
+  public @Nullable Entry read(String name, long version) throws IOException {
+    StoreAnswer answer = store.send(pathOf(name) + "?version=" + version, null);
+    return answer.status == StoreAnswer.NOT_FOUND
+        ? null
+        : new Entry(answer.requireOk(store.refusalAdvice()).fields("/data/data"), version);
+  }
+
+  @Override
   public boolean write(String name, Map<String, String> fields, long version) throws IOException {
     StoreAnswer answer =
         store.send(pathOf(name), Map.of("data", fields, "options", Map.of("cas", version)));

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** confined to one at a time. **Owns:** the client and its threads, until [#close].
 final class StoreConnection {
+  /// @param path can end with a query
   /// @param body null to read
   /// @param secret the token or JWT in it, which no message may repeat
   record Request(String path, Map<String, String> headers, @Nullable String body, String secret) {
@@ -101,9 +102,17 @@ final class StoreConnection {
   record Failed(IOException problem) implements Result {}
 
   private URI uriOf(String path) {
+    List<String> parts = List.of(path.split("\\?", 2));
+    String query = parts.size() > 1 ? parts.getLast() : null;
     try {
       return new URI(
-          store.getScheme(), null, node.getHostAddress(), store.getPort(), path, null, null);
+          store.getScheme(),
+          null,
+          node.getHostAddress(),
+          store.getPort(),
+          parts.getFirst(),
+          query,
+          null);
     } catch (URISyntaxException e) {
       throw new IllegalArgumentException("the options allow no such path", e);
     }

@@ -163,6 +163,11 @@ record ListHead(
     return describes(page, SPOILT);
   }
 
+  /// Whether the stamp was made for another content. Then the page may have been rolled back.
+  boolean contradicts(int page, String digest) {
+    return hasPages() && !isSpoilt(page) && !describes(page, digest);
+  }
+
   boolean describes(int page, String digest) {
     return stamps.get(page).startsWith(digest);
   }

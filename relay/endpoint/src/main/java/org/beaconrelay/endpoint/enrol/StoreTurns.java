@@ -84,6 +84,11 @@ final class StoreTurns {
     return entry;
   }
 
+  /// See [VersionedEntries#read(String, long)].
+  VersionedEntries.@Nullable Entry read(String name, long version) throws IOException {
+    return store.read(name, version);
+  }
+
   private void takeTurn() throws IOException {
     try {
       if (!turn.tryLock(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {

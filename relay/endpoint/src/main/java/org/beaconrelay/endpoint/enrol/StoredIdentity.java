@@ -156,7 +156,7 @@ public final class StoredIdentity extends BridgeIdentity {
       int page = (upkeepPage + 1) % ListPage.COUNT;
       upkeepPage = page;
       seen.writeToPage(page, clock.instant());
-      if (list.lacksRevocations(page) || list.mayLackRenewal(page)) {
+      if (list.lacksRevocations(page) || list.mayLackRenewal(page) || list.isRereadDue(page)) {
         list.changePage(page, brokers -> brokers);
       }
       if (System.nanoTime() - begunNs > UPKEEP_NS) {

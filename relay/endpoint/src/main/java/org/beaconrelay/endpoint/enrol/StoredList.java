@@ -19,6 +19,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.beaconrelay.endpoint.enrol.VersionedEntries.Entry;
 import org.beaconrelay.endpoint.enrol.VersionedEntries.RefusedException;
+import org.jspecify.annotations.Nullable;
 
 /// Reads and changes the entries with the brokers of a store: the [ListHead], and in the second
 /// format each [ListPage]. All that it reads or writes goes to the [KnownBrokers].
@@ -62,6 +63,15 @@ final class StoredList {
   private static final Duration EARLY_LOOK = Duration.ofMinutes(5);
 
   private static final Duration LAST_LOOKS = Duration.ofSeconds(10);
+
+  /// What a store keeps of an entry by default.
+  private static final int KEPT_VERSIONS = 10;
+
+  /// A rollback changes no stamp, so each page is read again after this time. A large one waits
+  /// longer, so that the traffic does not grow with the list.
+  private static final Duration MIN_REREAD = Duration.ofHours(1);
+
+  private static final Duration REREAD_PER_BROKER = Duration.ofMinutes(5);
 
   final KnownBrokers known = new KnownBrokers();
   final RefusedPages refused = new RefusedPages();
@@ -182,11 +192,37 @@ final class StoredList {
     doubted.remove(number);
     Entry entry = store.read(ListPage.entryOf(number));
     Page last = pages.get(number);
-    BrokerList list =
-        last != null && last.entry().equals(entry)
-            ? last.list()
-            : ListPage.parse(number, entry.fields());
+    if (last != null && last.entry().equals(entry)) {
+      return use(number, entry, last.list(), false);
+    }
+    BrokerList list = ListPage.parse(number, entry.fields());
+    if (head.content().contradicts(number, ListPage.digestOf(list))) {
+      rememberEarlierVersions(number, entry.version());
+    }
     return use(number, entry, list, false);
+  }
+
+  /// A rollback is a further version, so those before it have the revocations that it has undone.
+  private void rememberEarlierVersions(int number, long latest) throws IOException {
+    for (long version = latest - 1; version > Math.max(0, latest - KEPT_VERSIONS); version--) {
+      BrokerList list = parseIfWhole(number, store.read(ListPage.entryOf(number), version));
+      if (list != null) {
+        list.brokers().values().forEach(revocations::remember);
+        if (head.content().describes(number, ListPage.digestOf(list))) {
+          return;
+        }
+      }
+    }
+  }
+
+  private @Nullable BrokerList parseIfWhole(int number, @Nullable Entry entry) {
+    try {
+      return entry == null
+          ? null
+          : requireOwn(ListPage.entryOf(number), ListPage.parse(number, entry.fields()));
+    } catch (IOException _) {
+      return null; // such damage is the usual reason for a rollback
+    }
   }
 
   private void use(Entry entry, ListHead content) throws IOException {
@@ -281,6 +317,17 @@ final class StoredList {
         && (doubted.contains(number)
             || hasEnd(page, page.readAt().plus(EARLY_LOOK), now.plus(EARLY_LOOK))
             || hasEnd(page, page.readAt(), now.plus(LAST_LOOKS)));
+  }
+
+  /// Whether it is time to look for a rollback.
+  boolean isRereadDue(int number) {
+    Page page = pages.get(number);
+    if (page == null) {
+      return false;
+    }
+    Duration age = Duration.between(page.readAt(), clock.instant());
+    return age.compareTo(MIN_REREAD) > 0
+        && age.compareTo(REREAD_PER_BROKER.multipliedBy(page.list().brokers().size())) > 0;
   }
 
   private static boolean hasEnd(Page page, Instant after, Instant until) {

@@ -29,6 +29,9 @@ public interface VersionedEntries {
   /// @return null if there is none, or it was deleted
   @Nullable Entry read(String name) throws IOException;
 
+  /// @return null if the store does not keep this version
+  @Nullable Entry read(String name, long version) throws IOException;
+
   /// @param version the one to replace; 0 if the entry must never have existed
   /// @return false if the entry has another version
   /// @throws IOException if it is not known whether the entry was written

@@ -44,6 +44,11 @@ final class EarlierPolicyTest {
     }
 
     @Override
+    public @Nullable Entry read(String name, long version) throws IOException {
+      return store.read(allowed(name), version);
+    }
+
+    @Override
     public boolean write(String name, Map<String, String> fields, long version) throws IOException {
       return store.write(allowed(name), fields, version);
     }

@@ -14,6 +14,10 @@ import org.junit.jupiter.api.function.Executable;
 /// A secret store in memory, with faults.
 final class MemoryEntries implements VersionedEntries {
   final Map<String, Entry> entries = new HashMap<>();
+
+  /// The versions that were replaced, by name and version.
+  final Map<String, Entry> history = new HashMap<>();
+
   volatile boolean isSealed;
   volatile int reads;
   volatile int writes;
@@ -36,7 +40,20 @@ final class MemoryEntries implements VersionedEntries {
 
   /// Writes without check-and-set, as an operator can.
   synchronized void replace(String name, Map<String, String> fields) {
-    entries.put(name, new Entry(Map.copyOf(fields), entry(name).version() + 1));
+    put(name, new Entry(Map.copyOf(fields), entry(name).version() + 1));
+  }
+
+  private void put(String name, Entry entry) {
+    Entry before = entries.put(name, entry);
+    if (before != null) {
+      history.put(name + "@" + before.version(), before);
+    }
+  }
+
+  @Override
+  public synchronized @Nullable Entry read(String name, long version) {
+    requests.add(name + "@" + version);
+    return history.get(name + "@" + version);
   }
 
   @Override
@@ -71,7 +88,7 @@ final class MemoryEntries implements VersionedEntries {
     }
     writes++;
     requests.add("!" + name);
-    entries.put(name, new Entry(Map.copyOf(fields), version + 1));
+    put(name, new Entry(Map.copyOf(fields), version + 1));
     if (lostAnswers-- > 0) {
       throw new IOException("no answer");
     }

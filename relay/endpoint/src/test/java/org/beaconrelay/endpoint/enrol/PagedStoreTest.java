@@ -98,6 +98,16 @@ final class PagedStoreTest {
   }
 
   @Test
+  void anIdleBridgeReadsLargePagesLessOften() throws Exception {
+    Records.add(site.folder(), 2_000, site.now);
+    StoredIdentity bridge = open();
+    store.requests.clear();
+    site.pass(Duration.ofHours(3));
+    bridge.refresh();
+    assertThat(store.requests).containsExactly("brokers");
+  }
+
+  @Test
   void brokersThatAreSeenCauseFewWritesAndNoReadAtOtherBridges() throws Exception {
     List<InvitedBroker> brokers = Records.add(site.folder(), 600, site.now);
     StoredIdentity bridge = open();
@@ -332,10 +342,41 @@ final class PagedStoreTest {
     revokeAndFile();
     StoredIdentity running = open();
     store.replace(PAGE, before);
+    store.history.clear();
     StoredIdentity started = startBridge("new");
     running.refresh();
     started.refresh();
     assertThat(find(started, broker).denied()).isEqualTo(DenyReason.REVOKED);
+  }
+
+  @Test
+  void aRunningBridgeFindsTheRollbackOfAPageByItself() throws Exception {
+    InvitedBroker broker = addOne();
+    Map<String, String> before = store.entry(PAGE).fields();
+    revokeAndFile();
+    StoredIdentity running = open();
+    store.replace(PAGE, before);
+    site.pass(Duration.ofMinutes(61));
+    for (int i = 0; i < ListPage.COUNT; i++) { // a slow host leaves pages to the next refresh
+      running.refresh();
+    }
+    store.history.clear();
+    assertThat(find(open(), broker).denied()).isEqualTo(DenyReason.REVOKED);
+  }
+
+  @Test
+  void theRollbackOfAPageUndoesNoRevocationEvenIfNoBridgeRuns() throws Exception {
+    InvitedBroker broker = addOne();
+    Map<String, String> before = store.entry(PAGE).fields();
+    revokeAndFile();
+    edit(PAGE, "brokers", _ -> "damaged");
+    store.replace(PAGE, before);
+    store.requests.clear();
+    StoredIdentity started = open();
+    assertThat(find(started, broker).denied()).isEqualTo(DenyReason.REVOKED);
+    assertThat(store.requests).filteredOn(name -> name.contains("@")).hasSize(2);
+    started.refresh();
+    assertThat(store.entry(PAGE).fields().get("brokers")).contains("denied=REVOKED");
   }
 
   // ---- confirmations

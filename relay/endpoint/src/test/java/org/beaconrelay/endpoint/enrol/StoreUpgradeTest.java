@@ -120,6 +120,11 @@ final class StoreUpgradeTest {
     }
 
     @Override
+    public @Nullable Entry read(String name, long version) {
+      return store.read(name, version);
+    }
+
+    @Override
     public boolean write(String name, Map<String, String> fields, long version) throws IOException {
       // Not at each write, or the upgrade would never win a check-and-set.
       if (!hasLost && load.random.nextInt(4) == 0) {
