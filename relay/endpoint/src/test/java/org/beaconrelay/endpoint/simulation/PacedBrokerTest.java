@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.beaconrelay.endpoint.machine.CallerRefusal;
+import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A few brokers of a large fleet, whose callers and connections cannot wait for their turn.
 final class PacedBrokerTest {
@@ -91,17 +94,46 @@ final class PacedBrokerTest {
     return open;
   }
 
-  @Test
-  void aConnectionOutlivesQueuesAtRelaysThatItsBridgeHasLeft() {
+  private void cutAllTunnels() {
+    world.relays.forEach(relay -> relay.pairs().forEach(end -> relay.cut(end, true, true)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void aConnectionOutlivesQueuesAtRelaysThatItsBridgeHasLeft(int lastRelay) {
     Exchange open = openBesideAnotherBridge();
 
-    open.bridge.plan.onRoutes(List.of(world.relays.getLast()));
-    world.relays.forEach(SimRelay::kill);
-    world.time.run(500);
-    world.relays.forEach(SimRelay::start);
+    open.bridge.plan.onRoutes(List.of(world.relays.get(lastRelay)));
+    world.time.run(1_000);
+    cutAllTunnels();
     world.time.run(120_000);
 
     assertThat(open.isWhole()).isTrue();
+  }
+
+  @Test
+  void aConnectionOutlivesALongerQueueForItsBridgeThanForTheOther() {
+    Exchange open = openBesideAnotherBridge();
+
+    open.bridge.plan.onRoutes(List.of());
+    world.time.run(1_000);
+    cutAllTunnels();
+    world.time.run(30_000);
+    open.bridge.plan.onRoutes(List.copyOf(world.relays));
+    world.time.run(120_000);
+
+    assertThat(open.isWhole()).isTrue();
+  }
+
+  @Test
+  void aConnectionToAKilledBridgeQueuesNoLongerThanItCanBeResumed() {
+    Exchange open = openBesideAnotherBridge();
+    world.excuses.allow(ResetReason.NO_TUNNEL);
+
+    open.bridge.kill();
+    world.time.run(Timeouts.RESUME_MS + 1_000);
+
+    assertThat(open.caller.gotReset).isTrue();
   }
 
   @Test
@@ -110,7 +142,7 @@ final class PacedBrokerTest {
     open.bridge.plan.onRoutes(List.of());
     world.time.run(1_000);
     world.bridges.getLast().kill();
-    world.relays.forEach(relay -> relay.pairs().forEach(end -> relay.cut(end, true, true)));
+    cutAllTunnels();
     world.time.run(1_000);
     world.dials = 0;
 

@@ -389,10 +389,11 @@ public final class BrokerPlan {
         .filter(bridge -> bridge.tunnels() > 0)
         .forEach(bridge -> connected.add(bridge.tag()));
     alarm.addDeadline(known.reconcile(connected, nowMs));
+    Reach reach = new Reach(connected, dials.queuedTags());
     for (LoopRow row : rows) {
-      if (row.report.sessions() > 0 && !row.connected.equals(connected)) {
-        row.connected = connected;
-        row.sessions.setConnected(connected);
+      if (row.report.sessions() > 0 && !row.reach.equals(reach)) {
+        row.reach = reach;
+        row.sessions.setReach(reach);
       }
     }
   }

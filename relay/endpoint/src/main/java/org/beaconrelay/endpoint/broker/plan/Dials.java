@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.beaconrelay.client.RejectedException;
 import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.Events;
@@ -184,6 +185,14 @@ final class Dials {
 
   boolean seeksAnyBridge() {
     return runs(dial -> dial.target.equals(BridgeTag.NONE));
+  }
+
+  /// The bridges for which a dial waits behind many other brokers.
+  Set<Integer> queuedTags() {
+    return running.stream()
+        .filter(dial -> dial.queues() && dial.tag().kind() == BridgeTag.Kind.VALUE)
+        .map(dial -> dial.tag().value())
+        .collect(Collectors.toSet());
   }
 
   boolean runs(Predicate<Dial> which) {

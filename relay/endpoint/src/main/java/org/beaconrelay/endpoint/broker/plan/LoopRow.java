@@ -1,7 +1,5 @@
 package org.beaconrelay.endpoint.broker.plan;
 
-import java.util.Set;
-
 /// What the plan knows of one event loop.
 ///
 /// **Thread:** the loop of the plan.
@@ -16,8 +14,8 @@ final class LoopRow {
   /// Whether refused callers of this loop wait while the plan looks for other bridges.
   boolean awaitsSearch;
 
-  /// The connected bridges of the broker, as this loop was told.
-  Set<Integer> connected = Set.of();
+  /// What this loop was told last.
+  Reach reach = Reach.NONE;
 
   LoopRow(LoopSessions sessions, SharedTunnels tunnels) {
     this.tunnels = tunnels;

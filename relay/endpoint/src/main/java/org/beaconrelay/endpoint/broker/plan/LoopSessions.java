@@ -73,8 +73,7 @@ final class LoopSessions {
   private final Set<TunnelRow> tunnels = new LinkedHashSet<>();
   private final Dispatcher dispatcher;
 
-  /// The tags of the bridges to which any loop has a tunnel.
-  private Set<Integer> connected = Set.of();
+  private Reach reach = Reach.NONE;
 
   private LoopReport reported = LoopReport.UNUSED;
 
@@ -143,8 +142,8 @@ final class LoopSessions {
         });
   }
 
-  void setConnected(Set<Integer> tags) {
-    post(() -> connected = tags);
+  void setReach(Reach next) {
+    post(() -> reach = next);
   }
 
   /// Answers [Plan#onRefusedByAll].
@@ -409,7 +408,7 @@ final class LoopSessions {
         alarm.addDeadline(Math.min(row.helloDueMs, row.leaveMs));
       }
     }
-    sessions.values().forEach(row -> alarm.addDeadline(row.giveUpIfDue(connected, nowMs)));
+    sessions.values().forEach(row -> alarm.addDeadline(row.giveUpIfDue(reach, nowMs)));
     measure(nowMs);
     retireSurplus(nowMs);
     dispatcher.noteLostServices(nowMs);

@@ -17,7 +17,6 @@ import org.beaconrelay.endpoint.tunnel.shared.SessionId;
 import org.beaconrelay.endpoint.tunnel.shared.SharedBrokerTunnel;
 import org.beaconrelay.endpoint.tunnel.shared.SharedTunnel;
 import org.beaconrelay.endpoint.tunnel.shared.TunnelGroup;
-import org.beaconrelay.protocol.BridgeTag;
 
 /// A session of a broker with one bridge process, and its tunnels.
 ///
@@ -159,13 +158,9 @@ final class SessionRow {
 
   /// Resets the session's connections if only other bridges have answered for too long.
   ///
-  /// @param connected the bridges to which the broker has tunnels. With none, the network may be
-  ///   down, and not the bridge.
   /// @return when to check again; [Alarm#NEVER] if there is no need
-  long giveUpIfDue(Set<Integer> connected, long nowMs) {
-    boolean isLost =
-        tunnels.isEmpty()
-            && connected.stream().anyMatch(other -> other != tag || tag == BridgeTag.UNTAGGED);
+  long giveUpIfDue(Reach reach, long nowMs) {
+    boolean isLost = tunnels.isEmpty() && reach.misses(tag);
     lostSinceMs = isLost ? Math.min(lostSinceMs, nowMs) : Alarm.NEVER;
     if (!isLost) {
       return Alarm.NEVER;
