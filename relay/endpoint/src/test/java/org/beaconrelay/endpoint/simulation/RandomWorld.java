@@ -108,6 +108,9 @@ final class RandomWorld {
     time.run(BUSY_MS + 3_000);
     world.finish();
     if (!staysRestless) {
+      // A list, a further bridge and its second tunnel each wait for a turn, whose time is rounded
+      // up.
+      time.run(3 * 2 * Timeouts.SPREAD_PER_BROKER_MS * settings.unseenBrokers);
       world.checkQuiet();
     }
     world.brokers.stream().filter(SimBroker::listens).forEach(this::checkServes);
@@ -161,6 +164,7 @@ final class RandomWorld {
       settings.maxCallers = time.pick(1, 3, 10_000);
       settings.maxConnections = time.pick(1, 3, 10);
     }
+    settings.unseenBrokers = time.oneIn(4) ? time.pick(40, 600, 1_200) : 0;
   }
 
   private boolean hasShortTunnels() {
