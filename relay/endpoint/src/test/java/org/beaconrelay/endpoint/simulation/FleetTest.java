@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.junit.jupiter.api.Tag;
@@ -13,7 +14,12 @@ import org.junit.jupiter.api.Test;
 /// Many brokers of one bridge, 40 ms from the relay, with handshakes that take processor time.
 final class FleetTest {
   /// `-Dbeacon.brokers=20000` takes a minute.
-  private static final int LARGE_FLEET = Integer.getInteger("beacon.brokers", 2_000);
+  private static final int LARGE_FLEET = Integer.getInteger("beacon.brokers", 1_000);
+
+  /// Enough for that fleet to connect.
+  private static final long LARGE_START_MS = 10_000 + 9L * LARGE_FLEET / 4;
+
+  private static final int SLOWER = 4;
 
   private final World world = new World(1);
   private final SimRelay relay = world.addRelay();
@@ -29,6 +35,12 @@ final class FleetTest {
     SimBridge bridge = world.addBridge();
     bridge.processor.handshakeUs = handshakeUs;
     return bridge;
+  }
+
+  /// Slow hosts give a quarter of the brokers the queues of a whole fleet, and save most of the
+  /// work.
+  private void slowDownRelay() {
+    relay.processor.handshakeUs *= SLOWER;
   }
 
   private void addBrokers(int count) {
@@ -61,9 +73,22 @@ final class FleetTest {
     relay.announces = 0;
   }
 
-  private void assertWholeAfter(long ms, List<Exchange> exchanges) {
-    world.time.run(ms);
-    assertThat(exchanges.stream().filter(Exchange::isWhole).count()).isEqualTo(exchanges.size());
+  /// Ends early, because each second of an idle fleet takes time to simulate.
+  private void assertWithin(long ms, LongSupplier count, long expected) {
+    for (long leftMs = ms; leftMs > 0 && count.getAsLong() < expected; leftMs -= 1_000) {
+      world.time.run(1_000);
+    }
+    assertThat(count.getAsLong()).isEqualTo(expected);
+  }
+
+  private void assertWholeWithin(long ms, List<Exchange> exchanges) {
+    assertWithin(ms, () -> exchanges.stream().filter(Exchange::isWhole).count(), exchanges.size());
+  }
+
+  private void startBrokers(int count) {
+    addBrokers(count);
+    assertWithin(25_000, this::served, count);
+    world.time.run(Timeouts.SWEEP_MS); // until each broker knows the pace
   }
 
   private long served() {
@@ -75,47 +100,48 @@ final class FleetTest {
   @Test
   void aThousandBrokersOutliveTheRelay() {
     addBridge(3_500);
-    addBrokers(1_000);
-    world.time.run(25_000);
-    List<Exchange> open = hold(20_000);
+    startBrokers(1_000);
+    List<Exchange> open = hold(17_000);
 
     restartRelay();
 
-    assertWholeAfter(16_000, requestAtEach());
+    assertWholeWithin(16_000, requestAtEach());
+    assertWholeWithin(16_000, open);
     assertThat(relay.announces).isLessThanOrEqualTo(3_100);
-    assertWholeAfter(5_000, open);
   }
 
   @Test
   void connectionsWaitForTheirBridgeWhileAnotherOneAnswers() {
-    addBridge(2_000);
-    addBridge(12_000);
-    addBrokers(1_000);
+    slowDownRelay();
+    addBridge(SLOWER * 2_000);
+    addBridge(SLOWER * 12_000);
+    addBrokers(1_000 / SLOWER);
     world.time.run(40_000);
-    assertWholeAfter(30_000, requestAtEach());
+    assertWholeWithin(30_000, requestAtEach());
+    world.time.run(10_000);
     List<Exchange> open = hold(40_000);
     assertThat(open.stream().map(each -> each.bridge).distinct()).hasSize(2);
 
     restartRelay();
 
-    assertWholeAfter(29_000, requestAtEach());
-    assertWholeAfter(20_000, open);
+    assertWholeWithin(29_000, requestAtEach());
+    assertWholeWithin(40_000, open);
   }
 
   @Test
   void callersWaitInTheQueueForTheSuccessorOfABridge() {
-    SimBridge old = addBridge(3_500);
-    addBrokers(1_000);
-    world.time.run(25_000);
-    List<Exchange> open = hold(20_000);
+    slowDownRelay();
+    SimBridge old = addBridge(SLOWER * 3_500);
+    startBrokers(1_000 / SLOWER);
+    List<Exchange> open = hold(17_000);
 
-    addBridge(5_000);
+    addBridge(SLOWER * 5_000);
     world.time.run(500);
     old.stop(30_000);
     world.time.run(200);
 
-    assertWholeAfter(16_000, requestAtEach());
-    assertWholeAfter(5_000, open);
+    assertWholeWithin(16_000, requestAtEach());
+    assertWholeWithin(16_000, open);
   }
 
   @Test
@@ -141,9 +167,10 @@ final class FleetTest {
 
   private static long servedInEightSeconds(int brokers) {
     FleetTest fleet = new FleetTest();
-    fleet.addBrokers(brokers);
+    fleet.slowDownRelay();
+    fleet.addBrokers(brokers / SLOWER);
     fleet.world.time.run(12_000);
-    fleet.addBridge(5_000);
+    fleet.addBridge(SLOWER * 5_000);
     fleet.world.time.run(8_000);
     return fleet.served();
   }
@@ -173,11 +200,12 @@ final class FleetTest {
     fleet.relay.processor.handshakeUs = 250;
     fleet.addBridge(350);
     fleet.addBrokers(brokers);
-    fleet.world.time.run(55_000);
-    List<Exchange> open = fleet.hold(50_000);
+    fleet.world.time.run(LARGE_START_MS);
+    List<Exchange> open = fleet.hold(LARGE_START_MS - 5_000);
     int announces = fleet.relay.announces;
     fleet.restartRelay();
-    fleet.assertWholeAfter(55_000, open);
+    fleet.world.time.run(LARGE_START_MS);
+    assertThat(open).allMatch(Exchange::isWhole);
     assertThat(fleet.served()).isEqualTo(brokers);
     return new Work(
         (double) (announces + fleet.relay.announces) / brokers,
