@@ -111,7 +111,7 @@ public final class Broker implements Endpoint {
   private final CallerListeners listeners;
   private final TunnelVersion newest;
   private final Relays relays;
-  private final EnrolmentChoice enrolments = new EnrolmentChoice();
+  private final EnrolmentChoice enrolments = new EnrolmentChoice(() -> plan().isOfFleet());
   private final Reachability bridge;
   private final BrokerDialler dialler;
   private final MemoryBudget memory = Buffers.newBudget();

@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
@@ -126,23 +127,28 @@ final class BrokerLink implements AutoCloseable {
 
   /// Does the end-to-end handshake.
   ///
+  /// @param patienceMs raises the timeout to this
   /// @param owner gets a tunnel of `beacon-tunnel/1`
   /// @param share begins a shared tunnel, on the event loop of the link
   /// @return a tunnel of `beacon-tunnel/1` whose bridge has accepted the broker; null for a shared
   ///   one
-  @Nullable BrokerTunnel secure(BrokerTunnel.Owner owner, Function<SecuredLink, SharedTunnel> share)
+  @Nullable BrokerTunnel secure(
+      long patienceMs, BrokerTunnel.Owner owner, Function<SecuredLink, SharedTunnel> share)
       throws IOException {
+    Duration timeout =
+        Duration.ofMillis(Math.max(patienceMs, access.endToEnd().timeout().toMillis()));
     try {
       ChannelHandler handler =
           link.secure(
               access.endToEnd(),
+              timeout,
               secured ->
                   secured.version().isShared()
                       ? new SharedTunnelHandler(share.apply(secured))
                       : new BrokerTunnel(link.channel(), owner));
       BrokerTunnel single = handler instanceof BrokerTunnel tunnel ? tunnel : null;
       if (single != null) {
-        Waits.await(single.offer(), access.endToEnd().timeout());
+        Waits.await(single.offer(), timeout);
       }
       carriesTunnel = true;
       return single;

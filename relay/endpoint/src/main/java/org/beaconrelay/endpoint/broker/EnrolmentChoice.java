@@ -3,6 +3,7 @@ package org.beaconrelay.endpoint.broker;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.protocol.BridgeTag;
 
@@ -17,12 +18,26 @@ final class EnrolmentChoice {
   private static final long MAX_WAIT_MS = 60_000;
 
   private final Set<Integer> triedTags = new HashSet<>();
+  private final BooleanSupplier isOfFleet;
   private boolean hasFailed;
   private long waitMs = Timeouts.PAIRING_HEAD_START_MS;
 
-  /// How long a link waits for a bridge, before the next relay is tried.
+  /// @param isOfFleet whether the bridges have many brokers
+  EnrolmentChoice(BooleanSupplier isOfFleet) {
+    this.isOfFleet = isOfFleet;
+  }
+
+  /// The least time for a listed bridge to be paired, and for the handshake. In a fleet, a slow
+  /// answer is more likely to come from load than from a fault.
+  long patienceMs() {
+    return isOfFleet.getAsBoolean()
+        ? Timeouts.QUEUED_HEAD_START_MS
+        : Timeouts.PAIRING_HEAD_START_MS;
+  }
+
+  /// How long a link waits for any bridge, before the next relay is tried.
   synchronized long waitMs() {
-    return waitMs;
+    return Math.max(waitMs, patienceMs());
   }
 
   /// Brokers that leave a queue early cost the relays a handshake each time, and get no further.

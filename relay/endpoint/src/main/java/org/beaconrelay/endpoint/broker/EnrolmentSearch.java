@@ -119,7 +119,7 @@ final class EnrolmentSearch {
         if (tag.equals(BridgeTag.NONE)) {
           pair(link, waitMs.getAsLong(), untried.size() == 1, problems);
         } else {
-          link.pair(tag, Math.min(waitMs.getAsLong(), Timeouts.PAIRING_HEAD_START_MS), () -> {});
+          link.pair(tag, Math.min(waitMs.getAsLong(), choice.patienceMs()), () -> {});
         }
         return secure(link);
       } catch (IOException e) {
@@ -141,7 +141,7 @@ final class EnrolmentSearch {
 
   private @Nullable BrokerTunnel secure(BrokerLink link) throws IOException {
     try {
-      return link.secure(new EnrolmentTunnel(), EnrolmentSearch::refuseShared);
+      return link.secure(choice.patienceMs(), new EnrolmentTunnel(), EnrolmentSearch::refuseShared);
     } catch (IOException e) {
       choice.onFailure();
       throw e;

@@ -47,7 +47,7 @@ final class RelayProbe {
     Relays relays = new Relays(SILENT, HostNames::resolve);
     relays.use(settings.relays(), settings.proxies());
     Reachability bridge = new Reachability(new PeerStatus.Peer("bridge", "", ""), SILENT);
-    new EnrolmentSearch(access, relays, bridge, new EnrolmentChoice(), loops.next())
+    new EnrolmentSearch(access, relays, bridge, new EnrolmentChoice(() -> false), loops.next())
         .findOnce()
         .retire();
   }

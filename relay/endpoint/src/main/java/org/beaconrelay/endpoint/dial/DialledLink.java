@@ -270,6 +270,12 @@ public final class DialledLink implements AutoCloseable {
   /// @return what `factory` has created
   /// @throws IOException if the counterpart does not prove its role in time; the message says why
   public ChannelHandler secure(EndToEndTls endToEnd, TunnelFactory factory) throws IOException {
+    return secure(endToEnd, endToEnd.timeout(), factory);
+  }
+
+  /// The same with another timeout than that of `endToEnd`.
+  public ChannelHandler secure(EndToEndTls endToEnd, Duration timeout, TunnelFactory factory)
+      throws IOException {
     Channel channel = channel();
     EndToEndHandshake end =
         Waits.await(
@@ -290,8 +296,8 @@ public final class DialledLink implements AutoCloseable {
                       channel.config().setAutoRead(true);
                       return last;
                     }),
-            endToEnd.timeout());
-    return Waits.await(end.tunnel(), endToEnd.timeout());
+            timeout);
+    return Waits.await(end.tunnel(), timeout);
   }
 
   /// Closes the link with a FIN, or with a reset if bytes are unread.

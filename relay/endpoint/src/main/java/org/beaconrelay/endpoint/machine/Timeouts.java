@@ -81,8 +81,9 @@ public final class Timeouts {
   /// may be waiting at another relay.
   public static final long PAIRING_HEAD_START_MS = 2_000;
 
-  /// The same for a dial that queues behind many others. The bridge is probably only busy, and a
-  /// further dial of each broker would make the queue longer.
+  /// The same for a dial that queues behind many others, and for the handshakes of a broker in a
+  /// fleet. Relay or bridge are probably only busy, and a further dial of each broker would make
+  /// them busier.
   public static final long QUEUED_HEAD_START_MS = 10_000;
 
   /// How long a broker of a fleet may dial what can wait, once its turn has come. That is enough to
@@ -180,7 +181,8 @@ public final class Timeouts {
   /// A link that is paired within this time has met a queue of brokers, here or at another replica.
   public static final long PAIRED_AT_ONCE_MS = 50;
 
-  /// A longer handshake shows that the bridge is overloaded. Brokers give up after three seconds.
+  /// A longer handshake shows an overload. Brokers that know of no fleet give up after three
+  /// seconds.
   public static final long SLOW_HANDSHAKE_MS = 1_000;
 
   /// The dials that can wait are spread over this time for each broker of a bridge. So it gets

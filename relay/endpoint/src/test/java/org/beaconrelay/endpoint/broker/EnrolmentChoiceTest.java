@@ -6,7 +6,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 final class EnrolmentChoiceTest {
-  private final EnrolmentChoice choice = new EnrolmentChoice();
+  private final EnrolmentChoice choice = new EnrolmentChoice(() -> false);
 
   private long waitMsAfter(boolean wasQueued) {
     choice.onWaitTimeout(wasQueued);
@@ -17,6 +17,13 @@ final class EnrolmentChoiceTest {
   void waitsLongerAfterEachQueue() {
     assertThat(LongStream.generate(() -> waitMsAfter(true)).limit(4))
         .containsExactly(10_000L, 50_000L, 60_000L, 60_000L);
+  }
+
+  @Test
+  void waitsLongerInAFleet() {
+    EnrolmentChoice ofFleet = new EnrolmentChoice(() -> true);
+    assertThat(ofFleet.waitMs()).isEqualTo(10_000);
+    assertThat(ofFleet.patienceMs()).isEqualTo(10_000);
   }
 
   @Test

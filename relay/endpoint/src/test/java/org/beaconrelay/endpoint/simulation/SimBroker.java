@@ -176,7 +176,8 @@ final class SimBroker extends SimProcess implements BrokerCommands {
     void onPaired() {
       isPaired = true;
       dial.onPaired();
-      afterUs(HANDSHAKE_TIMEOUT_MS * 1_000, () -> fail(new IOException("no answer in time")));
+      long timeoutMs = Math.max(HANDSHAKE_TIMEOUT_MS, dial.handshakePatienceMs());
+      afterUs(timeoutMs * 1_000, () -> fail(new IOException("no answer in time")));
     }
 
     @Override

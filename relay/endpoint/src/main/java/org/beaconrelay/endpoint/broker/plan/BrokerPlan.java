@@ -78,10 +78,10 @@ public final class BrokerPlan {
     this.events = events;
     this.alarm = new Alarm(loop, this::reconcile);
     this.callers = new Callers(limits, events);
-    this.dials = new Dials(loop, commands, limits, events, random, new DialResults(), alarm);
-    this.singles = new SingleTunnels(loop, limits, events, dials, rows, this::reconcile);
     this.pace = new Pace(random, alarm);
-    this.known = new KnownBridges(events, random, pace::spreadMs);
+    this.dials = new Dials(loop, commands, limits, events, random, new DialResults(), pace, alarm);
+    this.singles = new SingleTunnels(loop, limits, events, dials, rows, this::reconcile);
+    this.known = new KnownBridges(events, random, () -> pace.longestWaitMs(loop.nowMs()));
     this.search = new BridgeSearch(dials, pace, alarm);
     PeerBudget budget = new PeerBudget(memory, Integer.MAX_VALUE);
     for (Loop each : loops) {
@@ -111,6 +111,11 @@ public final class BrokerPlan {
   /// The bridges with which there is a session. Their connections are counted every second.
   public List<BridgeReport> bridges() {
     return bridges;
+  }
+
+  /// Whether the bridges have many brokers.
+  public boolean isOfFleet() {
+    return pace.spreadMs() > 0;
   }
 
   public DefaultService defaultService() {

@@ -58,6 +58,10 @@ public final class Dial {
   private final LoopSessions sessions;
   private final long waitMs;
 
+  /// Whether the bridges have many brokers. A slow dial is then more likely to have met their dials
+  /// than a fault.
+  private final boolean isOfFleet;
+
   final Purpose purpose;
 
   /// The bridge that the broker wants.
@@ -72,6 +76,9 @@ public final class Dial {
   boolean isRefused;
 
   State state = State.CONNECTING;
+
+  /// When it has reached its state.
+  long sinceMs;
 
   /// After this time, the dial is slow.
   long overdueMs;
@@ -93,6 +100,7 @@ public final class Dial {
       Route route,
       LoopSessions sessions,
       long waitMs,
+      boolean isOfFleet,
       Purpose purpose,
       BridgeTag target,
       BridgeTag announced) {
@@ -102,6 +110,7 @@ public final class Dial {
     this.route = route;
     this.sessions = sessions;
     this.waitMs = waitMs;
+    this.isOfFleet = isOfFleet;
     this.purpose = purpose;
   }
 
@@ -127,9 +136,28 @@ public final class Dial {
 
   /// After this time, another route is dialled in parallel.
   long headStartEndMs() {
-    // A short --wait-timeout must still be enough to try three relays.
-    long queuedMs = waitingMs + Math.min(Timeouts.QUEUED_HEAD_START_MS, waitMs / 3);
-    return queues() ? Math.max(overdueMs, queuedMs) : overdueMs;
+    long longerMs =
+        switch (state) {
+          case CONNECTING -> isOfFleet ? Timeouts.PAIRING_HEAD_START_MS : 0;
+          case WAITING -> isQueued ? patienceMs() : 0;
+          case ANNOUNCING, GREETING -> handshakePatienceMs();
+        };
+    return Math.max(overdueMs, sinceMs + longerMs);
+  }
+
+  /// A short `--wait-timeout` must still be enough to try three relays.
+  private long patienceMs() {
+    return Math.min(Timeouts.QUEUED_HEAD_START_MS, waitMs / 3);
+  }
+
+  /// The least time that the bridge gets for the handshake, and again for its HELLO. Whoever gives
+  /// up under load wastes the work that is done, and asks for it again.
+  public long handshakePatienceMs() {
+    return isOfFleet ? patienceMs() : 0;
+  }
+
+  boolean showsOverload(long nowMs) {
+    return state == State.WAITING ? isQueued : nowMs - sinceMs > Timeouts.SLOW_HANDSHAKE_MS;
   }
 
   /// The loop for the link.

@@ -65,6 +65,7 @@ final class Dials {
   private final BrokerLimits limits;
   private final Events events;
   private final Owner owner;
+  private final Pace pace;
   private final Alarm alarm;
   private final Routes routes;
   private final DialProblems problems;
@@ -86,12 +87,14 @@ final class Dials {
       Events events,
       RandomGenerator random,
       Owner owner,
+      Pace pace,
       Alarm alarm) {
     this.loop = loop;
     this.commands = commands;
     this.limits = limits;
     this.events = events;
     this.owner = owner;
+    this.pace = pace;
     this.alarm = alarm;
     this.routes = new Routes(random);
     this.problems = new DialProblems(limits.waitTimeoutMs());
@@ -216,11 +219,13 @@ final class Dials {
             route,
             on,
             waitMs,
+            pace.spreadMs() > 0,
             purpose,
             target,
             knowsTags(route, nowMs) ? target : BridgeTag.NONE);
+    dial.sinceMs = nowMs;
     dial.overdueMs = nowMs + Timeouts.CONNECT_HEAD_START_MS;
-    alarm.addDeadline(dial.overdueMs);
+    alarm.addDeadline(dial.headStartEndMs());
     running.add(dial);
     events.onDecision(() -> "dials %s: %s".formatted(dial, purpose.reason));
     dial.dialling = commands.dial(dial);
@@ -241,7 +246,7 @@ final class Dials {
 
   private void cancel(Dial dial) {
     events.onDecision(() -> "cancels the dial of " + dial);
-    running.remove(dial);
+    end(dial);
     requireNonNull(dial.dialling).cancel();
   }
 
@@ -302,6 +307,7 @@ final class Dials {
   }
 
   void onStep(Dial dial, Dial.State next) {
+    endStep(dial);
     dial.state = next;
     if (next == Dial.State.WAITING) {
       dial.waitingMs = loop.nowMs();
@@ -312,8 +318,22 @@ final class Dials {
     }
   }
 
+  private void endStep(Dial dial) {
+    long nowMs = loop.nowMs();
+    if (dial.showsOverload(nowMs)) {
+      pace.onOverload(nowMs);
+    }
+    dial.sinceMs = nowMs;
+  }
+
+  /// @return whether it was running
+  private boolean end(Dial dial) {
+    endStep(dial);
+    return running.remove(dial);
+  }
+
   void onFailure(Dial dial, IOException problem) {
-    if (!running.remove(dial)) {
+    if (!end(dial)) {
       return;
     }
     long nowMs = loop.nowMs();
@@ -338,7 +358,7 @@ final class Dials {
   }
 
   void onListed(Dial dial, BridgeList list) {
-    if (running.remove(dial)) {
+    if (end(dial)) {
       events.onDecision(
           () -> "%s lists %s".formatted(dial.route().name(), KnownBridges.namesOf(list.tags())));
       owner.onListed(list);
@@ -347,7 +367,7 @@ final class Dials {
 
   /// @param single null for a shared tunnel
   void onSuccess(Dial dial, @Nullable SingleTunnel single) {
-    running.remove(dial);
+    end(dial);
     routes.onSuccess(dial.route());
     if (single != null) {
       events.onDecision(

@@ -218,7 +218,7 @@ final class LoopSessions {
     /// Null until the bridge's HELLO.
     private @Nullable SessionRow session;
 
-    long helloDueMs = loop.nowMs() + Timeouts.BRIDGE_HELLO_MS;
+    long helloDueMs;
 
     /// When to close the tunnel, because its relay is draining.
     long leaveMs = Alarm.NEVER;
@@ -227,6 +227,8 @@ final class LoopSessions {
       this.dial = dial;
       this.link = link;
       this.onAccepted = onAccepted;
+      this.helloDueMs =
+          loop.nowMs() + Math.max(Timeouts.BRIDGE_HELLO_MS, dial.handshakePatienceMs());
       this.tunnel = new SharedBrokerTunnel(link, events, counters, this);
       wanted.forEach(row -> row.greetings++);
     }

@@ -11,9 +11,14 @@ import org.beaconrelay.endpoint.machine.Timeouts;
 ///
 /// **Thread:** the loop of the plan.
 final class Pace {
+  /// A restart asks several dials of each broker, so even spread ones can be too many for a small
+  /// host. A broker that has seen an overload spreads its own over this many times as long.
+  private static final int OVERLOAD_FACTOR = 4;
+
   private final RandomGenerator random;
   private final Alarm alarm;
-  private long spreadMs;
+  private volatile long spreadMs;
+  private long overloadedUntilMs = Alarm.LONG_AGO;
   private long hurriedUntilMs = Alarm.LONG_AGO;
 
   /// @param alarm makes the plan reconcile
@@ -32,9 +37,21 @@ final class Pace {
             .orElse(spreadMs);
   }
 
-  /// 0 if the bridges have few brokers.
+  /// 0 if the bridges have few brokers. Any thread.
   long spreadMs() {
     return spreadMs;
+  }
+
+  /// A dial has met a queue, or a slow handshake.
+  void onOverload(long nowMs) {
+    overloadedUntilMs = nowMs + spreadMs;
+  }
+
+  /// The longest wait for a turn that is asked for now.
+  long longestWaitMs(long nowMs) {
+    return nowMs < overloadedUntilMs
+        ? Math.clamp(Timeouts.MAX_SPREAD_MS, spreadMs, OVERLOAD_FACTOR * spreadMs)
+        : spreadMs;
   }
 
   /// The bridges that the broker has do not serve its callers, so it needs another one.
@@ -60,7 +77,7 @@ final class Pace {
         return true;
       }
       if (nowMs >= beginMs + Timeouts.TURN_MS) {
-        beginMs = nowMs + random.nextLong(spreadMs);
+        beginMs = nowMs + random.nextLong(longestWaitMs(nowMs));
       }
       alarm.addDeadline(nowMs < beginMs ? beginMs : Alarm.NEVER);
       return nowMs >= beginMs;

@@ -1,0 +1,150 @@
+package org.beaconrelay.endpoint.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Brokers of a fleet at three relays and bridges that are slow. They must not make them slower.
+final class OverloadTest {
+  /// What a bridge asks of 1,000 brokers.
+  private static final long SPREAD_MS = 32_768;
+
+  private final World world = new World(1);
+  private int nextCalled;
+
+  OverloadTest() {
+    world.settings.logsDecisions = false;
+    world.settings.processors = 1;
+    world.settings.delayUs = 20_000;
+    IntStream.range(0, 3).forEach(_ -> world.addRelay());
+  }
+
+  private static Exchange request(SimBroker broker) {
+    return broker.call(Script.sending(1), Script.answering(1));
+  }
+
+  private SimBridge startSomeOfAThousand(int brokers) {
+    world.settings.unseenBrokers = 1_000 - brokers;
+    SimBridge bridge = world.addBridge();
+    world.time.run(500);
+    IntStream.range(0, brokers).forEach(_ -> world.addBroker());
+    world.time.run(6 * SPREAD_MS);
+    assertThat(world.brokers).allMatch(broker -> broker.tunnels() == 2);
+    return bridge;
+  }
+
+  private void cutAllTunnels() {
+    world.dials = 0;
+    world.handshakes = 0;
+    world.relays.forEach(relay -> relay.pairs().forEach(end -> relay.cut(end, true, true)));
+  }
+
+  @Test
+  void aSlowRelayCausesNoFurtherDial() {
+    startSomeOfAThousand(1);
+    world.relays.forEach(relay -> relay.processor.handshakeUs = 8_000_000);
+
+    cutAllTunnels();
+    world.time.run(7_000);
+
+    assertThat(world.dials).isOne();
+  }
+
+  @Test
+  void aSlowConnectCausesNoFurtherDial() {
+    startSomeOfAThousand(1);
+    world.settings.delayUs = 500_000;
+
+    cutAllTunnels();
+    world.time.run(2_000);
+
+    assertThat(world.dials).isOne();
+  }
+
+  @Test
+  void aSlowBridgeGetsTheTimeForItsHandshake() {
+    startSomeOfAThousand(1).processor.handshakeUs = 4_000_000;
+
+    cutAllTunnels();
+    world.time.run(5_000);
+
+    assertThat(world.brokers.getFirst().tunnels()).isOne();
+  }
+
+  @Test
+  void aSlowBridgeGetsTheTimeForItsHello() {
+    startSomeOfAThousand(1);
+    world.onHello = broker -> broker.down.stallUntil(world.time.nowUs() + 4_000_000);
+
+    cutAllTunnels();
+    Exchange caller = request(world.brokers.getFirst());
+    world.time.run(5_000);
+
+    assertThat(caller.isWhole()).isTrue();
+  }
+
+  @Test
+  void aCallerOutlastsTwoFrozenRelays() {
+    startSomeOfAThousand(1);
+    cutAllTunnels();
+    world.relays.stream().limit(2).forEach(SimRelay::freeze);
+    world.time.run(100);
+
+    Exchange caller = request(world.brokers.getFirst());
+    world.time.run(world.settings.waitTimeoutMs);
+
+    assertThat(caller.isWhole()).isTrue();
+  }
+
+  @Test
+  void secondTunnelsAreSpreadFurtherAfterASlowHandshake() {
+    startSomeOfAThousand(12);
+    world.brokers.forEach(broker -> broker.processor.handshakeUs = 1_500_000);
+
+    cutAllTunnels();
+    world.time.run(SPREAD_MS + 5_000);
+    assertThat(world.brokers).filteredOn(broker -> broker.tunnels() == 2).hasSizeLessThan(8);
+
+    world.time.run(3 * SPREAD_MS);
+    assertThat(world.brokers).allMatch(broker -> broker.tunnels() == 2);
+  }
+
+  /// The second bridge stops before all brokers have found the successor of the first.
+  @Test
+  @Tag("system")
+  void noCallerFailsWhileBothBridgesRestart() {
+    List<SimBridge> old = List.of(world.addBridge(), world.addBridge());
+    world.time.run(500);
+    IntStream.range(0, 500).forEach(_ -> world.addBroker());
+    callSteadily(120);
+    world.relays.forEach(relay -> relay.processor.handshakeUs = 35_000);
+    world.dials = 0;
+
+    List<Exchange> callers = new ArrayList<>();
+    for (SimBridge bridge : old) {
+      bridge.stop(30_000);
+      callers.addAll(callSteadily(4));
+      world.addBridge().processor.handshakeUs = 15_000;
+      callers.addAll(callSteadily(20));
+    }
+    callers.addAll(callSteadily(100));
+    world.time.run(world.settings.waitTimeoutMs);
+
+    assertThat(callers).allMatch(Exchange::isWhole);
+    assertThat(world.dials).isLessThan(15 * world.brokers.size());
+  }
+
+  /// 25 callers a second, to one broker after the other.
+  private List<Exchange> callSteadily(int seconds) {
+    List<Exchange> callers = new ArrayList<>();
+    for (int i = 0; i < 25 * seconds; i++) {
+      callers.add(request(world.brokers.get(nextCalled++ % world.brokers.size())));
+      world.time.run(40);
+    }
+    return callers;
+  }
+}
