@@ -75,6 +75,19 @@ final class FleetPaceTest {
   }
 
   @Test
+  void theSuccessorOfABridgeIsDialledInTheTurnOfTheList() {
+    start(2);
+    SimBridge successor = world.addBridge();
+    world.time.run(1_000);
+
+    world.bridges.getFirst().stop(30_000);
+    world.time.run(SPREAD_MS + 1_000);
+
+    // A list misses the bridge while all its links are used up.
+    assertThat(successor.plan.sessions()).isGreaterThan(9 * BROKERS / 10);
+  }
+
+  @Test
   void aRefusedCallerDoesNotWaitForTheTurnOfItsBroker() {
     start(1);
     world.excuses.allow(CallerRefusal.values());

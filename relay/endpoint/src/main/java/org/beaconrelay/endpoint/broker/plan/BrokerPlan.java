@@ -274,7 +274,11 @@ public final class BrokerPlan {
     @Override
     public void onListed(BridgeList list) {
       if (!list.tags().isEmpty()) { // the links of busy bridges may all be used up
-        search.onListed(known.onListed(list.tags(), loop.nowMs()));
+        boolean hasNews = known.onListed(list.tags(), loop.nowMs());
+        search.onListed(hasNews);
+        if (hasNews) {
+          pace.onBridgeFound(loop.nowMs());
+        }
       }
     }
 

@@ -20,6 +20,7 @@ final class Pace {
   private volatile long spreadMs;
   private long overloadedUntilMs = Alarm.LONG_AGO;
   private long hurriedUntilMs = Alarm.LONG_AGO;
+  private long foundUntilMs = Alarm.LONG_AGO;
 
   /// @param alarm makes the plan reconcile
   Pace(RandomGenerator random, Alarm alarm) {
@@ -61,6 +62,16 @@ final class Pace {
 
   boolean isHurried(long nowMs) {
     return nowMs < hurriedUntilMs;
+  }
+
+  /// A list has named a new bridge. The list has had its turn, so the dial needs no further one.
+  void onBridgeFound(long nowMs) {
+    foundUntilMs = nowMs + Timeouts.TURN_MS;
+  }
+
+  /// Whether a further bridge may be dialled without a turn.
+  boolean allowsFurtherBridge(long nowMs) {
+    return isHurried(nowMs) || nowMs < foundUntilMs;
   }
 
   Turn newTurn() {

@@ -221,7 +221,7 @@ final class SharedTunnels {
     } else if (nowMs < notBeforeMs) {
       alarm.addDeadline(notBeforeMs);
     } else if (!purpose.isOptional()
-        || (purpose == Dial.Purpose.FURTHER && pace.isHurried(nowMs))
+        || (purpose == Dial.Purpose.FURTHER && pace.allowsFurtherBridge(nowMs))
         || target.turn.hasCome(nowMs)) {
       dials.reconcile(
           new Dials.Demand(1, isFor, used, purpose, tag, needsTags, () -> sessions), nowMs);
