@@ -87,7 +87,7 @@ public final class Timeouts {
   public static final long QUEUED_HEAD_START_MS = 10_000;
 
   /// How long a broker of a fleet may dial what can wait, once its turn has come. That is enough to
-  /// try three relays.
+  /// try three relays, unless they are overloaded.
   public static final long TURN_MS = 6_000;
 
   /// How long a broker waits at a relay before it reports that there is no bridge. A busy bridge

@@ -129,6 +129,25 @@ final class FleetTest {
   }
 
   @Test
+  void aFewBrokersSoonGiveUpAKilledBridgeThoughTheyQueueForIt() {
+    world.excuses.allowAll();
+    SimBridge killed = addBridge(0);
+    addBrokers(24);
+    world.time.run(2_000);
+    List<Exchange> open =
+        world.brokers.stream()
+            .map(broker -> broker.call(Script.sending(1).idleFor(100_000), Script.answering(1)))
+            .toList();
+    addBridge(0);
+    world.time.run(1_000);
+
+    killed.kill();
+    world.time.run(Timeouts.BRIDGE_GONE_MS + 3_000);
+
+    assertThat(open).allMatch(each -> each.caller.gotReset);
+  }
+
+  @Test
   void callersWaitInTheQueueForTheSuccessorOfABridge() {
     slowDownRelay();
     SimBridge old = addBridge(SLOWER * 3_500);

@@ -227,6 +227,20 @@ final class FullBridgeTest {
   }
 
   @Test
+  void aPodThatContinuesItsSessionGetsThePlaceOfOneThatHasBegunAnother() {
+    addBrokers(WITHOUT_RESERVE - 2);
+    RawEnd continuing = greedy();
+    RawEnd idle = greedy();
+    byte[] id = continuing.greet();
+    idle.greet();
+    continuing.hangUp();
+    idle.hangUp();
+
+    assertThat(greedy().greet()).isNotEmpty();
+    assertThat(greedy().greet(id)).isEqualTo(id);
+  }
+
+  @Test
   void aSessionThatKeepsItsRetiringTunnelsCannotUseUpTheReserve() {
     addBrokers(WITHOUT_RESERVE - 1);
     RawEnd newest = greedy();

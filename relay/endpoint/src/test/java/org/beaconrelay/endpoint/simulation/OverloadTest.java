@@ -66,6 +66,18 @@ final class OverloadTest {
   }
 
   @Test
+  void aShortWaitTimeoutIsNotUsedUpByOneConnect() {
+    world.settings.waitTimeoutMs = 2_000;
+    startSomeOfAThousand(1);
+    world.settings.delayUs = 1_000_000;
+
+    cutAllTunnels();
+    world.time.run(world.settings.waitTimeoutMs);
+
+    assertThat(world.dials).isGreaterThan(1);
+  }
+
+  @Test
   void aSlowBridgeGetsTheTimeForItsHandshake() {
     startSomeOfAThousand(1).processor.handshakeUs = 4_000_000;
 

@@ -112,6 +112,37 @@ final class PacedBrokerTest {
   }
 
   @Test
+  void aConnectionOutlivesHandshakesWithItsBridgeThatTimeOut() {
+    Exchange open = openBesideAnotherBridge();
+
+    world.settings.unseenBrokers = 0; // no relay has a queue
+    open.bridge.plan.onRoutes(List.of());
+    world.time.run(1_000);
+    cutAllTunnels();
+    world.time.run(3_000);
+
+    world.relays.forEach(relay -> relay.losesHandshakes = true);
+    open.bridge.plan.onRoutes(List.copyOf(world.relays));
+    world.time.run(Timeouts.BRIDGE_GONE_MS);
+    world.relays.forEach(relay -> relay.losesHandshakes = false);
+    world.time.run(120_000);
+
+    assertThat(open.isWhole()).isTrue();
+  }
+
+  @Test
+  void aCallerFindsTheSuccessorOfItsBridgeWithinAShortWaitTimeout() {
+    world.settings.waitTimeoutMs = 6_000;
+    List<Exchange> waiting = requestAServiceThatHasGone(4);
+    world.time.run(1_000);
+
+    world.addBridge();
+    world.time.run(world.settings.waitTimeoutMs);
+
+    assertThat(waiting).allMatch(Exchange::isWhole);
+  }
+
+  @Test
   void aConnectionOutlivesALongerQueueForItsBridgeThanForTheOther() {
     Exchange open = openBesideAnotherBridge();
 

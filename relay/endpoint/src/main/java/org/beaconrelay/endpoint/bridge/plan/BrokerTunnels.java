@@ -96,9 +96,12 @@ final class BrokerTunnels {
   }
 
   private static boolean takeKeptPlace(Guest guest, Sessions.@Nullable Row session) {
-    return session == null
-        ? guest.isShared() && guest.quota().releaseUnusedPlace()
-        : session.quota.releasePlace(session);
+    if (session == null) {
+      return guest.isShared() && guest.quota().releaseUnusedPlace();
+    }
+    // Another pod may have taken its place, and left its own.
+    return session.quota.releasePlace(session)
+        || (session.tunnels.isEmpty() && guest.quota().releaseUnusedPlace());
   }
 
   private static boolean isAboutToEnd(Guest guest) {

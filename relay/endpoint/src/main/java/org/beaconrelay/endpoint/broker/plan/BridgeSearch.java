@@ -10,13 +10,14 @@ import org.beaconrelay.protocol.BridgeTag;
 ///
 /// **Thread:** the loop of the plan.
 final class BridgeSearch {
-  /// While a caller waits for its service, the broker asks this often in the time of the [Pace].
-  /// Even if all brokers do, a relay then gets at most 250 questions a second.
+  /// While a caller waits for its service, the broker asks this often in the time of the [Pace],
+  /// but at least three times before the caller's deadline.
   private static final int AWAITED_LISTS = 8;
 
   private final Dials dials;
   private final Pace pace;
   private final Pace.Turn turn;
+  private final long waitTimeoutMs;
   private final Alarm alarm;
   private long askedMs = Alarm.LONG_AGO;
   private long dueMs = Alarm.NEVER;
@@ -37,10 +38,11 @@ final class BridgeSearch {
   private int chosenTag = BridgeTag.UNTAGGED;
 
   /// @param alarm makes the plan reconcile
-  BridgeSearch(Dials dials, Pace pace, Alarm alarm) {
+  BridgeSearch(Dials dials, Pace pace, long waitTimeoutMs, Alarm alarm) {
     this.dials = dials;
     this.pace = pace;
     this.turn = pace.newTurn();
+    this.waitTimeoutMs = waitTimeoutMs;
     this.alarm = alarm;
   }
 
@@ -53,7 +55,7 @@ final class BridgeSearch {
   /// A caller waits for a bridge with its service. Its deadline can come before the next turn.
   void onServiceMissing(long nowMs) {
     askSoon();
-    isAwaited = nowMs - askedMs >= pace.spreadMs() / AWAITED_LISTS;
+    isAwaited = nowMs - askedMs >= Math.min(pace.spreadMs() / AWAITED_LISTS, waitTimeoutMs / 3);
   }
 
   /// The bridge that the broker knows does not help, so it asks even while it waits for a tunnel.

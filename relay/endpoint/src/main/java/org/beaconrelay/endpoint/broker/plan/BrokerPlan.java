@@ -82,7 +82,7 @@ public final class BrokerPlan {
     this.dials = new Dials(loop, commands, limits, events, random, new DialResults(), pace, alarm);
     this.singles = new SingleTunnels(loop, limits, events, dials, rows, this::reconcile);
     this.known = new KnownBridges(events, random, () -> pace.longestWaitMs(loop.nowMs()));
-    this.search = new BridgeSearch(dials, pace, alarm);
+    this.search = new BridgeSearch(dials, pace, limits.waitTimeoutMs(), alarm);
     PeerBudget budget = new PeerBudget(memory, Integer.MAX_VALUE);
     for (Loop each : loops) {
       LoopSessions.Plan plan = new LoopMessages(rows.size());
@@ -398,7 +398,7 @@ public final class BrokerPlan {
         .filter(bridge -> bridge.tunnels() > 0)
         .forEach(bridge -> connected.add(bridge.tag()));
     alarm.addDeadline(known.reconcile(connected, nowMs));
-    Reach reach = new Reach(connected, dials.queuedTags());
+    Reach reach = new Reach(connected, dials.busyTags());
     for (LoopRow row : rows) {
       if (row.report.sessions() > 0 && !row.reach.equals(reach)) {
         row.reach = reach;

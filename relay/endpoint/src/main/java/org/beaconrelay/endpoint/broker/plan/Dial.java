@@ -138,7 +138,7 @@ public final class Dial {
   long headStartEndMs() {
     long longerMs =
         switch (state) {
-          case CONNECTING -> isOfFleet ? Timeouts.PAIRING_HEAD_START_MS : 0;
+          case CONNECTING -> Math.min(Timeouts.PAIRING_HEAD_START_MS, handshakePatienceMs());
           case WAITING -> isQueued ? patienceMs() : 0;
           case ANNOUNCING, GREETING -> handshakePatienceMs();
         };
@@ -154,6 +154,11 @@ public final class Dial {
   /// up under load wastes the work that is done, and asks for it again.
   public long handshakePatienceMs() {
     return isOfFleet ? patienceMs() : 0;
+  }
+
+  /// Whether the other brokers of a fleet may be the reason why it has no tunnel yet.
+  boolean mayBeHeldUp() {
+    return isOfFleet && (state == State.WAITING ? isQueued : state != State.CONNECTING);
   }
 
   boolean showsOverload(long nowMs) {

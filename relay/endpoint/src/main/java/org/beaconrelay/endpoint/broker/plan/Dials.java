@@ -190,10 +190,10 @@ final class Dials {
     return runs(dial -> dial.target.equals(BridgeTag.NONE));
   }
 
-  /// The bridges for which a dial waits behind many other brokers.
-  Set<Integer> queuedTags() {
+  /// The bridges whose dials may only be held up by the other brokers of a fleet.
+  Set<Integer> busyTags() {
     return running.stream()
-        .filter(dial -> dial.queues() && dial.tag().kind() == BridgeTag.Kind.VALUE)
+        .filter(dial -> dial.mayBeHeldUp() && dial.tag().kind() == BridgeTag.Kind.VALUE)
         .map(dial -> dial.tag().value())
         .collect(Collectors.toSet());
   }

@@ -6,14 +6,14 @@ import org.beaconrelay.protocol.BridgeTag;
 /// The bridges that a broker reaches on any of its loops, by their tags.
 ///
 /// @param connected those to which it has a tunnel
-/// @param queued those for which it waits behind many other brokers
-record Reach(Set<Integer> connected, Set<Integer> queued) {
+/// @param busy those whose dials may only be held up by other brokers
+record Reach(Set<Integer> connected, Set<Integer> busy) {
   static final Reach NONE = new Reach(Set.of(), Set.of());
 
   /// Whether a bridge without a tunnel seems to have gone. If no other one answers, the network may
-  /// be down instead. If brokers queue for it, it may only be busy.
+  /// be down instead.
   boolean misses(int tag) {
-    return !queued.contains(tag)
+    return !busy.contains(tag)
         && connected.stream().anyMatch(other -> other != tag || tag == BridgeTag.UNTAGGED);
   }
 }
