@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures every figure that the manual publishes, and writes the results to perf/results. All of it takes about 50
+"""Measures every figure that the manual publishes, and writes the results to perf/results. All of it takes about 70
 minutes, and needs root and the programs that perf/README.md names. Nothing else should run on the machine.
 """
 from __future__ import annotations
@@ -59,6 +59,12 @@ COMMANDS = {
     "startup": ["perf/startup"],
     "keepalive": ["perf/keepalive"],
     "restart": ["perf/restart"],
+    "fleet": [
+        "perf/fleet --max-links 3.5",
+        "perf/fleet --max-links 3.5 --kind pods --addresses 1 kill-relay replace-bridge",
+        "perf/fleet --brokers 4200 --allow-timeouts kill-relay",
+        "perf/fleet --bridges 2 --relays 3 --lifetime 1000 restart-each renew",
+    ],
     "standstill": ["perf/standstill"],
     "burst": ["perf/burst"],
     "outages": ["perf/outages --relays 1 kill restart"],
