@@ -127,7 +127,7 @@ final class BrokerLink implements AutoCloseable {
 
   /// Does the end-to-end handshake.
   ///
-  /// @param patienceMs raises the timeout to this
+  /// @param patienceMs a minimum for the timeout of the handshake
   /// @param owner gets a tunnel of `beacon-tunnel/1`
   /// @param share begins a shared tunnel, on the event loop of the link
   /// @return a tunnel of `beacon-tunnel/1` whose bridge has accepted the broker; null for a shared

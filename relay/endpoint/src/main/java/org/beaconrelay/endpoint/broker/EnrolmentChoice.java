@@ -27,8 +27,8 @@ final class EnrolmentChoice {
     this.isOfFleet = isOfFleet;
   }
 
-  /// The least time for a listed bridge to be paired, and for the handshake. In a fleet, a slow
-  /// answer is more likely to come from load than from a fault.
+  /// How long to wait for a listed bridge. It is also a minimum for the handshake's timeout. In a
+  /// fleet, a slow answer usually means load, not a fault.
   long patienceMs() {
     return isOfFleet.getAsBoolean()
         ? Timeouts.QUEUED_HEAD_START_MS

@@ -10,8 +10,8 @@ import org.beaconrelay.protocol.BridgeTag;
 ///
 /// **Thread:** the loop of the plan.
 final class BridgeSearch {
-  /// While a caller waits for its service, the broker asks this often in the time of the [Pace],
-  /// but at least three times before the caller's deadline.
+  /// While a caller waits for its service, the interval between lists is the spread divided by this
+  /// number. It is at most a third of the caller's timeout.
   private static final int AWAITED_LISTS = 8;
 
   private final Dials dials;

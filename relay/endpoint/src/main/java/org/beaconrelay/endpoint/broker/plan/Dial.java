@@ -58,8 +58,7 @@ public final class Dial {
   private final LoopSessions sessions;
   private final long waitMs;
 
-  /// Whether the bridges have many brokers. A slow dial is then more likely to have met their dials
-  /// than a fault.
+  /// Whether the bridges have many brokers. If so, a slow dial usually means load, not a fault.
   private final boolean isOfFleet;
 
   final Purpose purpose;
@@ -77,7 +76,7 @@ public final class Dial {
 
   State state = State.CONNECTING;
 
-  /// When it has reached its state.
+  /// When the dial entered its current state.
   long sinceMs;
 
   /// After this time, the dial is slow.
@@ -150,8 +149,8 @@ public final class Dial {
     return Math.min(Timeouts.QUEUED_HEAD_START_MS, waitMs / 3);
   }
 
-  /// The least time that the bridge gets for the handshake, and again for its HELLO. Whoever gives
-  /// up under load wastes the work that is done, and asks for it again.
+  /// A minimum for two timeouts: that of the handshake, and that of the bridge's HELLO. It is 0
+  /// outside a fleet. In a fleet, a short timeout would make a busy bridge repeat its handshakes.
   public long handshakePatienceMs() {
     return isOfFleet ? patienceMs() : 0;
   }

@@ -190,7 +190,7 @@ final class Dials {
     return runs(dial -> dial.target.equals(BridgeTag.NONE));
   }
 
-  /// The bridges whose dials may only be held up by the other brokers of a fleet.
+  /// The bridges with a dial that may be slow because the fleet keeps them busy.
   Set<Integer> busyTags() {
     return running.stream()
         .filter(dial -> dial.mayBeHeldUp() && dial.tag().kind() == BridgeTag.Kind.VALUE)

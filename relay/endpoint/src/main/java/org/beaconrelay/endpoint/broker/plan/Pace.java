@@ -11,8 +11,8 @@ import org.beaconrelay.endpoint.machine.Timeouts;
 ///
 /// **Thread:** the loop of the plan.
 final class Pace {
-  /// A restart asks several dials of each broker, so even spread ones can be too many for a small
-  /// host. A broker that has seen an overload spreads its own over this many times as long.
+  /// After an overload, a broker multiplies the spread by this factor. A restart causes several
+  /// dials for each broker, which can be too many for a small host even with the usual spread.
   private static final int OVERLOAD_FACTOR = 4;
 
   private final RandomGenerator random;
@@ -48,7 +48,7 @@ final class Pace {
     overloadedUntilMs = nowMs + spreadMs;
   }
 
-  /// The longest wait for a turn that is asked for now.
+  /// The longest time that a new dial can wait for its turn.
   long longestWaitMs(long nowMs) {
     return nowMs < overloadedUntilMs
         ? Math.clamp(Timeouts.MAX_SPREAD_MS, spreadMs, OVERLOAD_FACTOR * spreadMs)

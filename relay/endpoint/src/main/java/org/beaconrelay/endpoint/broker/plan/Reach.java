@@ -6,7 +6,7 @@ import org.beaconrelay.protocol.BridgeTag;
 /// The bridges that a broker reaches on any of its loops, by their tags.
 ///
 /// @param connected those to which it has a tunnel
-/// @param busy those whose dials may only be held up by other brokers
+/// @param busy those that may be slow to answer because of other brokers
 record Reach(Set<Integer> connected, Set<Integer> busy) {
   static final Reach NONE = new Reach(Set.of(), Set.of());
 
