@@ -40,6 +40,10 @@ public final class Timeouts {
   /// balancers and NAT from dropping an idle tunnel.
   public static final long KEEPALIVE_MS = 4_000;
 
+  /// The same in a large fleet, where these PINGs are most of the work of an idle bridge or relay.
+  /// The manual allows an `--idle-timeout` of 20 s.
+  public static final long FLEET_KEEPALIVE_MS = 12_000;
+
   /// A bridge with many brokers sends those PINGs only at multiples of this time, and one or two
   /// such ticks early.
   public static final long KEEPALIVE_TICK_MS = 250;
@@ -49,6 +53,10 @@ public final class Timeouts {
 
   /// A tunnel is dead if nothing arrives for this long after a PING.
   public static final long DEAD_PATH_MS = 5_000;
+
+  /// The same in a large fleet. A busy process answers late, and thousands of new handshakes would
+  /// make it answer later still.
+  public static final long FLEET_DEAD_PATH_MS = 10_000;
 
   /// A tunnel remembers the highest bandwidth of its path for one to two such intervals.
   public static final long BANDWIDTH_MS = 1_000;

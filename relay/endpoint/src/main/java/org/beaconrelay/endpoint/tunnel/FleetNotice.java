@@ -16,6 +16,24 @@ public record FleetNotice(long spreadMs, boolean forbidsSpare) {
 
   private static final int LENGTH = 5;
 
+  /// What a bridge asks of more than 256 brokers.
+  private static final long LARGE_SPREAD_MS = 16_000;
+
+  /// Whether the bridge has many brokers.
+  public boolean isOfFleet() {
+    return spreadMs > 0;
+  }
+
+  /// After this time without input, a tunnel sends a PING.
+  public long keepaliveMs() {
+    return spreadMs < LARGE_SPREAD_MS ? Timeouts.KEEPALIVE_MS : Timeouts.FLEET_KEEPALIVE_MS;
+  }
+
+  /// How long a tunnel waits for the answer to a PING.
+  public long deadPathMs() {
+    return spreadMs < LARGE_SPREAD_MS ? Timeouts.DEAD_PATH_MS : Timeouts.FLEET_DEAD_PATH_MS;
+  }
+
   /// What it says about the bridge, for messages.
   public String text() {
     return "spreads dials that can wait over %d s, and has %s for a second tunnel"

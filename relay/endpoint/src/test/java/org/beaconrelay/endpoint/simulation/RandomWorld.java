@@ -22,15 +22,9 @@ final class RandomWorld {
   /// This, [#BUSY_MS] and the time to notice an outage add up to less than the resume timeout.
   private static final int MAX_OUTAGE_MS = 15_000;
 
-  /// The time to notice that a path is dead.
-  private static final long NOTICE_MS = Timeouts.KEEPALIVE_MS + Timeouts.DEAD_PATH_MS;
-
   /// The time to get a tunnel when relay and bridge work again: the longest backoff, the head start
   /// of a relay without a bridge, and a second for the round trips.
   private static final long RECONNECT_MS = 1_500 + Timeouts.PAIRING_HEAD_START_MS + 1_000;
-
-  /// The time after which a connection without a peer is reset.
-  private static final long LOSS_MS = NOTICE_MS + Timeouts.RESUME_MS + 1_000;
 
   /// The time for messages between threads.
   private static final long SLACK_MS = 100;
@@ -126,7 +120,7 @@ final class RandomWorld {
         excuseWait(broker);
       }
       Exchange last = broker.call(Script.sending(100), Script.answering(100));
-      time.require(time.runUntil(last::isOver, LOSS_MS), last, "hangs after all faults");
+      time.require(time.runUntil(last::isOver, lossMs()), last, "hangs after all faults");
       if (isRevoked ? last.caller.gotReset && last.bridge == null : last.isWhole()) {
         return;
       }
@@ -167,6 +161,18 @@ final class RandomWorld {
     settings.unseenBrokers = time.oneIn(4) ? time.pick(40, 600, 1_200) : 0;
   }
 
+  /// The time to notice that a path is dead.
+  private long noticeMs() {
+    return settings.unseenBrokers > 256
+        ? Timeouts.FLEET_KEEPALIVE_MS + Timeouts.FLEET_DEAD_PATH_MS
+        : Timeouts.KEEPALIVE_MS + Timeouts.DEAD_PATH_MS;
+  }
+
+  /// The time after which a connection without a peer is reset.
+  private long lossMs() {
+    return noticeMs() + Timeouts.RESUME_MS + 1_000;
+  }
+
   private boolean hasShortTunnels() {
     return settings.counters.maxTunnelBytes() < Integer.MAX_VALUE;
   }
@@ -192,7 +198,7 @@ final class RandomWorld {
   }
 
   private void excuseLoss(Predicate<SimProcess> at, LongSupplier causeEndMs) {
-    excuses.add(at, causeEndMs, LOSS_MS).allow(ResetReason.PEER_ENDED, ResetReason.NO_TUNNEL);
+    excuses.add(at, causeEndMs, lossMs()).allow(ResetReason.PEER_ENDED, ResetReason.NO_TUNNEL);
   }
 
   /// With an earlier version, a broker cannot ask for a certain bridge. So with several, a
@@ -239,7 +245,7 @@ final class RandomWorld {
       // A bridge refuses connections then, and a peer that holds too much loses tunnels.
       excuseLoss(withPeers(broker), exchange::releasedMs);
       excuses
-          .add(withPeers(broker), exchange::releasedMs, LOSS_MS)
+          .add(withPeers(broker), exchange::releasedMs, lossMs())
           .allow(ResetReason.OUT_OF_MEMORY)
           .allowEndOfTunnel("used up");
     }
@@ -358,7 +364,7 @@ final class RandomWorld {
       world.log(
           relay, "cuts a pair; broker, bridge notice: " + List.of(brokerNotices, bridgeNotices));
       relay.cut(time.pick(relay.pairs()), brokerNotices, bridgeNotices);
-      interrupt(ALL, time.nowMs() + (brokerNotices ? 0 : NOTICE_MS));
+      interrupt(ALL, time.nowMs() + (brokerNotices ? 0 : noticeMs()));
     }
   }
 
@@ -411,7 +417,7 @@ final class RandomWorld {
             .mapToLong(each -> usableMs.getOrDefault(each, 0L))
             .min()
             .orElseThrow();
-    interrupt(ALL, Math.max(backMs, time.nowMs() + drainMs + Math.min(unansweredMs, NOTICE_MS)));
+    interrupt(ALL, Math.max(backMs, time.nowMs() + drainMs + Math.min(unansweredMs, noticeMs())));
     excuseOutage(BROKERS, backMs);
     if (backMs + RECONNECT_MS >= Timeouts.RESUME_MS) {
       excuses.add(ALL, backMs, RECONNECT_MS).allow(ResetReason.NO_TUNNEL, ResetReason.PEER_ENDED);
@@ -507,7 +513,7 @@ final class RandomWorld {
     excuses.add(concerned, endMs, refusalMs()).allow(CallerRefusal.UNKNOWN_SERVICE);
     if (settings.revokes) {
       excuses
-          .add(concerned, endMs, LOSS_MS)
+          .add(concerned, endMs, lossMs())
           .allow(ResetReason.DENIED, ResetReason.PEER_ENDED)
           .allowEndOfTunnel("has expired");
     }
@@ -528,7 +534,7 @@ final class RandomWorld {
       staysRestless = true;
       Predicate<SimProcess> revoked = BROKERS.and(at -> at.certificate.subject().equals(subject));
       excuses
-          .add(revoked.or(BRIDGES), time.nowMs() + Exchange.REVOCATION_MS, LOSS_MS)
+          .add(revoked.or(BRIDGES), time.nowMs() + Exchange.REVOCATION_MS, lossMs())
           .allow(ResetReason.DENIED, ResetReason.PEER_ENDED, ResetReason.NO_TUNNEL);
       excuses
           .add(revoked, Excuses.LASTS, 0) // a revocation is for good

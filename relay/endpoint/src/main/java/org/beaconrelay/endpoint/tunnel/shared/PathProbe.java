@@ -2,6 +2,7 @@ package org.beaconrelay.endpoint.tunnel.shared;
 
 import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.tunnel.FleetNotice;
 
 /// Decides when a tunnel sends a PING, and when its path is dead. Any byte from the peer is an
 /// answer.
@@ -11,6 +12,7 @@ final class PathProbe {
   /// An end that leads lets the peer send one of this many PINGs, to measure its round trip.
   private static final int PINGS_PER_ROUND = 16;
 
+  private FleetNotice fleet = FleetNotice.NONE;
   private boolean leads;
   private int pings;
   private long receivedMs;
@@ -24,10 +26,19 @@ final class PathProbe {
     this.receivedMs = nowMs;
   }
 
-  /// An end with many tunnels sends their PINGs together, and before the peers would. Waking up for
-  /// each one costs more than sending it.
-  void setLeading(boolean isLeading) {
-    leads = isLeading;
+  /// The bridge of a fleet leads: it sends its PINGs together, and before the brokers would. Waking
+  /// up for each one costs more than sending it.
+  void onNoticeSent(FleetNotice notice) {
+    fleet = notice;
+    leads = notice.isOfFleet();
+  }
+
+  void onNoticeReceived(FleetNotice notice) {
+    fleet = notice;
+  }
+
+  long deadPathMs() {
+    return fleet.deadPathMs();
   }
 
   void onReceived(long nowMs) {
@@ -61,9 +72,9 @@ final class PathProbe {
   /// @param doubtMs the earliest [#askedMs] of all tunnels of the session, which may share the path
   long deadlineMs(long doubtMs) {
     if (hasPinged()) {
-      return pingedMs + Timeouts.DEAD_PATH_MS;
+      return pingedMs + deadPathMs();
     }
-    long keepaliveMs = receivedMs + Timeouts.KEEPALIVE_MS;
+    long keepaliveMs = receivedMs + fleet.keepaliveMs();
     if (leads && pings % PINGS_PER_ROUND != PINGS_PER_ROUND - 1) {
       keepaliveMs -=
           Timeouts.KEEPALIVE_TICK_MS + Math.floorMod(keepaliveMs, Timeouts.KEEPALIVE_TICK_MS);

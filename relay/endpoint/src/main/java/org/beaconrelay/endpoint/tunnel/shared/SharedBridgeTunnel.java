@@ -107,7 +107,7 @@ public final class SharedBridgeTunnel extends SharedTunnel implements AcceptedTu
 
   /// The same for the other kind of notice.
   public void tell(FleetNotice notice) {
-    socket.execute(() -> path.setLeading(notice.spreadMs() > 0));
+    socket.execute(() -> path.onNoticeSent(notice));
     tell(SharedFrame.OF_FLEET, notice.toBytes());
   }
 

@@ -114,6 +114,7 @@ public final class SharedBrokerTunnel extends SharedTunnel {
       owner.onNotice(notice.text());
     } else if (kind == SharedFrame.OF_FLEET) {
       fleetNotice = FleetNotice.read(payload);
+      path.onNoticeReceived(fleetNotice);
       owner.onNotice(fleetNotice.text());
     }
   }

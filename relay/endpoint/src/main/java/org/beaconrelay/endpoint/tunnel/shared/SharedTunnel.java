@@ -353,7 +353,7 @@ public abstract class SharedTunnel {
     if (path.hasPinged()) {
       fail(
           new EOFException(
-              "the path is dead: no answer for %d s".formatted(Timeouts.DEAD_PATH_MS / 1_000)));
+              "the path is dead: no answer for %d s".formatted(path.deadPathMs() / 1_000)));
     } else {
       path.onPinged(nowMs);
       if (!measureRoundTrip()) {

@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.tunnel.FleetNotice;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class PathProbeTest {
   private static final long ONE_WAY_MS = 20;
@@ -15,7 +18,7 @@ final class PathProbeTest {
   void theEndThatLeadsSendsMostPingsAndAtItsTicks() {
     PathProbe leader = new PathProbe(123);
     PathProbe peer = new PathProbe(123 + ONE_WAY_MS);
-    leader.setLeading(true);
+    leader.onNoticeSent(new FleetNotice(2_048, false));
     List<Long> aloneMs = new ArrayList<>();
 
     for (int round = 0; round < 32; round++) {
@@ -29,5 +32,17 @@ final class PathProbeTest {
     }
 
     assertThat(aloneMs).hasSize(30).allMatch(ms -> ms % Timeouts.KEEPALIVE_TICK_MS == 0);
+  }
+
+  /// The spreads of 256 and 512 brokers.
+  @ParameterizedTest
+  @CsvSource({"8192, 4000, 5000", "16384, 12000, 10000"})
+  void aLargeFleetPingsLessOftenAndWaitsLonger(long spreadMs, long keepaliveMs, long deadMs) {
+    PathProbe probe = new PathProbe(0);
+    probe.onNoticeReceived(new FleetNotice(spreadMs, false));
+
+    assertThat(probe.deadlineMs(Alarm.NEVER)).isEqualTo(keepaliveMs);
+    probe.onPinged(keepaliveMs);
+    assertThat(probe.deadlineMs(keepaliveMs)).isEqualTo(keepaliveMs + deadMs);
   }
 }
