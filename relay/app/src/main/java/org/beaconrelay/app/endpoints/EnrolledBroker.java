@@ -5,6 +5,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.beaconrelay.app.admin.IdentityStatus;
@@ -18,6 +19,11 @@ record EnrolledBroker(Broker broker, BrokerMembership membership) implements Kep
   @Override
   public Instant renewalTime() {
     return membership.renewalTime();
+  }
+
+  @Override
+  public Duration renewalSpread() {
+    return Collections.min(List.of(broker.renewalSpread(), membership.renewalSlack(Instant.now())));
   }
 
   @Override

@@ -131,6 +131,7 @@ final class IdentityKeeper implements FileWatch.Reader {
     try {
       while (true) {
         sleep(untilRenewal());
+        sleep(untilTurn());
         try {
           renew();
           pause = FIRST_PAUSE;
@@ -162,6 +163,13 @@ final class IdentityKeeper implements FileWatch.Reader {
     }
     double factor = 1 - JITTER * ThreadLocalRandom.current().nextDouble();
     return Duration.ofMillis((long) (Duration.between(now, due).toMillis() * factor));
+  }
+
+  /// Only now does a broker know how many others there are. If they are many, and all tried again
+  /// at once after a timeout, they would cause the next one.
+  private synchronized Duration untilTurn() {
+    long spreadMs = isUnused ? 0 : identity.renewalSpread().toMillis();
+    return Duration.ofMillis(ThreadLocalRandom.current().nextLong(spreadMs + 1));
   }
 
   private synchronized void renew() throws IOException, BadValueException {

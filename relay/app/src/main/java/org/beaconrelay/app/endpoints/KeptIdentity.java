@@ -1,6 +1,7 @@
 package org.beaconrelay.app.endpoints;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import org.beaconrelay.app.admin.IdentityStatus;
@@ -11,6 +12,11 @@ import org.beaconrelay.app.admin.IdentityStatus;
 interface KeptIdentity {
   /// When the next certificate is due; [Instant#MIN] if there is none yet.
   Instant renewalTime();
+
+  /// Each try to renew begins at a random moment within this time.
+  default Duration renewalSpread() {
+    return Duration.ZERO;
+  }
 
   /// Gets the next certificate. Blocks.
   ///

@@ -256,6 +256,11 @@ public final class Broker implements Endpoint {
     byte[] create(boolean acceptsNewKey) throws IOException;
   }
 
+  /// The time over which the bridges can take the renewals of all their brokers; zero for a few.
+  public Duration renewalSpread() {
+    return Duration.ofMillis(plan.renewalSpreadMs());
+  }
+
   /// Asks a bridge for certificates, through a tunnel of its own. Blocks.
   ///
   /// @param enrolment an identity with an enrolment certificate

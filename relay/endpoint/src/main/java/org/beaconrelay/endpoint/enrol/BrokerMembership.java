@@ -410,6 +410,15 @@ public final class BrokerMembership {
     return offered != null ? Instant.MIN : halfTime();
   }
 
+  /// How long a renewal that is due can wait: a quarter of the time that the certificate has left,
+  /// so that further tries fit in. Zero without a valid certificate, or with a new invitation.
+  public Duration renewalSlack(Instant now) {
+    X509Certificate certificate = state.certificate();
+    return certificate == null || offered != null || Validity.fault(certificate, now) != null
+        ? Duration.ZERO
+        : Duration.between(now, certificate.getNotAfter().toInstant()).dividedBy(4);
+  }
+
   private Instant halfTime() {
     X509Certificate certificate = state.certificate();
     return certificate == null ? Instant.MIN : Validity.halfTime(certificate);

@@ -161,6 +161,17 @@ final class EnrolmentTest {
   }
 
   @Test
+  void aRenewalCanWaitOnlyWhileTheCertificateIsValid() throws Exception {
+    BrokerMembership broker = join(site.invite("broker"));
+    assertThat(broker.renewalSlack(site.now)).isZero();
+    site.renew(broker);
+
+    assertThat(broker.renewalSlack(broker.renewalTime()))
+        .isEqualTo(Enrolments.LIFETIME.dividedBy(8));
+    assertThat(broker.renewalSlack(site.now.plus(Enrolments.LIFETIME).plus(DAY))).isZero();
+  }
+
+  @Test
   void endsWhenItIsRevokedOrReplaced() throws Exception {
     BrokerMembership broker = join(site.invite("broker"));
     site.renew(broker);

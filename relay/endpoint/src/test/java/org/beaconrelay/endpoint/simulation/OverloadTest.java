@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.beaconrelay.endpoint.machine.Timeouts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Brokers of a fleet at three relays and bridges that are slow. They must not make them slower.
 final class OverloadTest {
@@ -97,6 +100,43 @@ final class OverloadTest {
     world.time.run(5_000);
 
     assertThat(caller.isWhole()).isTrue();
+  }
+
+  /// Each direction is late in turn, so that both ends wait for an answer.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void lateAnswersEndNoTunnel(boolean isTowardsBroker) {
+    startSomeOfAThousand(1);
+    SimBroker broker = world.brokers.getFirst();
+    world.dials = 0;
+    world.lists = 0;
+
+    for (int i = 0; i < 20; i++) {
+      (isTowardsBroker ? broker.down : broker.up).stallUntil(world.time.nowUs() + 9_000_000);
+      request(broker);
+      world.time.run(9_700);
+    }
+
+    assertThat(world.dials).as("one for each list").isEqualTo(world.lists);
+    assertThat(broker.tunnels()).isEqualTo(2);
+  }
+
+  @Test
+  void anIdleTunnelThatIsDeadIsStillReplaced() {
+    startSomeOfAThousand(1);
+    world.handshakes = 0;
+
+    world.relays.forEach(relay -> relay.pairs().forEach(end -> relay.cut(end, false, false)));
+    world.time.run(Timeouts.FLEET_KEEPALIVE_MS + Timeouts.FLEET_DEAD_PATH_MS + 1_000);
+
+    assertThat(world.handshakes).isPositive();
+  }
+
+  @Test
+  void renewalsAreSpreadFurtherThanDials() {
+    startSomeOfAThousand(1);
+
+    assertThat(world.brokers.getFirst().plan.renewalSpreadMs()).isEqualTo(4 * SPREAD_MS);
   }
 
   @Test

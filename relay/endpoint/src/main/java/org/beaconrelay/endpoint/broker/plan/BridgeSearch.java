@@ -117,7 +117,7 @@ final class BridgeSearch {
     if (nowMs < dueMs) {
       alarm.addDeadline(dueMs);
     } else if (hurries || isAwaited || turn.hasCome(nowMs)) {
-      if (!dials.askForLists(loop, hurries || pace.spreadMs() == 0, nowMs)) {
+      if (!dials.askForLists(loop, hurries || !pace.isOfFleet(), nowMs)) {
         return true;
       }
       askedMs = nowMs;

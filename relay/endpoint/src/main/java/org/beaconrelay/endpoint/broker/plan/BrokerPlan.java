@@ -115,7 +115,12 @@ public final class BrokerPlan {
 
   /// Whether the bridges have many brokers.
   public boolean isOfFleet() {
-    return pace.spreadMs() > 0;
+    return pace.isOfFleet();
+  }
+
+  /// The time over which the brokers spread their renewals; 0 if they are few.
+  public long renewalSpreadMs() {
+    return pace.widestSpreadMs();
   }
 
   public DefaultService defaultService() {

@@ -219,7 +219,7 @@ final class Dials {
             route,
             on,
             waitMs,
-            pace.spreadMs() > 0,
+            pace.isOfFleet(),
             purpose,
             target,
             knowsTags(route, nowMs) ? target : BridgeTag.NONE);

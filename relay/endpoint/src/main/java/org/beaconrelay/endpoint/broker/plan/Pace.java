@@ -38,9 +38,19 @@ final class Pace {
             .orElse(spreadMs);
   }
 
-  /// 0 if the bridges have few brokers. Any thread.
+  /// 0 if the bridges have few brokers.
   long spreadMs() {
     return spreadMs;
+  }
+
+  /// Whether the bridges have many brokers. Any thread.
+  boolean isOfFleet() {
+    return spreadMs > 0;
+  }
+
+  /// The time over which a fleet spreads work that costs several dials. Any thread.
+  long widestSpreadMs() {
+    return Math.min(OVERLOAD_FACTOR * spreadMs, Timeouts.MAX_SPREAD_MS);
   }
 
   /// A dial has met a queue, or a slow handshake.
@@ -50,9 +60,7 @@ final class Pace {
 
   /// The longest time that a new dial can wait for its turn.
   long longestWaitMs(long nowMs) {
-    return nowMs < overloadedUntilMs
-        ? Math.clamp(Timeouts.MAX_SPREAD_MS, spreadMs, OVERLOAD_FACTOR * spreadMs)
-        : spreadMs;
+    return nowMs < overloadedUntilMs ? widestSpreadMs() : spreadMs;
   }
 
   /// The bridges that the broker has do not serve its callers, so it needs another one.
@@ -84,7 +92,7 @@ final class Pace {
 
     /// Ask only while a dial is wanted: the wait begins with the first question.
     boolean hasCome(long nowMs) {
-      if (spreadMs == 0) {
+      if (!isOfFleet()) {
         return true;
       }
       if (nowMs >= beginMs + Timeouts.TURN_MS) {

@@ -186,7 +186,7 @@ final class SharedTunnels {
   private boolean isOverdue(LoopReport report, long nowMs) {
     // In a fleet, a restart makes each dial slow, and a further one would make it slower.
     long patienceMs =
-        pace.spreadMs() > 0 ? Timeouts.QUEUED_HEAD_START_MS : Timeouts.PAIRING_HEAD_START_MS;
+        pace.isOfFleet() ? Timeouts.QUEUED_HEAD_START_MS : Timeouts.PAIRING_HEAD_START_MS;
     boolean isOverdue = false;
     for (BridgeReport bridge : report.bridges()) {
       Target target = bridge(bridge.tag());

@@ -1,0 +1,85 @@
+package org.beaconrelay.app.endpoints;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.beaconrelay.app.admin.IdentityStatus;
+import org.beaconrelay.app.options.BrokerOptions;
+import org.beaconrelay.app.options.Flags;
+import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.endpoint.status.EndpointObserver;
+import org.beaconrelay.protocol.Role;
+import org.junit.jupiter.api.Test;
+
+final class IdentityKeeperTest {
+  /// Its first renewal fails. Meanwhile it learns that it belongs to a fleet.
+  private static final class Overdue implements KeptIdentity, EndpointObserver {
+    final CompletableFuture<Thread> awaitsTurn = new CompletableFuture<>();
+    volatile int tries;
+
+    @Override
+    public Instant renewalTime() {
+      return Instant.EPOCH;
+    }
+
+    @Override
+    public Duration renewalSpread() {
+      if (tries == 0) {
+        return Duration.ZERO;
+      }
+      awaitsTurn.complete(Thread.currentThread());
+      return Duration.ofDays(1_000_000);
+    }
+
+    @Override
+    public synchronized void renew(EndpointConfig config) throws IOException {
+      tries = tries + 1;
+      throw new IOException("no answer");
+    }
+
+    @Override
+    public Map<String, String> relay() {
+      return Map.of();
+    }
+
+    @Override
+    public void use(EndpointConfig config) {}
+
+    @Override
+    public IdentityStatus status() {
+      return IdentityStatus.NONE;
+    }
+
+    @Override
+    public void onReady() {}
+
+    @Override
+    public void onChange(boolean isLost, String change) {}
+
+    @Override
+    public void onProblem(String problem) {}
+  }
+
+  @Test
+  void eachTryWaitsForItsTurn() throws Exception {
+    OptionValues values =
+        Flags.values(
+            BrokerOptions.ALL, "--listen", "127.0.0.1:0", "--identity", "folder", "--relay", "a:1");
+    Overdue identity = new Overdue();
+    IdentityKeeper keeper =
+        IdentityKeeper.start(
+            requireNonNull(EndpointConfig.read(values, Role.BROKER)), identity, identity);
+
+    Thread renewing = identity.awaitsTurn.get(20, TimeUnit.SECONDS);
+    keeper.stop();
+    renewing.join();
+
+    assertThat(identity.tries).isOne();
+  }
+}
