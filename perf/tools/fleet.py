@@ -61,8 +61,8 @@ def parse() -> argparse.Namespace:
         parser.error(f"{unknown[0]}: write one of {', '.join(STEPS)}")
     if options.brokers > MAX_BROKERS:
         parser.error(f"--brokers: write at most {MAX_BROKERS}")
-    if "renew" in options.steps and options.lifetime > LONGEST_RENEWED_LIFETIME_S:
-        parser.error("renew waits for half of the lifetime: add a short one, such as --lifetime 300")
+    if {"renew", "expire"} & set(options.steps) and options.lifetime > LONGEST_RENEWED_LIFETIME_S:
+        parser.error("renew and expire wait for certificates: add a short lifetime, such as --lifetime 300")
     return options
 
 

@@ -24,6 +24,8 @@ FIRST_RELAY_PORT = 8443
 FIRST_BROKER_PORT = 10_000
 MAX_BROKERS = 20_000
 BROKERS_PER_OPEN_CONNECTION = 10
+# Each look makes all brokers and bridges collect their status.
+CERTIFICATE_POLL_S = 5
 ADMIN = f"--admin={LOOPBACK}:0"
 # Callers that are under way need descriptors too, and so does Java.
 SPARE_DESCRIPTORS = 0.1
@@ -171,11 +173,18 @@ def renew(fleet: Fleet) -> None:
         while old := [first for first, now in zip(fleet.first_certificates, fleet.certificates()) if 0 < now <= first]:
             if min(old) < time.time():
                 raise SystemExit(f"a certificate has expired, and {len(old)} have not been renewed")
-            time.sleep(1)
+            time.sleep(CERTIFICATE_POLL_S)
+        fleet.call_each()
+
+
+def expire(fleet: Fleet) -> None:
+    """The tunnels of the first certificates are replaced meanwhile."""
+    with fleet.steady_callers(), fleet.open_connections():
+        time.sleep(max(0, max(fleet.first_certificates) - time.time()))
         fleet.call_each()
 
 
 STEPS: dict[str, Callable[[Fleet], None]] = {
     step.__name__.replace("_", "-"): step
-    for step in (idle, calls, kill_relay, kill_bridge, replace_bridge, replace_busy_bridge, restart_each, renew)
+    for step in (idle, calls, kill_relay, kill_bridge, replace_bridge, replace_busy_bridge, restart_each, renew, expire)
 }
