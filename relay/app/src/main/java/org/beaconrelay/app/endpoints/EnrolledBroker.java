@@ -5,7 +5,6 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.beaconrelay.app.admin.IdentityStatus;
@@ -23,7 +22,7 @@ record EnrolledBroker(Broker broker, BrokerMembership membership) implements Kep
 
   @Override
   public Duration renewalSpread() {
-    return Collections.min(List.of(broker.renewalSpread(), membership.renewalSlack(Instant.now())));
+    return membership.canWait(broker.renewalSpread(), Instant.now());
   }
 
   @Override

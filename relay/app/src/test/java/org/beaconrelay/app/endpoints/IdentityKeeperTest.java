@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.beaconrelay.app.admin.IdentityStatus;
 import org.beaconrelay.app.options.BrokerOptions;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 final class IdentityKeeperTest {
   /// Its first renewal fails. Meanwhile it learns that it belongs to a fleet.
-  private static final class Overdue implements KeptIdentity, EndpointObserver {
+  private static class Overdue implements KeptIdentity, EndpointObserver {
     final CompletableFuture<Thread> awaitsTurn = new CompletableFuture<>();
     volatile int tries;
 
@@ -66,15 +67,40 @@ final class IdentityKeeperTest {
     public void onProblem(String problem) {}
   }
 
-  @Test
-  void eachTryWaitsForItsTurn() throws Exception {
+  private static IdentityKeeper keep(Overdue identity) {
     OptionValues values =
         Flags.values(
             BrokerOptions.ALL, "--listen", "127.0.0.1:0", "--identity", "folder", "--relay", "a:1");
-    Overdue identity = new Overdue();
+    return IdentityKeeper.start(
+        requireNonNull(EndpointConfig.read(values, Role.BROKER)), identity, identity);
+  }
+
+  @Test
+  void aCertificateThatWasNotUsedYetWaitsForNoTurn() throws Exception {
+    Semaphore uses = new Semaphore(0);
     IdentityKeeper keeper =
-        IdentityKeeper.start(
-            requireNonNull(EndpointConfig.read(values, Role.BROKER)), identity, identity);
+        keep(
+            new Overdue() {
+              @Override
+              public synchronized void renew(EndpointConfig config) {
+                tries = 1;
+              }
+
+              @Override
+              public void use(EndpointConfig config) {
+                uses.release();
+                throw new IllegalArgumentException("not now");
+              }
+            });
+
+    assertThat(uses.tryAcquire(2, 20, TimeUnit.SECONDS)).isTrue();
+    keeper.stop();
+  }
+
+  @Test
+  void eachTryWaitsForItsTurn() throws Exception {
+    Overdue identity = new Overdue();
+    IdentityKeeper keeper = keep(identity);
 
     Thread renewing = identity.awaitsTurn.get(20, TimeUnit.SECONDS);
     keeper.stop();

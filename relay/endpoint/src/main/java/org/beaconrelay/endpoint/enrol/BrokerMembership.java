@@ -410,13 +410,16 @@ public final class BrokerMembership {
     return offered != null ? Instant.MIN : halfTime();
   }
 
-  /// How long a renewal that is due can wait: a quarter of the time that the certificate has left,
-  /// so that further tries fit in. Zero without a valid certificate, or with a new invitation.
-  public Duration renewalSlack(Instant now) {
+  /// How much of this time a renewal that is due can wait: at most a quarter of what the
+  /// certificate has left, so that further tries fit in. None without a valid one, or with a new
+  /// invitation.
+  public Duration canWait(Duration time, Instant now) {
     X509Certificate certificate = state.certificate();
-    return certificate == null || offered != null || Validity.fault(certificate, now) != null
-        ? Duration.ZERO
-        : Duration.between(now, certificate.getNotAfter().toInstant()).dividedBy(4);
+    if (certificate == null || offered != null || Validity.fault(certificate, now) != null) {
+      return Duration.ZERO;
+    }
+    Duration most = Duration.between(now, certificate.getNotAfter().toInstant()).dividedBy(4);
+    return time.compareTo(most) < 0 ? time : most;
   }
 
   private Instant halfTime() {

@@ -40,8 +40,8 @@ public final class Timeouts {
   /// balancers and NAT from dropping an idle tunnel.
   public static final long KEEPALIVE_MS = 4_000;
 
-  /// The same in a large fleet, where these PINGs are most of the work of an idle bridge or relay.
-  /// The manual allows an `--idle-timeout` of 20 s.
+  /// The same for a tunnel without connections in a large fleet, where these PINGs are most of the
+  /// work of an idle bridge or relay. The manual allows an `--idle-timeout` of 20 s.
   public static final long FLEET_KEEPALIVE_MS = 12_000;
 
   /// A bridge with many brokers sends those PINGs only at multiples of this time, and one or two
@@ -135,7 +135,7 @@ public final class Timeouts {
   public static final long SUSPICION_MS = 10_000;
 
   /// A bridge counts as gone if only other bridges have answered for this long. That is more than a
-  /// bridge needs to notice a dead path, and to wait at a relay again.
+  /// bridge's waiting links need to notice a dead path, and to wait at a relay again.
   public static final long BRIDGE_GONE_MS = 15_000;
 
   /// How often a broker with new callers asks the relays which bridges wait.

@@ -24,7 +24,7 @@ public record FleetNotice(long spreadMs, boolean forbidsSpare) {
     return spreadMs > 0;
   }
 
-  /// After this time without input, a tunnel sends a PING.
+  /// After this time without input, an idle tunnel sends a PING.
   public long keepaliveMs() {
     return spreadMs < LARGE_SPREAD_MS ? Timeouts.KEEPALIVE_MS : Timeouts.FLEET_KEEPALIVE_MS;
   }

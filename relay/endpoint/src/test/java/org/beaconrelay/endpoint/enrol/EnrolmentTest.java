@@ -163,12 +163,13 @@ final class EnrolmentTest {
   @Test
   void aRenewalCanWaitOnlyWhileTheCertificateIsValid() throws Exception {
     BrokerMembership broker = join(site.invite("broker"));
-    assertThat(broker.renewalSlack(site.now)).isZero();
+    assertThat(broker.canWait(DAY, site.now)).isZero();
     site.renew(broker);
 
-    assertThat(broker.renewalSlack(broker.renewalTime()))
+    assertThat(broker.canWait(DAY, site.now)).isEqualTo(DAY);
+    assertThat(broker.canWait(DAY, broker.renewalTime()))
         .isEqualTo(Enrolments.LIFETIME.dividedBy(8));
-    assertThat(broker.renewalSlack(site.now.plus(Enrolments.LIFETIME).plus(DAY))).isZero();
+    assertThat(broker.canWait(DAY, site.now.plus(Enrolments.LIFETIME).plus(DAY))).isZero();
   }
 
   @Test

@@ -54,7 +54,7 @@ final class ExtensionTest {
     assertThat(site.another().all().getFirst().invitedUntil()).isEqualTo(site.now.plus(YEAR));
     assertThat(pod.offer(next, site.now)).isTrue();
     assertThat(pod.renewalTime()).isBefore(site.now);
-    assertThat(pod.renewalSlack(site.now)).isZero();
+    assertThat(pod.canWait(YEAR, site.now)).isZero();
     site.renew(pod);
     assertThat(endOf(certificateOf(pod, site.now))).isEqualTo(site.now.plus(Enrolments.LIFETIME));
     assertThat(pod.reusableInvitation()).isEqualTo(next.certificate());

@@ -241,6 +241,18 @@ final class FullBridgeTest {
   }
 
   @Test
+  void aSecondTunnelDoesNotGetThePlaceOfAnotherPod() {
+    addBrokers(WITHOUT_RESERVE - 2);
+    byte[] id = greedy().greet();
+    RawEnd idle = greedy();
+    idle.greet();
+    idle.hangUp();
+
+    assertThat(greedy().greet(id)).isEmpty();
+    assertThat(greedy().greet()).isNotEmpty();
+  }
+
+  @Test
   void aSessionThatKeepsItsRetiringTunnelsCannotUseUpTheReserve() {
     addBrokers(WITHOUT_RESERVE - 1);
     RawEnd newest = greedy();

@@ -133,6 +133,19 @@ final class OverloadTest {
   }
 
   @Test
+  void aTunnelWithAConnectionIsWatchedMoreClosely() {
+    startSomeOfAThousand(1);
+    world.brokers.getFirst().call(Script.sending(1).idleFor(600_000), Script.answering(1));
+    world.time.run(1_000);
+    world.handshakes = 0;
+
+    world.relays.forEach(relay -> relay.pairs().forEach(end -> relay.cut(end, false, true)));
+    world.time.run(Timeouts.KEEPALIVE_MS + Timeouts.FLEET_DEAD_PATH_MS + 1_000);
+
+    assertThat(world.handshakes).isPositive();
+  }
+
+  @Test
   void renewalsAreSpreadFurtherThanDials() {
     startSomeOfAThousand(1);
 

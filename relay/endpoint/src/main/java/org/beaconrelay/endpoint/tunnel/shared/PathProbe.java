@@ -70,11 +70,13 @@ final class PathProbe {
   /// When the next PING is due or, if a PING is unanswered, when the path counts as dead.
   ///
   /// @param doubtMs the earliest [#askedMs] of all tunnels of the session, which may share the path
-  long deadlineMs(long doubtMs) {
+  /// @param isIdle whether the tunnel has no connection. Connections can wait only for a minute,
+  ///   and that begins when the first end notices the loss.
+  long deadlineMs(long doubtMs, boolean isIdle) {
     if (hasPinged()) {
       return pingedMs + deadPathMs();
     }
-    long keepaliveMs = receivedMs + fleet.keepaliveMs();
+    long keepaliveMs = receivedMs + (isIdle ? fleet.keepaliveMs() : Timeouts.KEEPALIVE_MS);
     if (leads && pings % PINGS_PER_ROUND != PINGS_PER_ROUND - 1) {
       keepaliveMs -=
           Timeouts.KEEPALIVE_TICK_MS + Math.floorMod(keepaliveMs, Timeouts.KEEPALIVE_TICK_MS);

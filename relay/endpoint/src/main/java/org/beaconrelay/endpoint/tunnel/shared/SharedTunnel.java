@@ -92,10 +92,11 @@ public abstract class SharedTunnel {
     socket.whenClosed(this::end);
   }
 
+  /// Certificates are renewed before the last third of their life, so the next tunnel has new ones.
   /// The millisecond of its start tells one tunnel from another as well as a random number would.
   private static long marginMs(long validMs, long startMs) {
     long spreadMs =
-        Math.clamp(validMs / 4 - Timeouts.EXPIRY_MARGIN_MS, 0, Timeouts.EXPIRY_SPREAD_MS);
+        Math.clamp(validMs / 3 - Timeouts.EXPIRY_MARGIN_MS, 0, Timeouts.EXPIRY_SPREAD_MS);
     return Math.min(Timeouts.EXPIRY_MARGIN_MS, validMs / 2)
         + spreadMs * Math.floorMod(startMs, 1_000) / 1_000;
   }
@@ -340,14 +341,14 @@ public abstract class SharedTunnel {
   final long deadlineMs(long doubtMs) {
     Loop loop = socket.loop();
     long retireMs = isActive() ? loop.nowMs() + (retireWallMs - loop.wallMs()) : Alarm.NEVER;
-    return Math.min(path.deadlineMs(doubtMs), retireMs);
+    return Math.min(path.deadlineMs(doubtMs, isIdle()), retireMs);
   }
 
   final void onTime(long nowMs, long doubtMs) {
     if (socket.loop().wallMs() >= retireWallMs) {
       sendClose(false);
     }
-    if (hasEnded() || nowMs < path.deadlineMs(doubtMs)) {
+    if (hasEnded() || nowMs < path.deadlineMs(doubtMs, isIdle())) {
       return;
     }
     if (path.hasPinged()) {

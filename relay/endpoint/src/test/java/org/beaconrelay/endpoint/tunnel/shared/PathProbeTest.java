@@ -22,8 +22,8 @@ final class PathProbeTest {
     List<Long> aloneMs = new ArrayList<>();
 
     for (int round = 0; round < 32; round++) {
-      long pingMs = leader.deadlineMs(Alarm.NEVER);
-      if (pingMs + ONE_WAY_MS < peer.deadlineMs(Alarm.NEVER)) {
+      long pingMs = leader.deadlineMs(Alarm.NEVER, true);
+      if (pingMs + ONE_WAY_MS < peer.deadlineMs(Alarm.NEVER, true)) {
         aloneMs.add(pingMs);
       }
       leader.onPinged(pingMs);
@@ -41,8 +41,8 @@ final class PathProbeTest {
     PathProbe probe = new PathProbe(0);
     probe.onNoticeReceived(new FleetNotice(spreadMs, false));
 
-    assertThat(probe.deadlineMs(Alarm.NEVER)).isEqualTo(keepaliveMs);
+    assertThat(probe.deadlineMs(Alarm.NEVER, true)).isEqualTo(keepaliveMs);
     probe.onPinged(keepaliveMs);
-    assertThat(probe.deadlineMs(keepaliveMs)).isEqualTo(keepaliveMs + deadMs);
+    assertThat(probe.deadlineMs(keepaliveMs, true)).isEqualTo(keepaliveMs + deadMs);
   }
 }
