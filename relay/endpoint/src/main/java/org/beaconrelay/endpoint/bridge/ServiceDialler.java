@@ -102,12 +102,13 @@ final class ServiceDialler {
   ///
   /// @param result gets the connection on `loop`, or null if there is none
   void connect(EventLoop loop, Consumer<@Nullable Channel> result) {
+    ChannelLoop on = new ChannelLoop(loop);
     try {
-      ConnectionRace<SocketAddress> race =
-          new ConnectionRace<>(loop, addresses(), course(loop, result));
-      new ChannelLoop(loop).execute(race::start);
+      PatientConnect connect =
+          new PatientConnect(on, addresses(), lastGood, CONNECT_TIMEOUT_MS, course(loop, result));
+      on.execute(connect::start);
     } catch (IOException e) {
-      new ChannelLoop(loop).execute(() -> fail(e, result));
+      on.execute(() -> fail(e, result));
     }
   }
 
@@ -160,9 +161,7 @@ final class ServiceDialler {
 
       @Override
       public void onFailure(SocketAddress address, Throwable problem, boolean isLast) {
-        if (isLast) {
-          fail(problem, result);
-        }
+        fail(problem, result);
       }
     };
   }

@@ -1,0 +1,151 @@
+package org.beaconrelay.endpoint.bridge;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.epoll.EpollDomainSocketChannel;
+import io.netty.channel.unix.DomainSocketAddress;
+import io.netty.channel.unix.Errors;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.beaconrelay.endpoint.net.ChannelLoop;
+import org.beaconrelay.endpoint.net.ConnectionRace;
+import org.beaconrelay.endpoint.net.EndpointLoops;
+import org.beaconrelay.endpoint.net.ErrorText;
+import org.beaconrelay.testing.Patience;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class PatientConnectTest {
+  private static final String CONNECTED = "connected";
+  private static final long LONG_MS = 600_000;
+  private static final int EADDRNOTAVAIL = 99;
+  private static final int ECONNREFUSED = 111;
+  private static final SocketAddress V4 = new InetSocketAddress("127.0.0.1", 1);
+  private static final SocketAddress V6 = new InetSocketAddress("::1", 1);
+
+  @TempDir private Path folder;
+  private final EventLoopGroup loops = EndpointLoops.start("connects");
+  private final ChannelLoop loop = new ChannelLoop(loops.next());
+  private final AtomicInteger tries = new AtomicInteger();
+  private @Nullable SocketAddress lastGood;
+
+  @AfterEach
+  void stop() {
+    EndpointLoops.stop(loops);
+  }
+
+  private CompletableFuture<String> connect(
+      long timeoutMs, Function<SocketAddress, ChannelFuture> how, SocketAddress... addresses) {
+    CompletableFuture<String> result = new CompletableFuture<>();
+    ConnectionRace.Course<SocketAddress> course =
+        new ConnectionRace.Course<>() {
+          @Override
+          public ChannelFuture connect(SocketAddress address) {
+            tries.incrementAndGet();
+            return how.apply(address);
+          }
+
+          @Override
+          public void onConnected(SocketAddress address, Channel connection) {
+            result.complete(CONNECTED);
+          }
+
+          @Override
+          public void onFailure(SocketAddress address, Throwable problem, boolean isLast) {
+            result.complete(ErrorText.of(problem));
+          }
+        };
+    loop.execute(new PatientConnect(loop, List.of(addresses), lastGood, timeoutMs, course)::start);
+    return result;
+  }
+
+  private CompletableFuture<String> connectToSocket(long timeoutMs) {
+    Bootstrap unix =
+        new Bootstrap()
+            .group(loop.netty())
+            .channel(EpollDomainSocketChannel.class)
+            .handler(new ChannelInboundHandlerAdapter());
+    return connect(timeoutMs, unix::connect, new DomainSocketAddress(folder + "/socket"));
+  }
+
+  /// Linux queues one connection more than the backlog.
+  private ServerSocketChannel fullService() throws Exception {
+    ServerSocketChannel service = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
+    service.bind(UnixDomainSocketAddress.of(folder.resolve("socket")), 1);
+    assertThat(connectToSocket(0).get()).isEqualTo(CONNECTED);
+    assertThat(connectToSocket(0).get()).isEqualTo(CONNECTED);
+    return service;
+  }
+
+  private static ChannelFuture failWith(int errno) {
+    try {
+      Errors.handleConnectErrno("connect", -errno);
+    } catch (IOException e) {
+      return new EmbeddedChannel().newFailedFuture(e);
+    }
+    throw new AssertionError("not an error: " + errno);
+  }
+
+  @Test
+  void aBurstWaitsForPlacesInTheQueueOfAUnixSocket() throws Exception {
+    try (ServerSocketChannel service = fullService()) {
+      List<CompletableFuture<String>> burst =
+          Stream.generate(() -> connectToSocket(LONG_MS)).limit(5).toList();
+      Patience.until(Duration.ofSeconds(20), "some have tried again", () -> tries.get() > 10);
+
+      for (int i = 0; i < burst.size(); i++) {
+        service.accept().close();
+      }
+
+      assertThat(burst).map(CompletableFuture::join).containsOnly(CONNECTED);
+    }
+  }
+
+  @Test
+  void aQueueThatStaysFullIsNamed() throws Exception {
+    try (ServerSocketChannel _ = fullService()) {
+      assertThat(connectToSocket(20).get()).contains("its queue is full. Raise the backlog");
+    }
+  }
+
+  @Test
+  void aMissingSocketFailsAtOnce() throws Exception {
+    assertThat(connectToSocket(LONG_MS).get()).isEqualTo("no such socket");
+    assertThat(tries).hasValue(1);
+  }
+
+  @Test
+  void aLackOfPortsIsNamedEvenIfAnotherAddressRefuses() throws Exception {
+    assertThat(connect(20, to -> failWith(to.equals(V4) ? EADDRNOTAVAIL : ECONNREFUSED), V4, V6).get())
+        .contains("no free port. Widen net.ipv4.ip_local_port_range");
+  }
+
+  @Test
+  void anIpv6AddressLacksPortsOnlyIfItHasWorked() throws Exception {
+    Function<SocketAddress, ChannelFuture> how =
+        to -> failWith(to.equals(V6) ? EADDRNOTAVAIL : ECONNREFUSED);
+    assertThat(connect(LONG_MS, how, V6, V4).get()).isEqualTo("connection refused");
+
+    lastGood = V6;
+    assertThat(connect(20, how, V6, V4).get()).contains("no free port");
+  }
+}
