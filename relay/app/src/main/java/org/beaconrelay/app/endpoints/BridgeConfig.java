@@ -1,10 +1,13 @@
 package org.beaconrelay.app.endpoints;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.beaconrelay.app.log.AccessLog;
 import org.beaconrelay.app.log.LogSettings;
@@ -19,6 +22,7 @@ import org.beaconrelay.app.store.StoreConfig;
 import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.KeyValueLine;
 import org.beaconrelay.app.terminal.Terminal;
+import org.beaconrelay.app.values.HealthUrl;
 import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.bridge.BrokerRules;
 import org.beaconrelay.endpoint.bridge.CallerProxyHeader;
@@ -35,14 +39,16 @@ import org.jspecify.annotations.Nullable;
 
 /// The configuration of a bridge.
 ///
+/// @param healthChecks by the names that brokers call the services
 /// @param store null unless its identity is in a secret store
 record BridgeConfig(
-    EndpointConfig endpoint, Bridge.Settings settings, @Nullable KvEngine store, LogSettings log)
+    EndpointConfig endpoint, Bridge.Settings settings, Map<String, URI> healthChecks, @Nullable KvEngine store, LogSettings log)
     implements Service {
   /// @return null if there are problems
   static @Nullable BridgeConfig read(OptionValues values) {
     EndpointConfig endpoint = EndpointConfig.read(values, Role.BRIDGE);
     List<NamedService> services = services(values);
+    Map<String, URI> healthChecks = healthChecks(values, services);
     CallerProxyHeader proxyHeader = proxyHeader(values);
     int pool = values.get(BridgeOptions.POOL);
     int tunnels = MaxTunnels.read(values);
@@ -77,6 +83,7 @@ record BridgeConfig(
                 perBroker,
                 BrokerRules.CERTIFICATE_IS_ENOUGH,
                 endpoint.requirePostQuantum()),
+            healthChecks,
             store,
             log);
   }
@@ -118,6 +125,39 @@ record BridgeConfig(
       return null;
     }
     return services;
+  }
+
+  private static Map<String, URI> healthChecks(
+      OptionValues values, @Nullable List<NamedService> services) {
+    List<HealthUrl> checks = values.get(BridgeOptions.HEALTH_CHECKS);
+    if (services == null) {
+      return Map.of();
+    }
+    Map<String, URI> byName = new LinkedHashMap<>();
+    for (HealthUrl check : checks) {
+      Optional<String> name =
+          services.stream()
+              .filter(service -> isFor(check, service, services.size() == 1))
+              .map(NamedService::offeredName)
+              .findFirst();
+      if (name.isEmpty()) {
+        values.refuse(
+            BridgeOptions.HEALTH_CHECKS,
+            "%s is for none of the services: write a name of --service and = in front of the URL"
+                .formatted(check));
+      } else if (byName.put(name.get(), check.url()) != null) {
+        values.refuse(
+            BridgeOptions.HEALTH_CHECKS,
+            "the service %s has two checks: remove one".formatted(name.get()));
+      }
+    }
+    return byName;
+  }
+
+  private static boolean isFor(HealthUrl check, NamedService service, boolean isOnlyOne) {
+    return check.service().isEmpty()
+        ? isOnlyOne || service.name().isEmpty()
+        : check.service().equals(service.offeredName());
   }
 
   private static @Nullable String faultOf(List<NamedService> services) {
@@ -166,10 +206,12 @@ record BridgeConfig(
             });
   }
 
-  private static Bridge start(
-      Bridge.Settings settings, EndpointObserver observer, @Nullable AccessLog log)
+  private Bridge start(
+      Bridge.Settings complete, EndpointObserver observer, @Nullable AccessLog accessLog)
       throws IOException {
-    Bridge bridge = Bridge.prepare(settings, observer, log);
+    Bridge bridge = Bridge.prepare(complete, observer, accessLog);
+    healthChecks.forEach(
+        (service, url) -> bridge.checkHealth(service, new HealthCheck(url, HealthCheck.TIMEOUT)));
     bridge.checkServices();
     return bridge;
   }

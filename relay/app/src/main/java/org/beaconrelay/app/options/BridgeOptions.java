@@ -12,6 +12,7 @@ import org.beaconrelay.app.log.Destination;
 import org.beaconrelay.app.log.Privacy;
 import org.beaconrelay.app.log.Retention;
 import org.beaconrelay.app.values.AddressRanges;
+import org.beaconrelay.app.values.HealthUrl;
 import org.beaconrelay.app.values.ServiceAddresses;
 import org.beaconrelay.app.values.ValueType;
 import org.beaconrelay.endpoint.bridge.NamedService;
@@ -26,6 +27,12 @@ public final class BridgeOptions {
           .help(
               "Service that brokers can reach: `HOST:PORT` or `unix:PATH`. All but one need a"
                   + " name, as in `vault=127.0.0.1:8200`.");
+
+  public static final Option<List<HealthUrl>> HEALTH_CHECKS =
+      ALL.add(CONNECTIONS, "health-check", HealthUrl.TYPE.list().orOff(List.of()), List.of())
+          .help(
+              "HTTP or HTTPS URL that answers 2xx while a service is healthy. Otherwise brokers"
+                  + " prefer other bridges. With several services, name the one that it checks.");
 
   public static final Option<Integer> POOL =
       ALL.add(CONNECTIONS, "pool", ValueType.count(1, 1_000), 4)

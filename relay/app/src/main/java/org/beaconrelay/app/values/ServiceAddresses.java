@@ -52,7 +52,7 @@ public final class ServiceAddresses {
     return ListenAddresses.all(address).stream().map(ip -> new Listener(ip, name)).toList();
   }
 
-  private static String name(String text) throws BadValueException {
+  static String name(String text) throws BadValueException {
     if (text.isEmpty() || !NamedService.isName(text)) {
       throw new BadValueException(
           Quoted.of(text)

@@ -122,7 +122,8 @@ public record ValueType<T>(
             }
             for (T value : parts.parse(typed)) {
               if (!mayRepeat && values.contains(value)) {
-                throw new BadValueException(typed + " is there twice: remove one");
+                String shown = isSecret ? formatter.apply(value) : typed;
+                throw new BadValueException(shown + " is there twice: remove one");
               }
               values.add(value);
             }

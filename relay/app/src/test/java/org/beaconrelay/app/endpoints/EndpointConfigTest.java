@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.beaconrelay.app.OpenSsl;
@@ -116,6 +118,46 @@ final class EndpointConfigTest {
     return values.problems().lines();
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "h:1         | HTTPS://h:2/a?b=c | 1 | https://h:2/a?b=c",
+        "a=h:1       | http://h          | a | http://h",
+        "a=h:1,h:2   | http://[::1]/     | 2 | http://[::1]/",
+        "a=h:1,b=h:2 | b=http://h/?c=d   | b | http://h/?c=d",
+        "a=h:1,h:2   | 2=http://h        | 2 | http://h",
+      })
+  void aHealthCheckBelongsToOneService(String services, String check, String name, URI url) {
+    OptionValues values =
+        values(BridgeOptions.ALL, "bridge", "--service", services, "--health-check", check);
+    assertThat(parse(values).healthChecks()).isEqualTo(Map.of(name, url));
+    assertThat(values.line()).doesNotContain("?");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "http://h/?hidden                      | is for none of the services",
+        "c=http://h                            | is for none of the services",
+        "a=http://h/1,a=http://h/2             | the service a has two checks",
+        "a=http://h/?hidden,a=http://h/?hidden | is there twice",
+        "a=https://user:hidden@h               | write a URL without a password",
+        "/v1/sys/health                        | such as https://",
+        "a=ftp://h                             | such as https://",
+        "a=http://h:65536                      | such as https://",
+        "a=http://h:0                          | such as https://",
+        "a=http:///x                           | such as https://",
+        "a=http://h/a b                        | such as https://",
+        "a b=http://h                          | is not a name for a service",
+      })
+  void tellsWhatIsWrongWithAHealthCheck(String check, String advice) {
+    OptionValues values =
+        values(BridgeOptions.ALL, "bridge", "--service", "a=h:1,b=h:2", "--health-check", check);
+    assertThat(problemsOf(values)).singleElement().asString().contains(advice).doesNotContain("hidden");
+  }
+
   @Test
   void hasDefaults() {
     BridgeConfig bridge = parseBridge();
@@ -197,7 +239,8 @@ final class EndpointConfigTest {
                  + " finish-timeout=1d admin=off identity-store=none store-mount=beacon"
                  + " store-path=identity store-token-file=none store-role=none store-jwt-file=none"
                  + " store-login=kubernetes store-ca=host store-server-name=none"
-                 + " store-namespace=none store-max-age=off service=127.0.0.1:8200(flag) pool=4"
+                 + " store-namespace=none store-max-age=off service=127.0.0.1:8200(flag)"
+ + " health-check=off pool=4"
                  + " send-proxy=off caller-addresses=off certificate-lifetime=7d"
                  + " max-tunnels=5000(flag) max-tunnels-per-broker=2500(derived) access-log=off"
                  + " log-address=full retention=7d max-log-lines-per-broker=2000000 log-level=info")

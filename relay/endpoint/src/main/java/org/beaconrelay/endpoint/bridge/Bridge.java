@@ -68,6 +68,7 @@ public final class Bridge implements Endpoint {
   private static final Duration FIRST_LOOKUP_INTERVAL = Duration.ofSeconds(1);
 
   private static final Duration SERVICE_CHECK_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration HEALTH_CHECK_INTERVAL = Duration.ofSeconds(1);
 
   /// The settings of a bridge.
   ///
@@ -242,6 +243,23 @@ public final class Bridge implements Endpoint {
         () -> {
           services.check(loops);
           return SERVICE_CHECK_INTERVAL;
+        });
+  }
+
+  /// Lets brokers prefer other bridges while the health check of a service fails.
+  ///
+  /// @param service see [NamedService#offeredName]
+  /// @param check blocks, and returns why the service is unhealthy, or an empty text
+  public void checkHealth(String service, Supplier<String> check) {
+    Consumer<String> health = services.expectHealth(service);
+    repeat(
+        "beacon-bridge-health",
+        () -> {
+          String problem = check.get();
+          if (!Thread.currentThread().isInterrupted()) {
+            health.accept(problem);
+          }
+          return HEALTH_CHECK_INTERVAL;
         });
   }
 

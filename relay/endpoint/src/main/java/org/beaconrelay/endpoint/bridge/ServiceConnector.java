@@ -52,7 +52,7 @@ final class ServiceConnector {
     this.proxyHeader = proxyHeader;
   }
 
-  /// @param listener is told when a service can no longer be reached, or again
+  /// @param listener is told when brokers should avoid a service, and when no longer
   void reportTo(BiConsumer<String, Boolean> listener) {
     services.forEach(
         (name, service) -> service.reportTo(isReachable -> listener.accept(name, isReachable)));
@@ -65,6 +65,11 @@ final class ServiceConnector {
 
   List<PeerStatus> status() {
     return services.values().stream().map(ServiceDialler::status).toList();
+  }
+
+  /// See [ServiceDialler#expectHealth].
+  Consumer<String> expectHealth(String name) {
+    return requireNonNull(services.get(name)).expectHealth();
   }
 
   /// See [ServiceDialler#check].

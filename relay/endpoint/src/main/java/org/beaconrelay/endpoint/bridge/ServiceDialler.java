@@ -61,7 +61,11 @@ final class ServiceDialler {
   private volatile boolean isHere;
   private volatile @Nullable SocketAddress lastGood;
   private Consumer<Boolean> listener = _ -> {};
-  private boolean wasReachable = true;
+  private boolean isConnectable = true;
+  private boolean wasUsable = true;
+
+  /// Null if the service has no health check.
+  private volatile @Nullable Reachability health;
 
   ServiceDialler(NamedService service, EventRecord events) {
     this(service, events, System::nanoTime);
@@ -75,17 +79,44 @@ final class ServiceDialler {
     this.reachability = new Reachability(new Peer("service", service.toString(), ""), events);
   }
 
-  /// @param next is told when the service can no longer be reached, or again
+  /// @param next is told when brokers should avoid the service, and when no longer
   synchronized void reportTo(Consumer<Boolean> next) {
     listener = next;
   }
 
+  private synchronized void report(boolean hasConnected) {
+    isConnectable = hasConnected;
+    report();
+  }
+
   /// Under the lock, so that the changes arrive in their order.
-  private synchronized void report(boolean isReachable) {
-    if (isReachable != wasReachable) {
-      wasReachable = isReachable;
-      listener.accept(isReachable);
+  private synchronized void report() {
+    Reachability checked = health;
+    boolean isUsable = isConnectable && (checked == null || checked.status().isConnected());
+    if (isUsable != wasUsable) {
+      wasUsable = isUsable;
+      listener.accept(isUsable);
     }
+  }
+
+  /// From now on, brokers avoid the service unless its health check has passed. Callers that come
+  /// all the same are connected.
+  ///
+  /// @return takes each result of the check: why it has failed, or an empty text
+  Consumer<String> expectHealth() {
+    Reachability checked =
+        new Reachability(new Peer("healthy service", service.toString(), ""), events);
+    health = checked;
+    report();
+    return problem -> {
+      if (problem.isEmpty()) {
+        checked.onConnected();
+      } else {
+        checked.onFailure(problem);
+      }
+      checked.reportNews();
+      report();
+    };
   }
 
   /// Whether [#connect] can block.
@@ -95,7 +126,10 @@ final class ServiceDialler {
   }
 
   PeerStatus status() {
-    return reachability.status();
+    PeerStatus connects = reachability.status();
+    Reachability checked = health;
+    PeerStatus checks = checked == null ? connects : checked.status();
+    return connects.isConnected() && !checks.isConnected() ? checks : connects;
   }
 
   /// Connects. Blocks while it resolves the name.
@@ -188,7 +222,7 @@ final class ServiceDialler {
   /// at once, like those of load balancers.
   void check(EventLoop loop) {
     reachability.reportNews();
-    State state = status().state();
+    State state = reachability.status().state();
     Duration age = Duration.ofNanos(clockNs.getAsLong() - connectedNs);
     if (state == State.CONNECTED && (!open.isEmpty() || age.compareTo(LOOK_INTERVAL) < 0)) {
       return;
@@ -216,7 +250,7 @@ final class ServiceDialler {
   /// A service that was lost has to accept a connection to count again.
   private boolean isFoundHere() {
     isHere = isListeningHere();
-    if (!isHere || status().state() == State.LOST) {
+    if (!isHere || reachability.status().state() == State.LOST) {
       return false;
     }
     connectedNs = clockNs.getAsLong();

@@ -12,7 +12,7 @@ import java.time.Instant;
 public record PeerStatus(Peer peer, State state, Instant since, int links, String problem) {
   /// Something that an endpoint connects to.
   ///
-  /// @param kind `relay`, `bridge` or `service`
+  /// @param kind `relay`, `bridge`, `service`, or `healthy service` while a health check fails
   /// @param name as configured, such as `relay.example.com:443`; empty for the bridge
   /// @param address the IP address, if the name of a relay has to be resolved; otherwise empty
   public record Peer(String kind, String name, String address) {

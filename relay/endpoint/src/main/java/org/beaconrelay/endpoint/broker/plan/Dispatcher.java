@@ -51,6 +51,9 @@ final class Dispatcher {
     int heldBytes;
     boolean hasWaited;
 
+    /// Whether the broker has looked for further bridges for it.
+    boolean hasSearched;
+
     Caller(Call call, long deadlineMs) {
       this.call = call;
       this.deadlineMs = deadlineMs;
@@ -128,7 +131,8 @@ final class Dispatcher {
     }
     boolean waitsHere = sessions.stream().anyMatch(SessionRow::canBegin);
     if (waitsHere) {
-      queue(caller); // for the bridge that has its service
+      caller.dueMs = Math.min(loop.nowMs() + searchMs, deadlineMs);
+      queue(caller); // for a bridge that has its service, and can reach it
     }
     return waitsHere;
   }
@@ -170,7 +174,8 @@ final class Dispatcher {
   }
 
   /// The newest session of each bridge that can get the caller, the best first. Even a bridge that
-  /// is expected to refuse is asked, because its notice can be out of date.
+  /// is expected to refuse is asked, because its notice can be out of date. But one with an unhealthy
+  /// service would not refuse, so the broker first looks for others.
   private List<Choice> choicesOf(Caller caller) {
     List<Choice> choices = new ArrayList<>(sessions.size());
     for (SessionRow row : sessions) {
@@ -188,6 +193,11 @@ final class Dispatcher {
     }
     choices.removeIf(choice -> choice.drawback != Drawback.NONE && caller.isLate(loop.nowMs()));
     choices.sort(BEST_FIRST);
+    if (!choices.isEmpty()
+        && choices.getFirst().drawback == Drawback.SERVICE_UNREACHABLE
+        && !caller.hasSearched) {
+      return List.of();
+    }
     return choices;
   }
 
@@ -208,7 +218,7 @@ final class Dispatcher {
       caller.refusedBy.add(by.tag);
     }
     caller.refusal = reason;
-    caller.dueMs = loop.nowMs() + searchMs;
+    caller.dueMs = loop.nowMs() + (caller.hasSearched ? 0 : searchMs);
     queue(caller);
   }
 
@@ -278,10 +288,13 @@ final class Dispatcher {
   private void settle(Predicate<Caller> givesUp) {
     refused.removeIf(
         caller -> {
-          boolean isLast = choicesOf(caller).isEmpty();
-          if (isLast && !givesUp.test(caller)) {
-            return false;
+          if (choicesOf(caller).isEmpty()) {
+            if (!givesUp.test(caller)) {
+              return false;
+            }
+            caller.hasSearched = true;
           }
+          boolean isLast = choicesOf(caller).isEmpty();
           budget.hold(-caller.heldBytes);
           loop.execute(() -> beginAgain(caller, isLast));
           return true;

@@ -1,0 +1,109 @@
+package org.beaconrelay.app.endpoints;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.beaconrelay.testing.StablePorts;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class HealthCheckTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+  private final ServerSocket service = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+  private final URI url = URI.create("http://127.0.0.1:%d/health".formatted(service.getLocalPort()));
+  private final HealthCheck check = new HealthCheck(url, PATIENCE);
+  private final AtomicInteger connections = new AtomicInteger();
+  private final Semaphore closed = new Semaphore(0);
+  private volatile String answer = status(200);
+
+  HealthCheckTest() throws IOException {
+    Thread.ofVirtual().start(this::serve);
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    service.close();
+  }
+
+  private static String status(int code) {
+    return "HTTP/1.1 %d X\r\nLocation: /other\r\nContent-Length: 0\r\n\r\n".formatted(code);
+  }
+
+  private void serve() {
+    while (!service.isClosed()) {
+      try (Socket client = service.accept()) {
+        connections.incrementAndGet();
+        BufferedReader in =
+            new BufferedReader(new InputStreamReader(client.getInputStream(), US_ASCII));
+        for (String line = in.readLine(); line != null; line = in.readLine()) {
+          if (line.isEmpty()) {
+            client.getOutputStream().write(answer.getBytes(US_ASCII));
+          }
+        }
+      } catch (IOException _) {
+        // A reset ends the connection too.
+      }
+      closed.release();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {307, 429, 503})
+  void onlySuccessIsHealthy(int code) {
+    assertThat(check.get()).isEmpty();
+    answer = status(code);
+    assertThat(check.get()).isEqualTo("its health check answers with status " + code);
+    assertThat(connections).hasValue(1);
+  }
+
+  @Test
+  void aServiceHasToPassThreeTimesInARow() {
+    for (int round = 0; round < 2; round++) {
+      answer = status(503);
+      assertThat(check.get()).isNotEmpty();
+      answer = status(204);
+      assertThat(check.get()).isNotEmpty();
+      assertThat(check.get()).isNotEmpty();
+    }
+    assertThat(check.get()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n"})
+  void anAnswerThatDoesNotEndLeavesNoConnection(String part) throws Exception {
+    HealthCheck impatient = new HealthCheck(url, Duration.ofMillis(200));
+    answer = part;
+
+    do {
+      assertThat(impatient.get()).isEqualTo("its health check gets no answer in time");
+    } while (connections.get() == 0);
+
+    assertThat(closed.tryAcquire(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+  }
+
+  @Test
+  void whatTheServiceSaysStaysText() {
+    answer = "\u001b[2JSSH-2.0\r\n\r\n";
+    assertThat(check.get()).startsWith("its health check has failed: ").doesNotContain("\u001b");
+  }
+
+  @Test
+  void aClosedPortIsNamed() {
+    URI closedPort = URI.create("http://127.0.0.1:%d/".formatted(StablePorts.next()));
+    assertThat(new HealthCheck(closedPort, PATIENCE).get()).contains("cannot connect");
+  }
+}
