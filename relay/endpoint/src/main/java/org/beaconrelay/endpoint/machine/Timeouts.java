@@ -64,6 +64,12 @@ public final class Timeouts {
   /// A path that has a queue all the time is drained this often, to measure its delay without one.
   public static final long BASE_DELAY_MS = 10_000;
 
+  /// The distance of a tunnel is the shortest round trip of one to two such intervals.
+  public static final long DISTANCE_MS = 10_000;
+
+  /// Open connections move to a nearer tunnel when it has lasted this long.
+  public static final long PROVED_TUNNEL_MS = 10_000;
+
   /// A tunnel is replaced this long before a certificate expires. If less than twice this time is
   /// left when the tunnel opens, it is replaced after half of what is left.
   public static final long EXPIRY_MARGIN_MS = 60_000;
@@ -119,6 +125,9 @@ public final class Timeouts {
   /// The pause after a failed attempt to get a tunnel through a second relay, and the first one
   /// after a bridge has denied access permanently.
   public static final long SLOW_RETRY_MS = 5_000;
+
+  /// That pause doubles up to this time while a relay fails that may be nearer than those in use.
+  public static final long MAX_NEARER_RETRY_MS = 60_000;
 
   /// The first pause after a bridge has refused a tunnel in another way.
   public static final long REFUSAL_PAUSE_MS = 125;

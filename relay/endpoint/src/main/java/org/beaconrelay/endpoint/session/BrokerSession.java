@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// The broker's end. It decides which tunnel carries a connection.
 public final class BrokerSession extends Session {
   private final LargeTransfers large;
+  private final Nearest<SessionTunnel> nearest = new Nearest<>();
   private int lastNumber;
 
   public BrokerSession(
@@ -54,7 +55,7 @@ public final class BrokerSession extends Session {
 
   /// A tunnel to the bridge of this session is ready.
   public void add(SessionTunnel tunnel) {
-    boolean hasShared = leastUsed() != null;
+    boolean hasShared = tunnels.stream().anyMatch(this::isShared);
     tunnels.add(tunnel);
     List.copyOf(detachedMs.keySet()).forEach(connection -> open(connection, tunnel));
     if (hasShared) {
@@ -82,7 +83,7 @@ public final class BrokerSession extends Session {
   @Override
   void onDetached(Connection connection) {
     super.onDetached(connection);
-    SessionTunnel tunnel = leastUsed();
+    SessionTunnel tunnel = best();
     if (tunnel == null) {
       tunnel =
           tunnels.stream()
@@ -112,12 +113,50 @@ public final class BrokerSession extends Session {
     }
   }
 
-  /// The shared tunnel with the fewest connections.
-  private @Nullable SessionTunnel leastUsed() {
-    return tunnels.stream()
-        .filter(this::isShared)
+  /// The shared tunnels that answer, or all if none does.
+  private List<SessionTunnel> healthiest() {
+    List<SessionTunnel> shared = tunnels.stream().filter(this::isShared).toList();
+    List<SessionTunnel> answering = shared.stream().filter(each -> !each.carrier.isSilent()).toList();
+    return answering.isEmpty() ? shared : answering;
+  }
+
+  /// Chooses by health, then by distance, then by the number of connections.
+  private @Nullable SessionTunnel best() {
+    List<SessionTunnel> healthiest = healthiest();
+    List<SessionTunnel> far = nearest.findFar(healthiest, each -> each.distance.recentMs());
+    far.forEach(tunnel -> tunnel.refreshDistance(loop.nowMs())); // no caller would do that
+    return healthiest.stream()
+        .filter(tunnel -> !far.contains(tunnel))
         .min(comparingInt(SessionTunnel::size))
         .orElse(null);
+  }
+
+  /// The round trip that a new connection would have, or [Distance#UNKNOWN].
+  public long distanceMs() {
+    return healthiest().stream()
+        .mapToLong(tunnel -> tunnel.distance.recentMs())
+        .min()
+        .orElse(Distance.UNKNOWN);
+  }
+
+  /// Lets [#distanceMs] follow the path although the session gets no callers.
+  public void refreshDistance() {
+    tunnels.forEach(tunnel -> tunnel.refreshDistance(loop.nowMs()));
+  }
+
+  /// Brings back the connections that went through a far relay while the near one was down. Call it
+  /// every second.
+  public void leaveFarTunnels() {
+    SessionTunnel near = best();
+    if (near == null || near.carrier.isSilent() || near.carrier.ageMs() < Timeouts.PROVED_TUNNEL_MS) {
+      return;
+    }
+    for (SessionTunnel tunnel : List.copyOf(tunnels)) {
+      if (Nearest.isFurther(tunnel.distance.shortestMs(), near.distance.shortestMs())
+          && Nearest.isFurther(tunnel.distance.recentMs(), near.distance.recentMs())) {
+        List.copyOf(tunnel.connections).forEach(connection -> move(connection, near));
+      }
+    }
   }
 
   /// Ends a tunnel as soon as another one carries its connections.
@@ -131,7 +170,7 @@ public final class BrokerSession extends Session {
   }
 
   private void empty(SessionTunnel tunnel) {
-    SessionTunnel other = leastUsed();
+    SessionTunnel other = best();
     if (other != null) {
       List.copyOf(tunnel.connections).forEach(connection -> move(connection, other));
     }

@@ -3,7 +3,6 @@ package org.beaconrelay.endpoint.session;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 
 /// A tunnel as its session sees it: which connections it carries, and whose turn it is to send.
 ///
@@ -15,6 +14,23 @@ public final class SessionTunnel {
   /// After so many turns of these, a bulk transfer has one.
   private static final int SMALL_TURNS = 16;
 
+  /// The tunnel itself.
+  public interface Carrier {
+    /// Whether its certificates are valid now, so that a connection may begin here.
+    boolean isCertified();
+
+    /// Whether the peer has owed an answer for a while, so that the path can be dead.
+    boolean isSilent();
+
+    long ageMs();
+
+    /// Ends the tunnel, which carries no connection any more.
+    void close();
+  }
+
+  public final Distance distance = new Distance();
+
+  final Carrier carrier;
   final TunnelOutput output;
   final Set<Connection> connections = new LinkedHashSet<>();
 
@@ -25,21 +41,15 @@ public final class SessionTunnel {
   /// yet.
   int leaving;
 
-  private final BooleanSupplier isCertified;
-  private final Runnable close;
   private final InFlightLimit inFlight;
   private final SequencedSet<Connection> turns = new LinkedHashSet<>();
   private final SequencedSet<Connection> smallTurns = new LinkedHashSet<>();
   private int smallInARow;
 
-  /// @param isCertified whether its certificates are valid now, so that a connection may begin here
-  /// @param close ends the tunnel, which carries no connection any more
-  public SessionTunnel(
-      TunnelOutput output, InFlightLimit inFlight, BooleanSupplier isCertified, Runnable close) {
+  public SessionTunnel(TunnelOutput output, InFlightLimit inFlight, Carrier carrier) {
     this.inFlight = inFlight;
     this.output = output;
-    this.isCertified = isCertified;
-    this.close = close;
+    this.carrier = carrier;
   }
 
   /// The number of connections that it carries.
@@ -48,11 +58,18 @@ public final class SessionTunnel {
   }
 
   boolean isCertified() {
-    return isCertified.getAsBoolean();
+    return carrier.isCertified();
   }
 
   void close() {
-    close.run();
+    carrier.close();
+  }
+
+  /// Measures the round trip, unless that was done lately.
+  void refreshDistance(long nowMs) {
+    if (distance.isStale(nowMs) && inFlight.probe()) {
+      output.flush();
+    }
   }
 
   public boolean hasOneConnection() {

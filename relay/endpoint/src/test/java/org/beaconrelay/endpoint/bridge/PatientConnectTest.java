@@ -6,6 +6,7 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.epoll.EpollDomainSocketChannel;
@@ -79,12 +80,15 @@ final class PatientConnectTest {
   }
 
   private CompletableFuture<String> connectToSocket(long timeoutMs) {
-    Bootstrap unix =
-        new Bootstrap()
-            .group(loop.netty())
-            .channel(EpollDomainSocketChannel.class)
-            .handler(new ChannelInboundHandlerAdapter());
-    return connect(timeoutMs, unix::connect, new DomainSocketAddress(folder + "/socket"));
+    Function<SocketAddress, ChannelFuture> unix =
+        address ->
+            new Bootstrap()
+                .group(loop.netty())
+                .channel(EpollDomainSocketChannel.class)
+                .option(ChannelOption.AUTO_READ, false)
+                .handler(new ChannelInboundHandlerAdapter())
+                .connect(address);
+    return connect(timeoutMs, unix, new DomainSocketAddress(folder + "/socket"));
   }
 
   /// Linux queues one connection more than the backlog.

@@ -22,8 +22,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.beaconrelay.endpoint.RecordingObserver;
 import org.beaconrelay.endpoint.net.ConnectionRace;
 import org.beaconrelay.endpoint.net.EndpointLoops;
@@ -35,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// How often a service sees connections that only check it.
+/// How a bridge checks a service, and how often the service sees that.
 @Tag("slow")
 final class ServiceDiallerTest {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
@@ -124,6 +126,32 @@ final class ServiceDiallerTest {
         };
     loop.execute(new ConnectionRace<>(loop, List.of("a"), course)::start);
     assertThat(failure.get()).isEqualTo("too many open files");
+  }
+
+  @Test
+  void anUnhealthyServiceIsAvoidedButStillConnected() throws Exception {
+    Path socket = folder.resolve("socket");
+    ServiceDialler service =
+        new ServiceDialler(
+            new NamedService("", new ServiceAddress.Unix(socket.toString())),
+            new EventRecord(new RecordingObserver()));
+    List<Boolean> told = new CopyOnWriteArrayList<>();
+    service.reportTo(told::add);
+    Consumer<String> health = service.expectHealth();
+    assertThat(told).as("before the first check").containsExactly(false);
+
+    try (ServerSocketChannel _ = startService(socket)) {
+      health.accept("sealed");
+      CompletableFuture<Boolean> isConnected = new CompletableFuture<>();
+      service.connect(loops.next(), connection -> isConnected.complete(connection != null));
+      assertThat(isConnected.get()).isTrue();
+    }
+    assertThat(told).containsExactly(false);
+    assertThat(service.status().fault()).startsWith("no connection to healthy service").endsWith("sealed");
+
+    health.accept("");
+    assertThat(told).containsExactly(false, true);
+    assertThat(service.status().isConnected()).isTrue();
   }
 
   @Test

@@ -148,6 +148,26 @@ final class BuffersTest {
     assertThat(small.heldBytes.get()).isLessThanOrEqualTo(MIB + 3L * PromisedWindow.FIRST_BYTES);
   }
 
+  private static final class HealthyTunnel implements SessionTunnel.Carrier {
+    @Override
+    public boolean isCertified() {
+      return true;
+    }
+
+    @Override
+    public boolean isSilent() {
+      return false;
+    }
+
+    @Override
+    public long ageMs() {
+      return 0;
+    }
+
+    @Override
+    public void close() {}
+  }
+
   /// Fills the first windows of connections whose service does not answer.
   private List<Connection> fill(PeerBudget budget, int count) throws IOException {
     Loop loop = new ChannelLoop(new EmbeddedChannel().eventLoop());
@@ -158,7 +178,7 @@ final class BuffersTest {
             budget,
             new EventRecord(new RecordingObserver()),
             CounterRanges.PROTOCOL);
-    SessionTunnel tunnel = new SessionTunnel(output, new FixedLimit(output), () -> true, () -> {});
+    SessionTunnel tunnel = new SessionTunnel(output, new FixedLimit(output), new HealthyTunnel());
     List<Connection> all = new ArrayList<>();
     for (int number = 1; number <= count; number++) {
       session.receiveOpen(

@@ -80,7 +80,9 @@ final class RandomWorld {
     int brokers = time.oneIn(200) ? 20 + random.nextInt(181) : time.pick(1, 1, 1, 2, 3);
     settings.pool += brokers / 10; // as the manual advises
     for (int i = time.pick(1, 1, 2, 3); i > 0; i--) {
-      world.addRelay().knowsTags = !time.oneIn(10);
+      SimRelay relay = world.addRelay();
+      relay.knowsTags = !time.oneIn(10);
+      relay.detourUs = time.pick(0, 0, 0, 60_000);
     }
     for (int i = time.pick(1, 1, 1, 2, 3, 3); i > 0; i--) {
       addBridge();
@@ -103,8 +105,9 @@ final class RandomWorld {
     world.finish();
     if (!staysRestless) {
       // A list, a further bridge and its second tunnel each wait for a turn, whose time is rounded
-      // up.
-      time.run(3 * 2 * Timeouts.SPREAD_PER_BROKER_MS * settings.unseenBrokers);
+      // up. The search for a nearer relay waits for up to twenty more.
+      int turns = world.relays.size() > 2 ? 23 : 3;
+      time.run(turns * 2 * Timeouts.SPREAD_PER_BROKER_MS * settings.unseenBrokers);
       world.checkQuiet();
     }
     world.brokers.stream().filter(SimBroker::listens).forEach(this::checkServes);
@@ -183,7 +186,9 @@ final class RandomWorld {
 
   private void addBridge() {
     chooseVersion();
-    world.addBridge().connectUs = time.pick(50, 50, 3_000, 400_000);
+    SimBridge bridge = world.addBridge();
+    bridge.connectUs = time.pick(50, 50, 3_000, 400_000);
+    bridge.detourUs = time.pick(0, 0, 0, 40_000);
   }
 
   // ---- excuses with several causes

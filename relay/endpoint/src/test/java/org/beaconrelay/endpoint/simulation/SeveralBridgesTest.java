@@ -76,6 +76,37 @@ final class SeveralBridgesTest {
     world.checkQuiet();
   }
 
+  // ---- health checks
+
+  private void setHealthy(SimBridge bridge, boolean isHealthy) {
+    bridge.plan.onService(bridge.service, isHealthy);
+    world.time.run(200);
+  }
+
+  @Test
+  void theFirstCallerOfABrokerAvoidsAnUnhealthyService() {
+    SimBridge healthy = world.addBridge();
+    world.time.run(100);
+    setHealthy(world.addBridge(), false); // the relay pairs its links first
+
+    Exchange first = request(world.addBroker());
+    world.time.run(500);
+
+    assertThat(first.bridge).isSameAs(healthy);
+    finishWhole();
+  }
+
+  @Test
+  void callersGetThroughIfNoServiceIsHealthy() {
+    SimBroker broker = start(2);
+    world.bridges.forEach(bridge -> setHealthy(bridge, false));
+    world.lists = 0;
+
+    assertThat(requests(broker, 20)).allMatch(Exchange::isWhole);
+    assertThat(world.lists).isBetween(1, 2);
+    finishWhole();
+  }
+
   // ---- sharing the load
 
   @Test

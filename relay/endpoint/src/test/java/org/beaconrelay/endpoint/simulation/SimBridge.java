@@ -39,7 +39,7 @@ final class SimBridge extends SimProcess implements BridgeCommands {
   static final String SERVICE = "store";
 
   final BridgePlan plan;
-  private final String service;
+  final String service;
   final SequencedSet<Guest> checked = new LinkedHashSet<>();
   final List<TcpEnd> silentServices = new ArrayList<>();
 

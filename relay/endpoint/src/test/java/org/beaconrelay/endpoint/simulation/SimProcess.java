@@ -41,6 +41,9 @@ abstract class SimProcess implements Events {
 
   final Line down;
 
+  /// What the way to a bridge takes longer than to others, in each direction.
+  long detourUs;
+
   /// The monotonic clock can start at any value.
   final long clockStartMs;
 

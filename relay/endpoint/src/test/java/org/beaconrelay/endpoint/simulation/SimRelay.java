@@ -48,6 +48,9 @@ final class SimRelay implements Route {
   State state = State.UP;
   int announces;
 
+  /// What the way through it takes longer than others, in each direction.
+  long detourUs;
+
   /// If not null, the relay rejects each broker with this.
   @Nullable RejectedException rejection;
 
@@ -153,6 +156,8 @@ final class SimRelay implements Route {
     world.handshakes++;
     SimProcess at = broker.process;
     TcpEnd end = TcpEnd.connect(time, at.up, at.down, world.settings.linkBytes);
+    end.detourUs = detourUs + bridge.process.detourUs;
+    end.peer().detourUs = end.detourUs;
     pairs.add(end);
     if (losesHandshakes) {
       end.cut();

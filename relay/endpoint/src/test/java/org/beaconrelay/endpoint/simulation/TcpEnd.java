@@ -14,6 +14,9 @@ final class TcpEnd {
   private final int bufferBytes;
   private TcpEnd peer = this;
 
+  /// What each segment takes longer than its line needs.
+  long detourUs;
+
   /// Runs after each change that epoll would report.
   Runnable onEvent = () -> {};
 
@@ -99,7 +102,7 @@ final class TcpEnd {
   private void travel(int bytes, Runnable arrival) {
     if (!isCut) {
       time.atUs(
-          line.send(time.nowUs(), bytes),
+          line.send(time.nowUs(), bytes) + detourUs,
           () -> {
             if (!isCut) {
               arrival.run();

@@ -17,12 +17,15 @@ import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 /// @param needsTunnel whether open connections need a new tunnel: they have no active one, or a
 ///   large transfer wants its own
 /// @param sharedRoutes the routes of the tunnels for new callers
+/// @param routesNotNearer those that were tried, and are not much nearer than the nearest tunnel.
+///   Empty if no route can be.
 /// @param tunnels the number of open tunnels
 public record BridgeReport(
     int tag,
     boolean stops,
     boolean needsTunnel,
     Set<Route> sharedRoutes,
+    Set<Route> routesNotNearer,
     int tunnels,
     int connections,
     ServiceOffer offer,
@@ -32,7 +35,7 @@ public record BridgeReport(
   /// A bridge with which there is no session.
   static BridgeReport unmet(int tag) {
     return new BridgeReport(
-        tag, false, false, Set.of(), 0, 0, ServiceOffer.NONE, BridgeNotice.NONE, FleetNotice.NONE);
+        tag, false, false, Set.of(), Set.of(), 0, 0, ServiceOffer.NONE, BridgeNotice.NONE, FleetNotice.NONE);
   }
 
   /// Adds up the reports of each bridge, in the order of their tags.
@@ -50,6 +53,7 @@ public record BridgeReport(
         needsTunnel || other.needsTunnel,
         Stream.concat(sharedRoutes.stream(), other.sharedRoutes.stream())
             .collect(Collectors.toUnmodifiableSet()),
+        current.routesNotNearer,
         tunnels + other.tunnels,
         connections + other.connections,
         current.offer,

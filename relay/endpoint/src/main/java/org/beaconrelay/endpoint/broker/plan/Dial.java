@@ -25,6 +25,8 @@ public final class Dial {
     FURTHER("it has no tunnel to this bridge"),
     /// An event loop has a tunnel to a bridge, and wants one through another relay.
     SPARE("it wants a tunnel through a second relay"),
+    /// An event loop has its tunnels to a bridge, but another relay may be much nearer.
+    NEARER("it looks for a nearer relay"),
     /// The bridge needs a tunnel for each connection.
     SINGLE("the bridge needs a tunnel for each connection"),
     /// The broker asks which bridges wait, and wants no tunnel.
@@ -35,6 +37,11 @@ public final class Dial {
 
     Purpose(String reason) {
       this.reason = reason;
+    }
+
+    /// Whether a second tunnel through the same route would be of no use.
+    boolean needsOtherRoute() {
+      return this == SPARE || this == NEARER;
     }
 
     /// Whether no caller or connection waits for the dial.

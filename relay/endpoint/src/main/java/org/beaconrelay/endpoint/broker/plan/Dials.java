@@ -126,7 +126,7 @@ final class Dials {
       return;
     }
     for (Route route : routesFor(demand, nowMs)) {
-      if (demand.purpose() != Dial.Purpose.SPARE || !demand.used().contains(route)) {
+      if (!demand.purpose().needsOtherRoute() || !demand.used().contains(route)) {
         int room =
             Math.min(
                 demand.tunnels() - counts.getOrDefault(route, 0),

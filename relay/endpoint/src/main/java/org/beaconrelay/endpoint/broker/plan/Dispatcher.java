@@ -16,6 +16,7 @@ import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.Nearest;
 import org.beaconrelay.endpoint.session.PeerBudget;
 import org.beaconrelay.endpoint.session.RefuseReason;
 import org.beaconrelay.endpoint.tunnel.Call;
@@ -69,15 +70,17 @@ final class Dispatcher {
     }
   }
 
-  private record Choice(SessionRow row, Drawback drawback) {
+  /// @param isFar whether a bridge with the same drawback is much nearer
+  private record Choice(SessionRow row, Drawback drawback, boolean isFar) {
     @Override
     public String toString() {
-      return "%s (%s, connections: %d)".formatted(row, drawback.text, row.session.size());
+      return "%s (%s%s, connections: %d)".formatted(row, drawback.text, isFar ? ", far" : "", row.session.size());
     }
   }
 
   private static final Comparator<Choice> BEST_FIRST =
       Comparator.comparing(Choice::drawback)
+          .thenComparing(Choice::isFar)
           .thenComparingInt(choice -> choice.row.session.size())
           .thenComparingLong(choice -> choice.row.lastCaller);
 
@@ -89,6 +92,7 @@ final class Dispatcher {
   private final long searchMs;
   private final Alarm alarm;
   private final Withdrawals withdrawals;
+  private final Nearest<SessionRow> nearest = new Nearest<>();
 
   /// The callers that are in no session: after a refusal, or because their service has gone.
   private final List<Caller> refused = new ArrayList<>();
@@ -187,18 +191,26 @@ final class Dispatcher {
           drawback = Drawback.FULL;
         }
         if (drawback != Drawback.SERVICE_UNKNOWN || (!caller.hasWaited && !awaitsService(caller))) {
-          choices.add(new Choice(row, drawback));
+          choices.add(new Choice(row, drawback, false));
         }
       }
     }
     choices.removeIf(choice -> choice.drawback != Drawback.NONE && caller.isLate(loop.nowMs()));
-    choices.sort(BEST_FIRST);
-    if (!choices.isEmpty()
-        && choices.getFirst().drawback == Drawback.SERVICE_UNREACHABLE
-        && !caller.hasSearched) {
+    Drawback least = choices.stream().map(Choice::drawback).min(Comparator.naturalOrder()).orElse(null);
+    if (least == null || (least == Drawback.SERVICE_UNREACHABLE && !caller.hasSearched)) {
       return List.of();
     }
+    markFar(choices, least);
+    choices.sort(BEST_FIRST);
     return choices;
+  }
+
+  private void markFar(List<Choice> choices, Drawback among) {
+    List<SessionRow> equals =
+        choices.stream().filter(choice -> choice.drawback == among).map(Choice::row).toList();
+    List<SessionRow> far = nearest.findFar(equals, row -> row.session.distanceMs());
+    far.forEach(row -> row.session.refreshDistance());
+    choices.replaceAll(choice -> far.contains(choice.row) ? new Choice(choice.row, among, true) : choice);
   }
 
   // ---- after a refusal

@@ -270,7 +270,8 @@ final class LoopSessions {
       row.offer = offer;
       onAccepted.accept(offer);
       tunnel.join(row.session, row.tunnels);
-      if (row.surplus(new HashSet<>(), row.maxSharedTunnels()).contains(tunnel)) {
+      if (dial.purpose != Dial.Purpose.NEARER // it needs some time to show its distance
+          && row.surplus(new HashSet<>(), row.maxSharedTunnels()).contains(tunnel)) {
         tunnel.sendClose(false); // the tunnel was dialled for another session
       }
       reconcile(loop.nowMs());
@@ -429,6 +430,7 @@ final class LoopSessions {
     if (measuringSinceMs != Alarm.NEVER && nowMs - measuringSinceMs >= Timeouts.LOAD_MS) {
       busyPercent = (int) (100 * (loop.busyMs() - busyBeforeMs) / (nowMs - measuringSinceMs));
       sessions.values().forEach(row -> row.session.findLarge());
+      sessions.values().forEach(row -> row.session.leaveFarTunnels());
       measuringSinceMs = Alarm.NEVER;
     }
     if (measuringSinceMs == Alarm.NEVER) {
@@ -452,6 +454,7 @@ final class LoopSessions {
   private void retireSurplus(long nowMs) {
     Map<Integer, Set<Route>> keptByTag = new HashMap<>();
     for (SessionRow row : List.copyOf(sessions.sequencedValues().reversed())) {
+      row.noteDistances();
       Set<Route> kept = keptByTag.computeIfAbsent(row.tag, _ -> new HashSet<>());
       List<SharedBrokerTunnel> surplus =
           row.surplus(kept, isActive && row.takesCallers() ? row.maxSharedTunnels() : 0);

@@ -1,6 +1,7 @@
 package org.beaconrelay.endpoint.broker.plan;
 
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 import java.util.random.RandomGenerator;
 import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.Timeouts;
@@ -83,12 +84,23 @@ final class Pace {
   }
 
   Turn newTurn() {
-    return new Turn();
+    return new Turn(nowMs -> random.nextLong(longestWaitMs(nowMs)));
+  }
+
+  /// For dials that only seek an improvement. They come after all others, and more slowly.
+  Turn newLateTurn() {
+    return new Turn(_ -> random.nextLong(widestSpreadMs(), (1 + OVERLOAD_FACTOR) * widestSpreadMs()));
   }
 
   /// The time in which dials of one kind may begin.
   final class Turn {
+    private final LongUnaryOperator waitMs;
     private long beginMs = Alarm.LONG_AGO;
+
+    /// @param waitMs gets the time
+    private Turn(LongUnaryOperator waitMs) {
+      this.waitMs = waitMs;
+    }
 
     /// Ask only while a dial is wanted: the wait begins with the first question.
     boolean hasCome(long nowMs) {
@@ -96,7 +108,7 @@ final class Pace {
         return true;
       }
       if (nowMs >= beginMs + Timeouts.TURN_MS) {
-        beginMs = nowMs + random.nextLong(longestWaitMs(nowMs));
+        beginMs = nowMs + waitMs.applyAsLong(nowMs);
       }
       alarm.addDeadline(nowMs < beginMs ? beginMs : Alarm.NEVER);
       return nowMs >= beginMs;

@@ -49,6 +49,10 @@ public final class Routes {
     return rows.size();
   }
 
+  boolean hasOthersThan(Set<Route> routes) {
+    return !routes.containsAll(rows.keySet());
+  }
+
   /// The routes that are not paused. The last one that succeeded comes first, and those whose last
   /// dial has failed take turns behind the others. Routes in `used` go to the end, followed by
   /// those that have just lost a tunnel.

@@ -1,6 +1,10 @@
 package org.beaconrelay.endpoint.broker.plan;
 
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.beaconrelay.endpoint.machine.Alarm;
@@ -10,6 +14,8 @@ import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.Route;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.session.BrokerSession;
+import org.beaconrelay.endpoint.session.Distance;
+import org.beaconrelay.endpoint.session.Nearest;
 import org.beaconrelay.endpoint.tunnel.BridgeNotice;
 import org.beaconrelay.endpoint.tunnel.FleetNotice;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
@@ -22,6 +28,9 @@ import org.beaconrelay.endpoint.tunnel.shared.TunnelGroup;
 ///
 /// **Thread:** the loop of the session.
 final class SessionRow {
+  /// The addresses of relays can change all the time.
+  private static final int MAX_ROUTES = 64;
+
   enum State {
     OPEN,
     /// The bridge stops, and takes no further connections.
@@ -39,6 +48,10 @@ final class SessionRow {
   final TunnelGroup<SharedBrokerTunnel> tunnels;
   final DefaultService defaultService;
   private final Events events;
+
+  /// The shortest round trip of the last tunnel through each route, the latest last.
+  private final SequencedMap<Route, Long> distancesMs = new LinkedHashMap<>();
+
   State state = State.OPEN;
 
   /// The services that the bridge has offered last.
@@ -118,6 +131,7 @@ final class SessionRow {
             .filter(_ -> takesCallers())
             .map(SharedTunnel::route)
             .collect(Collectors.toUnmodifiableSet()),
+        routesNotNearer(),
         tunnels.all().size(),
         session.size(),
         offer,
@@ -138,13 +152,43 @@ final class SessionRow {
     return tunnels.all().stream().filter(SharedBrokerTunnel::isShared).toList();
   }
 
-  /// The shared tunnels that the session does not need. It keeps the oldest ones, and at least one
-  /// while it has connections.
+  /// Call it before tunnels are retired.
+  void noteDistances() {
+    sharedTunnels().forEach(tunnel -> distancesMs.putLast(tunnel.route(), tunnel.shortestRoundTripMs()));
+    while (distancesMs.size() > MAX_ROUTES) {
+      distancesMs.pollFirstEntry();
+    }
+  }
+
+  private long nearestMs() {
+    return sharedTunnels().stream()
+        .mapToLong(SharedBrokerTunnel::shortestRoundTripMs)
+        .min()
+        .orElse(Distance.UNKNOWN);
+  }
+
+  /// See [BridgeReport#routesNotNearer].
+  private Set<Route> routesNotNearer() {
+    long nearestMs = nearestMs();
+    return !Nearest.isFurther(nearestMs, 0)
+        ? Set.of()
+        : distancesMs.entrySet().stream()
+            .filter(route -> !Nearest.isFurther(nearestMs, route.getValue()))
+            .map(Map.Entry::getKey)
+            .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /// The shared tunnels that the session does not need. It keeps the near ones, of those the oldest,
+  /// and at least one while it has connections.
   ///
   /// @param kept the routes that already have a tunnel; this method adds those of this session
   /// @param most how many routes may have a tunnel
   List<SharedBrokerTunnel> surplus(Set<Route> kept, int most) {
-    List<SharedBrokerTunnel> shared = sharedTunnels();
+    long nearestMs = nearestMs();
+    List<SharedBrokerTunnel> shared =
+        sharedTunnels().stream()
+            .sorted(Comparator.comparing(tunnel -> Nearest.isFurther(tunnel.shortestRoundTripMs(), nearestMs)))
+            .toList();
     List<SharedBrokerTunnel> surplus =
         shared.stream().filter(tunnel -> kept.size() >= most || !kept.add(tunnel.route())).toList();
     boolean needsOne = session.size() > 0 && surplus.size() == shared.size();

@@ -13,7 +13,8 @@ import org.beaconrelay.protocol.BridgeTag;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which shared tunnels an event loop dials. While it serves callers, it has a tunnel to
-/// each wanted bridge, and a second one if that can lead through another relay.
+/// each wanted bridge, and a second one if that can lead through another relay. If both are
+/// long, it tries each further relay once.
 ///
 /// A dial has a *target*: a bridge with a certain tag, or any bridge.
 ///
@@ -22,6 +23,12 @@ final class SharedTunnels {
   private static final class Target {
     /// For the dials that no connection or caller waits for.
     final Pace.Turn turn;
+
+    /// For those that look for a nearer relay.
+    final Pace.Turn lateTurn;
+
+    long nextNearerDialMs = Alarm.LONG_AGO;
+    long nearerPauseMs;
 
     /// No dial begins before this time.
     long nextDialMs = Alarm.LONG_AGO;
@@ -37,14 +44,18 @@ final class SharedTunnels {
     /// Since when connections have needed a tunnel.
     long neededSinceMs = Alarm.NEVER;
 
-    Target(Pace.Turn turn) {
-      this.turn = turn;
+    Target(Pace pace) {
+      this.turn = pace.newTurn();
+      this.lateTurn = pace.newLateTurn();
     }
 
     /// @param isNeeded whether open connections need the tunnel. They cannot wait for a minute.
     long notBeforeMs(Dial.@Nullable Purpose purpose, boolean isNeeded) {
       long pauseMs = isNeeded ? Math.min(refusalPauseMs, Timeouts.NEEDED_RETRY_MS) : refusalPauseMs;
       long dueMs = Math.max(nextDialMs, refusedMs + pauseMs);
+      if (purpose == Dial.Purpose.NEARER) {
+        dueMs = Math.max(dueMs, nextNearerDialMs);
+      }
       return purpose == Dial.Purpose.URGENT ? dueMs : Math.max(dueMs, nextOptionalDialMs);
     }
 
@@ -72,7 +83,7 @@ final class SharedTunnels {
     this.known = known;
     this.pace = pace;
     this.alarm = alarm;
-    this.any = new Target(pace.newTurn());
+    this.any = new Target(pace);
   }
 
   // ---- the results of dials
@@ -82,6 +93,11 @@ final class SharedTunnels {
     target.nextDialMs = nowMs + Timeouts.TUNNEL_INTERVAL_MS;
     target.refusalPauseMs = 0;
     any.refusalPauseMs = 0;
+    if (dial.purpose == Dial.Purpose.NEARER && dial.hasMissed()) {
+      pauseNearer(target, nowMs);
+    } else {
+      target.nearerPauseMs = 0;
+    }
     if (dial.hasMissed()) {
       target.nextOptionalDialMs = nowMs + Timeouts.SLOW_RETRY_MS;
     }
@@ -91,6 +107,10 @@ final class SharedTunnels {
   /// @return the end of the pause, if the dial was refused
   long onFailure(Dial dial, boolean isFinal, long nowMs) {
     Target target = targetOf(dial.target);
+    if (dial.purpose == Dial.Purpose.NEARER && !isFinal) { // must not delay a dial that is needed
+      pauseNearer(target, nowMs);
+      return nowMs;
+    }
     if (dial.isRefused || isFinal) {
       long firstMs = isFinal ? Timeouts.SLOW_RETRY_MS : Timeouts.REFUSAL_PAUSE_MS;
       target.refusalPauseMs =
@@ -105,6 +125,12 @@ final class SharedTunnels {
     return nowMs + target.refusalPauseMs;
   }
 
+  private static void pauseNearer(Target target, long nowMs) {
+    target.nearerPauseMs =
+        Math.clamp(2 * target.nearerPauseMs, Timeouts.SLOW_RETRY_MS, Timeouts.MAX_NEARER_RETRY_MS);
+    target.nextNearerDialMs = nowMs + target.nearerPauseMs;
+  }
+
   /// The broker has another certificate, or other relays.
   void forgetAnswers() {
     any.onNewAccess();
@@ -116,7 +142,7 @@ final class SharedTunnels {
   }
 
   private Target bridge(int tag) {
-    return bridges.computeIfAbsent(tag, _ -> new Target(pace.newTurn()));
+    return bridges.computeIfAbsent(tag, _ -> new Target(pace));
   }
 
   // ---- new dials
@@ -154,8 +180,8 @@ final class SharedTunnels {
       if (tag == BridgeTag.UNTAGGED && seeksUntagged) {
         purpose = Dial.Purpose.URGENT;
       }
-      dial(
-          BridgeTag.of(tag), isAnyEnough ? null : purpose, bridge.sharedRoutes(), needsTags, nowMs);
+      Set<Route> used = purpose == Dial.Purpose.NEARER ? bridge.routesNotNearer() : bridge.sharedRoutes();
+      dial(BridgeTag.of(tag), isAnyEnough ? null : purpose, used, needsTags, nowMs);
     }
     for (int tag : earlier) {
       if (!dial(BridgeTag.of(tag), null, Set.of(), false, nowMs)
@@ -173,12 +199,17 @@ final class SharedTunnels {
     if (isWanted && bridge.sharedRoutes().isEmpty()) {
       return Dial.Purpose.FURTHER;
     }
-    boolean wantsSpare =
-        isWanted
-            && bridge.sharedRoutes().size() == 1
-            && dials.routes().size() > 1
-            && !bridge.fleet().forbidsSpare();
-    return wantsSpare ? Dial.Purpose.SPARE : null;
+    if (!isWanted || bridge.fleet().forbidsSpare()) {
+      return null;
+    }
+    if (bridge.sharedRoutes().size() == 1) {
+      return dials.routes().size() > 1 ? Dial.Purpose.SPARE : null;
+    }
+    boolean mayFindNearer =
+        bridge.sharedRoutes().size() == 2
+            && !bridge.routesNotNearer().isEmpty()
+            && dials.routes().hasOthersThan(bridge.routesNotNearer());
+    return mayFindNearer ? Dial.Purpose.NEARER : null;
   }
 
   /// Whether connections have waited long for a bridge with a tag. It may wait without its tag,
@@ -216,13 +247,14 @@ final class SharedTunnels {
             dial.sessions() == sessions
                 && dial.target.equals(tag)
                 && dial.purpose != Dial.Purpose.SINGLE;
+    Pace.Turn turn = purpose == Dial.Purpose.NEARER ? target.lateTurn : target.turn;
     if (purpose == null) {
       dials.cancelOverdue(isFor, nowMs);
     } else if (nowMs < notBeforeMs) {
       alarm.addDeadline(notBeforeMs);
     } else if (!purpose.isOptional()
         || (purpose == Dial.Purpose.FURTHER && pace.allowsFurtherBridge(nowMs))
-        || target.turn.hasCome(nowMs)) {
+        || turn.hasCome(nowMs)) {
       dials.reconcile(
           new Dials.Demand(1, isFor, used, purpose, tag, needsTags, () -> sessions), nowMs);
     }

@@ -78,8 +78,24 @@ public final class SharedBrokerTunnel extends SharedTunnel {
     session = to;
     activate(to, among);
     among.add(this);
+    if (link.flowControl().hasMarks()) { // otherwise no later sample could correct this one
+      inSession.distance.onRoundTrip(ageMs(), socket.loop().nowMs());
+    }
     measureRoundTrip(); // first, while no data is in front of it
     to.add(inSession);
+  }
+
+  @Override
+  void onRoundTrip(long ms) {
+    inSession.distance.onRoundTrip(ms, socket.loop().nowMs());
+    if (inSession.distance.isDoubtful()) {
+      measureRoundTrip();
+    }
+  }
+
+  /// See [Distance#shortestMs].
+  public long shortestRoundTripMs() {
+    return inSession.distance.shortestMs();
   }
 
   /// Whether new connections of the session may use this tunnel.

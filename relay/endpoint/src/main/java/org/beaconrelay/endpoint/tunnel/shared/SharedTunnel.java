@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// | any | ENDED | the link ends, the path is dead, or the peer breaks the protocol |
 ///
 /// **Thread:** the loop of its socket, which is also that of its session.
-public abstract class SharedTunnel {
+public abstract class SharedTunnel implements SessionTunnel.Carrier {
   private static final int RELAY_STOPS = 1;
 
   /// The allowance of unread frames for each connection, because all can move or end at once.
@@ -80,7 +80,7 @@ public abstract class SharedTunnel {
     this.unread = new UnreadFrames(socket);
     this.writer = new FrameWriter(this, socket, unread);
     this.inFlight = link.flowControl().newInFlightLimit(writer, socket.loop()::nowMs);
-    this.inSession = new SessionTunnel(writer, inFlight, link::isCertified, this::close);
+    this.inSession = new SessionTunnel(writer, inFlight, this);
     this.startMs = socket.loop().nowMs();
     this.path = new PathProbe(startMs);
     this.reader =
@@ -132,7 +132,17 @@ public abstract class SharedTunnel {
     return inSession.size() == 0;
   }
 
-  /// Whether the peer has owed an answer for a while, so that the path can be dead.
+  @Override
+  public final boolean isCertified() {
+    return link.isCertified();
+  }
+
+  @Override
+  public final long ageMs() {
+    return socket.loop().nowMs() - startMs;
+  }
+
+  @Override
   public final boolean isSilent() {
     return path.askedMs() <= socket.loop().nowMs() - Timeouts.PROBE_MS;
   }
@@ -234,12 +244,13 @@ public abstract class SharedTunnel {
       if (session != null) {
         session.confirmAll();
       }
-      writer.answerMark(socket.loop().nowMs() - startMs);
+      writer.answerMark(ageMs());
     }
 
     private void onPong(int number, ByteBuf in) throws IOException {
       if (isMark(number)) {
         inFlight.onAnswer(in.readLong());
+        onRoundTrip(inFlight.roundTripMs());
         inSession.pump();
       } else {
         onOther(SharedFrame.PONG, number, in);
@@ -286,6 +297,9 @@ public abstract class SharedTunnel {
     int reason = kind == EndKind.REFUSED ? in.readUnsignedByte() : 0;
     requireNonNull(session).receiveEnd(inSession, number, offset, received, kind, reason);
   }
+
+  /// A mark was answered.
+  void onRoundTrip(long ms) {}
 
   /// Ignores the notice, unless this end knows its kind.
   void onNotice(int kind, ByteBuf payload) throws IOException {}
@@ -413,6 +427,7 @@ public abstract class SharedTunnel {
     }
   }
 
+  @Override
   public final void close() {
     end();
     socket.close(); // can take a second: it waits for the peer to close, too

@@ -1,0 +1,35 @@
+package org.beaconrelay.endpoint.session;
+
+import java.util.List;
+import java.util.function.ToLongFunction;
+
+/// Sorts tunnels or bridges into two classes: those about as near as the nearest, and far ones. The
+/// classes are coarse, so that equals share the callers although their round trips always differ.
+///
+/// **Thread:** confined to one.
+public final class Nearest<T> {
+  /// Differences below this come from schedulers as often as from the network.
+  private static final long MARGIN_MS = 25;
+
+  private List<T> far = List.of();
+
+  /// Whether a way is half as long again as another, and then a margin. An unknown one is not.
+  public static boolean isFurther(long ms, long thanMs) {
+    return ms != Distance.UNKNOWN && ms - thanMs > thanMs / 2 + MARGIN_MS;
+  }
+
+  /// Returns the far ones. One that was far has to come twice as close as would have kept it near,
+  /// so that none changes its class with each sample.
+  public List<T> findFar(List<T> ways, ToLongFunction<T> distanceMs) {
+    long nearestMs = ways.stream().mapToLong(distanceMs).min().orElse(Distance.UNKNOWN);
+    far =
+        ways.stream()
+            .filter(way -> isFar(distanceMs.applyAsLong(way), nearestMs, far.contains(way)))
+            .toList();
+    return far;
+  }
+
+  private static boolean isFar(long ms, long nearestMs, boolean wasFar) {
+    return ms != Distance.UNKNOWN && isFurther(wasFar ? 2 * ms - nearestMs : ms, nearestMs);
+  }
+}
