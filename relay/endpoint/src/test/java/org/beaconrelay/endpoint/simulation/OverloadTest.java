@@ -178,6 +178,27 @@ final class OverloadTest {
     assertThat(world.brokers).allMatch(broker -> broker.tunnels() == 2);
   }
 
+  @Test
+  void aSecondTunnelLeavesAQueueAndWaitsForAnotherTurn() {
+    SimBridge bridge = startSomeOfAThousand(1);
+    SimRelay last = world.relays.stream().filter(relay -> !relay.pairs().isEmpty()).findFirst().orElseThrow();
+    bridge.plan.onRoutes(List.of(last));
+    world.time.run(1_000);
+    world.relays.stream()
+        .filter(relay -> relay != last)
+        .forEach(relay -> relay.pairs().forEach(end -> relay.cut(end, true, true)));
+    world.dials = 0;
+
+    int queuedS = 0;
+    for (int second = 0; second < 600; second++) {
+      world.time.run(1_000);
+      queuedS += world.brokers.getFirst().links.stream().anyMatch(link -> link.isQueued) ? 1 : 0;
+    }
+
+    assertThat(queuedS).isLessThan(5);
+    assertThat(world.dials).isBetween(2, 30);
+  }
+
   /// The second bridge stops before all brokers have found the successor of the first.
   @Test
   @Tag("system")

@@ -313,6 +313,10 @@ final class Dials {
       dial.waitingMs = loop.nowMs();
       problems.onWaiting(dial.isQueued);
       events.onDecision(() -> (dial.isQueued ? "queues at " : "waits at ") + dial);
+      if (dial.givesWay() && running.contains(dial)) {
+        requireNonNull(dial.dialling).cancel();
+        onFailure(dial, new IOException("it leaves the queue to brokers without a tunnel"));
+      }
     } else {
       dial.overdueMs = loop.nowMs() + Timeouts.PAIRING_HEAD_START_MS;
     }

@@ -107,6 +107,9 @@ final class SharedTunnels {
   /// @return the end of the pause, if the dial was refused
   long onFailure(Dial dial, boolean isFinal, long nowMs) {
     Target target = targetOf(dial.target);
+    if (dial.givesWay()) {
+      target.turn.end();
+    }
     if (dial.purpose == Dial.Purpose.NEARER && !isFinal) { // must not delay a dial that is needed
       pauseNearer(target, nowMs);
       return nowMs;
