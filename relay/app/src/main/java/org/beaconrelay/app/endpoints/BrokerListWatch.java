@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads the list of brokers of a bridge regularly, and tells when that fails and works again.
 ///
-/// **Thread:** any. **Owns:** a virtual thread, until the process ends.
+/// **Thread:** any. **Owns:** a thread, until the process ends.
 final class BrokerListWatch {
   /// Most failures pass at once, such as a token that an agent is just replacing. The pause doubles
   /// up to the usual interval.
@@ -62,7 +62,8 @@ final class BrokerListWatch {
     if (identity instanceof StoredIdentity stored) {
       stored.bridges().join(hostName() + "/" + ProcessHandle.current().pid());
     }
-    Thread.ofVirtual().name("beacon-broker-list").start(this::run);
+    // A virtual thread would queue behind all handshakes after each answer of the store.
+    Thread.ofPlatform().daemon().name("beacon-broker-list").start(this::run);
   }
 
   /// From the kernel, because the JDK would ask DNS.

@@ -71,7 +71,11 @@ abstract class IdentityCommand implements Subcommand {
     }
     return store == null
         ? runIn(hasDirectory || configured == null ? directory : configured, arguments, terminal)
-        : runOn(store, () -> StoredIdentity.open(store, InstantSource.system()), terminal);
+        : runOn(store, () -> open(store), terminal);
+  }
+
+  StoredIdentity open(KvEngine store) throws IOException {
+    return StoredIdentity.open(store, InstantSource.system());
   }
 
   private int runIn(Path folder, ParseResult arguments, Terminal terminal) {

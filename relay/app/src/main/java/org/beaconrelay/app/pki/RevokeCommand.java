@@ -2,6 +2,8 @@ package org.beaconrelay.app.pki;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.InstantSource;
+import org.beaconrelay.app.store.KvEngine;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.Terminal;
@@ -53,6 +55,11 @@ public final class RevokeCommand extends IdentityCommand {
   @Override
   boolean changes() {
     return true;
+  }
+
+  @Override
+  StoredIdentity open(KvEngine store) throws IOException {
+    return StoredIdentity.openToRevoke(store, InstantSource.system());
   }
 
   @Override

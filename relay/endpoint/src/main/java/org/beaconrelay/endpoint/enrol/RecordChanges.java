@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// each entry, and under load once a second. Every write makes the check-and-set of other processes
 /// fail, so commands need these gaps.
 ///
-/// **Thread:** any; blocks. **Owns:** a virtual thread while changes wait.
+/// **Thread:** any; blocks. **Owns:** a thread while changes wait.
 final class RecordChanges {
   static final int BURST = 10;
   private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -50,19 +51,15 @@ final class RecordChanges {
     waiting.add(change);
     if (!isWriting) {
       isWriting = true;
-      Thread.ofVirtual().name("beacon-store-changes").start(this::writeAll);
+      // A virtual thread would queue behind all handshakes after each answer of the store.
+      Thread.ofPlatform().daemon().name("beacon-store-changes").start(this::writeAll);
     }
   }
 
   private void writeAll() {
     do {
       Waits.sleep(writes.delay(clock.instant()));
-      List<Change> batch = take();
-      try {
-        write(batch);
-      } catch (IOException | RuntimeException e) {
-        batch.forEach(change -> change.result().completeExceptionally(e));
-      }
+      new Round().run();
       writes.take(clock.instant());
     } while (goesOn());
   }
@@ -73,27 +70,89 @@ final class RecordChanges {
     return batch;
   }
 
+  private synchronized void putBack(List<Change> changes) {
+    waiting.addAll(0, changes);
+  }
+
   private synchronized boolean goesOn() {
     isWriting = !waiting.isEmpty();
     return isWriting;
   }
 
-  private void write(List<Change> batch) throws IOException {
-    ListHead head = list.changeHead(before -> applyAll(batch, before)).content();
-    Map<Integer, List<Change>> byPage = new TreeMap<>();
-    for (Change change : batch) {
-      InvitedBroker broker = list.known.find(change.id());
-      if (broker == null || !head.hasPages() || head.list().brokers().containsKey(change.id())) {
-        complete(change, head.list());
-      } else {
-        byPage.computeIfAbsent(ListPage.of(broker), _ -> new ArrayList<>()).add(change);
+  /// Writes each entry at most once. With large pages on a busy host, that takes longer than a
+  /// broker waits. So a request that comes meanwhile joins a page that is still due, and a repeated
+  /// one is answered as soon as its page was written.
+  private final class Round {
+    private final List<Change> taken = new ArrayList<>();
+    private final SequencedMap<Integer, List<Change>> byPage = new TreeMap<>();
+    private final List<Change> forNextRound = new ArrayList<>();
+
+    void run() {
+      try {
+        writeHead();
+        while (!byPage.isEmpty()) {
+          writePage(byPage.pollFirstEntry());
+          takeLateOnes();
+        }
+        putBack(forNextRound);
+      } catch (IOException | RuntimeException e) {
+        taken.forEach(change -> change.result().completeExceptionally(e));
       }
     }
-    for (Map.Entry<Integer, List<Change>> page : byPage.entrySet()) {
+
+    private void writeHead() throws IOException {
+      List<Change> batch = take();
+      taken.addAll(batch);
+      ListHead head = list.changeHead(before -> applyAll(batch, before)).content();
+      for (Change change : batch) {
+        InvitedBroker broker = findInPage(change, head);
+        if (broker == null) {
+          complete(change, head.list());
+        } else if (!completeIfDone(change, broker)) {
+          byPage.computeIfAbsent(ListPage.of(broker), _ -> new ArrayList<>()).add(change);
+        }
+      }
+    }
+
+    private void writePage(Map.Entry<Integer, List<Change>> page) throws IOException {
       BrokerList after =
           list.changePage(page.getKey(), before -> applyAll(page.getValue(), before));
       page.getValue().forEach(change -> complete(change, after));
     }
+
+    private void takeLateOnes() throws IOException {
+      List<Change> late = byPage.isEmpty() ? List.of() : take();
+      if (late.isEmpty()) {
+        return;
+      }
+      taken.addAll(late);
+      ListHead head = list.changeHead(same -> same).content(); // it can have a revocation
+      for (Change change : late) {
+        InvitedBroker broker = findInPage(change, head);
+        if (broker == null) {
+          forNextRound.add(change);
+        } else if (!completeIfDone(change, broker)) {
+          byPage.getOrDefault(ListPage.of(broker), forNextRound).add(change);
+        }
+      }
+    }
+  }
+
+  /// Returns null if the record is in the head, or nowhere.
+  private @Nullable InvitedBroker findInPage(Change change, ListHead head) {
+    return head.hasPages() && !head.list().brokers().containsKey(change.id())
+        ? list.known.find(change.id())
+        : null;
+  }
+
+  /// @return whether the record is as the change wants it, so that its page is not needed
+  private boolean completeIfDone(Change change, InvitedBroker broker) {
+    boolean isDone =
+        list.wasReadLately(ListPage.of(broker)) && change.function().apply(broker).equals(broker);
+    if (isDone) {
+      change.result().complete(Optional.of(broker));
+    }
+    return isDone;
   }
 
   private static void complete(Change change, BrokerList after) {

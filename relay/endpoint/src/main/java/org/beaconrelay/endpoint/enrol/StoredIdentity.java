@@ -76,10 +76,23 @@ public final class StoredIdentity extends BridgeIdentity {
   /// @param maxAge see [#isTooOld]; zero for no limit
   public static StoredIdentity open(VersionedEntries store, InstantSource clock, Duration maxAge)
       throws IOException {
+    StoredIdentity identity = openUnread(store, clock, maxAge);
+    identity.list.read();
+    return identity;
+  }
+
+  /// For [#revoke] and what follows it. That needs one page, and reading all can take seconds.
+  public static StoredIdentity openToRevoke(VersionedEntries store, InstantSource clock)
+      throws IOException {
+    StoredIdentity identity = openUnread(store, clock, Duration.ZERO);
+    identity.list.readOnlyHead();
+    return identity;
+  }
+
+  private static StoredIdentity openUnread(
+      VersionedEntries store, InstantSource clock, Duration maxAge) throws IOException {
     try {
-      StoredIdentity identity = new StoredIdentity(store, clock, maxAge);
-      identity.list.read();
-      return identity;
+      return new StoredIdentity(store, clock, maxAge);
     } catch (PkiException e) {
       throw new IOException("the entry `key` " + e.problem(), e);
     }

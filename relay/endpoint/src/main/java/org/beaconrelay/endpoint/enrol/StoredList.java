@@ -64,6 +64,9 @@ final class StoredList {
 
   private static final Duration LAST_LOOKS = Duration.ofSeconds(10);
 
+  /// Long enough for a broker to repeat a request that has timed out.
+  private static final Duration LATELY = Duration.ofMinutes(1);
+
   /// What a store keeps of an entry by default.
   private static final int KEPT_VERSIONS = 10;
 
@@ -138,6 +141,10 @@ final class StoredList {
           onRead.accept(isCurrent() ? headNs : begunNs);
           return first;
         });
+  }
+
+  void readOnlyHead() throws IOException {
+    store.run(_ -> readHead());
   }
 
   private void loadStalePage(int number) throws IOException {
@@ -292,6 +299,18 @@ final class StoredList {
 
   private boolean isStamped(int number, Page page) {
     return !head.content().hasPages() || head.content().describes(number, page.digest());
+  }
+
+  /// Whether a page is known well enough to answer a request that changes nothing. The last head
+  /// shows no lockout or invitation that it lacks.
+  boolean wasReadLately(int number) {
+    Page page = pages.get(number);
+    Instant now = clock.instant();
+    return page != null
+        && !isStale(number)
+        && isStamped(number, page)
+        && !now.isBefore(page.readAt())
+        && now.isBefore(page.readAt().plus(LATELY));
   }
 
   /// Whether [#changePage] would write some back, as after a restore.

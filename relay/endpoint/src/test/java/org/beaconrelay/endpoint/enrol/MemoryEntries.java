@@ -29,7 +29,7 @@ final class MemoryEntries implements VersionedEntries {
   int writesLeft = Integer.MAX_VALUE;
 
   /// Runs once, between a read and the next write.
-  Executable beforeWrite = () -> {};
+  volatile Executable beforeWrite = () -> {};
 
   /// The entries that were read, and those that were written with a `!` in front.
   final List<String> requests = new ArrayList<>();

@@ -57,7 +57,7 @@ final class PagedStoreTest {
   }
 
   private void revokeAndFile() throws IOException {
-    StoredIdentity command = open();
+    StoredIdentity command = StoredIdentity.openToRevoke(store, () -> site.now);
     assertThat(command.revoke(NAME)).isTrue();
     command.fileRevocations();
   }
@@ -124,6 +124,14 @@ final class PagedStoreTest {
     }
     assertThat(store.requests).doesNotContain("!brokers");
     assertThat(open().all()).allMatch(broker -> broker.seen() != null);
+  }
+
+  @Test
+  void aRevocationNeedsOnlyThePageOfItsBroker() throws Exception {
+    Records.add(site.folder(), 100, site.now);
+    store.requests.clear();
+    revokeAndFile();
+    assertThat(store.requests).filteredOn(name -> name.startsWith("pages/")).containsOnly(PAGE);
   }
 
   @Test
