@@ -2,12 +2,14 @@ package org.beaconrelay.endpoint.enrol;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -22,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class RecordChanges {
   static final int BURST = 10;
   private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+  /// A round looks for late requests this often. Each look reads the head.
+  private static final Duration LATE_INTERVAL = Duration.ofMillis(500);
 
   private record Change(
       String id,
@@ -48,12 +53,12 @@ final class RecordChanges {
   }
 
   private synchronized void add(Change change) {
-    waiting.add(change);
     if (!isWriting) {
-      isWriting = true;
       // A virtual thread would queue behind all handshakes after each answer of the store.
       Thread.ofPlatform().daemon().name("beacon-store-changes").start(this::writeAll);
+      isWriting = true; // only now, because the start can fail
     }
+    waiting.add(change);
   }
 
   private void writeAll() {
@@ -86,6 +91,7 @@ final class RecordChanges {
     private final List<Change> taken = new ArrayList<>();
     private final SequencedMap<Integer, List<Change>> byPage = new TreeMap<>();
     private final List<Change> forNextRound = new ArrayList<>();
+    private Instant takenAt = clock.instant();
 
     void run() {
       try {
@@ -94,10 +100,11 @@ final class RecordChanges {
           writePage(byPage.pollFirstEntry());
           takeLateOnes();
         }
-        putBack(forNextRound);
       } catch (IOException | RuntimeException e) {
+        taken.removeAll(Set.copyOf(forNextRound)); // their entries may work
         taken.forEach(change -> change.result().completeExceptionally(e));
       }
+      putBack(forNextRound);
     }
 
     private void writeHead() throws IOException {
@@ -108,7 +115,7 @@ final class RecordChanges {
         InvitedBroker broker = findInPage(change, head);
         if (broker == null) {
           complete(change, head.list());
-        } else if (!completeIfDone(change, broker)) {
+        } else if (!completeIfDone(change, ListPage.of(broker))) {
           byPage.computeIfAbsent(ListPage.of(broker), _ -> new ArrayList<>()).add(change);
         }
       }
@@ -121,17 +128,19 @@ final class RecordChanges {
     }
 
     private void takeLateOnes() throws IOException {
-      List<Change> late = byPage.isEmpty() ? List.of() : take();
+      boolean isDue = !clock.instant().isBefore(takenAt.plus(LATE_INTERVAL));
+      List<Change> late = isDue && !byPage.isEmpty() ? take() : List.of();
       if (late.isEmpty()) {
         return;
       }
+      takenAt = clock.instant();
       taken.addAll(late);
       ListHead head = list.changeHead(same -> same).content(); // it can have a revocation
       for (Change change : late) {
         InvitedBroker broker = findInPage(change, head);
         if (broker == null) {
           forNextRound.add(change);
-        } else if (!completeIfDone(change, broker)) {
+        } else if (!completeIfDone(change, ListPage.of(broker))) {
           byPage.getOrDefault(ListPage.of(broker), forNextRound).add(change);
         }
       }
@@ -146,11 +155,12 @@ final class RecordChanges {
   }
 
   /// @return whether the record is as the change wants it, so that its page is not needed
-  private boolean completeIfDone(Change change, InvitedBroker broker) {
-    boolean isDone =
-        list.wasReadLately(ListPage.of(broker)) && change.function().apply(broker).equals(broker);
+  private boolean completeIfDone(Change change, int page) {
+    // In this order, because another thread can read the page in between.
+    InvitedBroker broker = list.wasReadLately(page) ? list.known.find(change.id()) : null;
+    boolean isDone = broker != null && change.function().apply(broker).equals(broker);
     if (isDone) {
-      change.result().complete(Optional.of(broker));
+      change.result().complete(Optional.ofNullable(broker));
     }
     return isDone;
   }

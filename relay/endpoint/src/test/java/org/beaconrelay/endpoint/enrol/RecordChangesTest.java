@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
@@ -78,6 +79,8 @@ final class RecordChangesTest {
     List.of(1, 2, 3).forEach(page -> assertThat(ask(onPage(page, 0))).isNotDone());
     goToNextWrite();
     goToNextWrite();
+    site.pass(Duration.ofSeconds(1));
+    store.requests.clear();
   }
 
   @Test
@@ -100,19 +103,20 @@ final class RecordChangesTest {
     for (FutureTask<InvitedBroker> answer : late) {
       assertThat(answer.get().seen()).isEqualTo(SEEN);
     }
-    assertThat(Collections.frequency(store.requests, "!pages/03")).as("with the invitations").isEqualTo(2);
+    assertThat(Collections.frequency(store.requests, "!pages/03")).isOne();
   }
 
   @Test
-  void aLateRequestFailsWithItsRound() throws Exception {
+  void aDamagedPageFailsOnlyTheLateRequestsForIt() throws Exception {
     beginRound();
-    FutureTask<InvitedBroker> late = ask(onPage(1, 1));
-    goToNextWrite();
+    FutureTask<InvitedBroker> forOther = ask(onPage(1, 1));
+    FutureTask<InvitedBroker> forDamaged = ask(onPage(3, 1));
 
-    store.isSealed = true;
+    store.replace("pages/03", Map.of());
     allowedWrites.release(100);
 
-    assertThatThrownBy(late::get).hasMessageContaining("sealed");
+    assertThatThrownBy(forDamaged::get).hasMessageContaining("damaged");
+    assertThat(forOther.get().seen()).isEqualTo(SEEN);
   }
 
   @Test
