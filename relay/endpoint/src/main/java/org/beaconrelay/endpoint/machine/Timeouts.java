@@ -104,6 +104,13 @@ public final class Timeouts {
   /// try three relays, unless they are overloaded.
   public static final long TURN_MS = 6_000;
 
+  /// In a fleet, a dial for a second tunnel leaves a queue after this time. That is enough for a
+  /// pairing across replicas.
+  public static final long GIVE_WAY_MS = 500;
+
+  /// The pause until it tries again.
+  public static final long GIVEN_WAY_MS = 30_000;
+
   /// How long a broker waits at a relay before it reports that there is no bridge. A busy bridge
   /// replaces its waiting links faster.
   public static final long NO_BRIDGE_MS = 1_000;

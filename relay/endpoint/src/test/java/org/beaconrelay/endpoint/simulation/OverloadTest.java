@@ -195,8 +195,8 @@ final class OverloadTest {
       queuedS += world.brokers.getFirst().links.stream().anyMatch(link -> link.isQueued) ? 1 : 0;
     }
 
-    assertThat(queuedS).isLessThan(5);
-    assertThat(world.dials).isBetween(2, 30);
+    assertThat(queuedS).isLessThan(15);
+    assertThat(world.dials).isBetween(2, 20);
   }
 
   /// The second bridge stops before all brokers have found the successor of the first.

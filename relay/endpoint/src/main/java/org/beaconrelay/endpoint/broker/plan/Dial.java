@@ -140,11 +140,6 @@ public final class Dial {
     return isQueued && state == State.WAITING;
   }
 
-  /// Whether it should leave its queue. A relay serves it in order, whoever needs a tunnel more.
-  boolean givesWay() {
-    return isOfFleet && queues() && purpose.needsOtherRoute();
-  }
-
   /// After this time, another route is dialled in parallel.
   long headStartEndMs() {
     long longerMs =

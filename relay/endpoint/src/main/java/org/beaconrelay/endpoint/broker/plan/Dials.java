@@ -244,6 +244,25 @@ final class Dials {
     }
   }
 
+  /// Ends those of these dials that have queued for a while. A relay serves its queue in order,
+  /// whoever needs a tunnel more.
+  ///
+  /// @return whether there was one
+  boolean leaveQueues(Predicate<Dial> which, long nowMs) {
+    boolean hasLeft = false;
+    for (Dial dial : running.stream().filter(which.and(Dial::queues)).toList()) {
+      long dueMs = dial.waitingMs + Timeouts.GIVE_WAY_MS;
+      if (nowMs < dueMs) {
+        alarm.addDeadline(dueMs);
+      } else {
+        cancel(dial);
+        routes.putLast(dial.route(), nowMs); // the bridge may not wait there at all
+        hasLeft = true;
+      }
+    }
+    return hasLeft;
+  }
+
   private void cancel(Dial dial) {
     events.onDecision(() -> "cancels the dial of " + dial);
     end(dial);
@@ -313,10 +332,6 @@ final class Dials {
       dial.waitingMs = loop.nowMs();
       problems.onWaiting(dial.isQueued);
       events.onDecision(() -> (dial.isQueued ? "queues at " : "waits at ") + dial);
-      if (dial.givesWay() && running.contains(dial)) {
-        requireNonNull(dial.dialling).cancel();
-        onFailure(dial, new IOException("it leaves the queue to brokers without a tunnel"));
-      }
     } else {
       dial.overdueMs = loop.nowMs() + Timeouts.PAIRING_HEAD_START_MS;
     }

@@ -108,6 +108,11 @@ public final class Routes {
         });
   }
 
+  /// Lets the other routes go first, without a pause.
+  void putLast(Route route, long nowMs) {
+    update(route, row -> row.failedMs = nowMs);
+  }
+
   /// A tunnel through this route was lost, or its relay stops.
   void onLost(Route route, long nowMs) {
     update(

@@ -27,6 +27,7 @@ final class SharedTunnels {
     /// For those that look for a nearer relay.
     final Pace.Turn lateTurn;
 
+    long gaveWayMs = Alarm.LONG_AGO;
     long nextNearerDialMs = Alarm.LONG_AGO;
     long nearerPauseMs;
 
@@ -53,6 +54,9 @@ final class SharedTunnels {
     long notBeforeMs(Dial.@Nullable Purpose purpose, boolean isNeeded) {
       long pauseMs = isNeeded ? Math.min(refusalPauseMs, Timeouts.NEEDED_RETRY_MS) : refusalPauseMs;
       long dueMs = Math.max(nextDialMs, refusedMs + pauseMs);
+      if (purpose != null && purpose.needsOtherRoute()) {
+        dueMs = Math.max(dueMs, gaveWayMs + Timeouts.GIVEN_WAY_MS);
+      }
       if (purpose == Dial.Purpose.NEARER) {
         dueMs = Math.max(dueMs, nextNearerDialMs);
       }
@@ -107,9 +111,6 @@ final class SharedTunnels {
   /// @return the end of the pause, if the dial was refused
   long onFailure(Dial dial, boolean isFinal, long nowMs) {
     Target target = targetOf(dial.target);
-    if (dial.givesWay()) {
-      target.turn.end();
-    }
     if (dial.purpose == Dial.Purpose.NEARER && !isFinal) { // must not delay a dial that is needed
       pauseNearer(target, nowMs);
       return nowMs;
@@ -244,12 +245,15 @@ final class SharedTunnels {
       boolean needsTags,
       long nowMs) {
     Target target = targetOf(tag);
-    long notBeforeMs = target.notBeforeMs(purpose, hasNeed && purpose == Dial.Purpose.URGENT);
     Predicate<Dial> isFor =
         dial ->
             dial.sessions() == sessions
                 && dial.target.equals(tag)
                 && dial.purpose != Dial.Purpose.SINGLE;
+    if (purpose != null && purpose.needsOtherRoute() && pace.isOfFleet() && dials.leaveQueues(isFor, nowMs)) {
+      target.gaveWayMs = nowMs;
+    }
+    long notBeforeMs = target.notBeforeMs(purpose, hasNeed && purpose == Dial.Purpose.URGENT);
     Pace.Turn turn = purpose == Dial.Purpose.NEARER ? target.lateTurn : target.turn;
     if (purpose == null) {
       dials.cancelOverdue(isFor, nowMs);
