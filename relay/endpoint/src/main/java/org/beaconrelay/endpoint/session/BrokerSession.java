@@ -38,6 +38,7 @@ public final class BrokerSession extends Session {
     connection.onHandedBack = onHandedBack;
     onDetached(connection);
     connect(connection, caller);
+    tunnels.stream().filter(nearest::wasFar).forEach(far -> far.refreshDistance(loop.nowMs()));
     loop.schedule(Timeouts.FIRST_BYTES, connection::flushTunnel);
   }
 
@@ -124,7 +125,6 @@ public final class BrokerSession extends Session {
   private @Nullable SessionTunnel best() {
     List<SessionTunnel> healthiest = healthiest();
     List<SessionTunnel> far = nearest.findFar(healthiest, each -> each.distance.recentMs());
-    far.forEach(tunnel -> tunnel.refreshDistance(loop.nowMs())); // no caller would do that
     return healthiest.stream()
         .filter(tunnel -> !far.contains(tunnel))
         .min(comparingInt(SessionTunnel::size))

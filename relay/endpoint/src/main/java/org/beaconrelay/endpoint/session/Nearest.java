@@ -24,9 +24,14 @@ public final class Nearest<T> {
     long nearestMs = ways.stream().mapToLong(distanceMs).min().orElse(Distance.UNKNOWN);
     far =
         ways.stream()
-            .filter(way -> isFar(distanceMs.applyAsLong(way), nearestMs, far.contains(way)))
+            .filter(way -> isFar(distanceMs.applyAsLong(way), nearestMs, wasFar(way)))
             .toList();
     return far;
+  }
+
+  /// Whether the last [#findFar] has returned it.
+  public boolean wasFar(T way) {
+    return far.contains(way);
   }
 
   private static boolean isFar(long ms, long nearestMs, boolean wasFar) {

@@ -34,7 +34,7 @@ final class FleetPaceTest {
     requestAtEach();
     world.time.run(15_000);
     requestAtEach();
-    world.time.run(15_000);
+    world.time.run(22 * SPREAD_MS); // until they have also tried the third relay
     assertThat(world.brokers).allMatch(broker -> broker.tunnels() == 2L * bridges);
   }
 

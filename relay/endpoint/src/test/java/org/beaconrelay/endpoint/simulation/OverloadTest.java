@@ -35,7 +35,7 @@ final class OverloadTest {
     SimBridge bridge = world.addBridge();
     world.time.run(500);
     IntStream.range(0, brokers).forEach(_ -> world.addBroker());
-    world.time.run(6 * SPREAD_MS);
+    world.time.run(30 * SPREAD_MS); // until they have also tried the third relay
     assertThat(world.brokers).allMatch(broker -> broker.tunnels() == 2);
     return bridge;
   }

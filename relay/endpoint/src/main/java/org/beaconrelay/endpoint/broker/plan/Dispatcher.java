@@ -92,7 +92,9 @@ final class Dispatcher {
   private final long searchMs;
   private final Alarm alarm;
   private final Withdrawals withdrawals;
-  private final Nearest<SessionRow> nearest = new Nearest<>();
+
+  /// For each service of `--listen`, because not every bridge offers it.
+  private final Map<String, Nearest<SessionRow>> nearest = new HashMap<>();
 
   /// The callers that are in no session: after a refusal, or because their service has gone.
   private final List<Caller> refused = new ArrayList<>();
@@ -200,12 +202,12 @@ final class Dispatcher {
     if (least == null || (least == Drawback.SERVICE_UNREACHABLE && !caller.hasSearched)) {
       return List.of();
     }
-    markFar(choices, least);
+    markFar(choices, least, nearest.computeIfAbsent(caller.service(), _ -> new Nearest<>()));
     choices.sort(BEST_FIRST);
     return choices;
   }
 
-  private void markFar(List<Choice> choices, Drawback among) {
+  private static void markFar(List<Choice> choices, Drawback among, Nearest<SessionRow> nearest) {
     List<SessionRow> equals =
         choices.stream().filter(choice -> choice.drawback == among).map(Choice::row).toList();
     List<SessionRow> far = nearest.findFar(equals, row -> row.session.distanceMs());
