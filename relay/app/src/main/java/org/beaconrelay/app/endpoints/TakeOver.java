@@ -58,7 +58,8 @@ final class TakeOver {
     for (PeerStatus service : status.targets()) {
       // By its name, which callers ask for: a new address can be the mistake.
       String name = service.peer().name().substring(0, service.peer().name().indexOf('=') + 1);
-      faults.put(SERVICE + name, service.isConnected() ? "" : service.fault());
+      // Health does not count: callers get through to a sealed node, too.
+      faults.put(SERVICE + name, service.acceptsConnections() ? "" : service.fault());
     }
     return faults;
   }

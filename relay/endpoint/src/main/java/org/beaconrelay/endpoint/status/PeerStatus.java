@@ -10,9 +10,12 @@ import java.time.Instant;
 /// @param links links that wait at a relay, or tunnels to the bridge
 /// @param problem why the latest attempt failed, otherwise empty
 public record PeerStatus(Peer peer, State state, Instant since, int links, String problem) {
+  /// The kind of a service that accepts connections, but has not passed its health check.
+  public static final String HEALTHY_SERVICE = "healthy service";
+
   /// Something that an endpoint connects to.
   ///
-  /// @param kind `relay`, `bridge`, `service`, or `healthy service` while a health check fails
+  /// @param kind `relay`, `bridge`, `service`, or [#HEALTHY_SERVICE] while a health check fails
   /// @param name as configured, such as `relay.example.com:443`; empty for the bridge
   /// @param address the IP address, if the name of a relay has to be resolved; otherwise empty
   public record Peer(String kind, String name, String address) {
@@ -37,6 +40,11 @@ public record PeerStatus(Peer peer, State state, Instant since, int links, Strin
 
   public boolean isConnected() {
     return state == State.CONNECTED;
+  }
+
+  /// Whether it is connected, or only its health check fails.
+  public boolean acceptsConnections() {
+    return isConnected() || peer.kind().equals(HEALTHY_SERVICE);
   }
 
   /// Says that there is no connection, and why.

@@ -149,6 +149,8 @@ final class ServiceDiallerTest {
     assertThat(told).containsExactly(false);
     assertThat(service.status().fault()).startsWith("no connection to healthy service").endsWith("sealed");
 
+    assertThat(service.status().acceptsConnections()).isTrue();
+
     health.accept("");
     assertThat(told).containsExactly(false, true);
     assertThat(service.status().isConnected()).isTrue();

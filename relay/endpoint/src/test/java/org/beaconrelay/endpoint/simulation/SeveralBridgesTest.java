@@ -103,8 +103,36 @@ final class SeveralBridgesTest {
     world.lists = 0;
 
     assertThat(requests(broker, 20)).allMatch(Exchange::isWhole);
-    assertThat(world.lists).isBetween(1, 2);
+    assertThat(world.lists).isOne();
     finishWhole();
+  }
+
+  /// The broker looks for the killed bridge in vain.
+  private SimBroker startWithOneKilledAndOneUnhealthy() {
+    SimBroker broker = start(2);
+    setHealthy(bridge(1), false);
+    bridge(0).kill();
+    world.time.run(200);
+    return broker;
+  }
+
+  @Test
+  void onlyTheFirstCallersWaitForASearchThatFindsNothing() {
+    SimBroker broker = startWithOneKilledAndOneUnhealthy();
+    Exchange first = request(broker);
+    world.time.run(Timeouts.SEARCH_MS + 200);
+    assertThat(first.isWhole()).isTrue();
+
+    assertThat(requests(broker, 5)).allMatch(Exchange::isWhole);
+  }
+
+  @Test
+  void aCallerThatIsRefusedAfterASearchWaitsForNoSecondOne() {
+    SimBroker broker = startWithOneKilledAndOneUnhealthy();
+    bridge(1).setService(false);
+    world.excuses.allow(CallerRefusal.SERVICE_UNREACHABLE);
+
+    assertThat(awaitResetMs(request(broker))).isLessThan(Timeouts.SEARCH_MS + 200);
   }
 
   // ---- sharing the load

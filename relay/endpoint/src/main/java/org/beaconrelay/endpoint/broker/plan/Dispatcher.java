@@ -103,6 +103,10 @@ final class Dispatcher {
   private final Map<String, Long> lostMs = new HashMap<>();
 
   private long count;
+
+  /// When a search has last found no bridge that reaches the service of a caller.
+  private long fruitlessMs = Alarm.LONG_AGO;
+
   private long nextAskMs = Alarm.LONG_AGO;
   private boolean isSearching;
   private boolean isClosed;
@@ -199,7 +203,8 @@ final class Dispatcher {
     }
     choices.removeIf(choice -> choice.drawback != Drawback.NONE && caller.isLate(loop.nowMs()));
     Drawback least = choices.stream().map(Choice::drawback).min(Comparator.naturalOrder()).orElse(null);
-    if (least == null || (least == Drawback.SERVICE_UNREACHABLE && !caller.hasSearched)) {
+    boolean maySearch = !caller.hasSearched && loop.nowMs() - fruitlessMs >= Timeouts.LIST_MS;
+    if (least == null || (least == Drawback.SERVICE_UNREACHABLE && maySearch)) {
       return List.of();
     }
     markFar(choices, least, nearest.computeIfAbsent(caller.service(), _ -> new Nearest<>()));
@@ -307,6 +312,7 @@ final class Dispatcher {
               return false;
             }
             caller.hasSearched = true;
+            fruitlessMs = choicesOf(caller).isEmpty() ? fruitlessMs : loop.nowMs();
           }
           boolean isLast = choicesOf(caller).isEmpty();
           budget.hold(-caller.heldBytes);
