@@ -20,6 +20,8 @@ import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.beaconrelay.endpoint.net.ChannelLoop;
@@ -57,6 +59,7 @@ final class ServiceDialler {
   private final Reachability reachability;
   private final LongSupplier clockNs;
   private final ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+  private final Map<EventLoop, ConnectQueue> queues = new ConcurrentHashMap<>();
   private volatile long connectedNs;
   private volatile boolean isHere;
   private volatile @Nullable SocketAddress lastGood;
@@ -138,9 +141,9 @@ final class ServiceDialler {
   void connect(EventLoop loop, Consumer<@Nullable Channel> result) {
     ChannelLoop on = new ChannelLoop(loop);
     try {
-      PatientConnect connect =
-          new PatientConnect(on, addresses(), lastGood, CONNECT_TIMEOUT_MS, course(loop, result));
-      on.execute(connect::start);
+      List<SocketAddress> addresses = addresses();
+      ConnectQueue queue = queues.computeIfAbsent(loop, _ -> new ConnectQueue(on, CONNECT_TIMEOUT_MS));
+      on.execute(() -> queue.connect(addresses, course(loop, result)));
     } catch (IOException e) {
       on.execute(() -> fail(e, result));
     }

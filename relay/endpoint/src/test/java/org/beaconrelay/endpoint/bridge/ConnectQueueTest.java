@@ -6,7 +6,7 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.epoll.EpollDomainSocketChannel;
@@ -30,12 +30,11 @@ import org.beaconrelay.endpoint.net.ConnectionRace;
 import org.beaconrelay.endpoint.net.EndpointLoops;
 import org.beaconrelay.endpoint.net.ErrorText;
 import org.beaconrelay.testing.Patience;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class PatientConnectTest {
+final class ConnectQueueTest {
   private static final String CONNECTED = "connected";
   private static final long LONG_MS = 600_000;
   private static final int EADDRNOTAVAIL = 99;
@@ -47,7 +46,7 @@ final class PatientConnectTest {
   private final EventLoopGroup loops = EndpointLoops.start("connects");
   private final ChannelLoop loop = new ChannelLoop(loops.next());
   private final AtomicInteger tries = new AtomicInteger();
-  private @Nullable SocketAddress lastGood;
+  private ConnectQueue queue = new ConnectQueue(loop, LONG_MS);
 
   @AfterEach
   void stop() {
@@ -55,7 +54,7 @@ final class PatientConnectTest {
   }
 
   private CompletableFuture<String> connect(
-      long timeoutMs, Function<SocketAddress, ChannelFuture> how, SocketAddress... addresses) {
+      Function<SocketAddress, ChannelFuture> how, SocketAddress... addresses) {
     CompletableFuture<String> result = new CompletableFuture<>();
     ConnectionRace.Course<SocketAddress> course =
         new ConnectionRace.Course<>() {
@@ -75,28 +74,32 @@ final class PatientConnectTest {
             result.complete(ErrorText.of(problem));
           }
         };
-    loop.execute(new PatientConnect(loop, List.of(addresses), lastGood, timeoutMs, course)::start);
+    ConnectQueue current = queue;
+    loop.execute(() -> current.connect(List.of(addresses), course));
     return result;
   }
 
-  private CompletableFuture<String> connectToSocket(long timeoutMs) {
+  private CompletableFuture<String> connectToSocket() {
     Function<SocketAddress, ChannelFuture> unix =
         address ->
             new Bootstrap()
                 .group(loop.netty())
                 .channel(EpollDomainSocketChannel.class)
-                .option(ChannelOption.AUTO_READ, false)
-                .handler(new ChannelInboundHandlerAdapter())
+                .handler(new ChannelInboundHandlerAdapter() {
+ @Override
+ public void exceptionCaught(ChannelHandlerContext context, Throwable reset) {
+ context.close(); // the service ends without accepting it
+ }})
                 .connect(address);
-    return connect(timeoutMs, unix, new DomainSocketAddress(folder + "/socket"));
+    return connect(unix, new DomainSocketAddress(folder + "/socket"));
   }
 
   /// Linux queues one connection more than the backlog.
   private ServerSocketChannel fullService() throws Exception {
     ServerSocketChannel service = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
     service.bind(UnixDomainSocketAddress.of(folder.resolve("socket")), 1);
-    assertThat(connectToSocket(0).get()).isEqualTo(CONNECTED);
-    assertThat(connectToSocket(0).get()).isEqualTo(CONNECTED);
+    assertThat(connectToSocket().get()).isEqualTo(CONNECTED);
+    assertThat(connectToSocket().get()).isEqualTo(CONNECTED);
     return service;
   }
 
@@ -113,7 +116,7 @@ final class PatientConnectTest {
   void aBurstWaitsForPlacesInTheQueueOfAUnixSocket() throws Exception {
     try (ServerSocketChannel service = fullService()) {
       List<CompletableFuture<String>> burst =
-          Stream.generate(() -> connectToSocket(LONG_MS)).limit(5).toList();
+          Stream.generate(() -> connectToSocket()).limit(5).toList();
       Patience.until(Duration.ofSeconds(20), "some have tried again", () -> tries.get() > 10);
 
       for (int i = 0; i < burst.size(); i++) {
@@ -125,21 +128,43 @@ final class PatientConnectTest {
   }
 
   @Test
+  void onlyTheOldestTriesAgain() throws Exception {
+    CompletableFuture<String> _ = connect(_ -> failWith(EADDRNOTAVAIL), V4);
+    Patience.until(Duration.ofSeconds(20), "it waits", () -> tries.get() > 1);
+    AtomicInteger ofNewer = new AtomicInteger();
+
+    for (int i = 0; i < 100; i++) {
+      CompletableFuture<String> _ =
+          connect(
+              _ -> {
+                ofNewer.incrementAndGet();
+                return failWith(EADDRNOTAVAIL);
+              },
+              V4);
+    }
+    Patience.until(Duration.ofSeconds(20), "it has tried often", () -> tries.get() > 10);
+
+    assertThat(ofNewer).hasValueLessThan(5);
+  }
+
+  @Test
   void aQueueThatStaysFullIsNamed() throws Exception {
     try (ServerSocketChannel _ = fullService()) {
-      assertThat(connectToSocket(20).get()).contains("its queue is full. Raise the backlog");
+      queue = new ConnectQueue(loop, 20);
+      assertThat(connectToSocket().get()).contains("its queue is full. Raise the backlog");
     }
   }
 
   @Test
   void aMissingSocketFailsAtOnce() throws Exception {
-    assertThat(connectToSocket(LONG_MS).get()).isEqualTo("no such socket");
+    assertThat(connectToSocket().get()).isEqualTo("no such socket");
     assertThat(tries).hasValue(1);
   }
 
   @Test
   void aLackOfPortsIsNamedEvenIfAnotherAddressRefuses() throws Exception {
-    assertThat(connect(20, to -> failWith(to.equals(V4) ? EADDRNOTAVAIL : ECONNREFUSED), V4, V6).get())
+    queue = new ConnectQueue(loop, 20);
+    assertThat(connect(to -> failWith(to.equals(V4) ? EADDRNOTAVAIL : ECONNREFUSED), V4, V6).get())
         .contains("no free port. Widen net.ipv4.ip_local_port_range");
   }
 
@@ -147,9 +172,10 @@ final class PatientConnectTest {
   void anIpv6AddressLacksPortsOnlyIfItHasWorked() throws Exception {
     Function<SocketAddress, ChannelFuture> how =
         to -> failWith(to.equals(V6) ? EADDRNOTAVAIL : ECONNREFUSED);
-    assertThat(connect(LONG_MS, how, V6, V4).get()).isEqualTo("connection refused");
+    assertThat(connect(how, V6, V4).get()).isEqualTo("connection refused");
 
-    lastGood = V6;
-    assertThat(connect(20, how, V6, V4).get()).contains("no free port");
+    queue = new ConnectQueue(loop, 20);
+    assertThat(connect(_ -> new EmbeddedChannel().newSucceededFuture(), V6).get()).isEqualTo(CONNECTED);
+    assertThat(connect(how, V6, V4).get()).contains("no free port");
   }
 }

@@ -1,0 +1,139 @@
+package org.beaconrelay.endpoint.bridge;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.Inet6Address;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import org.beaconrelay.endpoint.machine.Alarm;
+import org.beaconrelay.endpoint.net.ChannelLoop;
+import org.beaconrelay.endpoint.net.ConnectionRace;
+import org.jspecify.annotations.Nullable;
+
+/// Lets the connections to one service wait while this host lacks something that returns by itself:
+/// a place in the queue of a Unix socket, or a port. No event tells of either, so the oldest one
+/// tries again and again. If all did that, the kernel's search for a port would hold up the loop.
+///
+/// **Thread:** its loop.
+final class ConnectQueue {
+  private static final long RETRY_MS = 10;
+
+  /// A shortage shows at once, so the next one need not wait for the answer of a far service.
+  private static final long HEAD_START_MS = 1;
+
+  /// Netty has the number of the error only in its message.
+  private static final String EAGAIN = "error(-11)";
+
+  private static final String EADDRNOTAVAIL = "error(-99)";
+
+  private final ChannelLoop loop;
+  private final long timeoutMs;
+  private final Alarm alarm;
+  private final Queue<Connect> waiting =
+      new PriorityQueue<>(Comparator.comparingLong(connect -> connect.number));
+  private long count;
+
+  /// What has lacked last, with the remedy.
+  private String shortage = "";
+
+  /// The address that has worked last.
+  private @Nullable SocketAddress lastGood;
+
+  ConnectQueue(ChannelLoop loop, long timeoutMs) {
+    this.loop = loop;
+    this.timeoutMs = timeoutMs;
+    this.alarm = new Alarm(loop, this::onTime);
+  }
+
+  /// @param course learns only of the last failure
+  void connect(List<SocketAddress> addresses, ConnectionRace.Course<SocketAddress> course) {
+    Connect connect = new Connect(addresses, course);
+    if (waiting.isEmpty()) {
+      connect.start();
+    } else {
+      waiting.add(connect);
+    }
+  }
+
+  private void onTime(long nowMs) {
+    while (!waiting.isEmpty() && nowMs >= waiting.element().dueMs) {
+      waiting.remove().giveUp();
+    }
+    if (!waiting.isEmpty()) {
+      alarm.addDeadline(nowMs + HEAD_START_MS);
+      waiting.remove().start();
+    }
+  }
+
+  private final class Connect implements ConnectionRace.Course<SocketAddress> {
+    final long number = count++;
+    final long dueMs = loop.nowMs() + timeoutMs;
+    private final List<SocketAddress> addresses;
+    private final ConnectionRace.Course<SocketAddress> course;
+    private boolean hasLacked;
+
+    Connect(List<SocketAddress> addresses, ConnectionRace.Course<SocketAddress> course) {
+      this.addresses = addresses;
+      this.course = course;
+    }
+
+    void start() {
+      hasLacked = false;
+      new ConnectionRace<>(loop.netty(), addresses, this).start();
+    }
+
+    void giveUp() {
+      course.onFailure(addresses.getFirst(), new IOException(shortage), true);
+    }
+
+    @Override
+    public ChannelFuture connect(SocketAddress address) {
+      return course.connect(address);
+    }
+
+    @Override
+    public void onConnected(SocketAddress address, Channel connection) {
+      lastGood = address;
+      alarm.addDeadline(waiting.isEmpty() ? Alarm.NEVER : loop.nowMs());
+      course.onConnected(address, connection);
+    }
+
+    @Override
+    public void onFailure(SocketAddress address, Throwable problem, boolean isLast) {
+      String lacking = shortageOf(address, problem);
+      if (lacking != null) {
+        shortage = lacking;
+        hasLacked = true;
+      }
+      if (isLast && hasLacked) {
+        waiting.add(this);
+        alarm.cancel();
+        alarm.addDeadline(loop.nowMs() + RETRY_MS);
+      } else if (isLast) {
+        course.onFailure(address, problem, true);
+      }
+    }
+  }
+
+  private @Nullable String shortageOf(SocketAddress address, Throwable problem) {
+    String message = problem instanceof ConnectException ? String.valueOf(problem.getMessage()) : "";
+    if (!(address instanceof InetSocketAddress ip)) {
+      return message.contains(EAGAIN)
+          ? "it accepts connections too slowly, and its queue is full. Raise the backlog of its"
+              + " socket, and net.core.somaxconn"
+          : null;
+    }
+    // A host without IPv6 has the same error, for ever.
+    boolean canWork = !(ip.getAddress() instanceof Inet6Address) || address.equals(lastGood);
+    return canWork && message.contains(EADDRNOTAVAIL)
+        ? "this host has no free port. Widen net.ipv4.ip_local_port_range, or let callers keep their"
+            + " connections"
+        : null;
+  }
+}
