@@ -50,7 +50,8 @@ final class SealedNodeIT {
 
   private BeaconProcess startBridge(int node) throws IOException {
     String address = "127.0.0.%d:%d".formatted(node, vault.port);
-    return start("bridge", "--service=vault=" + address, "--health-check=https://" + address + HEALTH);
+    return start(
+        "bridge", "--service=vault=" + address, "--health-check=https://" + address + HEALTH);
   }
 
   /// The status codes of requests, each on a new connection.
@@ -115,7 +116,9 @@ final class SealedNodeIT {
     Patience.until(PATIENCE, "the bridge says why", () -> ofSealed.err().contains("status 503"));
     awaitAtBroker(admin, 1);
     assertThat(call(broker)).containsOnly("200");
-    assertThat(call(start("broker", "--listen=127.0.0.1:0"))).as("a new broker").containsOnly("200");
+    assertThat(call(start("broker", "--listen=127.0.0.1:0")))
+        .as("a new broker")
+        .containsOnly("200");
 
     vault.unseal(4);
     awaitAtBroker(admin, 2);

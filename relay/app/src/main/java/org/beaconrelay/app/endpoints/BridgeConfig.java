@@ -42,7 +42,11 @@ import org.jspecify.annotations.Nullable;
 /// @param healthChecks by the names that brokers call the services
 /// @param store null unless its identity is in a secret store
 record BridgeConfig(
-    EndpointConfig endpoint, Bridge.Settings settings, Map<String, URI> healthChecks, @Nullable KvEngine store, LogSettings log)
+    EndpointConfig endpoint,
+    Bridge.Settings settings,
+    Map<String, URI> healthChecks,
+    @Nullable KvEngine store,
+    LogSettings log)
     implements Service {
   /// @return null if there are problems
   static @Nullable BridgeConfig read(OptionValues values) {

@@ -24,7 +24,8 @@ final class HealthCheckTest {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private final ServerSocket service = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
-  private final URI url = URI.create("http://127.0.0.1:%d/health".formatted(service.getLocalPort()));
+  private final URI url =
+      URI.create("http://127.0.0.1:%d/health".formatted(service.getLocalPort()));
   private final HealthCheck check = new HealthCheck(url, PATIENCE);
   private final AtomicInteger connections = new AtomicInteger();
   private final Semaphore closed = new Semaphore(0);

@@ -122,7 +122,8 @@ final class ConnectQueue {
   }
 
   private @Nullable String shortageOf(SocketAddress address, Throwable problem) {
-    String message = problem instanceof ConnectException ? String.valueOf(problem.getMessage()) : "";
+    String message =
+        problem instanceof ConnectException ? String.valueOf(problem.getMessage()) : "";
     if (!(address instanceof InetSocketAddress ip)) {
       return message.contains(EAGAIN)
           ? "it accepts connections too slowly, and its queue is full. Raise the backlog of its"
@@ -132,8 +133,8 @@ final class ConnectQueue {
     // A host without IPv6 has the same error, for ever.
     boolean canWork = !(ip.getAddress() instanceof Inet6Address) || address.equals(lastGood);
     return canWork && message.contains(EADDRNOTAVAIL)
-        ? "this host has no free port. Widen net.ipv4.ip_local_port_range, or let callers keep their"
-            + " connections"
+        ? "this host has no free port. Widen net.ipv4.ip_local_port_range, or let callers keep"
+            + " their connections"
         : null;
   }
 }

@@ -142,7 +142,8 @@ final class ServiceDialler {
     ChannelLoop on = new ChannelLoop(loop);
     try {
       List<SocketAddress> addresses = addresses();
-      ConnectQueue queue = queues.computeIfAbsent(loop, _ -> new ConnectQueue(on, CONNECT_TIMEOUT_MS));
+      ConnectQueue queue =
+          queues.computeIfAbsent(loop, _ -> new ConnectQueue(on, CONNECT_TIMEOUT_MS));
       on.execute(() -> queue.connect(addresses, course(loop, result)));
     } catch (IOException e) {
       on.execute(() -> fail(e, result));

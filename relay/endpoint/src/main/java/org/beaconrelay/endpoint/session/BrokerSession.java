@@ -117,7 +117,8 @@ public final class BrokerSession extends Session {
   /// The shared tunnels that answer, or all if none does.
   private List<SessionTunnel> healthiest() {
     List<SessionTunnel> shared = tunnels.stream().filter(this::isShared).toList();
-    List<SessionTunnel> answering = shared.stream().filter(each -> !each.carrier.isSilent()).toList();
+    List<SessionTunnel> answering =
+        shared.stream().filter(each -> !each.carrier.isSilent()).toList();
     return answering.isEmpty() ? shared : answering;
   }
 
@@ -148,7 +149,9 @@ public final class BrokerSession extends Session {
   /// every second.
   public void leaveFarTunnels() {
     SessionTunnel near = best();
-    if (near == null || near.carrier.isSilent() || near.carrier.ageMs() < Timeouts.PROVED_TUNNEL_MS) {
+    if (near == null
+        || near.carrier.isSilent()
+        || near.carrier.ageMs() < Timeouts.PROVED_TUNNEL_MS) {
       return;
     }
     for (SessionTunnel tunnel : List.copyOf(tunnels)) {

@@ -8,8 +8,8 @@ import org.beaconrelay.endpoint.session.ProtocolException;
 /// for `isFull`, and then the services as in a [ServiceOffer].
 ///
 /// @param isFull whether a connection of this broker would have to wait for room
-/// @param unreachable the services to which the bridge's latest attempt to connect has failed,
-///   or whose health check fails
+/// @param unreachable the services to which the bridge's latest attempt to connect has failed, or
+///   whose health check fails
 public record BridgeNotice(boolean isFull, ServiceOffer unreachable) {
   /// What holds until the first notice.
   public static final BridgeNotice NONE = new BridgeNotice(false, ServiceOffer.NONE);

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.epoll.EpollDomainSocketChannel;
@@ -85,11 +85,13 @@ final class ConnectQueueTest {
             new Bootstrap()
                 .group(loop.netty())
                 .channel(EpollDomainSocketChannel.class)
-                .handler(new ChannelInboundHandlerAdapter() {
- @Override
- public void exceptionCaught(ChannelHandlerContext context, Throwable reset) {
- context.close(); // the service ends without accepting it
- }})
+                .handler(
+                    new ChannelInboundHandlerAdapter() {
+                      @Override
+                      public void exceptionCaught(ChannelHandlerContext context, Throwable reset) {
+                        context.close(); // the service ends without accepting it
+                      }
+                    })
                 .connect(address);
     return connect(unix, new DomainSocketAddress(folder + "/socket"));
   }
@@ -175,7 +177,8 @@ final class ConnectQueueTest {
     assertThat(connect(how, V6, V4).get()).isEqualTo("connection refused");
 
     queue = new ConnectQueue(loop, 20);
-    assertThat(connect(_ -> new EmbeddedChannel().newSucceededFuture(), V6).get()).isEqualTo(CONNECTED);
+    assertThat(connect(_ -> new EmbeddedChannel().newSucceededFuture(), V6).get())
+        .isEqualTo(CONNECTED);
     assertThat(connect(how, V6, V4).get()).contains("no free port");
   }
 }

@@ -147,7 +147,9 @@ final class ServiceDiallerTest {
       assertThat(isConnected.get()).isTrue();
     }
     assertThat(told).containsExactly(false);
-    assertThat(service.status().fault()).startsWith("no connection to healthy service").endsWith("sealed");
+    assertThat(service.status().fault())
+        .startsWith("no connection to healthy service")
+        .endsWith("sealed");
 
     assertThat(service.status().acceptsConnections()).isTrue();
 

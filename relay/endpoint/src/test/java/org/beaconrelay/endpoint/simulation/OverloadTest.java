@@ -181,7 +181,8 @@ final class OverloadTest {
   @Test
   void aSecondTunnelLeavesAQueueAndWaitsForAnotherTurn() {
     SimBridge bridge = startSomeOfAThousand(1);
-    SimRelay last = world.relays.stream().filter(relay -> !relay.pairs().isEmpty()).findFirst().orElseThrow();
+    SimRelay last =
+        world.relays.stream().filter(relay -> !relay.pairs().isEmpty()).findFirst().orElseThrow();
     bridge.plan.onRoutes(List.of(last));
     world.time.run(1_000);
     world.relays.stream()

@@ -35,7 +35,16 @@ public record BridgeReport(
   /// A bridge with which there is no session.
   static BridgeReport unmet(int tag) {
     return new BridgeReport(
-        tag, false, false, Set.of(), Set.of(), 0, 0, ServiceOffer.NONE, BridgeNotice.NONE, FleetNotice.NONE);
+        tag,
+        false,
+        false,
+        Set.of(),
+        Set.of(),
+        0,
+        0,
+        ServiceOffer.NONE,
+        BridgeNotice.NONE,
+        FleetNotice.NONE);
   }
 
   /// Adds up the reports of each bridge, in the order of their tags.

@@ -74,7 +74,8 @@ final class Dispatcher {
   private record Choice(SessionRow row, Drawback drawback, boolean isFar) {
     @Override
     public String toString() {
-      return "%s (%s%s, connections: %d)".formatted(row, drawback.text, isFar ? ", far" : "", row.session.size());
+      return "%s (%s%s, connections: %d)"
+          .formatted(row, drawback.text, isFar ? ", far" : "", row.session.size());
     }
   }
 
@@ -184,8 +185,8 @@ final class Dispatcher {
   }
 
   /// The newest session of each bridge that can get the caller, the best first. Even a bridge that
-  /// is expected to refuse is asked, because its notice can be out of date. But one with an unhealthy
-  /// service would not refuse, so the broker first looks for others.
+  /// is expected to refuse is asked, because its notice can be out of date. But one with an
+  /// unhealthy service would not refuse, so the broker first looks for others.
   private List<Choice> choicesOf(Caller caller) {
     List<Choice> choices = new ArrayList<>(sessions.size());
     for (SessionRow row : sessions) {
@@ -202,7 +203,8 @@ final class Dispatcher {
       }
     }
     choices.removeIf(choice -> choice.drawback != Drawback.NONE && caller.isLate(loop.nowMs()));
-    Drawback least = choices.stream().map(Choice::drawback).min(Comparator.naturalOrder()).orElse(null);
+    Drawback least =
+        choices.stream().map(Choice::drawback).min(Comparator.naturalOrder()).orElse(null);
     boolean maySearch = !caller.hasSearched && loop.nowMs() - fruitlessMs >= Timeouts.LIST_MS;
     if (least == null || (least == Drawback.SERVICE_UNREACHABLE && maySearch)) {
       return List.of();
@@ -217,7 +219,8 @@ final class Dispatcher {
         choices.stream().filter(choice -> choice.drawback == among).map(Choice::row).toList();
     List<SessionRow> far = nearest.findFar(equals, row -> row.session.distanceMs());
     far.forEach(row -> row.session.refreshDistance());
-    choices.replaceAll(choice -> far.contains(choice.row) ? new Choice(choice.row, among, true) : choice);
+    choices.replaceAll(
+        choice -> far.contains(choice.row) ? new Choice(choice.row, among, true) : choice);
   }
 
   // ---- after a refusal

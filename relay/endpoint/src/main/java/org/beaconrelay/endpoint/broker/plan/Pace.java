@@ -89,7 +89,8 @@ final class Pace {
 
   /// For dials that only seek an improvement. They come after all others, and more slowly.
   Turn newLateTurn() {
-    return new Turn(_ -> random.nextLong(widestSpreadMs(), (1 + OVERLOAD_FACTOR) * widestSpreadMs()));
+    return new Turn(
+        _ -> random.nextLong(widestSpreadMs(), (1 + OVERLOAD_FACTOR) * widestSpreadMs()));
   }
 
   /// The time in which dials of one kind may begin.

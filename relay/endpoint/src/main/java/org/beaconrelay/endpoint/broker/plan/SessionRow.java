@@ -154,7 +154,8 @@ final class SessionRow {
 
   /// Call it before tunnels are retired.
   void noteDistances() {
-    sharedTunnels().forEach(tunnel -> distancesMs.putLast(tunnel.route(), tunnel.shortestRoundTripMs()));
+    sharedTunnels()
+        .forEach(tunnel -> distancesMs.putLast(tunnel.route(), tunnel.shortestRoundTripMs()));
     while (distancesMs.size() > MAX_ROUTES) {
       distancesMs.pollFirstEntry();
     }
@@ -178,8 +179,8 @@ final class SessionRow {
             .collect(Collectors.toUnmodifiableSet());
   }
 
-  /// The shared tunnels that the session does not need. It keeps the near ones, of those the oldest,
-  /// and at least one while it has connections.
+  /// The shared tunnels that the session does not need. It keeps the near ones, of those the
+  /// oldest, and at least one while it has connections.
   ///
   /// @param kept the routes that already have a tunnel; this method adds those of this session
   /// @param most how many routes may have a tunnel
@@ -187,7 +188,9 @@ final class SessionRow {
     long nearestMs = nearestMs();
     List<SharedBrokerTunnel> shared =
         sharedTunnels().stream()
-            .sorted(Comparator.comparing(tunnel -> Nearest.isFurther(tunnel.shortestRoundTripMs(), nearestMs)))
+            .sorted(
+                Comparator.comparing(
+                    tunnel -> Nearest.isFurther(tunnel.shortestRoundTripMs(), nearestMs)))
             .toList();
     List<SharedBrokerTunnel> surplus =
         shared.stream().filter(tunnel -> kept.size() >= most || !kept.add(tunnel.route())).toList();

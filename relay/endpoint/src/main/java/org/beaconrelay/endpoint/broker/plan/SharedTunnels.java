@@ -13,8 +13,8 @@ import org.beaconrelay.protocol.BridgeTag;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which shared tunnels an event loop dials. While it serves callers, it has a tunnel to
-/// each wanted bridge, and a second one if that can lead through another relay. If both are
-/// long, it tries each further relay once.
+/// each wanted bridge, and a second one if that can lead through another relay. If both are long,
+/// it tries each further relay once.
 ///
 /// A dial has a *target*: a bridge with a certain tag, or any bridge.
 ///
@@ -184,7 +184,8 @@ final class SharedTunnels {
       if (tag == BridgeTag.UNTAGGED && seeksUntagged) {
         purpose = Dial.Purpose.URGENT;
       }
-      Set<Route> used = purpose == Dial.Purpose.NEARER ? bridge.routesNotNearer() : bridge.sharedRoutes();
+      Set<Route> used =
+          purpose == Dial.Purpose.NEARER ? bridge.routesNotNearer() : bridge.sharedRoutes();
       dial(BridgeTag.of(tag), isAnyEnough ? null : purpose, used, needsTags, nowMs);
     }
     for (int tag : earlier) {
@@ -250,7 +251,10 @@ final class SharedTunnels {
             dial.sessions() == sessions
                 && dial.target.equals(tag)
                 && dial.purpose != Dial.Purpose.SINGLE;
-    if (purpose != null && purpose.needsOtherRoute() && pace.isOfFleet() && dials.leaveQueues(isFor, nowMs)) {
+    if (purpose != null
+        && purpose.needsOtherRoute()
+        && pace.isOfFleet()
+        && dials.leaveQueues(isFor, nowMs)) {
       target.gaveWayMs = nowMs;
     }
     long notBeforeMs = target.notBeforeMs(purpose, hasNeed && purpose == Dial.Purpose.URGENT);
