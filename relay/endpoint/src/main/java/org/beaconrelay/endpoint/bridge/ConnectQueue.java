@@ -48,7 +48,7 @@ final class ConnectQueue {
   ConnectQueue(ChannelLoop loop, long timeoutMs) {
     this.loop = loop;
     this.timeoutMs = timeoutMs;
-    this.alarm = new Alarm(loop, this::onTime);
+    this.alarm = new Alarm(loop, this::startOldest);
   }
 
   /// @param course learns only of the last failure
@@ -61,7 +61,7 @@ final class ConnectQueue {
     }
   }
 
-  private void onTime(long nowMs) {
+  private void startOldest(long nowMs) {
     while (!waiting.isEmpty() && nowMs >= waiting.element().dueMs) {
       waiting.remove().giveUp();
     }
@@ -100,7 +100,10 @@ final class ConnectQueue {
     @Override
     public void onConnected(SocketAddress address, Channel connection) {
       lastGood = address;
-      alarm.addDeadline(waiting.isEmpty() ? Alarm.NEVER : loop.nowMs());
+      if (!waiting.isEmpty()) { // two, so that the queue empties however busy the loop is
+        loop.execute(() -> startOldest(loop.nowMs()));
+        loop.execute(() -> startOldest(loop.nowMs()));
+      }
       course.onConnected(address, connection);
     }
 

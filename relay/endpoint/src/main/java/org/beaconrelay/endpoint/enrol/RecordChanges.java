@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -100,11 +99,10 @@ final class RecordChanges {
           writePage(byPage.pollFirstEntry());
           takeLateOnes();
         }
+        putBack(forNextRound);
       } catch (IOException | RuntimeException e) {
-        taken.removeAll(Set.copyOf(forNextRound)); // their entries may work
         taken.forEach(change -> change.result().completeExceptionally(e));
       }
-      putBack(forNextRound);
     }
 
     private void writeHead() throws IOException {
@@ -122,9 +120,14 @@ final class RecordChanges {
     }
 
     private void writePage(Map.Entry<Integer, List<Change>> page) throws IOException {
-      BrokerList after =
-          list.changePage(page.getKey(), before -> applyAll(page.getValue(), before));
-      page.getValue().forEach(change -> complete(change, after));
+      try {
+        BrokerList after =
+            list.changePage(page.getKey(), before -> applyAll(page.getValue(), before));
+        page.getValue().forEach(change -> complete(change, after));
+      } catch (IOException e) {
+        page.getValue().forEach(change -> change.result().completeExceptionally(e));
+        list.readOnlyHead(); // ends the round, unless only this page is at fault
+      }
     }
 
     private void takeLateOnes() throws IOException {

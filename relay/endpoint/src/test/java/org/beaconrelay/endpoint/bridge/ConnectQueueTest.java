@@ -13,6 +13,7 @@ import io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.channel.unix.Errors;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.StandardProtocolFamily;
@@ -39,8 +40,9 @@ final class ConnectQueueTest {
   private static final long LONG_MS = 600_000;
   private static final int EADDRNOTAVAIL = 99;
   private static final int ECONNREFUSED = 111;
-  private static final SocketAddress V4 = new InetSocketAddress("127.0.0.1", 1);
-  private static final SocketAddress V6 = new InetSocketAddress("::1", 1);
+  private static final SocketAddress V4 =
+      new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 1);
+  private static final SocketAddress V6 = new InetSocketAddress(InetAddress.ofLiteral("::1"), 1);
 
   @TempDir private Path folder;
   private final EventLoopGroup loops = EndpointLoops.start("connects");

@@ -71,12 +71,12 @@ final class RecordChangesTest {
     begunWrites.acquire();
   }
 
-  /// Returns when page 1 is written, page 2 is being written, and page 3 is due.
+  /// Returns when page 1 is written, page 2 is being written, and pages 3 and 4 are due.
   private void beginRound() throws InterruptedException {
     holdUpWrites();
     FutureTask<InvitedBroker> _ = ask(onPage(0, 0));
     begunWrites.acquire();
-    List.of(1, 2, 3).forEach(page -> assertThat(ask(onPage(page, 0))).isNotDone());
+    List.of(1, 2, 3, 4).forEach(page -> assertThat(ask(onPage(page, 0))).isNotDone());
     goToNextWrite();
     goToNextWrite();
     site.pass(Duration.ofSeconds(1));
@@ -107,16 +107,30 @@ final class RecordChangesTest {
   }
 
   @Test
-  void aDamagedPageFailsOnlyTheLateRequestsForIt() throws Exception {
+  void aDamagedPageFailsOnlyTheRequestsForIt() throws Exception {
     beginRound();
-    FutureTask<InvitedBroker> forOther = ask(onPage(1, 1));
+    FutureTask<InvitedBroker> forEarlier = ask(onPage(1, 1));
+    FutureTask<InvitedBroker> forLater = ask(onPage(4, 1));
     FutureTask<InvitedBroker> forDamaged = ask(onPage(3, 1));
 
     store.replace("pages/03", Map.of());
     allowedWrites.release(100);
 
     assertThatThrownBy(forDamaged::get).hasMessageContaining("damaged");
-    assertThat(forOther.get().seen()).isEqualTo(SEEN);
+    assertThat(forEarlier.get().seen()).isEqualTo(SEEN);
+    assertThat(forLater.get().seen()).isEqualTo(SEEN);
+  }
+
+  @Test
+  void aSealedStoreFailsAllRequestsOfARound() throws Exception {
+    beginRound();
+    List<FutureTask<InvitedBroker>> late = List.of(ask(onPage(1, 1)), ask(onPage(4, 1)));
+    goToNextWrite();
+
+    store.isSealed = true;
+    allowedWrites.release(100);
+
+    late.forEach(answer -> assertThatThrownBy(answer::get).hasMessageContaining("sealed"));
   }
 
   @Test

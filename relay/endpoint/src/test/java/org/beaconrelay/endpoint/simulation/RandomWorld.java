@@ -107,7 +107,7 @@ final class RandomWorld {
       // A list, a further bridge and its second tunnel each wait for a turn, whose time is rounded
       // up. The search for a nearer relay waits for up to twenty more.
       int turns = world.relays.size() > 2 ? 23 : 3;
-      time.run(turns * 2 * Timeouts.SPREAD_PER_BROKER_MS * settings.unseenBrokers);
+      time.run(turns * 2L * Timeouts.SPREAD_PER_BROKER_MS * settings.unseenBrokers);
       world.checkQuiet();
     }
     world.brokers.stream().filter(SimBroker::listens).forEach(this::checkServes);

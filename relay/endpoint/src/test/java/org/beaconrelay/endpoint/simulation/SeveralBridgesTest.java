@@ -132,7 +132,10 @@ final class SeveralBridgesTest {
     bridge(1).setService(false);
     world.excuses.allow(CallerRefusal.SERVICE_UNREACHABLE);
 
-    assertThat(awaitResetMs(request(broker))).isLessThan(Timeouts.SEARCH_MS + 200);
+    List<Exchange> callers = List.of(request(broker), request(broker));
+    world.time.run(Timeouts.SEARCH_MS + 200);
+
+    assertThat(callers).allMatch(each -> each.caller.gotReset);
   }
 
   // ---- sharing the load

@@ -308,6 +308,7 @@ final class Dispatcher {
 
   /// @param givesUp whether a caller without another bridge waits no longer
   private void settle(Predicate<Caller> givesUp) {
+    long nowMs = loop.nowMs();
     refused.removeIf(
         caller -> {
           if (choicesOf(caller).isEmpty()) {
@@ -315,8 +316,9 @@ final class Dispatcher {
               return false;
             }
             caller.hasSearched = true;
-            fruitlessMs = choicesOf(caller).isEmpty() ? fruitlessMs : loop.nowMs();
+            fruitlessMs = choicesOf(caller).isEmpty() ? fruitlessMs : nowMs;
           }
+          caller.hasSearched |= fruitlessMs == nowMs; // it has waited for the same search
           boolean isLast = choicesOf(caller).isEmpty();
           budget.hold(-caller.heldBytes);
           loop.execute(() -> beginAgain(caller, isLast));

@@ -27,7 +27,7 @@ final class SharedTunnels {
     /// For those that look for a nearer relay.
     final Pace.Turn lateTurn;
 
-    long gaveWayMs = Alarm.LONG_AGO;
+    long nextSpareDialMs = Alarm.LONG_AGO;
     long nextNearerDialMs = Alarm.LONG_AGO;
     long nearerPauseMs;
 
@@ -54,10 +54,9 @@ final class SharedTunnels {
     long notBeforeMs(Dial.@Nullable Purpose purpose, boolean isNeeded) {
       long pauseMs = isNeeded ? Math.min(refusalPauseMs, Timeouts.NEEDED_RETRY_MS) : refusalPauseMs;
       long dueMs = Math.max(nextDialMs, refusedMs + pauseMs);
-      if (purpose != null && purpose.needsOtherRoute()) {
-        dueMs = Math.max(dueMs, gaveWayMs + Timeouts.GIVEN_WAY_MS);
-      }
-      if (purpose == Dial.Purpose.NEARER) {
+      if (purpose == Dial.Purpose.SPARE) {
+        dueMs = Math.max(dueMs, nextSpareDialMs);
+      } else if (purpose == Dial.Purpose.NEARER) {
         dueMs = Math.max(dueMs, nextNearerDialMs);
       }
       return purpose == Dial.Purpose.URGENT ? dueMs : Math.max(dueMs, nextOptionalDialMs);
@@ -255,7 +254,9 @@ final class SharedTunnels {
         && purpose.needsOtherRoute()
         && pace.isOfFleet()
         && dials.leaveQueues(isFor, nowMs)) {
-      target.gaveWayMs = nowMs;
+      target.nextNearerDialMs = nowMs + Timeouts.GIVEN_WAY_MS;
+      target.nextSpareDialMs =
+          purpose == Dial.Purpose.SPARE ? target.nextNearerDialMs : Alarm.LONG_AGO;
     }
     long notBeforeMs = target.notBeforeMs(purpose, hasNeed && purpose == Dial.Purpose.URGENT);
     Pace.Turn turn = purpose == Dial.Purpose.NEARER ? target.lateTurn : target.turn;
