@@ -12,6 +12,7 @@ import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.StablePorts;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,16 @@ final class SealedNodeIT {
   private VaultCluster vault;
   private RelayJar relay;
   private EndpointFiles files;
+
+  @BeforeEach
+  void startStoreAndRelay() throws Exception {
+    vault = new VaultCluster(folder);
+    vault.start();
+    Files.copy(folder.resolve("ca.pem"), folder.resolve("ca-of-vault.pem"));
+    files = EndpointFiles.make(folder);
+    relay = RelayJar.readyWithTls(folder);
+    started.add(relay);
+  }
 
   @AfterEach
   void stop() {
@@ -100,12 +111,6 @@ final class SealedNodeIT {
 
   @Test
   void callersAvoidASealedNodeUnlessAllAre() throws Exception {
-    vault = new VaultCluster(folder);
-    vault.start();
-    Files.copy(folder.resolve("ca.pem"), folder.resolve("ca-of-vault.pem"));
-    files = EndpointFiles.make(folder);
-    relay = RelayJar.readyWithTls(folder);
-    started.add(relay);
     startBridge(3);
     BeaconProcess ofSealed = startBridge(4);
     int admin = StablePorts.next();

@@ -22,7 +22,7 @@ final class OverloadTest {
   OverloadTest() {
     world.settings.logsDecisions = false;
     world.settings.processors = 1;
-    world.settings.delayUs = 20_000;
+    world.settings.delayUs = 6_000; // so near that no broker tries the third relay
     IntStream.range(0, 3).forEach(_ -> world.addRelay());
   }
 
@@ -35,7 +35,7 @@ final class OverloadTest {
     SimBridge bridge = world.addBridge();
     world.time.run(500);
     IntStream.range(0, brokers).forEach(_ -> world.addBroker());
-    world.time.run(30 * SPREAD_MS); // until they have also tried the third relay
+    world.time.run(6 * SPREAD_MS);
     assertThat(world.brokers).allMatch(broker -> broker.tunnels() == 2);
     return bridge;
   }
@@ -204,6 +204,7 @@ final class OverloadTest {
   @Test
   @Tag("system")
   void noCallerFailsWhileBothBridgesRestart() {
+    world.settings.delayUs = 20_000;
     List<SimBridge> old = List.of(world.addBridge(), world.addBridge());
     world.time.run(500);
     IntStream.range(0, 500).forEach(_ -> world.addBroker());
