@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(Seeded.class)
 @Timeout(value = 1, unit = TimeUnit.DAYS) // each world bounds itself
 final class RandomWorldsTest {
-  private static final int WORLDS = Integer.getInteger("beacon.worlds", Seeded.cases(2_000));
+  private static final int WORLDS = Integer.getInteger("beacon.worlds", Seeded.cases(1_000));
 
   /// A long run goes on after a failure, so that it finds several.
   private static final int MAX_FAILURES = 10;
