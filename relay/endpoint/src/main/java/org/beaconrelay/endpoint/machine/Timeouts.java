@@ -13,6 +13,7 @@ public final class Timeouts {
   public static final long CONFIRM_DELAY_MS = 200;
 
   /// How long a connection can be without a tunnel, and how long a bridge keeps an unused session.
+  /// Connections of a fleet of thousands wait longer.
   public static final long RESUME_MS = 60_000;
 
   /// How long the data before a reset can stall until it is discarded.

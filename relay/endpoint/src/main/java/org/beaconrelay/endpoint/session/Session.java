@@ -42,6 +42,7 @@ public abstract class Session {
   final Events events;
   final Alarm alarm;
   final long firstOffset;
+  private long resumeMs = Timeouts.RESUME_MS;
 
   Session(FlowControl flow, Loop loop, PeerBudget budget, Events events, CounterRanges counters) {
     this.flow = flow;
@@ -55,6 +56,11 @@ public abstract class Session {
   /// That of all its tunnels.
   public FlowControl flowControl() {
     return flow;
+  }
+
+  /// Sets how long a connection can be without a tunnel.
+  public void setResumeMs(long ms) {
+    resumeMs = ms;
   }
 
   /// The number of open connections.
@@ -142,7 +148,7 @@ public abstract class Session {
   /// A connection has no tunnel.
   void onDetached(Connection connection) {
     detachedMs.put(connection, loop.nowMs());
-    alarm.addDeadline(loop.nowMs() + Timeouts.RESUME_MS);
+    alarm.addDeadline(loop.nowMs() + resumeMs);
   }
 
   /// Lets a tunnel carry a connection, instead of the one that it has.
@@ -206,7 +212,7 @@ public abstract class Session {
 
   private void loseDetached(long nowMs) {
     while (!detachedMs.isEmpty()) {
-      long dueMs = detachedMs.firstEntry().getValue() + Timeouts.RESUME_MS;
+      long dueMs = detachedMs.firstEntry().getValue() + resumeMs;
       if (nowMs < dueMs) {
         alarm.addDeadline(dueMs);
         return;

@@ -34,6 +34,12 @@ public record FleetNotice(long spreadMs, boolean forbidsSpare) {
     return spreadMs < LARGE_SPREAD_MS ? Timeouts.DEAD_PATH_MS : Timeouts.FLEET_DEAD_PATH_MS;
   }
 
+  /// How long a connection can be without a tunnel. After a restart of the relay, its broker can be
+  /// the last one in a queue of all.
+  public long resumeMs() {
+    return Math.max(Timeouts.RESUME_MS, spreadMs);
+  }
+
   /// What it says about the bridge, for messages.
   public String text() {
     return "spreads dials that can wait over %d s, and has %s for a second tunnel"

@@ -157,14 +157,35 @@ final class PacedBrokerTest {
   }
 
   @Test
-  void aConnectionToAKilledBridgeQueuesNoLongerThanItCanBeResumed() {
+  void aConnectionToAKilledBridgeQueuesForAMinuteAtMost() {
     Exchange open = openBesideAnotherBridge();
-    world.excuses.allow(ResetReason.NO_TUNNEL);
+    world.excuses.allow(ResetReason.PEER_ENDED);
 
     open.bridge.kill();
     world.time.run(Timeouts.RESUME_MS + 1_000);
 
     assertThat(open.caller.gotReset).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {120, 135})
+  void aConnectionWaitsAsLongAsThousandsOfBrokersCanQueue(int queueS) {
+    world.settings.unseenBrokers = 4_000;
+    world.excuses.allow(ResetReason.NO_TUNNEL);
+    SimBridge bridge = world.addBridge();
+    addBrokersOf(bridge, 1);
+    Exchange open =
+        world.brokers.getFirst().call(Script.sending(1).idleFor(200_000), Script.answering(1));
+    world.time.run(1_000);
+
+    bridge.plan.onRoutes(List.of());
+    world.time.run(1_000);
+    cutAllTunnels();
+    world.time.run(queueS * 1_000L);
+    bridge.plan.onRoutes(List.copyOf(world.relays));
+    world.time.run(120_000);
+
+    assertThat(open.isWhole()).isEqualTo(queueS < 131);
   }
 
   @Test

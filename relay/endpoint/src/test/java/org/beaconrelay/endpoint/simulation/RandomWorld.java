@@ -171,9 +171,10 @@ final class RandomWorld {
         : Timeouts.KEEPALIVE_MS + Timeouts.DEAD_PATH_MS;
   }
 
-  /// The time after which a connection without a peer is reset.
+  /// The time after which a connection without a peer is reset. The largest fleet here waits for 66
+  /// s.
   private long lossMs() {
-    return noticeMs() + Timeouts.RESUME_MS + 1_000;
+    return noticeMs() + Timeouts.RESUME_MS + (settings.unseenBrokers > 1_024 ? 7_000 : 1_000);
   }
 
   private boolean hasShortTunnels() {

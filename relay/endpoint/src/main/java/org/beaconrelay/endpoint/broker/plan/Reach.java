@@ -13,7 +13,10 @@ record Reach(Set<Integer> connected, Set<Integer> busy) {
   /// Whether a bridge without a tunnel seems to have gone. If no other one answers, the network may
   /// be down instead.
   boolean misses(int tag) {
-    return !busy.contains(tag)
-        && connected.stream().anyMatch(other -> other != tag || tag == BridgeTag.UNTAGGED);
+    return !busy.contains(tag) && hasOthersThan(tag);
+  }
+
+  boolean hasOthersThan(int tag) {
+    return connected.stream().anyMatch(other -> other != tag || tag == BridgeTag.UNTAGGED);
   }
 }

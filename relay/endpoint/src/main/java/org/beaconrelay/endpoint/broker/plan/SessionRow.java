@@ -73,6 +73,9 @@ final class SessionRow {
   /// Since when the session has had no tunnel, while other bridges answer.
   private long lostSinceMs = Alarm.NEVER;
 
+  /// The same, but also while the fleet keeps its bridge busy.
+  private long aloneSinceMs = Alarm.NEVER;
+
   /// Since when the session has had more tunnels than it needs.
   long surplusSinceMs = Alarm.NEVER;
 
@@ -201,6 +204,7 @@ final class SessionRow {
   /// What may be its own bridge has answered.
   void keepWaiting() {
     lostSinceMs = Alarm.NEVER;
+    aloneSinceMs = Alarm.NEVER;
   }
 
   /// Resets the session's connections if only other bridges have answered for too long.
@@ -209,10 +213,16 @@ final class SessionRow {
   long giveUpIfDue(Reach reach, long nowMs) {
     boolean isLost = tunnels.isEmpty() && reach.misses(tag);
     lostSinceMs = isLost ? Math.min(lostSinceMs, nowMs) : Alarm.NEVER;
-    if (!isLost) {
+    boolean isAlone = tunnels.isEmpty() && reach.hasOthersThan(tag);
+    aloneSinceMs = isAlone ? Math.min(aloneSinceMs, nowMs) : Alarm.NEVER;
+    if (!isAlone) {
       return Alarm.NEVER;
     }
-    long dueMs = lostSinceMs + Timeouts.BRIDGE_GONE_MS;
+    // The brokers that wait for a killed bridge are a queue too, so that excuse has to end.
+    long dueMs =
+        Math.min(
+            aloneSinceMs + Timeouts.RESUME_MS,
+            isLost ? lostSinceMs + Timeouts.BRIDGE_GONE_MS : Alarm.NEVER);
     if (nowMs < dueMs) {
       return dueMs;
     }

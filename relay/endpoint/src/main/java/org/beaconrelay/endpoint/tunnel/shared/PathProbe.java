@@ -37,8 +37,9 @@ final class PathProbe {
     fleet = notice;
   }
 
-  long deadPathMs() {
-    return fleet.deadPathMs();
+  /// The latest notice of this tunnel, at either end.
+  FleetNotice fleet() {
+    return fleet;
   }
 
   void onReceived(long nowMs) {
@@ -74,7 +75,7 @@ final class PathProbe {
   ///   and that begins when the first end notices the loss.
   long deadlineMs(long doubtMs, boolean isIdle) {
     if (hasPinged()) {
-      return pingedMs + deadPathMs();
+      return pingedMs + fleet.deadPathMs();
     }
     long keepaliveMs = receivedMs + (isIdle ? fleet.keepaliveMs() : Timeouts.KEEPALIVE_MS);
     if (leads && pings % PINGS_PER_ROUND != PINGS_PER_ROUND - 1) {
