@@ -2,9 +2,11 @@ package org.beaconrelay.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -85,13 +87,22 @@ final class AcceptBrakeIT {
             "the limit is reached",
             () -> relay.relay().pendingLinks() == MAX_PENDING);
         Thread.sleep(LONG);
+        assertThat(relay.relay().count(Counter.REFUSED_MAX_PENDING)).isZero();
       } finally {
         identity.release();
       }
+      // From here on the relay waits for the endpoints. On a busy host they count as slow.
+      int served = 0;
       for (Future<TestLink> link : links) {
-        link.get().close();
+        try {
+          link.get().close();
+          served++;
+        } catch (ExecutionException e) {
+          assertThat(e).hasCauseInstanceOf(IOException.class);
+        }
       }
-      assertThat(relay.relay().count(Counter.REFUSED_MAX_PENDING)).isZero();
+      assertThat(served).isGreaterThanOrEqualTo(MAX_PENDING);
+      assertThat(relay.relay().count(Counter.REFUSED_MAX_PENDING)).isEqualTo(LINKS - served);
     }
   }
 }

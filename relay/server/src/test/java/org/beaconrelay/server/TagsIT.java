@@ -1,7 +1,9 @@
 package org.beaconrelay.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.beaconrelay.protocol.Announce;
@@ -12,6 +14,7 @@ import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.server.link.CloseReason;
 import org.beaconrelay.testing.InfoHashes;
+import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.TestLink;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -97,8 +100,14 @@ final class TagsIT {
         TestLink _ = waiting(relays.one(), Role.BRIDGE, BridgeTag.NONE);
         TestLink _ = waiting(relays.one(), Role.BROKER, BridgeTag.of(9));
         TestLink _ = relays.one().waiting(Role.BRIDGE)) {
+      // A replica tells the others of a link only after it has told the bridge to wait.
+      Patience.until(Duration.ofSeconds(20), "the other replica's bridge is listed", () -> isListed(2));
       assertThat(list(relays.one())).containsExactlyInAnyOrder(0, 1, 2);
     }
+  }
+
+  private boolean isListed(int tag) {
+    return assertDoesNotThrow(() -> list(relays.one())).contains(tag);
   }
 
   @Test
