@@ -101,7 +101,8 @@ final class TagsIT {
         TestLink _ = waiting(relays.one(), Role.BROKER, BridgeTag.of(9));
         TestLink _ = relays.one().waiting(Role.BRIDGE)) {
       // A replica tells the others of a link only after it has told the bridge to wait.
-      Patience.until(Duration.ofSeconds(20), "the other replica's bridge is listed", () -> isListed(2));
+      Patience.until(
+          Duration.ofSeconds(20), "the other replica's bridge is listed", () -> isListed(2));
       assertThat(list(relays.one())).containsExactlyInAnyOrder(0, 1, 2);
     }
   }

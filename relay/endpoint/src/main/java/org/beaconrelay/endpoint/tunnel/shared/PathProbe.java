@@ -71,8 +71,8 @@ final class PathProbe {
   /// When the next PING is due or, if a PING is unanswered, when the path counts as dead.
   ///
   /// @param doubtMs the earliest [#askedMs] of all tunnels of the session, which may share the path
-  /// @param isIdle whether the tunnel has no connection. Connections can wait only for a minute,
-  ///   and that begins when the first end notices the loss.
+  /// @param isIdle whether the tunnel has no connection. The time that connections can wait begins
+  ///   when the first end notices the loss.
   long deadlineMs(long doubtMs, boolean isIdle) {
     if (hasPinged()) {
       return pingedMs + fleet.deadPathMs();
