@@ -113,7 +113,8 @@ final class InvitationIT {
   /// @param answer when the service answers
   private static String ask(InetSocketAddress broker, Duration answer) {
     try (Socket caller = new Socket(broker.getAddress(), broker.getPort())) {
-      caller.setSoTimeout((int) PATIENCE.toMillis());
+      long answerMs = Math.min(answer.toMillis(), PATIENCE.toMillis());
+      caller.setSoTimeout((int) (PATIENCE.toMillis() + answerMs));
       String request = answer.toMillis() + "\n";
       caller.getOutputStream().write(request.getBytes(java.nio.charset.StandardCharsets.US_ASCII));
       return new String(
