@@ -165,8 +165,8 @@ final class IdentityKeeper implements FileWatch.Reader {
     return Duration.ofMillis((long) (Duration.between(now, due).toMillis() * factor));
   }
 
-  /// Only now does a broker know how many others there are. If they are many, and all tried again
-  /// at once after a timeout, they would cause the next one.
+  /// A random wait before each try, so that the brokers of a fleet do not all renew at once. It is
+  /// chosen late, because a broker that has just started does not know the size of its fleet.
   private synchronized Duration untilTurn() {
     long spreadMs = isUnused ? 0 : identity.renewalSpread().toMillis();
     return Duration.ofMillis(ThreadLocalRandom.current().nextLong(spreadMs + 1));

@@ -16,15 +16,16 @@ import org.beaconrelay.endpoint.net.ChannelLoop;
 import org.beaconrelay.endpoint.net.ConnectionRace;
 import org.jspecify.annotations.Nullable;
 
-/// Lets the connections to one service wait while this host lacks something that returns by itself:
-/// a place in the queue of a Unix socket, or a port. No event tells of either, so the oldest one
-/// tries again and again. If all did that, the kernel's search for a port would hold up the loop.
+/// Queues the connections to one service while its Unix socket has a full backlog, or this host has
+/// no free port. No event reports the end of either, so the oldest connection retries. If all did
+/// that, the kernel's search for a port would hold up the loop.
 ///
 /// **Thread:** its loop.
 final class ConnectQueue {
   private static final long RETRY_MS = 10;
 
-  /// A shortage shows at once, so the next one need not wait for the answer of a far service.
+  /// connect(2) reports a shortage at once. So the next connection starts after this time, even if
+  /// the service has not answered yet.
   private static final long HEAD_START_MS = 1;
 
   /// Netty has the number of the error only in its message.
@@ -39,7 +40,7 @@ final class ConnectQueue {
       new PriorityQueue<>(Comparator.comparingLong(connect -> connect.number));
   private long count;
 
-  /// What has lacked last, with the remedy.
+  /// The message for the latest shortage, with its remedy.
   private String shortage = "";
 
   /// The address that has worked last.

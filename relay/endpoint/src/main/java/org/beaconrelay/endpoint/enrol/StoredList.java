@@ -301,8 +301,8 @@ final class StoredList {
     return !head.content().hasPages() || head.content().describes(number, page.digest());
   }
 
-  /// Whether a page is known well enough to answer a request that changes nothing. The last head
-  /// shows no lockout or invitation that it lacks.
+  /// Whether a page is known well enough to answer a request that changes nothing. It must match
+  /// its stamp in the head, so that no lockout or invitation is missing.
   boolean wasReadLately(int number) {
     Page page = pages.get(number);
     Instant now = clock.instant();

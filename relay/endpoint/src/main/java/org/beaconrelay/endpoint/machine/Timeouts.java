@@ -134,7 +134,7 @@ public final class Timeouts {
   /// after a bridge has denied access permanently.
   public static final long SLOW_RETRY_MS = 5_000;
 
-  /// That pause doubles up to this time while a relay fails that may be nearer than those in use.
+  /// The longest pause between failed dials that look for a nearer relay.
   public static final long MAX_NEARER_RETRY_MS = 60_000;
 
   /// The first pause after a bridge has refused a tunnel in another way.

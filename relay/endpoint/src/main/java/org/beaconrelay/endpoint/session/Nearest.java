@@ -13,13 +13,13 @@ public final class Nearest<T> {
 
   private List<T> far = List.of();
 
-  /// Whether a way is half as long again as another, and then a margin. An unknown one is not.
+  /// Whether `ms` is more than 1.5 times `thanMs`, plus the margin. False if `ms` is unknown.
   public static boolean isFurther(long ms, long thanMs) {
     return ms != Distance.UNKNOWN && ms - thanMs > thanMs / 2 + MARGIN_MS;
   }
 
-  /// Returns the far ones. One that was far has to come twice as close as would have kept it near,
-  /// so that none changes its class with each sample.
+  /// Returns the far ways. A far way counts as near again only within half of the usual allowance,
+  /// so that it does not change its class with each sample.
   public List<T> findFar(List<T> ways, ToLongFunction<T> distanceMs) {
     long nearestMs = ways.stream().mapToLong(distanceMs).min().orElse(Distance.UNKNOWN);
     far =

@@ -17,8 +17,8 @@ import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 /// @param needsTunnel whether open connections need a new tunnel: they have no active one, or a
 ///   large transfer wants its own
 /// @param sharedRoutes the routes of the tunnels for new callers
-/// @param routesNotNearer those that were tried, and are not much nearer than the nearest tunnel.
-///   Empty if no route can be.
+/// @param routesNotNearer the measured routes that are not much nearer than the nearest tunnel.
+///   Empty if that tunnel is too short for any route to be much nearer.
 /// @param tunnels the number of open tunnels
 public record BridgeReport(
     int tag,

@@ -244,10 +244,10 @@ final class Dials {
     }
   }
 
-  /// Ends those of these dials that have queued for a while. A relay serves its queue in order,
-  /// whoever needs a tunnel more.
+  /// Cancels the selected dials that have queued for a while. A relay serves its queue in order of
+  /// arrival, so they would delay brokers that have no tunnel at all.
   ///
-  /// @return whether there was one
+  /// @return whether a dial was cancelled
   boolean leaveQueues(Predicate<Dial> which, long nowMs) {
     boolean hasLeft = false;
     for (Dial dial : running.stream().filter(which.and(Dial::queues)).toList()) {

@@ -98,7 +98,7 @@ final class Pace {
     private final LongUnaryOperator waitMs;
     private long beginMs = Alarm.LONG_AGO;
 
-    /// @param waitMs gets the time
+    /// @param waitMs takes the current time, and returns how long the next dial waits
     private Turn(LongUnaryOperator waitMs) {
       this.waitMs = waitMs;
     }

@@ -73,7 +73,7 @@ final class SessionRow {
   /// Since when the session has had no tunnel, while other bridges answer.
   private long lostSinceMs = Alarm.NEVER;
 
-  /// The same, but also while the fleet keeps its bridge busy.
+  /// Like [#lostSinceMs], but a busy bridge does not restart this clock.
   private long aloneSinceMs = Alarm.NEVER;
 
   /// Since when the session has had more tunnels than it needs.
@@ -182,8 +182,8 @@ final class SessionRow {
             .collect(Collectors.toUnmodifiableSet());
   }
 
-  /// The shared tunnels that the session does not need. It keeps the near ones, of those the
-  /// oldest, and at least one while it has connections.
+  /// The shared tunnels that the session does not need. It prefers to keep near tunnels, then old
+  /// ones. It keeps at least one while it has connections.
   ///
   /// @param kept the routes that already have a tunnel; this method adds those of this session
   /// @param most how many routes may have a tunnel
@@ -218,7 +218,7 @@ final class SessionRow {
     if (!isAlone) {
       return Alarm.NEVER;
     }
-    // The brokers that wait for a killed bridge are a queue too, so that excuse has to end.
+    // A killed bridge looks busy while many brokers wait for it, so this wait has a limit too.
     long dueMs =
         Math.min(
             aloneSinceMs + Timeouts.RESUME_MS,

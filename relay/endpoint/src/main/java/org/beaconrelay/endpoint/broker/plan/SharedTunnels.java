@@ -13,8 +13,8 @@ import org.beaconrelay.protocol.BridgeTag;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which shared tunnels an event loop dials. While it serves callers, it has a tunnel to
-/// each wanted bridge, and a second one if that can lead through another relay. If both are long,
-/// it tries each further relay once.
+/// each wanted bridge, and a second one if that can lead through another relay. If both have a long
+/// round trip, it measures each further relay.
 ///
 /// A dial has a *target*: a bridge with a certain tag, or any bridge.
 ///
