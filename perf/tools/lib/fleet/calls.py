@@ -17,8 +17,9 @@ from lib.callers import Caller, Callers
 
 Address = tuple[str, int]
 
-# A broker's default --wait-timeout, less a second for its timer.
-TIMED_OUT_AFTER_S = 29
+# A broker's default --wait-timeout is 30 s. After the relay has ended its wait, a broker pauses for up to 1.5 s, and
+# at once resets the callers whose time would end within that pause.
+TIMED_OUT_AFTER_S = 28
 RETRY_AFTER_S = 1
 TICK_S = 0.02
 
@@ -34,6 +35,7 @@ class Tally:
     lost: int = 0
     silent: set[Address] = dataclasses.field(default_factory=set)  # brokers that have not answered at all
     slowest_s: float = 0
+    problems: collections.Counter[str] = dataclasses.field(default_factory=collections.Counter)  # of callers
 
     def add(self, other: Tally) -> None:
         self.callers += other.callers
@@ -42,6 +44,7 @@ class Tally:
         self.open += other.open
         self.lost += other.lost
         self.silent |= other.silent
+        self.problems += other.problems
         self.slowest_s = max(self.slowest_s, other.slowest_s)
 
 
@@ -74,7 +77,9 @@ class Calls:
                     continue
                 self.tally.slowest_s = max(self.tally.slowest_s, caller.slowest_s)
             except OSError as problem:
-                if isinstance(problem, ConnectionResetError) and time.monotonic() - caller.asked_s > TIMED_OUT_AFTER_S:
+                waited_s = time.monotonic() - caller.asked_s
+                self.tally.problems[f"{problem.strerror or problem} after {int(waited_s)} s"] += 1
+                if isinstance(problem, ConnectionResetError) and waited_s > TIMED_OUT_AFTER_S:
                     self.tally.timed_out += 1
                 else:
                     self.tally.failed += 1

@@ -44,10 +44,11 @@ class Result:
                 "bridge, MiB": str(usage.peak_mib["bridges"])}  # fmt: skip
 
     def progress(self) -> str:
-        """Its figures, and the most frequent messages of the processes."""
+        """Its figures, the problems of callers, and the most frequent messages of the processes."""
         figures = "; ".join(f"{title}: {cell}" for title, cell in (self.counts() | self.costs()).items())
         messages = (f"  {count} x {message}" for message, count in self.usage.messages.most_common(MOST_MESSAGES))
-        return "\n".join([figures, *messages])
+        problems = (f"  {count} x callers: {problem}" for problem, count in sorted(self.tally.problems.items()))
+        return "\n".join([figures, *problems, *messages])
 
     def failures(self, options: argparse.Namespace) -> Iterator[str]:
         tally = self.tally
