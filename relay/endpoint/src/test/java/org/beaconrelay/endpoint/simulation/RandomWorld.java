@@ -105,12 +105,16 @@ final class RandomWorld {
     world.finish();
     if (!staysRestless) {
       // A list, a further bridge and its second tunnel each wait for a turn, whose time is rounded
-      // up. The search for a nearer relay waits for up to twenty more.
-      int turns = world.relays.size() > 2 ? 23 : 3;
-      time.run(turns * 2L * Timeouts.SPREAD_PER_BROKER_MS * settings.unseenBrokers);
-      world.checkQuiet();
+      // up. The search for a nearer relay can come within twenty more, for each bridge and relay.
+      time.run(3 * turnMs(settings.unseenBrokers));
+      int sessions = settings.unseenBrokers + (isCrowded ? 2 * brokers : 0);
+      world.checkQuiet(world.relays.size() > 1 ? 20 * turnMs(sessions) : 0);
     }
     world.brokers.stream().filter(SimBroker::listens).forEach(this::checkServes);
+  }
+
+  private static long turnMs(int sessions) {
+    return 2 * Timeouts.SPREAD_PER_BROKER_MS * sessions;
   }
 
   /// Invariant 8. A short `--wait-timeout` can be over before a tunnel is there, so such a caller

@@ -151,13 +151,24 @@ final class World {
 
   /// Invariant 6. All relays must be up, and all certificates valid.
   void checkQuiet() {
-    int before = handshakes + lists;
-    List<List<TcpEnd>> pairs = relays.stream().map(SimRelay::pairs).toList();
-    time.run(QUIET_MS);
-    time.require(handshakes + lists == before, "a quiet world has handshakes or lists");
-    time.require(
-        pairs.equals(relays.stream().map(SimRelay::pairs).toList()),
-        "a quiet world loses a tunnel");
+    checkQuiet(0);
+  }
+
+  /// @param withinMs how long late dials may delay the quiet time
+  void checkQuiet(long withinMs) {
+    long latestMs = time.nowMs() + withinMs;
+    boolean isQuiet = false;
+    while (!isQuiet) {
+      boolean mayDial = time.nowMs() < latestMs;
+      int before = handshakes + lists;
+      List<List<TcpEnd>> pairs = relays.stream().map(SimRelay::pairs).toList();
+      time.run(QUIET_MS);
+      boolean hasDialled = handshakes + lists != before;
+      boolean hasSamePairs = pairs.equals(relays.stream().map(SimRelay::pairs).toList());
+      time.require(mayDial || !hasDialled, "a quiet world has handshakes or lists");
+      time.require(mayDial || hasSamePairs, "a quiet world loses a tunnel");
+      isQuiet = !hasDialled && hasSamePairs;
+    }
     long alive = bridges.stream().filter(SimProcess::isAlive).count();
     boolean hasBridge = alive > 0;
     int each = Math.min(2, relays.size());
