@@ -36,6 +36,7 @@ import org.beaconrelay.endpoint.net.HostPort;
 import org.beaconrelay.endpoint.net.LocalSocketHandler;
 import org.beaconrelay.endpoint.net.TcpOptions;
 import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.beaconrelay.endpoint.session.RefuseReason;
 import org.beaconrelay.endpoint.status.EventRecord;
 import org.beaconrelay.endpoint.tunnel.Answer;
@@ -132,7 +133,8 @@ final class TunnelRig implements BrokerTunnel.Owner, AutoCloseable {
 
   private LocalSocket newLocalSocket(Channel channel) {
     prepare(channel);
-    return LocalSocketHandler.addTo(channel, channel.eventLoop(), events);
+    return LocalSocketHandler.addTo(
+        channel, channel.eventLoop(), new MemoryBudget(1 << 27), events);
   }
 
   private void connectToService(OpenRequest request, Loop loop, Answer answer) {

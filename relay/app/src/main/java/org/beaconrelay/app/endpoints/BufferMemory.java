@@ -29,7 +29,7 @@ final class BufferMemory {
     return bytes;
   }
 
-  /// The other half is for Java itself, and for the kernel's buffers of the sockets.
+  /// The other half is for Java itself, and for the minimum that each socket has in the kernel.
   private static long defaultBytes(long memoryBytes) {
     return Math.clamp(
         memoryBytes >> 21 << 20, EndpointOptions.MIN_BUFFER_MEMORY_BYTES, DEFAULT_BYTES);

@@ -139,7 +139,8 @@ public final class Bridge implements Endpoint {
     this.events = new EventRecord(observer);
     this.relays = new Relays(events, HostNames::resolve);
     relays.use(settings.relays(), settings.proxies());
-    this.services = new ServiceConnector(settings.services(), settings.proxyHeader(), events);
+    this.services =
+        new ServiceConnector(settings.services(), settings.proxyHeader(), memory, events);
 
     for (EndpointIdentity identity : settings.identities()) {
       authorities.add(BridgeCa.of(identity, settings, loops, newest));

@@ -22,6 +22,7 @@ import org.beaconrelay.endpoint.net.ChannelLoop;
 import org.beaconrelay.endpoint.net.EndpointLoops;
 import org.beaconrelay.endpoint.net.LocalSocketHandler;
 import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.beaconrelay.endpoint.status.EventRecord;
 import org.beaconrelay.endpoint.status.PeerStatus;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
@@ -40,8 +41,12 @@ final class ServiceConnector {
   private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
 
   ServiceConnector(
-      List<NamedService> named, @Nullable CallerProxyHeader proxyHeader, EventRecord events) {
-    named.forEach(each -> services.put(each.offeredName(), new ServiceDialler(each, events)));
+      List<NamedService> named,
+      @Nullable CallerProxyHeader proxyHeader,
+      MemoryBudget memory,
+      EventRecord events) {
+    named.forEach(
+        each -> services.put(each.offeredName(), new ServiceDialler(each, memory, events)));
     String defaultName =
         named.stream()
             .filter(each -> each.name().isEmpty())

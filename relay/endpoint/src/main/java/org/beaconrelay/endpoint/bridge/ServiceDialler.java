@@ -34,6 +34,7 @@ import org.beaconrelay.endpoint.net.KernelBuffers;
 import org.beaconrelay.endpoint.net.LocalSocketHandler;
 import org.beaconrelay.endpoint.net.Resets;
 import org.beaconrelay.endpoint.net.TcpOptions;
+import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.beaconrelay.endpoint.status.EventRecord;
 import org.beaconrelay.endpoint.status.PeerStatus;
 import org.beaconrelay.endpoint.status.PeerStatus.Peer;
@@ -55,6 +56,7 @@ final class ServiceDialler {
   private static final Duration CONNECT_INTERVAL = Duration.ofHours(1);
 
   private final NamedService service;
+  private final MemoryBudget memory;
   private final EventRecord events;
   private final Reachability reachability;
   private final LongSupplier clockNs;
@@ -70,11 +72,13 @@ final class ServiceDialler {
   /// Null if the service has no health check.
   private volatile @Nullable Reachability health;
 
-  ServiceDialler(NamedService service, EventRecord events) {
-    this(service, events, System::nanoTime);
+  ServiceDialler(NamedService service, MemoryBudget memory, EventRecord events) {
+    this(service, memory, events, System::nanoTime);
   }
 
-  ServiceDialler(NamedService service, EventRecord events, LongSupplier clockNs) {
+  ServiceDialler(
+      NamedService service, MemoryBudget memory, EventRecord events, LongSupplier clockNs) {
+    this.memory = memory;
     this.events = events;
     this.service = service;
     this.clockNs = clockNs;
@@ -181,7 +185,7 @@ final class ServiceDialler {
                   protected void initChannel(Channel channel) {
                     TcpOptions.apply(channel);
                     KernelBuffers.prepare(channel);
-                    LocalSocketHandler.addTo(channel, loop, events);
+                    LocalSocketHandler.addTo(channel, loop, memory, events);
                   }
                 })
             .connect(address);

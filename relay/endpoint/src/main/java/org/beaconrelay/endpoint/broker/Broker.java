@@ -239,7 +239,7 @@ public final class Broker implements Endpoint {
   private void serve(Channel caller, String service) {
     callers.add(caller);
     TcpOptions.apply(caller);
-    LocalSocket socket = LocalSocketHandler.addTo(caller, planLoop.netty(), events);
+    LocalSocket socket = LocalSocketHandler.addTo(caller, planLoop.netty(), memory, events);
     InetSocketAddress from =
         caller.remoteAddress() instanceof InetSocketAddress address ? address : null;
     Call call = new Call(socket, new OpenRequest(service, from));

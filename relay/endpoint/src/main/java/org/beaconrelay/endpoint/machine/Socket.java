@@ -1,6 +1,7 @@
 package org.beaconrelay.endpoint.machine;
 
 import io.netty.buffer.ByteBuf;
+import java.time.Duration;
 
 /// The commands that a state machine gives to a connected socket. None of them blocks.
 ///
@@ -11,6 +12,9 @@ public interface Socket {
 
   /// Runs a task on the socket's loop. During a move, the task waits for the new loop. Any thread.
   void execute(Runnable task);
+
+  /// The same after a delay, unless the socket closes before. Any thread.
+  void schedule(Duration delay, Runnable task);
 
   /// Moves the socket to a loop. Nothing may be written meanwhile. Any thread.
   ///

@@ -15,6 +15,7 @@ import io.netty.channel.unix.RawUnixChannelOption;
 import io.netty.channel.unix.UnixChannel;
 import java.net.SocketAddress;
 import java.nio.ByteOrder;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.beaconrelay.endpoint.machine.Loop;
@@ -31,8 +32,8 @@ public final class ChannelSocket implements Socket {
   private static final int WMEM_QUEUED = 5;
 
   private final Channel channel;
-  private final @Nullable KernelBuffers buffers;
   private volatile ChannelLoop loop;
+  private @Nullable BufferTuning tuning;
 
   /// The tasks that wait for the end of a move; null if there is no move.
   private @Nullable Queue<Runnable> held;
@@ -40,14 +41,13 @@ public final class ChannelSocket implements Socket {
   /// @param loop the channel must be registered with this loop before any method other than a
   ///   setter is called
   public ChannelSocket(Channel channel, EventLoop loop) {
-    this(channel, loop, null);
+    this.channel = channel;
+    this.loop = new ChannelLoop(loop);
   }
 
-  /// @param buffers is told of writes, and when reading begins or pauses
-  ChannelSocket(Channel channel, EventLoop loop, @Nullable KernelBuffers buffers) {
-    this.channel = channel;
-    this.buffers = buffers;
-    this.loop = new ChannelLoop(loop);
+  /// @param by is told of writes, and when reading begins or pauses
+  void tuneBuffer(BufferTuning by) {
+    tuning = by;
   }
 
   /// Null if it has none.
@@ -73,6 +73,11 @@ public final class ChannelSocket implements Socket {
             runUnlessMoving(task);
           }
         });
+  }
+
+  @Override
+  public void schedule(Duration delay, Runnable task) {
+    SocketTimers.schedule(channel, loop, delay, () -> execute(task));
   }
 
   private void runUnlessMoving(Runnable task) {
@@ -123,10 +128,11 @@ public final class ChannelSocket implements Socket {
 
   @Override
   public void setReading(boolean reads) {
-    if (buffers != null && reads != isReading()) {
-      buffers.onReading(reads);
-    }
+    boolean changes = reads != isReading();
     channel.config().setAutoRead(reads);
+    if (changes && tuning != null) {
+      tuning.onReading();
+    }
   }
 
   @Override
@@ -136,8 +142,8 @@ public final class ChannelSocket implements Socket {
 
   @Override
   public void write(ByteBuf data) {
-    if (buffers != null) {
-      buffers.onWrite();
+    if (tuning != null) {
+      tuning.onWrite();
     }
     channel.write(data, channel.voidPromise());
   }
@@ -174,7 +180,7 @@ public final class ChannelSocket implements Socket {
   @Override
   public int pendingBuffers() {
     ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
-    return pending == null ? 0 : pending.size();
+    return pending == null ? 0 : pending.size() + SendQueue.unflushedBuffers(channel);
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.netty.channel.epoll.EpollIoHandle;
 import io.netty.channel.epoll.EpollIoOps;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.channel.unix.FileDescriptor;
+import io.netty.util.AttributeKey;
 import org.beaconrelay.endpoint.session.LocalSocket;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** that of the event loop.
 final class EpollRegistration implements IoRegistration {
+  private static final AttributeKey<EpollRegistration> OF_CHANNEL =
+      AttributeKey.valueOf(EpollRegistration.class, "registration");
+
   private final EpollIoHandle handle;
   private final Channel channel;
   private final Runnable onEvent;
@@ -33,6 +37,7 @@ final class EpollRegistration implements IoRegistration {
   private final IoRegistration epoll;
   private @Nullable LocalSocketHandler side;
   private EpollIoOps submitted = EpollIoOps.NONE;
+  private @Nullable Runnable onWritable;
 
   /// @param handle that of a channel
   /// @param onEvent runs before each event is handled
@@ -43,6 +48,16 @@ final class EpollRegistration implements IoRegistration {
     this.channel = ((Channel.Unsafe) handle).voidPromise().channel();
     this.onCancel = onCancel;
     this.epoll = handler.register(new Events());
+    EpollRegistration atFormerLoop = channel.attr(OF_CHANNEL).getAndSet(this);
+    this.onWritable = atFormerLoop == null ? null : atFormerLoop.onWritable;
+  }
+
+  /// Runs a task when the kernel reports room in a socket, or its failure. Netty itself waits for
+  /// that only after the kernel has refused a write.
+  static void whenWritable(Channel channel, Runnable task) {
+    EpollRegistration registration = channel.attr(OF_CHANNEL).get();
+    registration.onWritable = task;
+    registration.submit(registration.submitted);
   }
 
   @Override
@@ -57,7 +72,8 @@ final class EpollRegistration implements IoRegistration {
     if (waitsForClosedOutput()) {
       submitted = submitted.without(EpollIoOps.EPOLLOUT);
     }
-    return epoll.submit(submitted.value() == 0 ? EpollIoOps.EPOLLET : submitted);
+    EpollIoOps all = onWritable == null ? submitted : submitted.with(EpollIoOps.EPOLLOUT);
+    return epoll.submit(all.value() == 0 ? EpollIoOps.EPOLLET : all);
   }
 
   /// Netty keeps EPOLLOUT after a failed write, and would spin until the channel is closed.
@@ -80,8 +96,15 @@ final class EpollRegistration implements IoRegistration {
         plain.onPendingError(channel);
       }
     }
-    if (waitsForClosedOutput() && epoll.isValid()) {
+    Runnable task = event.ops().contains(EpollIoOps.EPOLLOUT) ? onWritable : null;
+    if (task != null) {
+      onWritable = null;
+    }
+    if ((task != null || waitsForClosedOutput()) && epoll.isValid()) {
       submit(submitted);
+    }
+    if (task != null) {
+      task.run();
     }
   }
 

@@ -7,8 +7,7 @@ import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.util.ReferenceCountUtil;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.time.Duration;
 
 /// Lets the last bytes of a tunnel arrive. A close with unread data sends a reset, which can
 /// destroy what is on its way to the peer, such as a TLS alert. So this handler first sends a FIN,
@@ -16,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** the event loop of its channel.
 public final class GracefulClose extends ChannelDuplexHandler {
-  private static final long TIMEOUT_S = 1;
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-  private @Nullable ChannelPromise closing;
+  private boolean isClosing;
 
   @Override
   public void close(ChannelHandlerContext context, ChannelPromise promise) {
@@ -26,20 +25,21 @@ public final class GracefulClose extends ChannelDuplexHandler {
     Integer linger = channel.isOpen() ? channel.config().getOption(ChannelOption.SO_LINGER) : null;
     boolean resets = linger != null && linger == 0;
     boolean stops = channel.eventLoop().isShuttingDown();
-    if (closing != null || resets || stops || !channel.isActive() || channel.isInputShutdown()) {
+    if (isClosing || resets || stops || !channel.isActive() || channel.isInputShutdown()) {
       context.close(promise);
       return;
     }
-    closing = promise;
+    isClosing = true;
+    channel.closeFuture().addListener(_ -> promise.trySuccess());
     context.flush();
     channel.shutdownOutput();
     channel.config().setAutoRead(true);
-    channel.eventLoop().schedule(() -> context.close(promise), TIMEOUT_S, TimeUnit.SECONDS);
+    SocketTimers.schedule(channel, TIMEOUT, context::close);
   }
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
-    if (closing == null) {
+    if (!isClosing) {
       context.fireChannelRead(message);
     } else {
       ReferenceCountUtil.release(message);
@@ -48,8 +48,8 @@ public final class GracefulClose extends ChannelDuplexHandler {
 
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
-    if (closing != null && event == ChannelInputShutdownEvent.INSTANCE) {
-      context.close(closing);
+    if (isClosing && event == ChannelInputShutdownEvent.INSTANCE) {
+      context.close();
     } else {
       context.fireUserEventTriggered(event);
     }

@@ -1,11 +1,14 @@
 package org.beaconrelay.endpoint.net;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.ChannelOutputShutdownException;
 import io.netty.channel.unix.Errors;
@@ -14,6 +17,8 @@ import java.io.IOException;
 import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.MemoryBudget;
+import org.jspecify.annotations.Nullable;
 
 /// Passes the events of a caller's or service's channel to its [LocalSocket].
 ///
@@ -26,22 +31,29 @@ public final class LocalSocketHandler extends ChannelInboundHandlerAdapter {
   private static final ChannelOption<Integer> SO_ERROR =
       new IntegerUnixChannelOption("SO_ERROR", 1, 4);
 
+  private final ChannelSocket socket;
   private final LocalSocket local;
-  private final KernelBuffers kernel;
+  private final MemoryBudget memory;
 
-  private LocalSocketHandler(LocalSocket local, KernelBuffers kernel) {
+  /// Null unless it is a TCP socket that has connected.
+  private @Nullable BufferTuning tuning;
+
+  private LocalSocketHandler(ChannelSocket socket, LocalSocket local, MemoryBudget memory) {
+    this.socket = socket;
     this.local = local;
-    this.kernel = kernel;
+    this.memory = memory;
   }
 
   /// Adds a handler to a channel, which does not read until it has a connection.
   ///
   /// @param loop the loop with which the channel is registered, or is about to be
-  public static LocalSocket addTo(Channel channel, EventLoop loop, Events events) {
-    KernelBuffers buffers = new KernelBuffers(channel);
-    LocalSocket local = new LocalSocket(new ChannelSocket(channel, loop, buffers), events);
+  /// @param memory counts its receive buffer in the kernel
+  public static LocalSocket addTo(
+      Channel channel, EventLoop loop, MemoryBudget memory, Events events) {
+    ChannelSocket socket = new ChannelSocket(channel, loop);
+    LocalSocket local = new LocalSocket(socket, events);
     channel.config().setRecvByteBufAllocator(new Headroom(local::creditBytes));
-    channel.pipeline().addLast(new LocalSocketHandler(local, buffers));
+    channel.pipeline().addLast(new LocalSocketHandler(socket, local, memory));
     return local;
   }
 
@@ -53,13 +65,17 @@ public final class LocalSocketHandler extends ChannelInboundHandlerAdapter {
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
     // Not channelInactive, which can get lost during a move.
-    local.socket().whenClosed(local::onClosed);
+    socket.whenClosed(local::onClosed);
   }
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
-    if (context.channel().isOpen()) { // its connection can have reset it already
-      kernel.onConnected();
+    if (socket.isOpen()) { // its connection can have reset it already
+      SendQueue.limit(context.channel());
+      if (context.channel() instanceof EpollSocketChannel tcp) {
+        tuning = new BufferTuning(new KernelBuffers(tcp), socket, memory.kernelAccount());
+        socket.tuneBuffer(tuning);
+      }
     }
     context.channel().flush();
   }
@@ -67,7 +83,10 @@ public final class LocalSocketHandler extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     ByteBuf data = (ByteBuf) message;
-    kernel.onRead(data.readableBytes());
+    if (tuning != null) {
+      tuning.chargeTo(requireNonNullElse(local.kernelAccount(), memory.kernelAccount()));
+      tuning.onRead(data.readableBytes(), local.creditBytes());
+    }
     local.onData(data);
   }
 

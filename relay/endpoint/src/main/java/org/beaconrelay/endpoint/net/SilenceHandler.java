@@ -5,7 +5,7 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.unix.RawUnixChannelOption;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import org.beaconrelay.protocol.SilentPeer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,14 +33,11 @@ final class SilenceHandler extends ChannelOutboundHandlerAdapter {
   }
 
   private void schedule(ChannelHandlerContext context) {
-    context
-        .channel()
-        .eventLoop()
-        .schedule(
-            // The channel may have moved meanwhile.
-            () -> context.channel().eventLoop().execute(() -> check(context)),
-            SilentPeer.intervalMs(LIMIT_MS),
-            TimeUnit.MILLISECONDS);
+    SocketTimers.schedule(
+        context.channel(),
+        Duration.ofMillis(SilentPeer.intervalMs(LIMIT_MS)),
+        // The channel may have moved meanwhile.
+        () -> context.channel().eventLoop().execute(() -> check(context)));
   }
 
   private void check(ChannelHandlerContext context) {

@@ -58,6 +58,11 @@ public final class LocalSocket {
     default boolean hasPath() {
       return true;
     }
+
+    /// Who is charged for the socket's receive buffer; null outside a session.
+    default @Nullable KernelAccount kernelAccount() {
+      return null;
+    }
   }
 
   private final Socket socket;
@@ -164,6 +169,11 @@ public final class LocalSocket {
   /// How many bytes the next read may have.
   public int creditBytes() {
     return peer == null || inputEnded ? UNLIMITED : peer.creditBytes();
+  }
+
+  /// See [Peer#kernelAccount].
+  public @Nullable KernelAccount kernelAccount() {
+    return peer == null ? null : peer.kernelAccount();
   }
 
   /// Reads from the socket, or stops that if there is no credit.
@@ -422,6 +432,6 @@ public final class LocalSocket {
   }
 
   private void later(long delayMs, Runnable task) {
-    socket.loop().schedule(Duration.ofMillis(delayMs), () -> socket.execute(task));
+    socket.schedule(Duration.ofMillis(delayMs), task);
   }
 }

@@ -4,33 +4,33 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/// The memory for buffers that all peers of a process share. Each peer uses it through a
-/// [PeerBudget].
+/// The memory for the data of connections that all peers of a process share. Each peer uses it
+/// through a [PeerBudget].
 ///
 /// **Thread:** any.
 public final class MemoryBudget {
   final long limitBytes;
 
-  /// What connections can use beyond their minimum: once for receiving, and once for sending.
+  /// The size of each of the three pools: for sending, for receiving, and for the kernel's receive
+  /// buffers. Together they are larger than the budget: see [#freeBytes].
   final long poolBytes;
 
-  final AtomicLong heldBytes = new AtomicLong();
-  final AtomicLong sendBytes = new AtomicLong();
-  final AtomicLong receiveBytes = new AtomicLong();
+  final Pool sending = new Pool();
+  final Pool receiving = new Pool();
 
-  /// The connections whose send buffer holds memory.
-  final AtomicInteger senders = new AtomicInteger();
+  /// What the buffers of the process hold.
+  final AtomicLong bufferBytes = new AtomicLong();
 
-  /// The same for receive buffers.
-  final AtomicInteger receivers = new AtomicInteger();
+  /// By how much the kernel's receive buffers exceed their first size.
+  final AtomicLong kernelBytes = new AtomicLong();
 
   final CreditWaits creditWaits = new CreditWaits();
   final LongAdder drops = new LongAdder();
-  final AtomicInteger receivingPeers = new AtomicInteger();
-  final AtomicInteger sendingPeers = new AtomicInteger();
   final AtomicInteger connections = new AtomicInteger();
   final AtomicInteger peers = new AtomicInteger();
   final AtomicLong borrowedBytes = new AtomicLong();
+
+  private final KernelAccount withoutSession = new KernelAccount(this);
 
   /// @param limitBytes above this, peers that hold more than an equal part lose connections
   public MemoryBudget(long limitBytes) {
@@ -57,24 +57,29 @@ public final class MemoryBudget {
     return drops.sum();
   }
 
-  /// An equal part for each connection that has data to send. Idle ones do not count.
-  int partOfSenders(int totalBytes) {
-    return totalBytes / Math.max(1, senders.get());
+  /// All that counts towards the limit.
+  public long heldBytes() {
+    return bufferBytes.get() + kernelBytes.get();
   }
 
-  /// An equal part for each connection that has data for its socket.
-  int partOfReceivers(int totalBytes) {
-    return totalBytes / Math.max(1, receivers.get());
+  /// What the pools may still take. The last sixth of the budget is left to the minimum windows.
+  long unusedBytes() {
+    return limitBytes / 6 * 5 - heldBytes();
+  }
+
+  /// What one pool may still take.
+  long freeBytes(long usedOfPoolBytes) {
+    return Math.min(poolBytes - usedOfPoolBytes, unusedBytes());
   }
 
   /// Whether so little waits for sockets that a connection may exceed its share.
   boolean hasAmpleReceivePool() {
-    return receiveBytes.get() < poolBytes / 2;
+    return receiving.bytes.get() < poolBytes / 2;
   }
 
-  /// What the buffers of all peers hold.
-  public long heldBytes() {
-    return heldBytes.get();
+  /// For the sockets of connections that are in no session.
+  public KernelAccount kernelAccount() {
+    return withoutSession;
   }
 
   /// What receive windows have borrowed.

@@ -20,6 +20,9 @@ final class ReceiveBuffer {
   private static final int BLOCK_BYTES = 1 << 12;
   private static final int LARGE_BLOCK_BYTES = 1 << 14;
 
+  /// It includes what the socket has not given to the kernel yet.
+  final Holding holding;
+
   private final PeerBudget budget;
   private final ArrayDeque<ByteBuf> queue = new ArrayDeque<>(0);
   private long queuedBytes;
@@ -27,11 +30,9 @@ final class ReceiveBuffer {
   /// The socket keeps this whole buffer while any byte is pending.
   private int lastWrittenBytes;
 
-  /// What the budget has counted. It includes what the socket has not given to the kernel yet.
-  private long heldBytes;
-
   ReceiveBuffer(PeerBudget budget) {
     this.budget = budget;
+    this.holding = budget.newReceiveHolding();
   }
 
   boolean isEmpty() {
@@ -42,12 +43,8 @@ final class ReceiveBuffer {
     return queuedBytes;
   }
 
-  long heldBytes() {
-    return heldBytes;
-  }
-
   boolean holdsMemory() {
-    return heldBytes > 0;
+    return holding.bytes() > 0;
   }
 
   /// Stores all of the data, or nothing if an allocation fails. [#deliver] has to follow.
@@ -58,7 +55,7 @@ final class ReceiveBuffer {
     if (isTakenAtOnce
         && queue.isEmpty()
         && !budget.isCrowded()
-        && (heldBytes == 0 || !Slices.isWasteful(data))) {
+        && (!holdsMemory() || !Slices.isWasteful(data))) {
       append(data);
       return;
     }
@@ -115,10 +112,11 @@ final class ReceiveBuffer {
       lastWrittenBytes = data.capacity();
       queuedBytes -= lastWrittenBytes;
       taken += data.readableBytes();
+      holding.onMoved();
       socket.local.write(data);
     }
     long pendingBytes = socket == null ? 0 : socket.pendingBytes();
-    count(queuedBytes + (pendingBytes == 0 ? 0 : Math.max(pendingBytes, lastWrittenBytes)));
+    holding.set(queuedBytes + (pendingBytes == 0 ? 0 : Math.max(pendingBytes, lastWrittenBytes)));
     return taken;
   }
 
@@ -126,11 +124,6 @@ final class ReceiveBuffer {
     queue.forEach(ByteBuf::release);
     queue.clear();
     queuedBytes = 0;
-    count(0);
-  }
-
-  private void count(long bytes) {
-    budget.holdForReceiving(heldBytes, bytes);
-    heldBytes = bytes;
+    holding.set(0);
   }
 }

@@ -185,6 +185,10 @@ final class ReceiveStream {
     return !buffer.isEmpty();
   }
 
+  Holding holding() {
+    return buffer.holding;
+  }
+
   /// Whether it holds data that the kernel has not taken.
   boolean holdsMemory() {
     return buffer.holdsMemory();

@@ -19,6 +19,9 @@ final class RevocableWindow implements ReceiveWindow {
   /// More than a sender keeps for one connection.
   private static final int MAX_BYTES = 1 << 24;
 
+  /// The window when the pool is empty, unless memory is tight or thousands hold some.
+  private static final int SMALL_BYTES = 1 << 14;
+
   private final PeerBudget budget;
   private final ReceiveBuffer buffer;
   private final long firstOffset;
@@ -39,7 +42,12 @@ final class RevocableWindow implements ReceiveWindow {
   }
 
   private long shareBytes() {
-    return Math.min(budget.receiveShareBytes(buffer.heldBytes()), MAX_BYTES);
+    Holding holding = buffer.holding;
+    long unpooled = budget.isTight() ? 0 : holding.equalPart(budget.process.limitBytes / 16);
+    return Math.clamp(
+        Math.min(holding.shareBytes(), holding.maxBytes()),
+        Math.clamp(unpooled, PeerBudget.TIGHT_WINDOW_BYTES, SMALL_BYTES),
+        MAX_BYTES);
   }
 
   /// What the socket will probably take.

@@ -14,6 +14,17 @@ final class SendBuffer {
 
   private static final int COLLECTING_BYTES = 1 << 13;
 
+  /// The range of what it may hold when the pool is empty.
+  private static final int MIN_BYTES = 1 << 11;
+
+  private static final int MAX_UNPOOLED_BYTES = 1 << 20;
+
+  /// While the pool has room. Smaller reads would cost much processor time.
+  private static final int MIN_SHARE_BYTES = 1 << 13;
+
+  /// Enough for 80 MB/s if the peer is 150 ms away.
+  private static final int MAX_BYTES = 12 << 20;
+
   private static final class Chunk {
     /// Its reader index is at the first unconfirmed byte.
     final ByteBuf data;
@@ -32,25 +43,35 @@ final class SendBuffer {
     }
   }
 
+  final Holding holding;
   private final PeerBudget budget;
   private final ArrayDeque<Chunk> sent = new ArrayDeque<>(0);
 
   /// The first one can be partly sent.
   private final ArrayDeque<Chunk> unsent = new ArrayDeque<>(0);
 
-  private int heldBytes;
-
   SendBuffer(PeerBudget budget) {
     this.budget = budget;
+    this.holding = budget.newSendHolding();
   }
 
   boolean holdsMemory() {
-    return heldBytes > 0;
+    return holding.bytes() > 0;
   }
 
   /// How much more the budget allows it to hold.
+  ///
+  /// @param earnedBytes what it may hold instead of its share, while the pool has room
   long roomBytes(long earnedBytes) {
-    return budget.maxSendBytes(heldBytes, earnedBytes) - heldBytes;
+    if (budget.isExhausted()) {
+      return MIN_BYTES - holding.bytes();
+    }
+    long unpooled =
+        Math.clamp(
+            budget.process.limitBytes / 16 / holding.sharers(), MIN_BYTES, MAX_UNPOOLED_BYTES);
+    long pooled =
+        Math.clamp(Math.max(holding.shareBytes(), earnedBytes), MIN_SHARE_BYTES, MAX_BYTES);
+    return Math.max(unpooled, Math.min(pooled, holding.maxBytes())) - holding.bytes();
   }
 
   /// Stores all of the data, or nothing if an allocation fails.
@@ -98,8 +119,9 @@ final class SendBuffer {
 
   /// Forgets the oldest bytes, or all if it has fewer.
   void discard(long bytes) {
+    holding.onMoved();
     long left = bytes;
-    while (left > 0 && heldBytes > 0) {
+    while (left > 0 && holdsMemory()) {
       ArrayDeque<Chunk> oldest = sent.isEmpty() ? unsent : sent;
       Chunk chunk = oldest.getFirst();
       int length = (int) Math.min(left, chunk.data.readableBytes());
@@ -134,7 +156,6 @@ final class SendBuffer {
   }
 
   private void count(int changeBytes) {
-    budget.holdForSending(heldBytes, heldBytes + changeBytes);
-    heldBytes += changeBytes;
+    holding.set(holding.bytes() + changeBytes);
   }
 }

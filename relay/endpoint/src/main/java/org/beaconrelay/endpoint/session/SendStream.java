@@ -17,10 +17,12 @@ sealed class SendStream permits PromisedSendStream {
   private static final int MIN_UNSENT_BYTES = 1 << 13;
   private static final int MAX_UNSENT_BYTES = 1 << 19;
 
+  /// The minimum while memory is ample: two full reads.
+  private static final int AMPLE_UNSENT_BYTES = 1 << 17;
+
   /// A socket is not read for less, because the peer soon allows more.
   private static final int MIN_READ_BYTES = 1 << 10;
 
-  private final PeerBudget budget;
   private final SendBuffer buffer;
 
   private long confirmed;
@@ -47,7 +49,6 @@ sealed class SendStream permits PromisedSendStream {
 
   /// @param firstWindowBytes how much it may send before the peer has answered
   SendStream(PeerBudget budget, long firstOffset, int firstWindowBytes) {
-    this.budget = budget;
     this.slowStart = new SlowStart(firstOffset);
     this.buffer = new SendBuffer(budget);
     confirmed = firstOffset;
@@ -62,8 +63,8 @@ sealed class SendStream permits PromisedSendStream {
     if (end != null) {
       return 0;
     }
-    int most =
-        Math.clamp(budget.process.partOfSenders(UNSENT_BYTES), MIN_UNSENT_BYTES, MAX_UNSENT_BYTES);
+    int least = buffer.holding.isAmple() ? AMPLE_UNSENT_BYTES : MIN_UNSENT_BYTES;
+    int most = Math.clamp(buffer.holding.equalPart(UNSENT_BYTES), least, MAX_UNSENT_BYTES);
     long room = Math.min(allowedBytes(), most - unsentBytes());
     return room < MIN_READ_BYTES ? 0 : (int) room;
   }

@@ -407,7 +407,7 @@ public abstract class Session {
       connection.receiving.close();
       budget.countConnections(-1);
       if (connection.socket != null) {
-        connection.socket.local.detach();
+        connection.socket.detach();
       }
     }
   }

@@ -6,7 +6,8 @@ import io.netty.buffer.ByteBuf;
 ///
 /// **Thread:** the loop of the session, which is also that of the socket.
 final class SessionSocket implements LocalSocket.Peer {
-  /// What a socket may get at once is this, divided among the sockets for which data waits.
+  /// Unless memory is ample, a socket may get this at once, divided among the sockets for which
+  /// data waits.
   private static final int WRITE_BYTES = 2 << 20;
 
   private static final int MAX_WRITE_BYTES = 1 << 16;
@@ -29,9 +30,14 @@ final class SessionSocket implements LocalSocket.Peer {
 
   /// After a `false`, [Session#onWritable] is called.
   boolean canTakeMore() {
-    return local.canTakeMore()
-        || pendingBytes()
-            < Math.min(MAX_WRITE_BYTES, session.budget.process.partOfReceivers(WRITE_BYTES));
+    return local.canTakeMore() || pendingBytes() < writeBytes();
+  }
+
+  private long writeBytes() {
+    Holding holding = connection.receiving.holding();
+    return holding.isAmple()
+        ? MAX_WRITE_BYTES
+        : Math.min(MAX_WRITE_BYTES, holding.equalPart(WRITE_BYTES));
   }
 
   long pendingBytes() {
@@ -64,6 +70,17 @@ final class SessionSocket implements LocalSocket.Peer {
       session.events.onClosed(refusal.countedAs(), refusal.text());
     }
     local.abort();
+  }
+
+  /// The connection is over. What the kernel has not taken yet still counts in the budget.
+  void detach() {
+    local.detach();
+    if (pendingBytes() > 0 && local.socket().isOpen()) {
+      Holding rest = session.budget.newReceiveHolding();
+      rest.onMoved();
+      rest.set(pendingBytes());
+      local.socket().whenWritten(() -> rest.set(0));
+    }
   }
 
   // ---- from the socket to the session
@@ -100,6 +117,11 @@ final class SessionSocket implements LocalSocket.Peer {
   @Override
   public void flushTunnel() {
     connection.flushTunnel();
+  }
+
+  @Override
+  public KernelAccount kernelAccount() {
+    return session.budget.kernel;
   }
 
   @Override

@@ -30,6 +30,7 @@ import org.beaconrelay.endpoint.RecordingObserver;
 import org.beaconrelay.endpoint.net.ConnectionRace;
 import org.beaconrelay.endpoint.net.EndpointLoops;
 import org.beaconrelay.endpoint.net.ErrorText;
+import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.beaconrelay.endpoint.status.EventRecord;
 import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.AfterEach;
@@ -80,6 +81,7 @@ final class ServiceDiallerTest {
     ServiceDialler service =
         new ServiceDialler(
             new NamedService("", new ServiceAddress.Unix(path.toString())),
+            new MemoryBudget(1 << 20),
             new EventRecord(new RecordingObserver()),
             nowNs::get);
     service.check(loop);
@@ -134,6 +136,7 @@ final class ServiceDiallerTest {
     ServiceDialler service =
         new ServiceDialler(
             new NamedService("", new ServiceAddress.Unix(socket.toString())),
+            new MemoryBudget(1 << 20),
             new EventRecord(new RecordingObserver()));
     List<Boolean> told = new CopyOnWriteArrayList<>();
     service.reportTo(told::add);

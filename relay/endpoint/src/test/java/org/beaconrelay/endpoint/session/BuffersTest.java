@@ -131,8 +131,8 @@ final class BuffersTest {
         connection.send(output, MIB);
       }
     }
-    assertThat(process.heldBytes.get()).isLessThan(process.limitBytes / 4 * 3);
-    assertThat(new PeerBudget(process, 1).maxSendBytes(0, 0))
+    assertThat(process.heldBytes()).isLessThan(process.limitBytes / 4 * 3);
+    assertThat(new SendBuffer(new PeerBudget(process, 1)).roomBytes(0))
         .as("more than a peer receives between two confirmations")
         .isGreaterThanOrEqualTo(MIB);
   }
@@ -145,7 +145,20 @@ final class BuffersTest {
 
     assertThat(greedy).anyMatch(connection -> !connection.isAlive());
     assertThat(modest).hasSize(3).allMatch(Connection::isAlive);
-    assertThat(small.heldBytes.get()).isLessThanOrEqualTo(MIB + 3L * PromisedWindow.FIRST_BYTES);
+    assertThat(small.heldBytes()).isLessThanOrEqualTo(MIB + 3L * PromisedWindow.FIRST_BYTES);
+  }
+
+  @Test
+  void theKernelsBuffersCountForTheirPeerAndLeaveRoomToOthers() {
+    PeerBudget other = new PeerBudget(process, 1);
+    peer.kernel.hold(peer.kernel.freeBytes());
+    assertThat(peer.kernel.freeBytes()).isZero();
+    assertThat(other.kernel.freeBytes()).isEqualTo(12 * MIB);
+
+    peer.hold(30 * MIB);
+    other.hold(30 * MIB);
+    assertThat(peer.isTight()).isTrue();
+    assertThat(other.isTight()).isFalse();
   }
 
   private static final class HealthyTunnel implements SessionTunnel.Carrier {

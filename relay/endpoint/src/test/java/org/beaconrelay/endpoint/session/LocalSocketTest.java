@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 final class LocalSocketTest {
   private final DuplexEmbeddedChannel socket = new DuplexEmbeddedChannel();
   private final EventRecord events = new EventRecord(new RecordingObserver());
-  private final LocalSocket side = LocalSocketHandler.addTo(socket, socket.eventLoop(), events);
+  private final LocalSocket side =
+      LocalSocketHandler.addTo(socket, socket.eventLoop(), new MemoryBudget(1 << 20), events);
   private final List<String> sent = new ArrayList<>();
   private boolean hasPath = true;
 
@@ -97,6 +98,20 @@ final class LocalSocketTest {
     hasPath = true;
     passAMinute();
     assertThat(sent).containsOnly("RESET");
+  }
+
+  @Test
+  void aClosedSocketLeavesNoTimer() {
+    side.attach(tunnel);
+    side.resetWhenQuiet(Duration.ofHours(1));
+    side.closeAfterAnswer();
+    side.expectReset();
+    assertThat(socket.runScheduledPendingTasks()).isPositive();
+
+    side.reset(ResetReason.STOPPED);
+
+    socket.runPendingTasks();
+    assertThat(socket.runScheduledPendingTasks()).isNegative();
   }
 
   @Test

@@ -16,7 +16,13 @@ final class RevocableWindowTest {
 
   /// Lets 1,000 readers of a peer stand still.
   private static void standStill(PeerBudget of, int totalBytes) {
-    IntStream.range(0, 1_000).forEach(_ -> of.holdForReceiving(0, totalBytes / 1_000));
+    IntStream.range(0, 1_000)
+        .forEach(
+            _ -> {
+              Holding holding = of.newReceiveHolding();
+              holding.onMoved();
+              holding.set(totalBytes / 1_000);
+            });
   }
 
   @Test
@@ -31,8 +37,8 @@ final class RevocableWindowTest {
 
   @Test
   void theReadersOfOnePeerLeaveALargeWindowToAnother() {
-    standStill(new PeerBudget(process, 10_000), 20 * MIB);
-    assertThat(window.advertise(0)).isGreaterThan(2 * MIB);
+    standStill(new PeerBudget(process, 10_000), 30 * MIB);
+    assertThat(window.advertise(0)).isGreaterThan(MIB);
   }
 
   @Test

@@ -102,6 +102,54 @@ final class FlowControlTest {
     assertThat(awaitMs(transfer(broker, isUpload, 2 * MIB))).isLessThan(2 * 40 + 168 + 10);
   }
 
+  /// What 500 other connections do.
+  enum Crowd {
+    TRICKLES,
+    QUEUES
+  }
+
+  @ParameterizedTest
+  @CsvSource({"TRICKLES, 40", "QUEUES, 200"})
+  void aCrowdThatLeavesMemoryFreeSlowsDownNoTransfer(Crowd crowd, int roundTripMs) {
+    for (boolean isUpload : List.of(false, true)) {
+      for (int bytes : List.of(300 << 10, 10 * MIB)) {
+        assertThat(transferMs(crowd, 500, roundTripMs, isUpload, bytes))
+            .as("%s of %d bytes", isUpload ? "upload" : "download", bytes)
+            .isLessThanOrEqualTo(transferMs(crowd, 0, roundTripMs, isUpload, bytes) * 5 / 4);
+      }
+    }
+  }
+
+  /// The time of a transfer on a connection that was opened before the others.
+  private long transferMs(Crowd crowd, int others, int roundTripMs, boolean isUpload, int bytes) {
+    world = new World(1);
+    world.settings.maxConnections = crowd == Crowd.QUEUES ? 1 : 1_000;
+    SimBroker broker = start(roundTripMs, 1_000);
+    awaitMs(transfer(broker, isUpload, 10 * MIB));
+    long beginMs = world.time.nowMs() + 5_000;
+    Script writer = Script.sending(100 + bytes).idleFor(FOREVER_MS);
+    writer.pausesAt = 100;
+    writer.resumeMs = beginMs;
+    Script reader = Script.sending(100).idleFor(FOREVER_MS);
+    Exchange exchange = broker.call(isUpload ? writer : reader, isUpload ? reader : writer);
+    world.time.run(1_000);
+    for (int i = 0; i < others; i++) {
+      broker.call(scriptOf(crowd), scriptOf(crowd));
+    }
+    Application reading = isUpload ? exchange.service : exchange.caller;
+    assertThat(world.time.runUntil(() -> reading.read == 100 + bytes, 20_000)).isTrue();
+    return world.time.nowMs() - beginMs;
+  }
+
+  private static Script scriptOf(Crowd crowd) {
+    Script script = Script.sending(300 << 10).idleFor(FOREVER_MS);
+    if (crowd == Crowd.TRICKLES) {
+      script.writeBytes = 1_000;
+      script.writePauseMs = 100;
+    }
+    return script;
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aSmallRequestPassesTransfersOnASlowLine(boolean areUploads) {
@@ -213,6 +261,20 @@ final class FlowControlTest {
     world.time.run(10_000 + 15 * 40);
 
     assertThat((areUploads ? exchange.service : exchange.caller).read).isGreaterThan(MIB / 2);
+  }
+
+  @Test
+  void theEndOfAnAnswerCountsUntilTheKernelHasTakenIt() {
+    world.settings.socketBytes = 1 << 14;
+    SimBroker broker = start(40, 100);
+    Exchange exchange = broker.call(Script.sending(1).stalledFor(5_000), Script.answering(60_000));
+
+    world.time.run(3_000);
+    assertThat(broker.memory.connections()).isZero();
+    assertThat(broker.memory.heldBytes()).isPositive();
+
+    awaitMs(exchange);
+    assertThat(broker.memory.heldBytes()).isZero();
   }
 
   /// They were opened while memory was free, so each has a large window when its answer begins.

@@ -3,6 +3,7 @@ package org.beaconrelay.endpoint.simulation;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,6 +99,19 @@ abstract class SimSocket implements Socket {
             task.run();
           }
         });
+  }
+
+  @Override
+  public void schedule(Duration delay, Runnable task) {
+    if (open) {
+      loop.schedule(
+          delay,
+          () -> {
+            if (open) {
+              execute(task);
+            }
+          });
+    }
   }
 
   @Override

@@ -56,7 +56,8 @@ final class EmbeddedEnds {
   }
 
   static LocalSocket localSocket(EmbeddedChannel channel) {
-    return LocalSocketHandler.addTo(channel, channel.eventLoop(), newEvents());
+    return LocalSocketHandler.addTo(
+        channel, channel.eventLoop(), new MemoryBudget(1 << 20), newEvents());
   }
 
   /// Whether the peer has sent QUIT.

@@ -15,6 +15,7 @@ import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.DuplexEmbeddedChannel;
 import org.beaconrelay.endpoint.net.LocalSocketHandler;
 import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.beaconrelay.endpoint.session.ProtocolException;
 import org.beaconrelay.endpoint.session.RefuseReason;
 import org.beaconrelay.endpoint.status.EventRecord;
@@ -130,7 +131,10 @@ public final class FramesFuzz {
         tunnel.begin(
             new Call(
                 LocalSocketHandler.addTo(
-                    caller, link.eventLoop(), new EventRecord(new RecordingObserver())),
+                    caller,
+                    link.eventLoop(),
+                    new MemoryBudget(1 << 20),
+                    new EventRecord(new RecordingObserver())),
                 new OpenRequest("", null)));
         yield tunnel::failure;
       }

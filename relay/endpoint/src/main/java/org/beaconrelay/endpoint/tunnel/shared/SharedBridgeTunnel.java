@@ -129,9 +129,7 @@ public final class SharedBridgeTunnel extends SharedTunnel implements AcceptedTu
         () -> {
           writer.send(SharedFrame.DENIED, tag, new byte[] {(byte) reason.code()});
           socket.whenWritten(socket::close);
-          socket
-              .loop()
-              .schedule(Duration.ofMillis(Timeouts.DENIED_MS), () -> socket.execute(socket::reset));
+          socket.schedule(Duration.ofMillis(Timeouts.DENIED_MS), socket::reset);
         });
   }
 

@@ -77,7 +77,7 @@ public final class BridgeTunnel extends Tunnel implements AcceptedTunnel {
         () -> {
           afterLastData(channel()::close);
           // In case the broker does not read.
-          socket().loop().schedule(Duration.ofMillis(Timeouts.DENIED_MS), this::reset);
+          socket().schedule(Duration.ofMillis(Timeouts.DENIED_MS), this::reset);
         });
   }
 

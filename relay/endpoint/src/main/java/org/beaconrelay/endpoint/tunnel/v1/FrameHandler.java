@@ -5,13 +5,14 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
+import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.Socket;
 import org.beaconrelay.endpoint.net.ChannelSocket;
 import org.beaconrelay.endpoint.net.ErrorText;
 import org.beaconrelay.endpoint.net.Resets;
+import org.beaconrelay.endpoint.net.SocketTimers;
 import org.beaconrelay.endpoint.session.CounterRanges;
 import org.beaconrelay.endpoint.session.PeerBudget;
 import org.beaconrelay.endpoint.session.ProtocolException;
@@ -112,8 +113,9 @@ abstract class FrameHandler extends ChannelInboundHandlerAdapter
     socket.loop().execute(action);
   }
 
-  final ScheduledFuture<?> schedule(Runnable action, long delayS) {
-    return channel.eventLoop().schedule(action, delayS, TimeUnit.SECONDS);
+  /// Does nothing if the link closes before.
+  final Loop.Scheduled schedule(Runnable action, long delayS) {
+    return SocketTimers.schedule(channel, Duration.ofSeconds(delayS), action);
   }
 
   // ---- sent to the peer

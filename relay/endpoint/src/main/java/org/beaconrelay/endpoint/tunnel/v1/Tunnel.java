@@ -3,8 +3,8 @@ package org.beaconrelay.endpoint.tunnel.v1;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
+import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.session.LocalSocket;
 import org.beaconrelay.endpoint.session.ProtocolException;
@@ -220,10 +220,10 @@ public abstract class Tunnel extends FrameHandler implements LocalSocket.Peer {
     channel()
         .config()
         .setAutoRead(true); // what still comes is dropped, and must not wait for `side`
-    ScheduledFuture<?> late = schedule(this::reset, RESET_TIMEOUT_S);
+    Loop.Scheduled late = schedule(this::reset, RESET_TIMEOUT_S);
     channel()
         .writeAndFlush(header(FrameType.RESET, 0, state.number()))
-        .addListener(_ -> late.cancel(false));
+        .addListener(_ -> late.cancel());
   }
 
   @Override

@@ -1,0 +1,241 @@
+package org.beaconrelay.endpoint.net;
+
+import java.time.Duration;
+import org.beaconrelay.endpoint.machine.Socket;
+import org.beaconrelay.endpoint.session.KernelAccount;
+
+/// Chooses the size of the kernel's receive buffer for a caller or service, and counts it in the
+/// budget (docs/decisions/0042). The whole size counts, because the sender may fill it at any time.
+///
+/// A buffer begins small, and doubles while data comes fast, the tunnel takes it, and memory is
+/// free. From 256 KiB on, the kernel tunes it if the sender is far away. If memory is short when a
+/// socket becomes quiet, it gives its buffer back.
+///
+/// The kernel enlarges a buffer for two reasons: because it is read fast, and because data that the
+/// window has allowed does not fit. A lock prevents both, and in the second case the kernel drops
+/// the data. The sender then backs off, for up to two minutes. So a buffer is locked only while it
+/// is read.
+///
+/// **Thread:** the loop of its socket.
+final class BufferTuning {
+  /// The receive buffer of a TCP socket.
+  interface Kernel {
+    int receiveBytes();
+
+    /// Also locks the buffer. It gets at most twice `net.core.rmem_max`.
+    void setReceiveBytes(int bytes);
+
+    /// False before Linux 5.14. [#setLocked] then does nothing.
+    boolean canUnlock();
+
+    void setLocked(boolean locked);
+
+    /// The shortest one so far.
+    long roundTripUs();
+  }
+
+  /// Its window holds the first ten segments of a sender. It does not count in the budget.
+  static final int FIRST_BYTES = 32 << 10;
+
+  /// The default of `net.ipv4.tcp_rmem`, for a kernel that cannot begin with less.
+  private static final int USUAL_BYTES = 128 << 10;
+
+  /// Enough for a near sender, and within the default of `net.core.rmem_max`.
+  private static final int NEAR_BYTES = 256 << 10;
+
+  private static final long NEAR_US = 250;
+
+  /// A near sender loses little by a small buffer. So above a quarter of the pool, its buffer grows
+  /// only for a long transfer.
+  private static final int NEAR_DIVISOR = 4;
+
+  private static final int LONG_TRANSFER_BYTES = 1 << 20;
+
+  /// Quiet sockets may keep a third of the pool.
+  private static final int QUIET_DIVISOR = 3;
+
+  /// Sockets that take their buffers again leave a sixth of the pool to transfers.
+  private static final int RESERVE_DIVISOR = 6;
+
+  /// A buffer grows only while so many of its size are free.
+  private static final int FREE_BUFFERS = 8;
+
+  /// The kernel can multiply a buffer by about this before the next check. So a buffer that the
+  /// kernel tunes counts so many times.
+  private static final int GROWTH_FACTOR = 4;
+
+  /// Data comes fast if a quarter of the buffer is read within this time.
+  private static final long FAST_MS = 250;
+
+  /// A socket is quiet if it does not get that much within this time.
+  private static final Duration QUIET = Duration.ofSeconds(2);
+
+  private final Kernel kernel;
+  private final Socket socket;
+  private final int firstBytes;
+  private KernelAccount account;
+  private long countedBytes;
+
+  /// The size that the buffer may have.
+  private int bytes;
+
+  /// Up to this size, this class enlarges the buffer. The kernel never tunes a buffer back to a
+  /// size that it has had before.
+  private int ownLimitBytes = NEAR_BYTES;
+
+  /// How much of the window of a buffer that was given back can still be open; 0 if no more than
+  /// fits.
+  private int uncoveredBytes;
+
+  private boolean isTunedByKernel;
+
+  /// What was read since the last check, and when that began.
+  private int uncheckedBytes;
+
+  private long uncheckedSinceMs;
+
+  /// What was read since data has begun to come fast.
+  private long transferBytes;
+
+  private boolean hasTimer;
+  private boolean wasBusy;
+
+  BufferTuning(Kernel kernel, Socket socket, KernelAccount account) {
+    this.kernel = kernel;
+    this.socket = socket;
+    this.account = account;
+    this.firstBytes = kernel.canUnlock() ? FIRST_BYTES : USUAL_BYTES;
+    this.bytes = firstBytes;
+    kernel.setLocked(socket.isReading());
+    socket.whenClosed(() -> count(0));
+  }
+
+  /// Counts the buffer for a peer. It stays with an earlier one while that is charged for it.
+  void chargeTo(KernelAccount ofPeer) {
+    if (countedBytes == 0) {
+      account = ofPeer;
+    }
+  }
+
+  /// Reading has begun or paused.
+  void onReading() {
+    if (socket.isOpen()) {
+      followKernel();
+      wasBusy |= socket.isReading();
+      apply();
+    }
+  }
+
+  /// An answer can follow.
+  void onWrite() {
+    coverWindow();
+  }
+
+  /// @param creditBytes what the tunnel would have taken
+  void onRead(int readBytes, int creditBytes) {
+    coverWindow();
+    if (uncoveredBytes > 0) {
+      uncoveredBytes = uncoveredBytes - readBytes > bytes ? uncoveredBytes - readBytes : 0;
+    }
+    if (uncheckedBytes == 0) {
+      uncheckedSinceMs = socket.loop().nowMs();
+    }
+    uncheckedBytes += readBytes;
+    // Netty can read once more after it was told to stop, when the buffer is not locked.
+    if ((uncheckedBytes >= bytes / 4 || !socket.isReading()) && socket.isOpen()) {
+      boolean isFast = socket.loop().nowMs() - uncheckedSinceMs < FAST_MS;
+      transferBytes = isFast ? transferBytes + uncheckedBytes : 0;
+      uncheckedBytes = 0;
+      check(isFast && creditBytes >= bytes / 2);
+    }
+  }
+
+  /// @param isTooSmall whether more could be read with a larger buffer
+  private void check(boolean isTooSmall) {
+    followKernel();
+    boolean hasRoom = (long) FREE_BUFFERS * bytes <= account.freeBytes() + countedBytes;
+    boolean isLargeEnough = bytes >= ownLimitBytes;
+    isTunedByKernel = hasRoom && (isLargeEnough || !kernel.canUnlock()) && !isNear();
+    if (!isTunedByKernel) {
+      if (hasRoom && isTooSmall && !isLargeEnough && isWorthIt()) {
+        resize(Math.min(2 * bytes, ownLimitBytes));
+      } else if (!kernel.canUnlock() || (bytes <= ownLimitBytes && kernel.receiveBytes() > bytes)) {
+        resize(bytes); // locks it, or undoes what the kernel has added during a pause
+      }
+    }
+    wasBusy = true;
+    apply();
+  }
+
+  /// Accepts the size that the kernel has chosen, unless this class sets it.
+  private void followKernel() {
+    if (isTunedByKernel || bytes > ownLimitBytes) {
+      bytes = Math.max(bytes, kernel.receiveBytes());
+    }
+  }
+
+  private boolean isWorthIt() {
+    return !account.isPoolAbove(NEAR_DIVISOR) || transferBytes >= LONG_TRANSFER_BYTES || !isNear();
+  }
+
+  private boolean isNear() {
+    return kernel.roundTripUs() < NEAR_US;
+  }
+
+  private void resize(int sizeBytes) {
+    bytes = sizeBytes;
+    kernel.setReceiveBytes(sizeBytes);
+  }
+
+  /// Brings budget, lock and timer into line with the state.
+  private void apply() {
+    count((long) bytes * (isTunedByKernel ? GROWTH_FACTOR : 1) - firstBytes);
+    // A window that is not covered could bring megabytes, so it is better to drop them.
+    kernel.setLocked(!isTunedByKernel && (socket.isReading() || uncoveredBytes > 0));
+    if (wasBusy && !hasTimer && countedBytes > 0) {
+      hasTimer = true;
+      wasBusy = false;
+      socket.schedule(QUIET, this::onTime);
+    }
+  }
+
+  private void count(long newBytes) {
+    if (newBytes != countedBytes) {
+      account.hold(newBytes - countedBytes);
+      countedBytes = newBytes;
+    }
+  }
+
+  // ---- quiet sockets
+
+  private void onTime() {
+    hasTimer = false;
+    if (!socket.isOpen()) {
+      return;
+    }
+    if (!wasBusy) {
+      followKernel();
+      isTunedByKernel = false;
+      apply();
+      // The buffer of a socket that is not read fills up, so it cannot shrink.
+      if (socket.isReading() && account.isPoolAbove(QUIET_DIVISOR)) {
+        ownLimitBytes = Math.max(ownLimitBytes, bytes);
+        uncoveredBytes = Math.max(uncoveredBytes, bytes);
+        resize(firstBytes);
+      }
+    }
+    apply();
+  }
+
+  /// Takes a buffer again that was given back, before the sender fills the old window.
+  private void coverWindow() {
+    if (uncoveredBytes > 0
+        && uncoveredBytes <= account.freeBytes() - account.poolBytes() / RESERVE_DIVISOR
+        && socket.isOpen()) {
+      resize(Math.max(bytes, uncoveredBytes));
+      uncoveredBytes = 0;
+      wasBusy = true;
+      apply();
+    }
+  }
+}

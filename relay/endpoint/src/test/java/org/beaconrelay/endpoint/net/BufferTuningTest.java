@@ -1,0 +1,254 @@
+package org.beaconrelay.endpoint.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.beaconrelay.endpoint.session.KernelAccount;
+import org.beaconrelay.endpoint.session.MemoryBudget;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The size of receive buffers, in virtual time.
+final class BufferTuningTest {
+  private static final int KIB = 1 << 10;
+  private static final int MIB = 1 << 20;
+  private static final int POOL_BYTES = 48 * MIB;
+  private static final long PEER_BYTES = 36 * MIB;
+  private static final long NEAR_US = 20;
+  private static final long FAR_US = 20_000;
+
+  private final MemoryBudget memory = new MemoryBudget(128 * MIB);
+  private final KernelAccount account = memory.kernelAccount();
+
+  /// A socket whose kernel doubles a buffer that is not locked whenever it has been read once.
+  private final class Sender implements BufferTuning.Kernel {
+    final EmbeddedChannel channel = new EmbeddedChannel();
+    final ChannelSocket socket = new ChannelSocket(channel, channel.eventLoop());
+    final long roundTripUs;
+    final boolean canUnlock;
+    final BufferTuning tuning;
+    int bufferBytes;
+    int creditBytes = MIB;
+    boolean isLocked;
+    private int untunedBytes;
+
+    Sender(long roundTripUs) {
+      this(roundTripUs, true);
+    }
+
+    Sender(long roundTripUs, boolean canUnlock) {
+      this.roundTripUs = roundTripUs;
+      this.canUnlock = canUnlock;
+      bufferBytes = canUnlock ? BufferTuning.FIRST_BYTES : 128 * KIB;
+      channel.freezeTime();
+      tuning = new BufferTuning(this, socket, account);
+      socket.tuneBuffer(tuning);
+    }
+
+    Sender send(int bytes) {
+      for (int left = bytes; left > 0; left -= 4 * KIB) {
+        untunedBytes += 4 * KIB;
+        if (untunedBytes > bufferBytes) {
+          untunedBytes = 0;
+          bufferBytes = isLocked ? bufferBytes : Math.min(2 * bufferBytes, 32 * MIB);
+        }
+        tuning.onRead(Math.min(left, 4 * KIB), creditBytes);
+      }
+      return this;
+    }
+
+    Sender pass(int seconds) {
+      for (int i = 0; i < seconds; i++) {
+        channel.advanceTimeBy(1, TimeUnit.SECONDS);
+        channel.runScheduledPendingTasks();
+        channel.runPendingTasks();
+      }
+      return this;
+    }
+
+    @Override
+    public int receiveBytes() {
+      return bufferBytes;
+    }
+
+    @Override
+    public void setReceiveBytes(int bytes) {
+      bufferBytes = bytes;
+      isLocked = true;
+    }
+
+    @Override
+    public boolean canUnlock() {
+      return canUnlock;
+    }
+
+    @Override
+    public void setLocked(boolean locked) {
+      isLocked = canUnlock ? locked : isLocked;
+    }
+
+    @Override
+    public long roundTripUs() {
+      return roundTripUs;
+    }
+  }
+
+  @Test
+  void aBufferCountsUntilItsSocketCloses() {
+    Sender sender = new Sender(FAR_US).send(3 * MIB);
+    assertThat(sender.bufferBytes).isGreaterThan(MIB);
+    sender.pass(5);
+    assertThat(memory.heldBytes()).isEqualTo(sender.bufferBytes - BufferTuning.FIRST_BYTES);
+
+    sender.send(MIB);
+    sender.channel.close();
+
+    assertThat(memory.heldBytes()).isZero();
+    assertThat(sender.channel.runScheduledPendingTasks()).as("no timer").isNegative();
+  }
+
+  @Test
+  void aNearSenderNeedsNoLargeBuffer() {
+    assertThat(new Sender(NEAR_US).send(100 * MIB).bufferBytes).isEqualTo(256 * KIB);
+  }
+
+  @Test
+  void aTrickleNeedsNoMemory() {
+    Sender sender = new Sender(FAR_US);
+    for (int i = 0; i < 500; i++) {
+      sender.send(3 * KIB).pass(1);
+    }
+    assertThat(memory.heldBytes()).isZero();
+  }
+
+  @Test
+  void aBufferDoesNotOutgrowItsCredit() {
+    Sender sender = new Sender(FAR_US);
+    sender.creditBytes = 8 * KIB;
+    assertThat(sender.send(3 * MIB).bufferBytes).isEqualTo(BufferTuning.FIRST_BYTES);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {NEAR_US, FAR_US})
+  void readersThatPauseOneAfterAnotherStayWithinThePool(long roundTripUs) {
+    long totalBytes = 0;
+    for (int i = 0; i < 1_000; i++) {
+      Sender sender = new Sender(roundTripUs).send(4 * MIB);
+      sender.socket.setReading(false);
+      totalBytes += sender.pass(10).bufferBytes - BufferTuning.FIRST_BYTES;
+    }
+    assertThat(totalBytes).isEqualTo(memory.heldBytes()).isBetween(30L * MIB, PEER_BYTES);
+  }
+
+  @Test
+  void buffersThatGrowAtOnceStayWithinThePool() {
+    List<Sender> all =
+        Stream.generate(() -> new Sender(FAR_US).send(200 * KIB)).limit(200).toList();
+
+    all.stream().filter(each -> !each.isLocked).forEach(each -> each.bufferBytes *= 4);
+
+    assertThat(all).anyMatch(each -> !each.isLocked);
+    assertThat(all.stream().mapToLong(each -> each.bufferBytes - BufferTuning.FIRST_BYTES).sum())
+        .isLessThanOrEqualTo(PEER_BYTES);
+  }
+
+  @Test
+  void whatTheKernelAddsJustBeforeAPauseCounts() {
+    Sender sender = new Sender(FAR_US).send(200 * KIB);
+    sender.bufferBytes = 3 * MIB;
+    sender.socket.setReading(false);
+    assertThat(memory.heldBytes()).isGreaterThan(2 * MIB);
+  }
+
+  @Test
+  void aPoolThatTricklesAfterATransferLeavesRoomForAnother() {
+    List<Sender> pool =
+        Stream.generate(() -> new Sender(FAR_US).send(120 * KIB).pass(5)).limit(500).toList();
+
+    pool.forEach(each -> each.send(100));
+
+    assertThat(new Sender(FAR_US).send(10 * MIB).bufferBytes).isGreaterThanOrEqualTo(MIB);
+  }
+
+  @Test
+  void aPausedBufferIsNotLockedAndDoesNotKeepWhatItTookMeanwhile() {
+    Sender sender = new Sender(NEAR_US).send(MIB);
+    assertThat(sender.isLocked).isTrue();
+
+    sender.socket.setReading(false);
+    assertThat(sender.isLocked).as("a lock would drop data").isFalse();
+
+    sender.bufferBytes = 2 * MIB;
+    assertThat(sender.send(1).bufferBytes).isEqualTo(256 * KIB);
+    assertThat(sender.isLocked).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {20 * KIB, 2 * MIB})
+  void anIdlePoolLeavesRoomForATransfer(int earlierBytes) {
+    List<Sender> pool =
+        Stream.generate(() -> new Sender(FAR_US).send(earlierBytes).pass(5)).limit(500).toList();
+
+    assertThat(memory.heldBytes()).isLessThan(POOL_BYTES * 34L / 100);
+    assertThat(pool).allMatch(idle -> idle.channel.runScheduledPendingTasks() < 0, "no timer");
+    assertThat(new Sender(FAR_US).send(10 * MIB).bufferBytes).isGreaterThan(2 * MIB);
+  }
+
+  @Test
+  void shortTransfersOfNearSendersLeaveRoomForALongOne() {
+    List<Sender> pool =
+        Stream.generate(() -> new Sender(NEAR_US).send(300 * KIB)).limit(500).toList();
+
+    assertThat(memory.heldBytes()).isLessThan(POOL_BYTES * 3L / 10);
+    assertThat(pool.getFirst().pass(10).bufferBytes).isEqualTo(256 * KIB);
+    assertThat(new Sender(NEAR_US).send(2 * MIB).bufferBytes).isEqualTo(256 * KIB);
+  }
+
+  /// A socket that has given a buffer of 2 MiB back, because others have 20 MiB.
+  private Sender quietSender() {
+    Sender sender = new Sender(FAR_US).send(3 * MIB);
+    assertThat(sender.bufferBytes).isEqualTo(2 * MIB);
+    account.hold(20 * MIB);
+    assertThat(sender.pass(5).bufferBytes).isEqualTo(BufferTuning.FIRST_BYTES);
+    return sender;
+  }
+
+  @Test
+  void aRequestGetsTheBufferBackForItsAnswer() {
+    Sender sender = quietSender();
+    sender.tuning.onWrite();
+    assertThat(sender.bufferBytes).isEqualTo(2 * MIB);
+    assertThat(sender.pass(5).bufferBytes).isEqualTo(BufferTuning.FIRST_BYTES);
+  }
+
+  @Test
+  void withoutMemoryAnOldWindowStaysLockedUntilItIsUsedUp() {
+    Sender sender = quietSender();
+    account.hold(16 * MIB);
+
+    sender.send(MIB).socket.setReading(false);
+    assertThat(sender.bufferBytes).isEqualTo(BufferTuning.FIRST_BYTES);
+    assertThat(sender.isLocked).isTrue();
+
+    sender.socket.setReading(true);
+    sender.send(MIB).socket.setReading(false);
+    assertThat(sender.isLocked).isFalse();
+
+    account.hold(-36 * MIB);
+    sender.socket.setReading(true);
+    assertThat(sender.send(MIB).bufferBytes).isGreaterThanOrEqualTo(2 * MIB);
+  }
+
+  @Test
+  void anOldKernelTunesABufferUntilMemoryIsShort() {
+    Sender sender = new Sender(FAR_US, false).send(MIB);
+    assertThat(sender.isLocked).isFalse();
+
+    assertThat(sender.send(100 * MIB).bufferBytes).isBetween(4 * MIB, 16 * MIB);
+    assertThat(sender.isLocked).isTrue();
+  }
+}
