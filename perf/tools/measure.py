@@ -65,7 +65,8 @@ COMMANDS = {
         "perf/fleet --brokers 4200 --allow-timeouts kill-relay",
         "perf/fleet --bridges 2 --relays 3 --lifetime 1000 restart-each renew",
     ],
-    "standstill": ["perf/standstill"],
+    "standstill": ["perf/standstill", "perf/standstill --pause-after-kib 2048"],
+    "crowd": ["perf/crowd"],
     "burst": ["perf/burst"],
     "outages": ["perf/outages --relays 1 kill restart"],
     "jmh": [

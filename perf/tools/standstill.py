@@ -16,6 +16,7 @@ import time
 from pathlib import Path
 
 from lib.callers import BACKLOG, PERIOD, TEXT
+from lib.control_group import ControlGroup, control_group
 from lib.processes import LAUNCHER, Part
 from lib.report import table
 from lib.site import Site
@@ -24,13 +25,13 @@ from lib.site import Site
 DOWNLOAD, UPLOAD, ECHO = b"D", b"U", b"E"
 # Otherwise the sockets of this script would take so much that Linux lets no buffer grow, and drops data instead.
 WRITER_BUFFER, SERVICE_BUFFER = 1 << 14, 1 << 15
-SO_BUF_LOCK = 72
+SO_BUF_LOCK, SOCK_RCVBUF_LOCK = 72, 2
 # More than all buffers hold for one connection, so that it has to move again.
 RESUMED_BYTES = 400 << 10
 
 
 class Writers:
-    """Sends TEXT over and over through sockets, as fast as they take it."""
+    """Sends TEXT over and over through sockets, as fast as they take it. Each begins when its reader sends a byte."""
 
     def __init__(self) -> None:
         self.events = select.epoll()
@@ -41,12 +42,15 @@ class Writers:
         connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         connection.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, WRITER_BUFFER)
         self.sockets[connection.fileno()] = connection, 0
-        self.events.register(connection, select.EPOLLOUT)
+        self.events.register(connection, select.EPOLLIN)
 
     def write(self) -> None:
-        for number, _ in self.events.poll(0):
+        for number, event in self.events.poll(0):
             connection, position = self.sockets[number]
             try:
+                if event & select.EPOLLIN:
+                    self.events.modify(number, select.EPOLLOUT)
+                    connection.recv(1)
                 position += connection.send(TEXT[position : position + PERIOD])
                 self.sockets[number] = connection, position % PERIOD
             except BlockingIOError:
@@ -55,16 +59,15 @@ class Writers:
                 self.events.unregister(number)
 
 
-def read_on(connection: socket.socket) -> bool:
-    """Whether a reader that has stood still gets the right bytes."""
+def read(connection: socket.socket, done: int, end: int) -> bool:
+    """Whether a reader gets the right bytes between these two offsets."""
     connection.settimeout(30)
-    done = 0
     with contextlib.suppress(OSError):
-        while done < RESUMED_BYTES and (data := connection.recv(PERIOD)):
+        while done < end and (data := connection.recv(min(PERIOD, end - done))):
             if data != TEXT[done % PERIOD : done % PERIOD + len(data)]:
                 break
             done += len(data)
-    return done >= RESUMED_BYTES
+    return done == end
 
 
 def write(listener: socket.socket, sockets: list[socket.socket], readers: multiprocessing.Queue) -> None:
@@ -119,15 +122,23 @@ def answer_ms(broker: tuple[str, int]) -> float:
     return (time.monotonic() - begun_s) * 1000
 
 
+def report_kills(groups: list[ControlGroup]) -> None:
+    print(f"killed for lack of memory: {sum(group.kills() for group in groups)}")
+
+
 def measure(stack: contextlib.ExitStack, arguments: argparse.Namespace) -> None:
     listener = stack.enter_context(socket.create_server(("127.0.0.1", 0), backlog=BACKLOG))
     listener.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, SERVICE_BUFFER)
     listener.setsockopt(socket.SOL_SOCKET, SO_BUF_LOCK, 0)
+    launchers = [[arguments.beacon] for _ in range(1 + arguments.brokers)]
+    if arguments.control_group:
+        groups = [stack.enter_context(control_group(str(i), arguments.limit_mib)) for i in range(len(launchers))]
+        launchers = [[*group.prefix(), arguments.beacon] for group in groups]
+        stack.callback(report_kills, groups)
     site = stack.enter_context(Site())
-    launcher = [arguments.beacon]
-    site.add_relay(launcher=launcher)
-    site.add_bridge(f"--service=127.0.0.1:{listener.getsockname()[1]}", launcher=launcher)
-    brokers = [site.address(site.add_broker(launcher=launcher)) for _ in range(arguments.brokers)]
+    site.add_relay(launcher=[arguments.beacon])
+    site.add_bridge(f"--service=127.0.0.1:{listener.getsockname()[1]}", launcher=launchers[0])
+    brokers = [site.address(site.add_broker(launcher=launcher)) for launcher in launchers[1:]]
     parts = site.bridges + site.brokers
     order = UPLOAD if arguments.upload else DOWNLOAD
     callers = [call(brokers[number % len(brokers)], order) for number in range(arguments.connections)]
@@ -136,6 +147,13 @@ def measure(stack: contextlib.ExitStack, arguments: argparse.Namespace) -> None:
     writer.start()
     stack.callback(writer.kill)
     readers = [served.get(timeout=60) for _ in callers] if arguments.upload else callers
+    paused_at = arguments.pause_after_kib << 10
+    for reader in readers:  # one after the other, so that the first ones find much memory
+        reader.setsockopt(socket.SOL_SOCKET, SO_BUF_LOCK, SOCK_RCVBUF_LOCK)  # or it would grow while it is read
+        reader.sendall(order)
+        if not read(reader, 0, paused_at):
+            raise ConnectionError("it did not get the bytes before its pause")
+        reader.setsockopt(socket.SOL_SOCKET, SO_BUF_LOCK, 0)
 
     peaks = [(0, 0, 0)] * len(parts)
     changed_s = time.monotonic()
@@ -151,7 +169,7 @@ def measure(stack: contextlib.ExitStack, arguments: argparse.Namespace) -> None:
     slowest_ms = max(answer_ms(broker) for broker in brokers for _ in range(5))
     failed = 0
     for reader in readers:
-        failed += not read_on(reader)
+        failed += not read(reader, paused_at, paused_at + RESUMED_BYTES)
         reader.close()
 
     rows = [["", "total, MiB", "resident", "in sockets"], ["bridge", *map(str, peaks[0])],
@@ -159,7 +177,7 @@ def measure(stack: contextlib.ExitStack, arguments: argparse.Namespace) -> None:
     print(table(rows) + f"slowest answer to another caller: {slowest_ms:.0f} ms\nfailed connections: {failed}")
     if failed:
         raise SystemExit(f"{failed} connections have failed")
-    if max(peaks)[0] > arguments.limit_mib:
+    if max(peaks)[0] > arguments.limit_mib and not arguments.control_group:
         raise SystemExit(f"a process needs more than {arguments.limit_mib} MiB")
 
 
@@ -168,8 +186,10 @@ def main() -> None:
     parser.add_argument("--connections", type=int, default=3000, help="default: 3000")
     parser.add_argument("--brokers", type=int, default=1, help="default: 1")
     parser.add_argument("--upload", action="store_true", help="the service stands still, and not the callers")
+    parser.add_argument("--pause-after-kib", type=int, default=0, help="what each reader takes first; default: 0")
     parser.add_argument("--seconds", type=int, default=20, help="how long the sockets must not grow; default: 20")
     parser.add_argument("--limit-mib", type=int, default=384, help="default: 384, as in the chart")
+    parser.add_argument("--control-group", action="store_true", help="let the kernel enforce it; needs cgroup v2")
     parser.add_argument("--beacon", default=LAUNCHER, help="the absolute path of a launcher; default: this checkout")
     arguments = parser.parse_args()
     with contextlib.ExitStack() as stack:

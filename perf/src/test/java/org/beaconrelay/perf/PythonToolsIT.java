@@ -117,8 +117,27 @@ final class PythonToolsIT {
   @Needs({"ss", "openssl"})
   @Tag("system")
   void readersThatStandStillGoOnLater() throws Exception {
-    assertThat(rows("./standstill", "--connections=300", "--seconds=2"))
+    assertThat(rows("./standstill", "--connections=300", "--pause-after-kib=300", "--seconds=2"))
         .contains("failed connections: 0");
+  }
+
+  @Test
+  @Needs(
+      value = {"ip", "nsenter", "openssl"},
+      root = true)
+  @Tag("system")
+  void aCrowdFailsIfATransferIsTooSlow() throws Exception {
+    assertThat(
+            failure(
+                Map.of(),
+                "./crowd",
+                "--crowd=queue",
+                "--connections=20",
+                "--round-trip-ms=2",
+                "--rounds=1",
+                "--max-ratio=0"))
+        .contains("times as long as alone")
+        .doesNotContain("Traceback");
   }
 
   @Test
