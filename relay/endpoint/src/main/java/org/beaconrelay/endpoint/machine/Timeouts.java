@@ -158,7 +158,7 @@ public final class Timeouts {
   /// How often a broker with new callers asks the relays which bridges wait.
   public static final long LIST_MS = 20_000;
 
-  /// That interval doubles up to this time while the lists have nothing new.
+  /// In a fleet, that interval doubles up to this time while the lists have nothing new.
   public static final long MAX_LIST_MS = 300_000;
 
   /// The interval while callers are refused, and how long an answer is waited for.

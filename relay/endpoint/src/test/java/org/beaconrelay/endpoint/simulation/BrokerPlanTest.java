@@ -328,15 +328,18 @@ final class BrokerPlanTest {
     assertThat(world.handshakes).isBetween(4, 5);
   }
 
-  @Test
-  void asksLessAndLessOftenForAListThatStaysTheSame() {
+  /// In a fleet after 0, 20, 60, 140, 300, 600 and 900 s, each time with a wait for its turn.
+  @ParameterizedTest
+  @CsvSource({"0, 50", "100, 7"})
+  void onlyInAFleetItAsksLessOftenForAListThatStaysTheSame(int otherBrokers, int lists) {
+    world.settings.unseenBrokers = otherBrokers;
     world.addBridge();
     SimBroker broker = world.addBroker();
     for (int second = 0; second < 1_000; second += 5) {
       broker.call(Script.sending(1), Script.answering(1));
       world.time.run(5_000);
     }
-    assertThat(world.lists).as("after 0, 20, 60, 140, 300, 600 and 900 s").isEqualTo(7);
+    assertThat(world.lists).isEqualTo(lists);
   }
 
   @Test

@@ -6,7 +6,7 @@ import org.beaconrelay.protocol.BridgeTag;
 
 /// Decides when a broker asks the relays which bridges wait: after a relay has chosen another
 /// bridge for it, and from then on while callers come or a bridge is full. Each list costs the
-/// relay a handshake, so it asks less and less often while it learns nothing.
+/// relay a handshake, so in a fleet it asks less and less often while it learns nothing.
 ///
 /// **Thread:** the loop of the plan.
 final class BridgeSearch {
@@ -65,7 +65,7 @@ final class BridgeSearch {
 
   /// A relay has answered with at least one bridge.
   void onListed(boolean hasNews) {
-    if (hasNews) {
+    if (hasNews || !pace.isOfFleet()) {
       intervalMs = Timeouts.LIST_MS;
     } else if (isRoutine) {
       intervalMs = Math.min(2 * intervalMs, Timeouts.MAX_LIST_MS);
