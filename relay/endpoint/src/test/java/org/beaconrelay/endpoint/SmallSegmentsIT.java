@@ -22,7 +22,8 @@ final class SmallSegmentsIT {
       Patience.until(EndpointFixture.WAIT, "connected", () -> service.accepted() == 1);
       for (int port : List.of(caller.getLocalPort(), service.address().port())) {
         Process ss = new ProcessBuilder("ss", "-Htin", "sport = :" + port).start();
-        assertThat(ss.inputReader().readAllAsString()).containsPattern(" mss:(8\\d{3}|9000) ");
+        // A sender also keeps a segment below half of the largest window that it has seen.
+        assertThat(ss.inputReader().readAllAsString()).containsPattern(" mss:([48]\\d{3}|9000) ");
         assertThat(ss.waitFor()).isZero();
       }
     }

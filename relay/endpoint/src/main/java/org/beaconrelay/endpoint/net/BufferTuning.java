@@ -34,7 +34,7 @@ final class BufferTuning {
     long roundTripUs();
   }
 
-  /// Its window holds the first ten segments of a sender. It does not count in the budget.
+  /// Its window holds a sender's first ten segments of 1,460 bytes. The budget does not count it.
   static final int FIRST_BYTES = 32 << 10;
 
   /// The default of `net.ipv4.tcp_rmem`, for a kernel that cannot begin with less.
