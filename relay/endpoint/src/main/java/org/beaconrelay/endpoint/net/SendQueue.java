@@ -7,7 +7,6 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /// Keeps the kernel from holding much data for a caller or service that does not read. What has to
 /// wait then stays in the process, where the budget counts it.
@@ -17,10 +16,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 ///
 /// **Thread:** the event loop of its channel.
 final class SendQueue extends ChannelOutboundHandlerAdapter {
-  /// So many sockets at a time have a longer queue, which needs fewer system calls.
-  private static final int LONG_QUEUES = 128;
-
-  private static final int LONG_UNSENT_BYTES = 128 << 10;
   private static final int UNSENT_BYTES = 4 << 10;
 
   /// The sender is charged for the queue of a Unix socket. Linux doubles it (socket(7)).
@@ -28,8 +23,6 @@ final class SendQueue extends ChannelOutboundHandlerAdapter {
 
   /// Small answers need no check.
   private static final int CHECK_AFTER_BYTES = 8 << 10;
-
-  private static final AtomicInteger LONG = new AtomicInteger();
 
   private long unflushedBytes;
   private int unflushedBuffers;
@@ -41,18 +34,6 @@ final class SendQueue extends ChannelOutboundHandlerAdapter {
 
   /// Call it when a socket has connected.
   static void limit(Channel channel) {
-    if (LONG.incrementAndGet() > LONG_QUEUES) {
-      LONG.decrementAndGet();
-      shorten(channel);
-      return;
-    }
-    channel.closeFuture().addListener(_ -> LONG.decrementAndGet());
-    if (channel instanceof EpollSocketChannel tcp) {
-      tcp.config().setTcpNotSentLowAt(LONG_UNSENT_BYTES);
-    }
-  }
-
-  static void shorten(Channel channel) {
     if (channel instanceof EpollSocketChannel tcp) {
       tcp.config().setTcpNotSentLowAt(UNSENT_BYTES);
       tcp.pipeline().addLast(new SendQueue());

@@ -38,7 +38,7 @@ final class SendQueueTest {
       reader = service.accept();
       reader.setSoTimeout(30_000);
     }
-    SendQueue.shorten(channel);
+    SendQueue.limit(channel);
   }
 
   @AfterEach
