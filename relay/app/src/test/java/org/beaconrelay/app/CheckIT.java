@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -467,6 +468,39 @@ final class CheckIT {
         .containsExactly("configuration", "name", "tcp", "outer-tls", "service", "service-tls");
     assertThat(result.hops("skip")).containsExactly("certificate", "proof");
     assertThat(folder.resolve("new-bridge")).doesNotExist();
+  }
+
+  @Test
+  void besideABridgeAsksTheHealthChecksAndShowsNoQuery() throws Exception {
+    try (LoopbackServer healthy = answering(200);
+        LoopbackServer sealed = answering(503)) {
+      CheckResult result =
+          check(
+              relayOption(),
+              pinOption(),
+              identity("bridge"),
+              "--service=a=%s,b=%s".formatted(healthy.address(), sealed.address()),
+              "--health-check=a=http://" + healthy.address(),
+              "--health-check=b=http://%s/?token=hush".formatted(sealed.address()));
+
+      result.assertFails(UNAVAILABLE, "health", "status 503", "--health-check");
+      assertThat(result.hops("ok")).endsWith("service", "health", "service");
+      assertThat(result.toString()).doesNotContain("hush");
+    }
+  }
+
+  private static LoopbackServer answering(int status) throws IOException {
+    byte[] answer =
+        "HTTP/1.1 %d X\r\nContent-Length: 0\r\n\r\n"
+            .formatted(status)
+            .getBytes(StandardCharsets.US_ASCII);
+    return LoopbackServer.start(
+        client -> {
+          if (client.getInputStream().read() >= 0) {
+            client.getOutputStream().write(answer);
+            LoopbackServer.READING.serve(client);
+          }
+        });
   }
 
   @Test

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.beaconrelay.app.log.AccessLog;
 import org.beaconrelay.app.log.LogSettings;
 import org.beaconrelay.app.options.BridgeOptions;
@@ -214,10 +215,16 @@ record BridgeConfig(
       Bridge.Settings complete, EndpointObserver observer, @Nullable AccessLog accessLog)
       throws IOException {
     Bridge bridge = Bridge.prepare(complete, observer, accessLog);
-    healthChecks.forEach(
-        (service, url) -> bridge.checkHealth(service, new HealthCheck(url, HealthCheck.TIMEOUT)));
+    newHealthChecks().forEach(bridge::checkHealth);
     bridge.checkServices();
     return bridge;
+  }
+
+  Map<String, Supplier<String>> newHealthChecks() {
+    Map<String, Supplier<String>> checks = new LinkedHashMap<>();
+    healthChecks.forEach(
+        (name, url) -> checks.put(name, new HealthCheck(url, HealthCheck.TIMEOUT)));
+    return checks;
   }
 
   private EndpointProcess.Running start(

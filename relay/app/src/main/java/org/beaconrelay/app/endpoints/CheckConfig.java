@@ -134,6 +134,7 @@ final class CheckConfig {
             routeOf(config.endpoint()),
             config.endpoint().identities().stream().map(EndpointIdentity::bridgeCa).toList(),
             services,
+            config.newHealthChecks(),
             config.settings().proxyHeader(),
             names),
         config.store() == null

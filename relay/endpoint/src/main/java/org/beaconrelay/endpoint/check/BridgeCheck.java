@@ -5,8 +5,11 @@ import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
 import org.beaconrelay.endpoint.bridge.CallerProxyHeader;
 import org.beaconrelay.endpoint.bridge.NamedService;
+import org.beaconrelay.endpoint.check.Line.Status;
 import org.beaconrelay.endpoint.check.Report.Kind;
 import org.beaconrelay.endpoint.check.Report.Section;
 import org.beaconrelay.endpoint.net.ByteStream;
@@ -24,10 +27,12 @@ public final class BridgeCheck {
 
   /// @param bridgeCas those that are known without the key of a CA
   /// @param proxyHeader null if the services expect none
+  /// @param healthChecks by offered name. Each says why its service is unhealthy, or nothing.
   public record Settings(
       RelayRoute route,
       List<X509Certificate> bridgeCas,
       List<NamedService> services,
+      Map<String, Supplier<String>> healthChecks,
       @Nullable CallerProxyHeader proxyHeader,
       ServiceNames names)
       implements PathCheck.Subject {}
@@ -74,9 +79,30 @@ public final class BridgeCheck {
           () -> connect(service),
           "connected to " + service.address(),
           lines);
+      checkHealth(service, lines);
     }
     sections.add(new Section("services", lines.toList()));
     return sections;
+  }
+
+  private void checkHealth(NamedService service, Lines lines) {
+    Supplier<String> check = settings.healthChecks().get(service.offeredName());
+    if (check == null) {
+      return;
+    }
+    String name = nameOf(service, settings.services());
+    String problem = check.get();
+    if (problem.isEmpty()) {
+      lines.add(Hop.HEALTH, name, Status.OK, "its health check passes", "");
+    } else {
+      lines.fail(
+          name,
+          new BrokenHop(
+              Hop.HEALTH,
+              problem,
+              "Check that the node is unsealed, or correct --health-check. For a standby node, add"
+                  + " ?standbyok=true"));
+    }
   }
 
   /// What the lines and `--tls-name` call one of the services of a bridge.

@@ -18,6 +18,7 @@ public enum Hop {
   OFFER,
   SERVICE,
   SERVICE_TLS,
+  HEALTH,
   STORE,
   LIST_AGE;
 
