@@ -118,17 +118,24 @@ class Trial:
             print(transfer, file=sys.stderr)
 
 
+def check_shares(trial: Trial, what: str, transfers: list[Transfer]) -> None:
+    counts = collections.Counter(transfer.listener for transfer in transfers if transfer.listener)
+    shares = [round(100 * counts[name] / max(1, counts.total())) for name in "ABC"]
+    trial.check(f"shares of {what}, %", shares, "20 to 45", all(20 <= share <= 45 for share in shares))
+
+
 def share_the_load(trial: Trial) -> None:
     time.sleep(3)
     trial.add_bridge("C")
     waited_s = trial.await_callers_at("C")
     trial.check("a new bridge gets callers of all brokers after", f"{waited_s:.0f} s", "30 s at most", waited_s <= 30)
+    # One after the other: a bridge with one open connection less than the others gets all short requests.
     begun_s = time.monotonic()
-    trial.keep(5)
-    time.sleep(10)
-    counts = collections.Counter(transfer.listener for transfer in trial.begun(begun_s) if transfer.listener)
-    shares = [round(100 * counts[name] / max(1, counts.total())) for name in "ABC"]
-    trial.check("shares of the bridges, %", shares, "20 to 45", all(20 <= share <= 45 for share in shares))
+    time.sleep(5)
+    check_shares(trial, "short requests", trial.begun(begun_s))
+    trial.keep(3)
+    time.sleep(5)
+    check_shares(trial, "open connections", [each for each in trial.begun(begun_s) if each.caller.size == KEPT_BYTES])
 
 
 def lose_bridges(trial: Trial) -> None:
