@@ -15,7 +15,7 @@ import threading
 import time
 from collections.abc import Iterator
 
-from lib.callers import BACKLOG, PERIOD, TEXT
+from lib.callers import BACKLOG, PERIOD, TEXT, receive_text
 from lib.network import Network
 from lib.processes import LAUNCHER, build
 from lib.report import table
@@ -45,21 +45,12 @@ def send(connection: socket.socket, count: int) -> None:
         connection.sendall(TEXT[: min(PERIOD, count - done)])
 
 
-def receive(connection: socket.socket, count: int) -> None:
-    done = 0
-    while done < count:
-        data = connection.recv(min(PERIOD, count - done))
-        if not data or data != TEXT[done % PERIOD : done % PERIOD + len(data)]:
-            raise ConnectionError("wrong bytes" if data else "closed")
-        done += len(data)
-
-
 def answer(connection: socket.socket) -> None:
     with connection, contextlib.suppress(OSError):  # the caller reports that
         connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         while header := connection.recv(HEADER.size, socket.MSG_WAITALL):
             up, down = HEADER.unpack(header)
-            receive(connection, up)
+            receive_text(connection, 0, up)
             send(connection, down)
 
 
@@ -82,7 +73,7 @@ def ask(connection: socket.socket, up: int, down: int) -> None:
 def exchange_s(connection: socket.socket, up: int, down: int) -> float:
     begun_s = time.monotonic()
     ask(connection, up, down)
-    receive(connection, down)
+    receive_text(connection, 0, down)
     return time.monotonic() - begun_s
 
 
@@ -93,7 +84,7 @@ def keep_busy(broker: Address, kind: str, count: int, stands: multiprocessing.Qu
         ask(each, *{"idle": (1, POOLED_BYTES), "trickle": (1, 1), "queue": (QUEUED_BYTES, 1)}[kind])
     if kind != "queue":
         for each in connections:
-            receive(each, POOLED_BYTES if kind == "idle" else 1)
+            receive_text(each, 0, POOLED_BYTES if kind == "idle" else 1)
     stands.put(True)
     while True:
         for each in connections:
@@ -119,7 +110,7 @@ def crowd(broker: Address, kind: str, count: int) -> Iterator[None]:
 
 
 def times_s(connection: socket.socket, rounds: int) -> dict[str, float]:
-    """The median of each transfer."""
+    """The median of each transfer. BBR nearly stops a connection every ten seconds, which can double one time."""
     times: dict[str, list[float]] = {}
     for _ in range(rounds):
         for name, size in SIZES.items():

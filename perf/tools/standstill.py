@@ -15,7 +15,7 @@ import subprocess
 import time
 from pathlib import Path
 
-from lib.callers import BACKLOG, PERIOD, TEXT
+from lib.callers import BACKLOG, PERIOD, TEXT, receive_text
 from lib.control_group import ControlGroup, control_group
 from lib.processes import LAUNCHER, Part
 from lib.report import table
@@ -62,12 +62,11 @@ class Writers:
 def read(connection: socket.socket, done: int, end: int) -> bool:
     """Whether a reader gets the right bytes between these two offsets."""
     connection.settimeout(30)
-    with contextlib.suppress(OSError):
-        while done < end and (data := connection.recv(min(PERIOD, end - done))):
-            if data != TEXT[done % PERIOD : done % PERIOD + len(data)]:
-                break
-            done += len(data)
-    return done == end
+    try:
+        receive_text(connection, done, end)
+    except OSError:
+        return False
+    return True
 
 
 def write(listener: socket.socket, sockets: list[socket.socket], readers: multiprocessing.Queue) -> None:

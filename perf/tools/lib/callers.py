@@ -25,6 +25,15 @@ def raise_descriptor_limit() -> None:
     resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
 
 
+def receive_text(connection: socket.socket, done: int, end: int) -> None:
+    """Reads the repeated TEXT between two offsets. Raises an OSError unless exactly that comes."""
+    while done < end:
+        data = connection.recv(min(PERIOD, end - done))
+        if not data or data != TEXT[done % PERIOD : done % PERIOD + len(data)]:
+            raise ConnectionError("wrong bytes" if data else "closed")
+        done += len(data)
+
+
 class EchoService:
     """Sends back what it gets, in a process of its own. Use it in a with statement."""
 
