@@ -83,11 +83,12 @@ final class BufferTuning {
   /// size that it has had before.
   private int ownLimitBytes = NEAR_BYTES;
 
-  /// How much of the window of a buffer that was given back can still be open; 0 if no more than
-  /// fits.
+  /// The old window stays open when a buffer is given back. This is what the sender can still send
+  /// into it, or 0 if that fits into the buffer.
   private int uncoveredBytes;
 
   private boolean isTunedByKernel;
+  private boolean isNear;
 
   /// What was read since the last check, and when that began.
   private int uncheckedBytes;
@@ -178,8 +179,10 @@ final class BufferTuning {
     return !account.isPoolAbove(NEAR_DIVISOR) || transferBytes >= LONG_TRANSFER_BYTES || !isNear();
   }
 
+  /// The shortest round trip never rises, so a near sender needs no further system call.
   private boolean isNear() {
-    return kernel.roundTripUs() < NEAR_US;
+    isNear = isNear || kernel.roundTripUs() < NEAR_US;
+    return isNear;
   }
 
   private void resize(int sizeBytes) {

@@ -2,7 +2,6 @@ package org.beaconrelay.endpoint.net;
 
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
-import io.netty.channel.unix.RawUnixChannelOption;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -15,10 +14,6 @@ import org.jspecify.annotations.Nullable;
 /// **Thread:** the event loop of its channel, which can change.
 final class SilenceHandler extends ChannelOutboundHandlerAdapter {
   private static final long LIMIT_MS = 60_000;
-
-  /// IPPROTO_TCP and TCP_INFO of tcp(7).
-  private static final RawUnixChannelOption TCP_INFO =
-      new RawUnixChannelOption("TCP_INFO", 6, 11, SilentPeer.INFO_BYTES);
 
   private @Nullable SilentPeer peer;
   private boolean checking;
@@ -44,7 +39,7 @@ final class SilenceHandler extends ChannelOutboundHandlerAdapter {
     if (!context.channel().isActive()) {
       return;
     }
-    ByteBuffer info = context.channel().config().getOption(TCP_INFO);
+    ByteBuffer info = TcpInfo.of(context.channel());
     if (!SilentPeer.hasUnanswered(info)) {
       checking = false;
       peer = null;

@@ -2,10 +2,11 @@ package org.beaconrelay.endpoint.net;
 
 import io.netty.channel.Channel;
 import io.netty.channel.unix.RawUnixChannelOption;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/// Two fields of `struct tcp_info` that Netty does not read. They exist since Linux 4.6, and are 0
-/// on a kernel without them.
+/// `struct tcp_info`, with fields that Netty does not read. The last ones exist since Linux 4.6,
+/// and are 0 on a kernel without them.
 final class TcpInfo {
   // Offsets in linux/tcp.h.
   private static final int NOTSENT_BYTES = 144;
@@ -17,6 +18,10 @@ final class TcpInfo {
 
   private TcpInfo() {}
 
+  static ByteBuffer of(Channel channel) {
+    return channel.config().getOption(TCP_INFO).order(ByteOrder.nativeOrder());
+  }
+
   static long unsentBytes(Channel channel) {
     return read(channel, NOTSENT_BYTES);
   }
@@ -27,7 +32,6 @@ final class TcpInfo {
   }
 
   private static long read(Channel channel, int offset) {
-    return Integer.toUnsignedLong(
-        channel.config().getOption(TCP_INFO).order(ByteOrder.nativeOrder()).getInt(offset));
+    return Integer.toUnsignedLong(of(channel).getInt(offset));
   }
 }

@@ -70,7 +70,8 @@ final class Holding {
     return ampleBytes() > 0;
   }
 
-  /// What the others have left of the first half of the pool.
+  /// What the others have left of the first half of the pool. Connections whose data has never
+  /// moved count only for each other, and together get at most a quarter.
   private long ampleBytes() {
     long unmoved = pool.unmovedBytes.get();
     long ofHalf = process.poolBytes / 2 - (pool.bytes.get() - unmoved);

@@ -72,8 +72,7 @@ public final class MemoryBudget {
     return Math.min(poolBytes - usedOfPoolBytes, unusedBytes());
   }
 
-  /// Whether so little waits for sockets that a connection may exceed its share.
-  boolean hasAmpleReceivePool() {
+  boolean isReceivePoolHalfFree() {
     return receiving.bytes.get() < poolBytes / 2;
   }
 

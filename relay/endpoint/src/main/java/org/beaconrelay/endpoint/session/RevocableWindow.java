@@ -64,7 +64,7 @@ final class RevocableWindow implements ReceiveWindow {
   @Override
   public boolean admits(long taken, long end) {
     long waitingBytes = end - taken;
-    if (budget.process.hasAmpleReceivePool()
+    if (budget.process.isReceivePoolHalfFree()
         || waitingBytes <= shareBytes()
         || (waitingBytes <= earnedBytes(taken)
             && budget.hasSpareMemory(waitingBytes > SlowStart.UNPROVED_BYTES))) {

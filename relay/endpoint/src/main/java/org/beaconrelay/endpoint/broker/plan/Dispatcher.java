@@ -311,19 +311,26 @@ final class Dispatcher {
     long nowMs = loop.nowMs();
     refused.removeIf(
         caller -> {
-          if (choicesOf(caller).isEmpty()) {
-            if (!givesUp.test(caller)) {
-              return false;
-            }
-            caller.hasSearched = true;
-            fruitlessMs = choicesOf(caller).isEmpty() ? fruitlessMs : nowMs;
+          boolean hasChoice = !choicesOf(caller).isEmpty();
+          if (!hasChoice && !givesUp.test(caller)) {
+            return false;
           }
+          boolean isLast = !hasChoice && !fallsBackOnUnhealthy(caller, nowMs);
           caller.hasSearched |= fruitlessMs == nowMs; // it has waited for the same search
-          boolean isLast = choicesOf(caller).isEmpty();
           budget.hold(-caller.heldBytes);
           loop.execute(() -> beginAgain(caller, isLast));
           return true;
         });
+  }
+
+  /// Ends the caller's search. Returns whether a bridge with an unhealthy service is left for it.
+  private boolean fallsBackOnUnhealthy(Caller caller, long nowMs) {
+    caller.hasSearched = true;
+    if (choicesOf(caller).isEmpty()) {
+      return false;
+    }
+    fruitlessMs = nowMs;
+    return true;
   }
 
   private void beginAgain(Caller caller, boolean isLast) {
