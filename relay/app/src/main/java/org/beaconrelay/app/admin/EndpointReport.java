@@ -204,7 +204,12 @@ record EndpointReport(
         switch (peer.state()) {
           case UNTRIED -> "not tried yet";
           case CONNECTED -> "connected since " + time(peer.since());
-          case LOST -> "no connection since %s: %s".formatted(time(peer.since()), peer.problem());
+          case LOST ->
+              "%s since %s: %s"
+                  .formatted(
+                      peer.peer().isHealth() ? "bad" : "no connection",
+                      time(peer.since()),
+                      peer.problem());
         };
     text.add(peer.peer().kind(), (peer.peer().place() + " " + state).strip());
   }

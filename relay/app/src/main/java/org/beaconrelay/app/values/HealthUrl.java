@@ -30,11 +30,11 @@ public record HealthUrl(String service, URI url) {
     } catch (URISyntaxException _) {
       throw new BadValueException(FORM);
     }
-    if (url.getHost() == null
-        || url.getRawUserInfo() != null
-        || url.getPort() == 0
-        || url.getPort() > MAX_PORT) {
+    if (url.getHost() == null || url.getRawUserInfo() != null) {
       throw new BadValueException(FORM);
+    }
+    if (url.getPort() == 0 || url.getPort() > MAX_PORT) {
+      throw new BadValueException("write a port from 1 to " + MAX_PORT);
     }
     return new HealthUrl(parts.group(1) == null ? "" : ServiceAddresses.name(parts.group(1)), url);
   }

@@ -112,7 +112,7 @@ final class ServiceDialler {
   /// @return takes each result of the check: why it has failed, or an empty text
   Consumer<String> expectHealth() {
     Reachability checked =
-        new Reachability(new Peer(PeerStatus.HEALTHY_SERVICE, service.toString(), ""), events);
+        new Reachability(new Peer(PeerStatus.HEALTH, service.toString(), ""), events);
     health = checked;
     report();
     return problem -> {

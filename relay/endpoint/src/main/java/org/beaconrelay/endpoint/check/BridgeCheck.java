@@ -100,8 +100,8 @@ public final class BridgeCheck {
           new BrokenHop(
               Hop.HEALTH,
               problem,
-              "Check that the node is unsealed, or correct --health-check. For a standby node, add"
-                  + " ?standbyok=true"));
+              "Check the node, or correct --health-check. A sealed node answers with 503, and a"
+                  + " standby with 429 unless the URL has ?standbyok=true"));
     }
   }
 

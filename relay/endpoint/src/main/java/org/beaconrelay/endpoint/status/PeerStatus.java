@@ -10,12 +10,12 @@ import java.time.Instant;
 /// @param links links that wait at a relay, or tunnels to the bridge
 /// @param problem why the latest attempt failed, otherwise empty
 public record PeerStatus(Peer peer, State state, Instant since, int links, String problem) {
-  /// The kind of a service that accepts connections, but has not passed its health check.
-  public static final String HEALTHY_SERVICE = "healthy service";
+  /// The kind that stands for the health check of a service that accepts connections.
+  public static final String HEALTH = "health";
 
   /// Something that an endpoint connects to.
   ///
-  /// @param kind `relay`, `bridge`, `service`, or [#HEALTHY_SERVICE] while a health check fails
+  /// @param kind `relay`, `bridge`, `service`, or [#HEALTH] while a health check fails
   /// @param name as configured, such as `relay.example.com:443`; empty for the bridge
   /// @param address the IP address, if the name of a relay has to be resolved; otherwise empty
   public record Peer(String kind, String name, String address) {
@@ -24,10 +24,14 @@ public record PeerStatus(Peer peer, State state, Instant since, int links, Strin
       return name + (address.isEmpty() ? "" : " (" + address + ")");
     }
 
+    public boolean isHealth() {
+      return kind.equals(HEALTH);
+    }
+
     /// How messages name it: `relay relay.example.com:443 (192.0.2.1)`.
     @Override
     public String toString() {
-      return (kind + " " + place()).strip();
+      return ((isHealth() ? "service" : kind) + " " + place()).strip();
     }
   }
 
@@ -44,11 +48,12 @@ public record PeerStatus(Peer peer, State state, Instant since, int links, Strin
 
   /// Whether it is connected, or only its health check fails.
   public boolean acceptsConnections() {
-    return isConnected() || peer.kind().equals(HEALTHY_SERVICE);
+    return isConnected() || peer.isHealth();
   }
 
-  /// Says that there is no connection, and why.
+  /// Says that there is no connection or no health, and why.
   public String fault() {
-    return "no connection to %s%s".formatted(peer, problem.isEmpty() ? " yet" : ": " + problem);
+    return (peer.isHealth() ? peer + " is not healthy" : "no connection to " + peer)
+        + (problem.isEmpty() ? " yet" : ": " + problem);
   }
 }

@@ -118,6 +118,8 @@ public final class Reachability {
 
   private String recovery() {
     String after = outage.isZero() ? "" : " after %d s".formatted(outage.toSeconds());
-    return "connected to %s%s%s".formatted(peer, wasConnected ? " again" : "", after);
+    return (peer.isHealth() ? peer + " is healthy" : "connected to " + peer)
+        + (wasConnected ? " again" : "")
+        + after;
   }
 }

@@ -150,9 +150,7 @@ final class ServiceDiallerTest {
       assertThat(isConnected.get()).isTrue();
     }
     assertThat(told).containsExactly(false);
-    assertThat(service.status().fault())
-        .startsWith("no connection to healthy service")
-        .endsWith("sealed");
+    assertThat(service.status().fault()).startsWith("service ").endsWith(" is not healthy: sealed");
 
     assertThat(service.status().acceptsConnections()).isTrue();
 
