@@ -37,6 +37,8 @@ TRICKLE_BYTES, TRICKLE_EVERY_S = 100, 0.5
 # Longer than the pause after which a connection begins its slow start again.
 PAUSE_S = 1.2
 SETTLING_S = 3
+# A connection waits for a place for only 30 s.
+MAX_ROUNDS_OF_QUEUE = 3
 TIMEOUT_S = 60
 
 
@@ -110,7 +112,7 @@ def crowd(broker: Address, kind: str, count: int) -> Iterator[None]:
 
 
 def times_s(connection: socket.socket, rounds: int) -> dict[str, float]:
-    """The median of each transfer. BBR nearly stops a connection every ten seconds, which can double one time."""
+    """The median of each transfer. BBR nearly stops a connection every ten seconds, which adds 200 ms to one time."""
     times: dict[str, list[float]] = {}
     for _ in range(rounds):
         for name, size in SIZES.items():
@@ -127,6 +129,7 @@ def start(site: Site, service: str, places: int, launcher: list[str]) -> Address
 
 
 def measure(network: Network, service: str, kind: str, options: argparse.Namespace) -> Iterator[Result]:
+    rounds = min(options.rounds, MAX_ROUNDS_OF_QUEUE) if kind == "queue" else options.rounds
     for round_trip_ms in options.round_trip_ms:
         network.set(round_trip_ms / 2, MBIT_PER_S, 0)  # each byte crosses it twice
         with Site(network=network) as site:
@@ -134,9 +137,9 @@ def measure(network: Network, service: str, kind: str, options: argparse.Namespa
             broker = start(site, service, 1 if kind == "queue" else options.connections + 1, [options.beacon])
             with call(broker) as timed:
                 times_s(timed, 2)  # until Java has compiled the code, and TCP knows the path
-                alone = times_s(timed, options.rounds)
+                alone = times_s(timed, rounds)
                 with crowd(broker, kind, options.connections):
-                    beside = times_s(timed, options.rounds)
+                    beside = times_s(timed, rounds)
         cells = [f"{beside[name] / alone[name]:.2f} of {alone[name]:.2f} s" for name in alone]
         yield [kind, f"{round_trip_ms:g} ms", *cells], max(beside[name] / alone[name] for name in alone)
 
@@ -147,7 +150,7 @@ def main() -> None:
     add("--crowd", nargs="+", choices=CROWDS, default=CROWDS, help="default: all")
     add("--connections", type=int, default=500, help="of a crowd; default: 500")
     add("--round-trip-ms", type=float, nargs="+", default=[40, 200], help="from broker to bridge; default: 40 200")
-    add("--rounds", type=int, choices=range(1, 4), default=3, help="a queue waits for only 30 s; default: 3")
+    add("--rounds", type=int, choices=range(1, 21), default=5, metavar="N", help="3 at most for a queue; default: 5")
     add("--max-ratio", type=float, default=1.25, help="default: 1.25")
     add("--beacon", default=LAUNCHER, help="the absolute path of a launcher; default: this checkout")
     options = parser.parse_args()
