@@ -65,7 +65,12 @@ COMMANDS = {
         "perf/fleet --brokers 4200 --allow-timeouts kill-relay",
         "perf/fleet --bridges 2 --relays 3 --lifetime 1000 restart-each renew",
     ],
-    "standstill": ["perf/standstill", "perf/standstill --pause-after-kib 2048"],
+    "standstill": [
+        "perf/standstill",
+        "perf/standstill --pause-after-kib 2048",
+        "perf/standstill --upload",
+        "perf/standstill --upload --pause-after-kib 300",
+    ],
     "crowd": ["perf/crowd"],
     "burst": ["perf/burst"],
     "outages": ["perf/outages --relays 1 kill restart"],
