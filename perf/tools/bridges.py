@@ -129,7 +129,7 @@ def share_the_load(trial: Trial) -> None:
     trial.add_bridge("C")
     waited_s = trial.await_callers_at("C")
     trial.check("a new bridge gets callers of all brokers after", f"{waited_s:.0f} s", "30 s at most", waited_s <= 30)
-    # One after the other: a bridge with one open connection less than the others gets all short requests.
+    # Counted apart, because the bridge with the fewest open connections gets all short requests.
     begun_s = time.monotonic()
     time.sleep(5)
     check_shares(trial, "short requests", trial.begun(begun_s))

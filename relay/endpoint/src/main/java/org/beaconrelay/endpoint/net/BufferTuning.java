@@ -179,7 +179,7 @@ final class BufferTuning {
     return !account.isPoolAbove(NEAR_DIVISOR) || transferBytes >= LONG_TRANSFER_BYTES || !isNear();
   }
 
-  /// The shortest round trip never rises, so a near sender needs no further system call.
+  /// A sender that was near once counts as near from then on. That saves a system call.
   private boolean isNear() {
     isNear = isNear || kernel.roundTripUs() < NEAR_US;
     return isNear;

@@ -51,7 +51,7 @@ public record PeerStatus(Peer peer, State state, Instant since, int links, Strin
     return isConnected() || peer.isHealth();
   }
 
-  /// Says that there is no connection or no health, and why.
+  /// Says that it cannot be reached or is not healthy, and why.
   public String fault() {
     return (peer.isHealth() ? peer + " is not healthy" : "no connection to " + peer)
         + (problem.isEmpty() ? " yet" : ": " + problem);
