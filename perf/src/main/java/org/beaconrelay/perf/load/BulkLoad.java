@@ -41,10 +41,14 @@ final class BulkLoad extends Load {
   }
 
   @Override
+  double wantedPerSecond() {
+    return (double) bytesPerSecond * streams.size();
+  }
+
+  @Override
   String rate(double reached) {
     return "%.0f of %.0f Mbit/s"
-        .formatted(
-            reached / BYTES_PER_MBIT, (double) bytesPerSecond * streams.size() / BYTES_PER_MBIT);
+        .formatted(reached / BYTES_PER_MBIT, wantedPerSecond() / BYTES_PER_MBIT);
   }
 
   @Override

@@ -7,12 +7,14 @@ import java.util.Locale;
 /// How many cores generator and relay have kept busy during a measurement.
 ///
 /// @param relay NaN if its process cannot be seen
-/// @param stolenShare of the time of all cores: see [HostTime]
+/// @param others what other programs have kept busy of these cores
+/// @param stolenShare of their time: see [HostTime]
 record BusyCores(
     double generator,
     List<Integer> ofGenerator,
     double relay,
     List<Integer> ofRelay,
+    double others,
     double stolenShare) {
   /// From this share of its cores on, a process cannot keep up with peaks.
   private static final double SATURATED = 0.8;
@@ -29,6 +31,9 @@ record BusyCores(
     if (!Double.isNaN(relay)) {
       text += ", the relay " + share(relay, ofRelay);
     }
+    if (others >= HostTime.NOTABLE_CORES) {
+      text += String.format(Locale.ROOT, ", other programs %.2f", others);
+    }
     if (stolenShare >= NOTABLE_STEAL) {
       text += ". Other virtual machines took %.0f %% of the time".formatted(100 * stolenShare);
     }
@@ -37,15 +42,25 @@ record BusyCores(
 
   private String culprit() {
     if (Double.isNaN(relay)) {
-      return fills(generator, ofGenerator.size()) ? "the generator" : "the relay or the network";
+      return fills(generator, ofGenerator.size())
+          ? "the generator"
+          : fills(generator + others, ofGenerator.size())
+              ? "a busy host"
+              : "the relay or the network";
     }
     if (fillSharedCores()) {
       return (generator > relay ? "the generator" : "the relay") + ", on cores that both share";
     }
     // One thread of the generator can be its limit.
-    return fills(generator, 1) && generator / ofGenerator.size() >= relay / ofRelay.size()
-        ? "the generator"
-        : "the relay";
+    if (fills(generator, 1) && generator / ofGenerator.size() >= relay / ofRelay.size()) {
+      return "the generator";
+    }
+    if (fills(relay, 1)) { // one event loop can be its limit
+      return "the relay";
+    }
+    return others >= HostTime.NOTABLE_CORES
+        ? "a busy host"
+        : "not the CPU time of generator or relay";
   }
 
   boolean fillSharedCores() {

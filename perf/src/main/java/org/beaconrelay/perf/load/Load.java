@@ -28,6 +28,7 @@ abstract class Load implements Closeable {
   /// that is too high would never end.
   static final Duration MAX_BACKLOG = Duration.ofSeconds(2);
 
+  private static final double MIN_SHARE_OF_RATE = 0.9;
   private static final int POLL_MS = 50;
   private static final int DIGITS = 3;
 
@@ -44,6 +45,22 @@ abstract class Load implements Closeable {
   /// The number of completed bytes, messages or pairs.
   long done() {
     return done.get();
+  }
+
+  /// The set rate of what [#done] counts; 0 if there is none.
+  double wantedPerSecond() {
+    return 0;
+  }
+
+  /// The operations by which it has fallen behind its rate. A short run can end before it has to
+  /// leave one out.
+  ///
+  /// @return 0 if a short pause of the host explains that
+  final double overdue(double perSecond, double seconds) {
+    double wanted = wantedPerSecond();
+    double behind = (wanted - perSecond) * seconds;
+    boolean isSlow = perSecond < MIN_SHARE_OF_RATE * wanted && behind > Math.max(1, wanted);
+    return isSlow && rejected.isEmpty() ? Math.ceil(behind) : 0;
   }
 
   /// Says how much of the set rate was reached.

@@ -87,7 +87,7 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
       long memoryBefore = relay == null ? 0 : relay.memoryBytes();
       boolean saturates = scenario.load() == Scenario.Kind.SATURATION;
       Map<String, Duration> loopsBefore = saturates ? loopTimes() : Map.of();
-      HostTime hostBefore = HostTime.read();
+      HostTime hostBefore = HostTime.read(usedCores());
       Duration ownCpuBefore = MeasuredProcess.ownCpuTime();
       List<Long> doneBefore = loads.stream().map(Load::done).toList();
       long startNs = System.nanoTime();
@@ -104,6 +104,9 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
       BusyCores busy = busyCores(hostBefore, ownCpuBefore, cpuBefore, seconds);
       Map<Figure, Double> figures = new EnumMap<>(Figure.class);
       figures.put(Figure.GENERATOR_CORES, busy.generator());
+      if (relay != null) { // otherwise it could be one of the others
+        figures.put(Figure.OTHER_CORES, busy.others());
+      }
       figures.put(Figure.STOLEN, 100 * busy.stolenShare());
       if (relay != null) {
         putProcess(figures, relay, memoryBefore);
@@ -119,7 +122,7 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
         Progress.say(saturation.verdict());
       }
       for (int i = 0; i < loads.size(); i++) {
-        putMissed(figures, loads.get(i), rates.get(i), busy);
+        putMissed(figures, loads.get(i), rates.get(i), seconds, busy);
       }
       finish(loads);
       loads.forEach(each -> putRejected(figures, each));
@@ -144,21 +147,34 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
   private BusyCores busyCores(
       HostTime hostBefore, Duration ownBefore, Duration relayBefore, double seconds)
       throws IOException {
+    double ownS = MeasuredProcess.ownCpuTime().minus(ownBefore).toNanos() / 1e9;
+    double relayS = relay == null ? 0 : relay.cpuTime().minus(relayBefore).toNanos() / 1e9;
+    HostTime host = HostTime.read(usedCores());
     return new BusyCores(
-        MeasuredProcess.ownCpuTime().minus(ownBefore).toNanos() / 1e9 / seconds,
+        ownS / seconds,
         MeasuredProcess.coresOf(ProcessHandle.current()),
-        relay == null ? Double.NaN : relay.cpuTime().minus(relayBefore).toNanos() / 1e9 / seconds,
+        relay == null ? Double.NaN : relayS / seconds,
         relay == null ? List.of() : relay.cores(),
-        HostTime.read().stolenShareSince(hostBefore));
+        Math.max(0, host.busySecondsSince(hostBefore) - ownS - relayS) / seconds,
+        host.stolenShareSince(hostBefore));
+  }
+
+  private List<Integer> usedCores() throws IOException {
+    List<Integer> cores = new ArrayList<>(MeasuredProcess.coresOf(ProcessHandle.current()));
+    if (relay != null) {
+      cores.addAll(relay.cores());
+    }
+    return cores;
   }
 
   private static void putMissed(
-      Map<Figure, Double> figures, Load load, double perSecond, BusyCores busy) {
-    if (load.missed() > 0) {
+      Map<Figure, Double> figures, Load load, double perSecond, double seconds, BusyCores busy) {
+    double missed = load.missed() > 0 ? load.missed() : load.overdue(perSecond, seconds);
+    if (missed > 0) {
       Progress.say(
           "The load is too high: it has reached %s. %s."
               .formatted(load.rate(perSecond), busy.limit()));
-      figures.merge(Figure.MISSED, (double) load.missed(), Double::sum);
+      figures.merge(Figure.MISSED, missed, Double::sum);
     }
   }
 

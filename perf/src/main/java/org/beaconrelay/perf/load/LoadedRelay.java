@@ -49,7 +49,7 @@ public record LoadedRelay(RelayedPairs pairs, @Nullable MeasuredProcess process)
 
   public MeasuredRun run(Scenario scenario) throws IOException, InterruptedException {
     Map<Figure, Double> figures = new LoadRunner(scenario, pairs, process).run();
-    return new MeasuredRun(scenario.name(), settings(scenario), "relay", figures);
+    return new MeasuredRun(scenario.name(), settings(scenario), MeasuredRun.RELAY, figures);
   }
 
   /// Those of the scenario, and what else changes the cost.

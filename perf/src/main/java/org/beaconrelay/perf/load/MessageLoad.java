@@ -88,6 +88,11 @@ final class MessageLoad extends Load {
   }
 
   @Override
+  double wantedPerSecond() {
+    return perSecond;
+  }
+
+  @Override
   String rate(double reached) {
     return "%.0f of %d messages per second".formatted(reached, perSecond);
   }

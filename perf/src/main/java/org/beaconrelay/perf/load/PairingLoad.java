@@ -97,6 +97,11 @@ final class PairingLoad extends Load {
   }
 
   @Override
+  double wantedPerSecond() {
+    return perSecond;
+  }
+
+  @Override
   String rate(double reached) {
     return "%.0f of %d pairings per second".formatted(reached, perSecond);
   }

@@ -23,6 +23,8 @@ public enum Figure {
   BUSIEST_LOOP("busiest event loop, %", "%.0f"),
   IDLEST_LOOP("least busy event loop, %", "%.0f"),
   GENERATOR_CORES("busy cores of the generator", "%.3f"),
+  /// On the cores of generator and relay.
+  OTHER_CORES("busy cores of other programs", "%.2f"),
   /// The share of all cores that a hypervisor gave to other machines.
   STOLEN("steal time of the host, %", "%.0f"),
   P50("latency p50, us", "%.0f"),

@@ -6,9 +6,14 @@ import java.util.Map;
 ///
 /// @param scenario its name
 /// @param settings those of the scenario, and whether links had outer `tls` and gave a `proof`
-/// @param target the relay, or `direct` for sockets without a relay
+/// @param target the relay, a bridge, or `direct` for sockets without a relay
 public record MeasuredRun(
     String scenario, Map<String, String> settings, String target, Map<Figure, Double> figures) {
+  public static final String RELAY = "relay";
+
+  /// The figures are those of a bridge.
+  public static final String BRIDGE = "bridge";
+
   /// Stands for sockets that are connected without a relay.
   public static final String DIRECT = "direct";
 

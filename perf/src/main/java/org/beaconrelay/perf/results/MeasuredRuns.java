@@ -24,7 +24,12 @@ public record MeasuredRuns(Map<String, String> facts, List<MeasuredRun> runs) {
 
   /// @throws IOException if the file cannot be read, or has another format
   public static MeasuredRuns read(Path file) throws IOException {
-    try (InputStream in = Files.newInputStream(file)) {
+    return read(Files.newInputStream(file), file);
+  }
+
+  /// @param name what a message calls the stream, which this method closes
+  public static MeasuredRuns read(InputStream in, Object name) throws IOException {
+    try (in) {
       MeasuredRuns read = JSON.readValue(in, MeasuredRuns.class);
       if (read != null) {
         return read;
@@ -32,7 +37,7 @@ public record MeasuredRuns(Map<String, String> facts, List<MeasuredRun> runs) {
     } catch (JsonProcessingException _) {
       // Its message would name classes of this program.
     }
-    throw new IOException(file + " is not a result of beacon load --out");
+    throw new IOException(name + " is not a result of beacon load --out");
   }
 
   public void write(Path file) throws IOException {

@@ -32,7 +32,7 @@ final class SaturationTest {
             .toList();
     double relay = loops.stream().reduce(Double::sum).orElse(Double.NaN);
     List<Integer> ofRelay = loops.isEmpty() ? List.of() : share ? List.of(0, 1) : List.of(2, 3);
-    BusyCores busy = new BusyCores(generator, List.of(0, 1), relay, ofRelay, 0);
+    BusyCores busy = new BusyCores(generator, List.of(0, 1), relay, ofRelay, 0, 0);
     assertThat(new Saturation(loops, busy).verdict()).startsWith(verdict);
   }
 
@@ -43,7 +43,7 @@ final class SaturationTest {
             Map.of("1", Duration.ofSeconds(50), "2", Duration.ofSeconds(70)),
             Map.of("1", Duration.ofSeconds(60), "2", Duration.ofSeconds(75)),
             10,
-            new BusyCores(1, List.of(0), 1.5, List.of(1, 2), 0));
+            new BusyCores(1, List.of(0), 1.5, List.of(1, 2), 0, 0));
     assertThat(saturation.figures())
         .containsEntry(Figure.SATURATED_LOOPS, 1.0)
         .containsEntry(Figure.BUSIEST_LOOP, 100.0)
