@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""Measures every figure that the manual publishes, and writes the results to perf/results. All of it takes about 70
-minutes, and needs root and the programs that perf/README.md names. Nothing else should run on the machine.
+"""Measures every figure that the manual publishes, and writes the results to perf/results. All of it takes about two
+hours, and needs root and the programs that perf/README.md names. Nothing else should run on the machine.
 """
 from __future__ import annotations
 
@@ -21,6 +21,8 @@ from lib.processes import LAUNCHER, PERF
 RESULTS = PERF / "results"
 RELAYS = "--contender beacon,haproxy,nginx,c --rounds 7 --set duration=2s"
 ON_PATH = "--scenario transfers --rounds 2 --contender chain-beacon"
+# What beacon plan answers from without --calibrate.
+CALIBRATION = "perf/src/main/resources/org/beaconrelay/perf/plan/published.json"
 PICTURED = ["perf/target/moving.json", "perf/target/pairing.json"]
 
 # The commands for each file. They run at the top of the checkout.
@@ -53,9 +55,10 @@ COMMANDS = {
     ],
     "load": ["beacon load waiting-links", "beacon load idle-pairs"],
     "plan": [
-        "beacon plan --calibrate --checks 20 --clusters 200 --requests-per-second 2000"
-        " --out perf/target/calibration.json --html perf/target/plan.html"
+        "beacon plan --calibrate --clusters 50 --pods 100 --requests-per-second 20000 --cores 8 --memory-mib 16384"
+        f" --out {CALIBRATION} --html perf/results/plan.html"
     ],
+    "ceilings": [f"perf/ceilings --calibration {CALIBRATION}"],
     "startup": ["perf/startup"],
     "keepalive": ["perf/keepalive"],
     "restart": ["perf/restart"],
@@ -76,7 +79,7 @@ COMMANDS = {
     "outages": ["perf/outages --relays 1 kill restart"],
     "jmh": [
         "bench/run -f 1 -v SILENT -jvmArgsPrepend --sun-misc-unsafe-memory-access=allow -rf text -rff /dev/stdout"
-        " 'Rendezvous|Deadlines|Counters'"
+        " 'Rendezvous|Deadlines|Counters|Splice'"
     ],
 }
 
@@ -84,7 +87,8 @@ COMMANDS = {
 def heading() -> str:
     describe = ["git", "describe", "--always", "--exclude=*"]
     commit = subprocess.run(describe, check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
-    if subprocess.run(["git", "diff", "--quiet", "HEAD", "--", ".", ":!perf/results", ":!*.md"]).returncode != 0:
+    unmeasured = [":!perf/results", f":!{CALIBRATION}", ":!*.md"]
+    if subprocess.run(["git", "diff", "--quiet", "HEAD", "--", ".", *unmeasured]).returncode != 0:
         commit += " with changes"
     models = re.findall(r"model name\s*: (.*)", pathlib.Path("/proc/cpuinfo").read_text()) or [platform.machine()]
     return (f"commit   {commit}\ndate     {datetime.date.today()}\n"

@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.beaconrelay.app.prove.Program;
 import org.beaconrelay.app.prove.RelayRun;
 import org.beaconrelay.endpoint.tls.RelayTrust;
@@ -21,8 +22,12 @@ public record OwnRelay(RelayRun run) implements AutoCloseable {
           "--announce-rate-per-address=off",
           "--max-waiting-per-hash=1024");
 
-  /// Starts it with the launcher that has started this tool. From now on, this process has one core
-  /// and the relay the others, so that neither takes time from the other.
+  /// The launcher that has started this tool.
+  private static final Program BEACON =
+      new Program(List.of(System.getProperty("perf.beacon", "beacon")));
+
+  /// From now on, this process has one core and the relay the others, so that neither takes time
+  /// from the other.
   ///
   /// @param options without addresses
   public static OwnRelay start(List<String> options) throws IOException, InterruptedException {
@@ -35,10 +40,9 @@ public record OwnRelay(RelayRun run) implements AutoCloseable {
     List<String> all = new ArrayList<>(NO_LIMITS);
     all.add("--admin=127.0.0.1:0");
     all.addAll(options);
-    Program beacon = new Program(List.of(System.getProperty("perf.beacon", "beacon")));
     List<String> launcher = new ArrayList<>(endWithThisProcess());
     launcher.addAll(divideCores(ownCores));
-    return new OwnRelay(RelayRun.start(beacon, launcher, all));
+    return new OwnRelay(RelayRun.start(BEACON, launcher, all));
   }
 
   /// A prefix for the relay's command, so that it does not outlive a tool that is killed. The
@@ -77,6 +81,16 @@ public record OwnRelay(RelayRun run) implements AutoCloseable {
     } catch (IOException _) {
       return false; // it is not installed
     }
+  }
+
+  /// Prepares another command of Beacon, on the cores of this relay.
+  public ProcessBuilder beside(List<String> arguments) throws IOException, InterruptedException {
+    List<String> launcher = new ArrayList<>(endWithThisProcess());
+    String cores = process().cores().stream().map(String::valueOf).collect(Collectors.joining(","));
+    if (!process().cores().equals(MeasuredProcess.coresOf(ProcessHandle.current()))) {
+      launcher.addAll(List.of("taskset", "-c", cores));
+    }
+    return BEACON.builder(launcher, arguments);
   }
 
   public InetSocketAddress address() {

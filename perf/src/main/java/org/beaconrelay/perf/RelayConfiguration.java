@@ -31,14 +31,19 @@ public record RelayConfiguration(OptionValues values) {
   /// @param file null for the defaults
   /// @throws IllegalArgumentException if it has errors
   public static RelayConfiguration read(@Nullable Path file) {
+    return new RelayConfiguration(read(RelayOptions.ALL, file));
+  }
+
+  /// The same for another command.
+  public static OptionValues read(OptionSet options, @Nullable Path file) {
     Map<Option<?>, String> flags =
         file == null ? Map.of() : Map.of(OptionSet.CONFIG, file.toString());
-    OptionValues values = new OptionValues(RelayOptions.ALL, flags, Map.of());
-    RelayOptions.ALL.own().forEach(values::find); // collects their problems
+    OptionValues values = new OptionValues(options, flags, Map.of());
+    options.own().stream().filter(values::isGiven).forEach(values::find); // collects their problems
     if (!values.problems().isEmpty()) {
       throw new IllegalArgumentException(String.join("\n", values.problems().lines()));
     }
-    return new RelayConfiguration(values);
+    return values;
   }
 
   /// The options for a relay that costs the same.

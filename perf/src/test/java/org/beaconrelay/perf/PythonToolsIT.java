@@ -65,6 +65,10 @@ final class PythonToolsIT {
 
   /// Not through ./fleet, which would build the modules again while other tests use them.
   private static String[] fleet(String arguments) {
+    return withJava("tools/fleet.py " + arguments);
+  }
+
+  private static String[] withJava(String command) {
     Stream<String> java =
         Stream.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -72,9 +76,7 @@ final class PythonToolsIT {
             "-Djava.library.path=" + Path.of("../relay/app/target/native").toAbsolutePath(),
             "-cp",
             System.getProperty("java.class.path"));
-    return Stream.concat(
-            Stream.of(("tools/fleet.py " + arguments).split(" ")),
-            java.map(word -> "--java=" + word))
+    return Stream.concat(Stream.of(command.split(" ")), java.map(word -> "--java=" + word))
         .toArray(String[]::new);
   }
 
@@ -272,6 +274,19 @@ final class PythonToolsIT {
     assertThat(rows(fleet("--brokers=20 kill-relay replace-bridge kill-bridge")))
         .anyMatch(row -> row.matches("\\| kill-relay +\\| 20 of 20 .*\\| 0 of 2 .*"))
         .anyMatch(row -> row.matches("\\| kill-bridge +\\| 20 of 20 .*"));
+  }
+
+  @Test
+  @Tag("system")
+  @Needs(
+      value = {"ip", "openssl"},
+      root = true)
+  @Timeout(value = 8, unit = TimeUnit.MINUTES)
+  void aPlannedDeploymentFailsOnlyAboveItsCeiling() throws Exception {
+    assertThat(rows(withJava("tools/ceilings.py connections")))
+        .satisfiesExactly(
+            below -> assertThat(below).contains("works"),
+            above -> assertThat(above).contains("not served, by bridge: --max-connections"));
   }
 
   @Test

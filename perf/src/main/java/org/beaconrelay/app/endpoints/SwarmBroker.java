@@ -2,6 +2,7 @@ package org.beaconrelay.app.endpoints;
 
 import io.netty.channel.EventLoop;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Map;
@@ -34,10 +35,13 @@ public final class SwarmBroker {
   }
 
   /// Listens when this method returns, and runs until the process ends.
-  public void start(EventLoop loop, EndpointObserver observer) throws IOException {
+  ///
+  /// @return where it listens
+  public InetSocketAddress start(EventLoop loop, EndpointObserver observer) throws IOException {
     membership.keep();
     Broker broker = Broker.startOn(loop, config.settings(), observer);
     IdentityKeeper.start(config.endpoint(), new EnrolledBroker(broker, membership), observer);
+    return broker.address();
   }
 
   /// When its latest certificate ends; the epoch if it has none yet.

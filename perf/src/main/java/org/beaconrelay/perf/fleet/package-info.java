@@ -1,4 +1,4 @@
-/// Runs the brokers of `perf/fleet`, many in one process.
+/// Runs many brokers in one process, for `perf/fleet` and the calibration of `beacon plan`.
 @NullMarked
 package org.beaconrelay.perf.fleet;
 

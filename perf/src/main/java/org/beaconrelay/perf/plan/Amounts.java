@@ -4,26 +4,16 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.Locale;
 import java.util.stream.Collectors;
-import org.beaconrelay.perf.load.Scenario;
 import org.beaconrelay.perf.results.Figure;
 
 /// Loads and costs as people read them.
 final class Amounts {
   private static final MathContext DIGITS = new MathContext(3);
 
-  private Amounts() {}
+  /// A lower ceiling is no multiple of the load at all.
+  private static final double MIN_FACTOR = 1e-9;
 
-  static String label(Scenario.Kind kind) {
-    return switch (kind) {
-      case IDLE -> "pairs";
-      case WAITING -> "waiting links";
-      case PAIRING -> "pairings per second";
-      case MESSAGES -> "messages per second";
-      case BULK -> "Gbit/s";
-      case SATURATION, MIXED, REQUESTS, TRANSFERS, BUSY, ACCOUNTING ->
-          throw new IllegalArgumentException("not planned: " + kind);
-    };
-  }
+  private Amounts() {}
 
   /// With three significant digits: an estimate has no more.
   static String number(double value) {
@@ -32,27 +22,52 @@ final class Amounts {
   }
 
   static String count(double value, String thing) {
-    return String.format(Locale.ROOT, "%,.0f %s%s", value, thing, value == 1 ? "" : "s");
+    String number = value == Math.rint(value) ? whole(value) : number(value);
+    return "%s %s%s".formatted(number, thing, value == 1 ? "" : "s");
+  }
+
+  private static String whole(double value) {
+    return String.format(Locale.ROOT, "%,.0f", Math.ceil(value));
   }
 
   static String mib(double bytes) {
-    return String.format(Locale.ROOT, "%,.0f MiB", Math.ceil(bytes / Figure.BYTES_PER_MIB));
+    return whole(bytes / Figure.BYTES_PER_MIB) + " MiB";
   }
 
   static String of(Demand load) {
     return load.parts().entrySet().stream()
-        .map(part -> number(part.getValue()) + " " + label(part.getKey()))
+        .map(part -> number(part.getValue()) + " " + part.getKey().unit)
         .collect(Collectors.joining(", "));
   }
 
-  /// What one unit costs at this load.
-  static String each(Cost cost, double load) {
-    double each = cost.each(load);
-    return switch (cost.kind()) {
-      case IDLE, WAITING -> number(each / (1 << 10)) + " KiB each";
-      case BULK -> number(each) + " cores for each";
-      case PAIRING -> number(each * 1e3) + " ms of CPU each";
-      default -> number(each * 1e6) + " us of CPU each";
+  /// What is needed, of what is there.
+  static String of(Usage usage) {
+    double needed = usage.needed();
+    double available = usage.available();
+    return switch (usage.unit()) {
+      case COUNT ->
+          whole(needed)
+              + (available < Integer.MAX_VALUE ? " of " + whole(available) : ", no limit");
+      case CORES -> number(needed) + " of " + count(available, "core");
+      case BYTES -> whole(needed / Figure.BYTES_PER_MIB) + " of " + mib(available);
+      case GBIT -> "%s of %s Gbit/s".formatted(number(needed), number(available));
+      case SECONDS -> "%s of %s s".formatted(number(needed), number(available));
+    };
+  }
+
+  static String factor(Ceiling ceiling) {
+    double factor = ceiling.factor();
+    return factor < Ceiling.MAX_FACTOR
+        ? number(factor < MIN_FACTOR ? 0 : factor)
+        : "over " + number(factor);
+  }
+
+  static String each(Cost cost) {
+    return switch (cost.work()) {
+      case PAIRS, WAITING -> number(cost.each() / (1 << 10)) + " KiB each";
+      case BULK, BRIDGE_BULK -> number(cost.each()) + " cores for each";
+      case PAIRINGS, RELAY_TUNNELS, BRIDGE_TUNNELS -> number(cost.each() * 1e3) + " ms of CPU each";
+      case MESSAGES, BRIDGE_REQUESTS -> number(cost.each() * 1e6) + " us of CPU each";
     };
   }
 }

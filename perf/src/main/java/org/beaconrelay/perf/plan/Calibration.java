@@ -1,134 +1,241 @@
 package org.beaconrelay.perf.plan;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import org.beaconrelay.app.options.RelayOptions;
+import org.beaconrelay.perf.MeasuredProcess;
 import org.beaconrelay.perf.OwnRelay;
 import org.beaconrelay.perf.Progress;
 import org.beaconrelay.perf.RelayConfiguration;
+import org.beaconrelay.perf.fleet.OwnFleet;
+import org.beaconrelay.perf.load.HostTime;
+import org.beaconrelay.perf.load.LoadRunner;
 import org.beaconrelay.perf.load.LoadedRelay;
 import org.beaconrelay.perf.load.Scenario;
+import org.beaconrelay.perf.results.Figure;
 import org.beaconrelay.perf.results.MeasuredRun;
 
-/// Measures what each part of a load costs a relay on this host.
-///
-/// @param runs for the model
-/// @param checks further loads, to compare the model with
-record Calibration(List<MeasuredRun> runs, List<MeasuredRun> checks) {
-  private static final int MAX_MESSAGES = 10_000;
-  private static final int MAX_PAIRINGS = 100;
-  private static final int MAX_MBIT = 1_000;
-  private static final int MIN_MESSAGES = 500;
-  private static final int LINKS = 2_000;
-
-  /// The name of the random loads.
-  private static final String CHECK = "check";
+/// Measures on this host what each kind of [Work] costs: at a relay with one event loop, as near to
+/// saturation as the generator gets, and at a bridge with a fleet of real brokers.
+final class Calibration {
+  /// The `load` of the runs in which brokers open their tunnels.
+  static final String TUNNELS = "tunnels";
 
   /// Each load is measured so often, at different times, because the speed of a host varies.
   private static final int PASSES = 3;
 
-  /// The rates of a scenario with `load=mixed`.
-  private record Mix(int messages, int pairings, int mbit) {
-    Scenario scenario(int warmupS, int durationS) throws IOException {
-      return Scenario.read(
-          Scenario.stock("mixed"),
-          Map.of(
-              "messages",
-              String.valueOf(messages),
-              "pairings",
-              String.valueOf(pairings),
-              "mbit",
-              String.valueOf(mbit),
-              "warmup",
-              warmupS + "s",
-              "duration",
-              durationS + "s"));
-    }
+  private static final int LINKS = 2_000;
+
+  /// The brokers of each pass, and of the warm-up.
+  private static final int BROKERS = 250;
+
+  /// Java compiles the bridge's code meanwhile. Before, a request costs several times as much.
+  private static final int BRIDGE_WARM_UP_S = 120;
+
+  private static final int CALLERS = 64;
+  private static final int FIRST_PAIRINGS = 50;
+
+  /// The rate of pairings aims at this share of a core. At more, one delay would leave some out.
+  private static final double BUSY = 0.85;
+
+  /// The share of a core that a random load takes, and that the generator can still produce.
+  private static final double BUSY_IN_CHECKS = 0.4;
+
+  /// Two warm-ups of the relay and its memory, and the start and two warm-ups of the fleet.
+  private static final int OTHER_STEPS = 7;
+
+  final List<MeasuredRun> runs = new ArrayList<>();
+
+  /// Further loads, to compare the costs with.
+  final List<MeasuredRun> checks = new ArrayList<>();
+
+  private final int steps;
+  private int step;
+  private int pairings = FIRST_PAIRINGS;
+
+  private Calibration(int randomLoads) {
+    steps = OTHER_STEPS + PASSES * (6 + randomLoads);
   }
 
-  /// A relay that has just started costs more, until Java has compiled its code.
-  private static final Mix WARMUP = new Mix(2_000, 150, 200);
-
-  /// Each kind alone, and then mixtures, for the latency and for what the kinds share.
-  private static final List<Mix> MIXES =
-      List.of(
-          new Mix(MIN_MESSAGES, 0, 0),
-          new Mix(3_000, 0, 0),
-          new Mix(MAX_MESSAGES, 0, 0),
-          new Mix(0, 0, 100),
-          new Mix(0, 0, MAX_MBIT),
-          new Mix(0, 0, 4_000),
-          new Mix(1_000, 10, 50),
-          new Mix(1_500, 60, 700),
-          new Mix(3_000, 90, 300),
-          new Mix(6_000, 30, 900),
-          new Mix(9_000, 80, 500),
-          new Mix(0, 150, 0),
-          new Mix(0, 50, 0),
-          new Mix(0, 10, 0));
-
-  /// @param checks the number of random loads
-  static Calibration measure(RelayConfiguration config, int checks)
+  /// Call it once in a process: its brokers run until that ends.
+  ///
+  /// @param published for the size of the random loads, if something cannot be measured
+  static Calibration measure(
+      RelayConfiguration config, int randomLoads, List<MeasuredRun> published)
       throws IOException, InterruptedException {
-    List<Scenario> loads = new ArrayList<>();
-    for (Mix mix : MIXES) {
-      loads.add(mix.scenario(1, 3));
-    }
-    loads.addAll(randomLoads(checks));
-    List<MeasuredRun> runs = new ArrayList<>();
-    try (OwnRelay own = OwnRelay.start(config.flags());
+    HostTime.warnIfBusy();
+    List<String> flags = new ArrayList<>(config.flags());
+    flags.removeIf(flag -> flag.startsWith(RelayOptions.EVENT_LOOPS.flag() + "="));
+    flags.add(RelayOptions.EVENT_LOOPS.flag() + "=1");
+    Calibration calibration = new Calibration(randomLoads);
+    try (OwnRelay own = OwnRelay.start(flags);
         LoadedRelay relay = LoadedRelay.of(own)) {
-      run(relay, "warm-up", List.of(WARMUP.scenario(20, 60)));
-      for (int pass = 1; pass <= PASSES; pass++) {
-        Collections.shuffle(loads); // so that a slow minute of the host hits no kind of load alone
-        runs.addAll(run(relay, "pass %d of %d, load".formatted(pass, PASSES), loads));
+      calibration.measureRelay(relay);
+      calibration.check(relay, randomLoads, Costs.of(calibration.runs, published));
+      try {
+        calibration.measureFleet(own, relay.pairs().settings());
+      } catch (IOException e) { // the report then says which costs are published
+        Progress.say("The bridge was not measured to the end: " + e.getMessage());
       }
-      runs.addAll(run(relay, "memory", List.of(links("idle-pairs"), links("waiting-links"))));
     } finally {
       Progress.end();
     }
-    return new Calibration(
-        runs.stream().filter(run -> !run.scenario().equals(CHECK)).toList(),
-        runs.stream().filter(run -> run.scenario().equals(CHECK)).toList());
+    return calibration;
   }
 
-  private static Scenario links(String name) throws IOException {
-    return Scenario.read(Scenario.stock(name), Map.of("links", String.valueOf(LINKS)));
+  private void begin(String what) {
+    Progress.begin("step %d of %d, %s".formatted(++step, steps, what));
   }
 
-  private static List<Scenario> randomLoads(int count) throws IOException {
+  /// @param more further keys, each followed by its value
+  private static Scenario scenario(String name, int warmupS, int durationS, Object... more)
+      throws IOException {
+    Map<String, String> changes = new TreeMap<>();
+    changes.put("warmup", warmupS + "s");
+    changes.put("duration", durationS + "s");
+    for (int i = 0; i < more.length; i += 2) {
+      changes.put(more[i].toString(), more[i + 1].toString());
+    }
+    return Scenario.read(Scenario.stock(name), changes);
+  }
+
+  /// Leaves out a run whose load was too high for this host.
+  private MeasuredRun run(LoadedRelay relay, Scenario scenario, List<MeasuredRun> into)
+      throws IOException, InterruptedException {
+    MeasuredRun run = relay.run(scenario);
+    if (run.carriedAll()) {
+      into.add(run);
+    }
+    return run;
+  }
+
+  // ---- the relay
+
+  private void measureRelay(LoadedRelay relay) throws IOException, InterruptedException {
+    // A relay that has just started costs more, until Java has compiled its code.
+    begin("warm-up of the relay");
+    relay.run(scenario("mixed", 10, 15, "pairings", FIRST_PAIRINGS));
+    begin("warm-up of its handshakes");
+    measurePairings(relay, 20, new ArrayList<>());
+    for (int pass = 0; pass < PASSES; pass++) {
+      begin("messages");
+      run(relay, scenario("saturation", 2, 4), runs);
+      begin("bulk data");
+      run(relay, scenario("bulk", 1, 3), runs);
+      begin(pairings + " pairings per second");
+      measurePairings(relay, 4, runs);
+    }
+    for (String name : List.of("idle-pairs", "waiting-links")) {
+      begin("memory of " + name.replace('-', ' '));
+      Map<String, String> links = Map.of("links", String.valueOf(LINKS));
+      run(relay, Scenario.read(Scenario.stock(name), links), runs);
+    }
+  }
+
+  /// Each run sets the rate of the next, so that relay or generator is nearly saturated.
+  private void measurePairings(LoadedRelay relay, int durationS, List<MeasuredRun> into)
+      throws IOException, InterruptedException {
+    MeasuredRun run = run(relay, scenario("pairing", 2, durationS, "rate", pairings), into);
+    double busy = Math.max(run.figure(Figure.BUSY_CORES), run.figure(Figure.GENERATOR_CORES));
+    double next =
+        run.figure(Figure.PER_SECOND) * Math.min(BUSY / busy, run.carriedAll() ? 4 : BUSY);
+    pairings = (int) Math.max(1, next);
+  }
+
+  private void check(LoadedRelay relay, int count, Costs costs)
+      throws IOException, InterruptedException {
     RandomGenerator random = new SplittableRandom();
     List<Scenario> loads = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      Mix mix =
-          new Mix(
-              random.nextInt(MIN_MESSAGES, MAX_MESSAGES),
-              random.nextInt(1, MAX_PAIRINGS),
-              random.nextInt(1, MAX_MBIT));
-      loads.add(new Scenario(CHECK, Scenario.Kind.MIXED, mix.scenario(1, 3).settings()));
+    while (loads.size() < count) {
+      double[] weights = random.doubles(3, 0.1, 1).toArray();
+      double cores = BUSY_IN_CHECKS / (weights[0] + weights[1] + weights[2]);
+      double gbit = cores * weights[2] / costs.of(Work.BULK).each();
+      loads.add(
+          scenario(
+              "mixed",
+              1,
+              3,
+              "messages",
+              (int) Math.ceil(cores * weights[0] / costs.of(Work.MESSAGES).each()),
+              "pairings",
+              (int) Math.ceil(cores * weights[1] / costs.of(Work.PAIRINGS).each()),
+              "mbit",
+              (int) Math.ceil(gbit * Demand.MBIT_PER_GBIT)));
     }
-    return loads;
+    for (int pass = 0; pass < PASSES; pass++) {
+      for (Scenario load : loads) {
+        begin(Amounts.of(Demand.ofMixed(load.settings())));
+        run(relay, load, checks);
+      }
+    }
   }
 
-  /// @return without the runs whose load was too high for this host
-  private static List<MeasuredRun> run(LoadedRelay relay, String step, List<Scenario> scenarios)
+  // ---- the bridge
+
+  /// @param ofRelay the settings that change the cost of a link
+  private void measureFleet(OwnRelay relay, Map<String, String> ofRelay)
       throws IOException, InterruptedException {
-    List<MeasuredRun> runs = new ArrayList<>();
-    for (Scenario scenario : scenarios) {
-      Demand load = Demand.ofMixed(scenario.settings());
-      Progress.begin(
-          "%s %d of %d, %s"
-              .formatted(
-                  step,
-                  runs.size() + 1,
-                  scenarios.size(),
-                  load.parts().isEmpty() ? scenario.name() : Amounts.of(load)));
-      runs.add(relay.run(scenario));
+    begin("start of a bridge");
+    try (OwnFleet fleet = OwnFleet.start(relay)) {
+      begin("warm-up of its handshakes");
+      fleet.prepare(BROKERS);
+      fleet.connect();
+      for (int pass = 0; pass < PASSES; pass++) {
+        begin("tunnels of %d brokers".formatted(BROKERS));
+        measureTunnels(fleet, relay.process(), ofRelay);
+      }
+      begin("warm-up of its requests");
+      measureBridge(fleet, requests(BRIDGE_WARM_UP_S), ofRelay);
+      for (int pass = 0; pass < PASSES; pass++) {
+        begin("requests at the bridge");
+        runs.add(measureBridge(fleet, requests(1), ofRelay));
+        begin("bulk data at the bridge");
+        runs.add(measureBridge(fleet, scenario("bulk", 2, 3), ofRelay));
+      }
     }
-    return runs.stream().filter(MeasuredRun::carriedAll).toList();
+  }
+
+  private static Scenario requests(int warmupS) throws IOException {
+    return scenario("connections", warmupS, 4, "callers", CALLERS);
+  }
+
+  private void measureTunnels(OwnFleet fleet, MeasuredProcess relay, Map<String, String> ofRelay)
+      throws IOException {
+    fleet.prepare(BROKERS);
+    Duration relayBefore = relay.cpuTime();
+    Duration bridgeBefore = fleet.bridge().cpuTime();
+    long startNs = System.nanoTime();
+    fleet.connect();
+    double perSecond = BROKERS * 1e9 / (System.nanoTime() - startNs);
+    Map<String, String> settings = new TreeMap<>(ofRelay);
+    settings.put("load", TUNNELS);
+    Duration ofBridge = fleet.bridge().cpuTime().minus(bridgeBefore);
+    runs.add(tunnels(MeasuredRun.BRIDGE, settings, perSecond, ofBridge));
+    runs.add(tunnels(MeasuredRun.RELAY, settings, perSecond, relay.cpuTime().minus(relayBefore)));
+  }
+
+  private static MeasuredRun tunnels(
+      String target, Map<String, String> settings, double perSecond, Duration cpu) {
+    Map<Figure, Double> figures = new EnumMap<>(Figure.class);
+    figures.put(Figure.PER_SECOND, perSecond);
+    figures.put(Figure.CPU_EACH, cpu.toNanos() / 1e3 / BROKERS);
+    return new MeasuredRun(TUNNELS, settings, target, figures);
+  }
+
+  private static MeasuredRun measureBridge(
+      OwnFleet fleet, Scenario scenario, Map<String, String> ofRelay)
+      throws IOException, InterruptedException {
+    Map<Figure, Double> figures = new LoadRunner(scenario, fleet, fleet.bridge()).run();
+    figures.remove(Figure.OTHER_CORES); // that is the relay
+    Map<String, String> settings = new TreeMap<>(scenario.settings());
+    settings.putAll(ofRelay);
+    return new MeasuredRun(scenario.name(), settings, MeasuredRun.BRIDGE, figures);
   }
 }

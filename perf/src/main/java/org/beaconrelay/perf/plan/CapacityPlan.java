@@ -1,114 +1,130 @@
 package org.beaconrelay.perf.plan;
 
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.OptionalInt;
 import java.util.stream.IntStream;
-import org.beaconrelay.app.options.OptionValues;
-import org.beaconrelay.app.options.RelayOptions;
-import org.beaconrelay.server.DescriptorPlan;
-import org.beaconrelay.server.HeapNeeds;
-import org.beaconrelay.server.HostLimits;
+import org.beaconrelay.perf.plan.Usage.Remedy;
 
-/// Calculates how many replicas a load needs.
-///
-/// @param factor by which the load is multiplied
-/// @param costs one for everything in the load
-/// @param processBytes memory of a relay without links
-record CapacityPlan(Workload workload, double factor, Costs costs, double processBytes, Node node) {
-  private static final int MAX_REPLICAS = 1_000;
-  private static final int BISECTIONS = 40;
+/// A deployment for a load: its replicas, its settings, and all its ceilings.
+final class CapacityPlan {
+  /// Settings are chosen for this multiple of the load, so that they need no change as it grows.
+  private static final double GROWTH = 3;
 
-  /// The host of a replica.
+  /// If so many replicas cannot carry a load, the nodes are too small for any deployment.
+  private static final int ANY_REPLICAS = 1_000;
+
+  private static final int BISECTIONS = 50;
+
+  /// What the user asks.
   ///
-  /// @param headroom the share of cores and memory that stays free
-  /// @param pipeBytes what its pipes may take
-  record Node(int cores, long memoryBytes, double headroom, long pipeBytes) {
-    /// With the configuration of its relay.
-    static Node of(int cores, long memoryBytes, double headroom, OptionValues relay) {
-      long pipeBytes = new HostLimits(0, 0, 0, true, memoryBytes).defaultPipeBudgetBytes();
-      return new Node(
-          Math.min(cores, relay.get(RelayOptions.EVENT_LOOPS, cores)),
-          memoryBytes,
-          headroom,
-          relay.get(RelayOptions.PIPE_BUDGET, pipeBytes));
+  /// @param replicas empty if the plan chooses their number
+  /// @param headroom the share of each ceiling that stays free
+  record Question(
+      Workload workload, Nodes relays, Nodes bridges, OptionalInt replicas, double headroom) {
+    /// The multiple of the load that each ceiling has to reach.
+    double wantedFactor() {
+      return 1 / (1 - headroom);
     }
 
-    double usableCores() {
-      return (1 - headroom) * cores;
-    }
-
-    double usableBytes() {
-      return (1 - headroom) * memoryBytes;
+    /// The multiple of the load that the settings are chosen for.
+    double sizedFactor() {
+      return Math.max(GROWTH, Math.floor(wantedFactor()) + 1);
     }
   }
 
-  CapacityPlan scaled(double by) {
-    return new CapacityPlan(workload, factor * by, costs, processBytes, node);
+  final Question question;
+  final Costs costs;
+  final RelayPlan relays;
+  final BridgePlan bridges;
+
+  private CapacityPlan(Question question, Costs costs, Replicas replicas) {
+    this.question = question;
+    this.costs = costs;
+    Workload sizedFor = question.workload().times(question.sizedFactor());
+    this.relays = new RelayPlan(replicas, question.relays(), costs, sizedFor);
+    this.bridges = new BridgePlan(replicas, question.bridges(), costs, sizedFor);
   }
 
-  /// The smallest number of replicas that can carry the load, without a spare one.
+  /// Chooses the fewest replicas that carry the load when one has failed, or else the largest
+  /// group.
   ///
   /// @throws IllegalArgumentException if no number of these nodes can carry it
-  int replicas() {
-    return IntStream.rangeClosed(1, MAX_REPLICAS)
-        .filter(this::isEnough)
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "no number of replicas carries this load: choose nodes with more "
-                        + (hasCores(MAX_REPLICAS) ? "memory" : "cores")));
-  }
-
-  boolean isEnough(int replicas) {
-    return hasCores(replicas) && usedBytes(replicas) <= node.usableBytes();
-  }
-
-  boolean hasCores(int replicas) {
-    return busyCores(replicas) <= node.usableCores();
-  }
-
-  /// The lowest multiple of the load for which [#replicas] are too few.
-  double limit() {
-    int replicas = replicas();
-    double enough = 1;
-    double tooMuch = 2;
-    while (scaled(tooMuch).isEnough(replicas)) {
-      enough = tooMuch;
-      tooMuch *= 2;
+  static CapacityPlan of(Question question, Costs costs) {
+    if (question.replicas().isPresent()) {
+      return new CapacityPlan(question, costs, new Replicas(question.replicas().getAsInt()));
     }
-    for (int i = 0; i < BISECTIONS; i++) {
-      double middle = (enough + tooMuch) / 2;
-      if (scaled(middle).isEnough(replicas)) {
-        enough = middle;
-      } else {
-        tooMuch = middle;
+    return IntStream.rangeClosed(2, Replicas.MAX)
+        .mapToObj(count -> new CapacityPlan(question, costs, new Replicas(count)))
+        .filter(CapacityPlan::hasEnoughReplicas)
+        .findFirst()
+        .orElseGet(() -> largestGroup(question, costs));
+  }
+
+  private static CapacityPlan largestGroup(Question question, Costs costs) {
+    for (Usage usage : new CapacityPlan(question, costs, new Replicas(ANY_REPLICAS)).wanted()) {
+      if (!usage.fits() && List.of(RelayPlan.CORES, RelayPlan.MEMORY).contains(usage.name())) {
+        throw new IllegalArgumentException(
+            "no number of replicas carries this load: choose nodes with more "
+                + (usage.name().equals(RelayPlan.CORES) ? "cores" : "memory"));
       }
     }
-    return tooMuch;
+    return new CapacityPlan(question, costs, new Replicas(Replicas.MAX));
   }
 
-  Demand perReplica(int replicas) {
-    return workload.perReplica(replicas).times(factor);
+  /// Whether the largest group would have all that replicas can give.
+  boolean couldHaveEnoughReplicas() {
+    return new CapacityPlan(question, costs, new Replicas(Replicas.MAX)).hasEnoughReplicas();
   }
 
-  double busyCores(int replicas) {
-    return costs.busyCores(perReplica(replicas));
+  private boolean hasEnoughReplicas() {
+    return wanted().stream()
+        .allMatch(usage -> usage.fits() || usage.remedy().kind() != Remedy.Kind.REPLICAS);
   }
 
-  /// The memory that each replica uses, in its process and in the kernel.
-  double usedBytes(int replicas) {
-    return processBytes + node.pipeBytes() + costs.bytes(perReplica(replicas));
+  /// The usages with headroom.
+  private List<Usage> wanted() {
+    return usages(question.wantedFactor());
   }
 
-  /// The number of links of each replica, with headroom.
-  int maxLinks(int replicas) {
-    return (int) Math.ceil(perReplica(replicas).links() / (1 - node.headroom()));
+  /// Has the same names in the same order for each factor above 0.
+  List<Usage> usages(double factor) {
+    Workload load = question.workload().times(factor);
+    List<Usage> usages = new ArrayList<>(relays.usages(load));
+    if (load.hasFleet()) {
+      usages.addAll(bridges.usages(load));
+    }
+    usages.addAll(new Recovery(relays, bridges, costs).usages(load));
+    return usages;
   }
 
-  long openFiles(int replicas) {
-    return DescriptorPlan.openFilesFor(maxLinks(replicas), node.cores());
+  /// Those of all that the load needs, the lowest first.
+  List<Ceiling> ceilings() {
+    List<Usage> planned = usages(1);
+    List<Usage> wanted = wanted();
+    return IntStream.range(0, planned.size())
+        .filter(index -> planned.get(index).needed() > 0)
+        .mapToObj(index -> new Ceiling(planned.get(index), factor(index), wanted.get(index).fits()))
+        .sorted(Comparator.comparing(Ceiling::isEnough).thenComparingDouble(Ceiling::factor))
+        .toList();
   }
 
-  long heapBytes(int replicas) {
-    return HeapNeeds.heapBytesFor(maxLinks(replicas));
+  /// The highest factor at which a usage fits.
+  private double factor(int index) {
+    double fitting = 0;
+    double tooHigh = Ceiling.MAX_FACTOR;
+    if (usages(tooHigh).get(index).fits()) {
+      return tooHigh;
+    }
+    for (int i = 0; i < BISECTIONS; i++) {
+      double middle = (fitting + tooHigh) / 2;
+      if (usages(middle).get(index).fits()) {
+        fitting = middle;
+      } else {
+        tooHigh = middle;
+      }
+    }
+    return fitting;
   }
 }

@@ -1,79 +1,69 @@
 package org.beaconrelay.perf.plan;
 
-import java.util.Comparator;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.EnumMap;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.beaconrelay.perf.load.Scenario;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalDouble;
 import org.beaconrelay.perf.results.Figure;
 import org.beaconrelay.perf.results.MeasuredRun;
+import org.beaconrelay.perf.results.MeasuredRuns;
 
-/// What several kinds of load cost a replica together.
+/// The cost of each kind of work. The costs of a load add up.
 ///
-/// They need less CPU time than their sum, because they share the wake-ups of the relay. The total
-/// is the p-norm of what each would need alone.
-///
-/// @param exponent the p of that norm; 1 if they share nothing
-record Costs(List<Cost> all, double exponent) {
-  /// For a host on which no mixture was measured. It fits 50 mixtures on another one.
-  private static final double USUAL_EXPONENT = 1.4;
-
-  Costs(List<Cost> all) {
-    this(all, USUAL_EXPONENT);
+/// @param relayBytes the memory of a relay without links
+record Costs(Map<Work, Cost> all, double relayBytes) {
+  /// The calibration that comes with Beacon. `perf/measure` writes it.
+  static MeasuredRuns published() throws IOException {
+    InputStream in = Objects.requireNonNull(Costs.class.getResourceAsStream("published.json"));
+    return MeasuredRuns.read(in, "the published calibration");
   }
 
-  /// The costs of every kind that was measured, with the exponent from 1 to 2 that best fits the
-  /// mixtures among the runs.
-  static Costs of(List<MeasuredRun> runs) {
-    Costs usual =
-        new Costs(
-            Stream.of(Scenario.Kind.values())
-                .flatMap(kind -> Cost.of(kind, runs).stream())
-                .toList());
-    List<MeasuredRun> mixtures = runs.stream().filter(usual::isKnownMixture).toList();
-    return mixtures.isEmpty()
-        ? usual
-        : IntStream.rangeClosed(100, 200)
-            .mapToObj(percent -> new Costs(usual.all, percent / 100.0))
-            .min(Comparator.comparingDouble(costs -> costs.error(mixtures)))
-            .orElseThrow();
+  /// @param published has all that `own` lacks
+  static Costs of(List<MeasuredRun> own, List<MeasuredRun> published) {
+    Map<Work, Cost> all = new EnumMap<>(Work.class);
+    for (Work work : Work.values()) {
+      all.put(
+          work, Cost.of(work, own, false).or(() -> Cost.of(work, published, true)).orElseThrow());
+    }
+    double mib = relayMib(own).orElseGet(() -> relayMib(published).orElseThrow());
+    return new Costs(all, mib * Figure.BYTES_PER_MIB);
   }
 
-  private boolean isKnownMixture(MeasuredRun run) {
-    Set<Scenario.Kind> kinds = Demand.ofMixed(run.settings()).parts().keySet();
-    return kinds.size() > 1
-        && run.figure(Figure.BUSY_CORES) > 0
-        && kinds.stream().allMatch(kind -> of(kind).isPresent());
+  private static OptionalDouble relayMib(List<MeasuredRun> runs) {
+    return runs.stream()
+        .filter(run -> !run.target().equals(MeasuredRun.BRIDGE))
+        .mapToDouble(run -> run.figure(Figure.MEMORY))
+        .filter(mib -> mib > 0)
+        .max();
   }
 
-  /// Not squared, so that a few disturbed runs count little.
-  private double error(List<MeasuredRun> mixtures) {
-    return mixtures.stream()
-        .mapToDouble(
-            run -> busyCores(Demand.ofMixed(run.settings())) / run.figure(Figure.BUSY_CORES))
-        .map(ratio -> Math.abs(Math.log(ratio)))
-        .sum();
-  }
-
-  Optional<Cost> of(Scenario.Kind kind) {
-    return all.stream().filter(cost -> cost.kind() == kind).findFirst();
+  Cost of(Work work) {
+    return Objects.requireNonNull(all.get(work));
   }
 
   double busyCores(Demand load) {
-    double sum =
-        all.stream()
-            .filter(cost -> !cost.isMemory())
-            .mapToDouble(cost -> Math.pow(cost.of(load.of(cost.kind())), exponent))
-            .sum();
-    return Math.pow(sum, 1 / exponent);
+    return sum(load, false);
   }
 
   double bytes(Demand load) {
-    return all.stream()
-        .filter(Cost::isMemory)
-        .mapToDouble(cost -> cost.of(load.of(cost.kind())))
+    return sum(load, true);
+  }
+
+  private double sum(Demand load, boolean ofMemory) {
+    return load.parts().keySet().stream()
+        .filter(work -> work.isMemory() == ofMemory)
+        .mapToDouble(work -> load.of(work) * of(work).each())
         .sum();
+  }
+
+  /// What the cores or the memory for this load are calculated from.
+  Usage.Basis basis(Demand load, boolean ofMemory) {
+    boolean isPublished =
+        load.parts().keySet().stream()
+            .anyMatch(work -> work.isMemory() == ofMemory && of(work).isPublished());
+    return isPublished ? Usage.Basis.PUBLISHED : Usage.Basis.MEASURED;
   }
 }

@@ -3,18 +3,15 @@ package org.beaconrelay.perf.plan;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.BiFunction;
-import org.beaconrelay.perf.load.Scenario.Kind;
 
 /// The load of all replicas together, or of one replica.
 ///
-/// @param parts the amount for each kind of scenario that measures it: open pairs (`idle`), waiting
-///   links of each replica, pairings and messages per second, and Gbit/s in both directions of all
-///   pairs together (`bulk`). There is no part without load
-record Demand(Map<Kind, Double> parts) {
-  private static final double MBIT_PER_GBIT = 1_000;
+/// @param parts there is none without load. Waiting links are those of each replica
+record Demand(Map<Work, Double> parts) {
+  static final double MBIT_PER_GBIT = 1_000;
 
   Demand {
-    Map<Kind, Double> sorted = new EnumMap<>(Kind.class);
+    Map<Work, Double> sorted = new EnumMap<>(Work.class);
     sorted.putAll(parts);
     sorted.values().removeIf(amount -> amount == 0);
     parts = sorted;
@@ -24,13 +21,13 @@ record Demand(Map<Kind, Double> parts) {
   static Demand ofMixed(Map<String, String> settings) {
     return new Demand(
         Map.of(
-            Kind.PAIRING, Double.parseDouble(settings.getOrDefault("pairings", "0")),
-            Kind.MESSAGES, Double.parseDouble(settings.getOrDefault("messages", "0")),
-            Kind.BULK, Double.parseDouble(settings.getOrDefault("mbit", "0")) / MBIT_PER_GBIT));
+            Work.PAIRINGS, Double.parseDouble(settings.getOrDefault("pairings", "0")),
+            Work.MESSAGES, Double.parseDouble(settings.getOrDefault("messages", "0")),
+            Work.BULK, Double.parseDouble(settings.getOrDefault("mbit", "0")) / MBIT_PER_GBIT));
   }
 
-  double of(Kind kind) {
-    return parts.getOrDefault(kind, 0.0);
+  double of(Work work) {
+    return parts.getOrDefault(work, 0.0);
   }
 
   Demand times(double factor) {
@@ -38,20 +35,20 @@ record Demand(Map<Kind, Double> parts) {
   }
 
   Demand plus(Demand other) {
-    Map<Kind, Double> sum = new EnumMap<>(Kind.class);
+    Map<Work, Double> sum = new EnumMap<>(Work.class);
     sum.putAll(parts);
-    other.parts.forEach((kind, amount) -> sum.merge(kind, amount, Double::sum));
+    other.parts.forEach((work, amount) -> sum.merge(work, amount, Double::sum));
     return new Demand(sum);
   }
 
-  Demand with(BiFunction<Kind, Double, Double> change) {
-    Map<Kind, Double> changed = new EnumMap<>(parts);
-    changed.replaceAll(change);
+  Demand with(BiFunction<Work, Double, Double> change) {
+    Map<Work, Double> changed = new EnumMap<>(Work.class);
+    parts.forEach((work, amount) -> changed.put(work, change.apply(work, amount)));
     return new Demand(changed);
   }
 
   /// A pair has two links, one to each end.
-  int links() {
-    return (int) Math.min(Integer.MAX_VALUE, Math.ceil(2 * of(Kind.IDLE) + of(Kind.WAITING)));
+  double links() {
+    return 2 * of(Work.PAIRS) + of(Work.WAITING);
   }
 }

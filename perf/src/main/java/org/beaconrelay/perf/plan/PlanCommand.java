@@ -1,54 +1,76 @@
 package org.beaconrelay.perf.plan;
 
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 import org.beaconrelay.app.doctor.Host;
+import org.beaconrelay.app.options.BridgeOptions;
+import org.beaconrelay.app.options.BrokerOptions;
+import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.perf.Progress;
 import org.beaconrelay.perf.RelayConfiguration;
 import org.beaconrelay.perf.ToolCommand;
-import org.beaconrelay.perf.load.Scenario;
-import org.beaconrelay.perf.results.Figure;
 import org.beaconrelay.perf.results.MeasuredRun;
 import org.beaconrelay.perf.results.MeasuredRuns;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
-/// `beacon plan`: prints how many replicas a load needs.
+/// `beacon plan`: prints a deployment for a load, and its ceilings.
 @Command(
     name = "beacon plan",
-    description = "Prints how many replicas a load needs, from measurements on such a node.",
+    description =
+        "Says whether a deployment carries a load, up to which ceiling, and with which settings.",
     sortOptions = false,
     footer = {
       "",
-      "Example:",
+      "Examples:",
+      "  beacon plan --clusters 1 --pods 5000 --requests-per-second 20000 --cores 16",
       "  beacon plan --calibrate --clusters 200 --requests-per-second 2000 --html plan.html"
     })
 public final class PlanCommand extends ToolCommand {
   private static final double MIN_AMOUNT = 1e-4;
   private static final double MAX_AMOUNT = 1e8;
+  private static final double MAX_BROKERS = 1e8;
+  private static final int MAX_PORTS = 65_535;
+  private static final int MIN_OPEN_FILES = 1_024;
 
-  @Parameters(paramLabel = "RESULT", description = "Files written by beacon load --out.")
+  @Spec private @Nullable CommandSpec command;
+
+  @Parameters(
+      paramLabel = "RESULT",
+      description =
+          "Files written by --out, or by beacon load --out. Default: the published measurements")
   private List<Path> files = List.of();
 
   @Option(
       names = "--calibrate",
-      description = "Instead of RESULT: measures a relay on this host, for six minutes.")
+      description =
+          "Instead of RESULT: measures a relay and a bridge on this host, for seven minutes.")
   private boolean calibrate;
 
   @Option(names = "--config", paramLabel = "FILE", description = "The configuration of your relay.")
   private @Nullable Path config;
+
+  @Option(
+      names = "--bridge-config",
+      paramLabel = "FILE",
+      description = "The configuration of your bridges.")
+  private @Nullable Path bridgeConfig;
 
   @Option(names = "--clusters", paramLabel = "N", description = "Clusters with brokers.")
   private int clusters;
@@ -58,6 +80,23 @@ public final class PlanCommand extends ToolCommand {
       paramLabel = "N",
       description = "Pods with a broker in each cluster. Default: 2")
   private int pods = 2;
+
+  @Option(
+      names = "--invitation-per-pod",
+      description = "Each broker has its own invitation. Default: those of a cluster share one")
+  private boolean invitationPerPod;
+
+  @Option(
+      names = "--connections",
+      paramLabel = "N",
+      description = "Connections that each pod keeps open. Default: 1")
+  private double connections = 1;
+
+  @Option(
+      names = "--replicas",
+      paramLabel = "N",
+      description = "Replicas of the relay. Default: as many as the load needs, and a spare one")
+  private @Nullable Integer replicas;
 
   @Option(
       names = "--bridges",
@@ -84,10 +123,17 @@ public final class PlanCommand extends ToolCommand {
   private double roundTripMs = 20;
 
   @Option(
+      names = "--recovery-seconds",
+      paramLabel = "N",
+      description = "How long callers may wait while all tunnels return, up to 60. Default: 30")
+  private double recoveryS =
+      Objects.requireNonNull(BrokerOptions.WAIT_TIMEOUT.defaultValue()).toSeconds();
+
+  @Option(
       names = "--crossing",
       paramLabel = "PERCENT",
       description =
-          "Share of pairs whose ends are at different replicas: 0 if bridges dial each replica."
+          "Share of pairs whose ends are at different replicas: 0 if endpoints dial each replica."
               + " Default: as behind a load balancer")
   private @Nullable Double crossing;
 
@@ -119,7 +165,7 @@ public final class PlanCommand extends ToolCommand {
       names = "--cores",
       paramLabel = "N",
       description = "Cores of a node. Default: those of this host")
-  private int cores = Runtime.getRuntime().availableProcessors();
+  private double cores = Runtime.getRuntime().availableProcessors();
 
   @Option(
       names = "--memory-mib",
@@ -128,10 +174,40 @@ public final class PlanCommand extends ToolCommand {
   private @Nullable Long memoryMib;
 
   @Option(
+      names = "--bridge-cores",
+      paramLabel = "N",
+      description = "Cores of the node of a bridge. Default: --cores")
+  private @Nullable Double bridgeCores;
+
+  @Option(
+      names = "--bridge-memory-mib",
+      paramLabel = "N",
+      description = "Memory of the node of a bridge. Default: --memory-mib")
+  private @Nullable Long bridgeMemoryMib;
+
+  @Option(
+      names = "--network-gbit",
+      paramLabel = "N",
+      description = "Bandwidth of a node, in each direction. Default: 10")
+  private double networkGbit = 10;
+
+  @Option(
+      names = "--open-files",
+      paramLabel = "N",
+      description = "File descriptors that a process may have. Default: as many as it needs")
+  private @Nullable Integer openFiles;
+
+  @Option(
+      names = "--local-ports",
+      paramLabel = "N",
+      description = "Size of net.ipv4.ip_local_port_range. Default: 28232, as in Linux")
+  private int localPorts = 28_232;
+
+  @Option(
       names = "--headroom",
       paramLabel = "PERCENT",
       defaultValue = "30",
-      description = "Share of cores and memory that stays free. Default: 30")
+      description = "Share of each ceiling that stays free. Default: 30")
   private int headroom;
 
   @Option(
@@ -159,7 +235,7 @@ public final class PlanCommand extends ToolCommand {
   @Option(
       names = "--html",
       paramLabel = "FILE",
-      description = "Writes the report to this file, too, as a page with plots.")
+      description = "Writes the report to this file, too, as a page.")
   private @Nullable Path page;
 
   static void main(String[] arguments) {
@@ -168,87 +244,141 @@ public final class PlanCommand extends ToolCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Workload workload = workload();
     RelayConfiguration relay = RelayConfiguration.read(config);
-    CapacityPlan.Node node = node(relay);
+    CapacityPlan.Question question =
+        question(relay.values(), RelayConfiguration.read(BridgeOptions.ALL, bridgeConfig));
     checkSources();
     List<MeasuredRun> others = read(checks);
-    MeasuredRuns basis;
+    MeasuredRuns published = Costs.published();
+    MeasuredRuns own;
     if (calibrate) {
       Map<String, String> facts = MeasuredRuns.facts(commandLine());
-      Calibration calibration = Calibration.measure(relay, randomChecks);
-      basis = new MeasuredRuns(facts, calibration.runs());
-      others.addAll(calibration.checks());
+      Calibration calibration = Calibration.measure(relay, randomChecks, published.runs());
+      own = new MeasuredRuns(facts, calibration.runs);
+      others.addAll(calibration.checks);
       if (out != null) {
-        basis.write(out);
+        own.write(out);
       }
     } else {
-      basis = new MeasuredRuns(MeasuredRuns.read(files.getFirst()).facts(), read(files));
+      Map<String, String> facts =
+          files.isEmpty() ? Map.of() : MeasuredRuns.read(files.getFirst()).facts();
+      own = new MeasuredRuns(facts, read(files));
     }
-    Duration roundTrip = Duration.ofNanos((long) (roundTripMs * 1e6));
-    report(
-        new PlanText(plan(workload, node, basis.runs()), basis.runs(), relay, roundTrip),
-        others,
-        basis.facts());
+    report(question, new Evidence(own, published), others);
     return 0;
   }
 
-  private Workload workload() {
-    if (DoubleStream.of(
-            pairs, waiting, pairings, messages, gbit, clusters, requests, requestKib, roundTripMs)
-        .anyMatch(amount -> amount != 0 && !(amount >= MIN_AMOUNT && amount <= MAX_AMOUNT))) {
-      throw new IllegalArgumentException(
-          "each part of the load is 0, or a number from 0.0001 to 100 million");
-    }
-    if (pods < 1 || bridges < 1 || (crossing != null && !(crossing >= 0 && crossing <= 100))) {
-      throw new IllegalArgumentException(
-          "--pods and --bridges are 1 or more, and --crossing 0 to 100 percent");
-    }
-    if (requests > 0 && clusters == 0) {
-      throw new IllegalArgumentException("--requests-per-second needs --clusters");
-    }
-    Workload workload =
-        new Workload(
-            new Demand(
-                Map.of(
-                    Scenario.Kind.IDLE, pairs,
-                    Scenario.Kind.WAITING, waiting,
-                    Scenario.Kind.PAIRING, pairings,
-                    Scenario.Kind.MESSAGES, messages,
-                    Scenario.Kind.BULK, gbit)),
-            clusters == 0
-                ? Fleet.NONE
-                : new Fleet(clusters, pods, bridges, requests, requestKib * (1 << 10)),
-            crossing == null ? OptionalDouble.empty() : OptionalDouble.of(crossing / 100));
-    if (workload.total(1).parts().isEmpty()) {
-      throw new IllegalArgumentException(
-          "name the load to plan for, such as --clusters 50 --requests-per-second 1000");
-    }
-    return workload;
+  private CapacityPlan.Question question(OptionValues relay, OptionValues bridge) {
+    Workload workload = workload(bridge.get(BridgeOptions.POOL));
+    require(headroom >= 0 && headroom <= 90, "--headroom is 0 to 90 percent");
+    require(
+        replicas == null || (replicas >= 1 && replicas <= Replicas.MAX),
+        "--replicas is 1 to %d: for more, plan several groups".formatted(Replicas.MAX));
+    long mib = memoryMib == null ? Host.read().limits().memoryBytes() >> 20 : memoryMib;
+    return new CapacityPlan.Question(
+        workload,
+        nodes(cores, mib, relay),
+        nodes(
+            Objects.requireNonNullElse(bridgeCores, cores),
+            Objects.requireNonNullElse(bridgeMemoryMib, mib),
+            bridge),
+        replicas == null ? OptionalInt.empty() : OptionalInt.of(replicas),
+        headroom / 100.0);
   }
 
-  private CapacityPlan.Node node(RelayConfiguration relay) {
-    if (headroom < 0 || headroom > 90 || cores < 1 || (memoryMib != null && memoryMib < 1)) {
-      throw new IllegalArgumentException(
-          "--headroom is 0 to 90 percent, and --cores and --memory-mib 1 or more");
+  private static void require(boolean holds, String rule) {
+    if (!holds) {
+      throw new IllegalArgumentException(rule);
     }
-    long bytes =
-        memoryMib == null
-            ? Host.read().limits().memoryBytes()
-            : (long) (memoryMib * Figure.BYTES_PER_MIB);
-    return CapacityPlan.Node.of(cores, bytes, headroom / 100.0, relay.values());
+  }
+
+  private static boolean isAmount(double amount) {
+    return amount >= MIN_AMOUNT && amount <= MAX_AMOUNT;
+  }
+
+  private Workload workload(int pool) {
+    require(
+        DoubleStream.of(
+                pairs,
+                waiting,
+                pairings,
+                messages,
+                gbit,
+                clusters,
+                connections,
+                requests,
+                requestKib,
+                roundTripMs)
+            .allMatch(amount -> amount == 0 || isAmount(amount)),
+        "each part of the load is 0, or a number from 0.0001 to 100 million");
+    require(
+        pods >= 1 && bridges >= 1 && (crossing == null || (crossing >= 0 && crossing <= 100)),
+        "--pods and --bridges are 1 or more, and --crossing 0 to 100 percent");
+    require((double) clusters * pods <= MAX_BROKERS, "a plan has at most 100 million brokers");
+    require(
+        recoveryS >= 1 && recoveryS <= Recovery.MAX_S,
+        "--recovery-seconds is 1 to %.0f: open connections can be reset after that"
+            .formatted(Recovery.MAX_S));
+    require(requests == 0 || clusters > 0, "--requests-per-second needs --clusters");
+    Demand given =
+        new Demand(
+            Map.of(
+                Work.PAIRS, pairs,
+                Work.WAITING, waiting,
+                Work.PAIRINGS, pairings,
+                Work.MESSAGES, messages,
+                Work.BULK, gbit));
+    require(
+        clusters > 0 || !given.parts().isEmpty(),
+        "name the load to plan for, such as --clusters 50 --requests-per-second 1000");
+    return new Workload(
+        given,
+        clusters == 0 ? Fleet.NONE : fleet(),
+        crossing == null ? OptionalDouble.empty() : OptionalDouble.of(crossing / 100),
+        pool,
+        roundTripMs / 1e3,
+        recoveryS);
+  }
+
+  private Fleet fleet() {
+    return new Fleet(
+        clusters,
+        pods,
+        invitationPerPod ? (double) clusters * pods : clusters,
+        invitationPerPod ? 1 : pods,
+        bridges,
+        connections,
+        requests,
+        requestKib * (1 << 10));
+  }
+
+  private Nodes nodes(double ownCores, long mib, OptionValues ownConfig) {
+    require(
+        isAmount(ownCores) && isAmount((double) mib) && isAmount(networkGbit),
+        "the cores, the memory and the network of a node are more than 0, up to 100 million");
+    require(
+        openFiles == null || openFiles >= MIN_OPEN_FILES,
+        "--open-files is %d or more".formatted(MIN_OPEN_FILES));
+    require(
+        localPorts >= 1 && localPorts <= MAX_PORTS,
+        "--local-ports is 1 to %d".formatted(MAX_PORTS));
+    return new Nodes(
+        ownCores,
+        mib << 20,
+        networkGbit,
+        openFiles == null ? OptionalLong.empty() : OptionalLong.of(openFiles),
+        localPorts,
+        ownConfig);
   }
 
   /// Finds mistakes before the measurement, and not after it.
   private void checkSources() {
-    if (calibrate != files.isEmpty()) {
-      throw new IllegalArgumentException(
-          "either add --calibrate, or name results of beacon load --out");
-    }
-    if (randomChecks < 0 || (!calibrate && (randomChecks > 0 || out != null))) {
-      throw new IllegalArgumentException(
-          "--checks is 0 or more. It needs --calibrate, and so does --out");
-    }
+    require(
+        !calibrate || files.isEmpty(),
+        "either add --calibrate, or name results of beacon load --out");
+    require(
+        randomChecks >= 0 && (calibrate || (randomChecks == 0 && out == null)),
+        "--checks is 0 or more. It needs --calibrate, and so does --out");
     Stream.of(out, page).filter(Objects::nonNull).forEach(ToolCommand::requireWritable);
   }
 
@@ -268,35 +398,16 @@ public final class PlanCommand extends ToolCommand {
     return runs;
   }
 
-  private static CapacityPlan plan(
-      Workload workload, CapacityPlan.Node node, List<MeasuredRun> runs) {
-    Costs costs = Costs.of(runs);
-    for (Scenario.Kind kind : workload.total(1).parts().keySet()) {
-      if (costs.of(kind).isEmpty()) {
-        throw new IllegalArgumentException(
-            "%s: not measured. Run beacon load with a scenario that has load=%s"
-                .formatted(Amounts.label(kind), kind));
-      }
-    }
-    double processMib = runs.stream().mapToDouble(run -> run.figure(Figure.MEMORY)).max().orElse(0);
-    return new CapacityPlan(workload, 1, costs, processMib * Figure.BYTES_PER_MIB, node);
-  }
-
-  private void report(PlanText text, List<MeasuredRun> others, Map<String, String> facts)
+  private void report(CapacityPlan.Question question, Evidence evidence, List<MeasuredRun> others)
       throws IOException {
-    List<MeasuredRun> mixed = others.stream().filter(Checks::isMixed).toList();
-    List<Section> further =
-        Latency.of(text.runs())
-            .filter(_ -> !mixed.isEmpty())
-            .map(latency -> new Checks(mixed, text.plan().costs(), latency).section())
-            .stream()
-            .toList();
-    List<Section> all = new ArrayList<>(List.of(text.question(), text.answer()));
-    all.addAll(text.details());
-    all.addAll(further);
-    System.out.print(all.stream().map(Section::toString).collect(Collectors.joining("\n")));
+    CapacityPlan plan = CapacityPlan.of(question, evidence.costs());
+    List<Section> all = new ArrayList<>(new PlanText(plan, evidence).sections());
+    all.addAll(new Checks(others, plan.costs).sections());
+    PrintWriter printed = Objects.requireNonNull(command).commandLine().getOut();
+    printed.print(all.stream().map(Section::toString).collect(Collectors.joining("\n")));
+    printed.flush();
     if (page != null) {
-      Files.writeString(page, new PlanPage(text).toHtml(further, facts));
+      Files.writeString(page, PlanPage.of(all));
     }
   }
 }

@@ -7,26 +7,55 @@ import java.util.OptionalDouble;
 /// @param given what was named in the terms of a relay
 /// @param crossingShare the share of pairs whose ends are at different replicas; empty if each end
 ///   comes to a random one
-record Workload(Demand given, Fleet fleet, OptionalDouble crossingShare) {
+/// @param pool the `--pool` of each bridge
+/// @param roundTripS between an endpoint and a relay
+/// @param recoveryS how long callers may wait when all tunnels are lost
+record Workload(
+    Demand given,
+    Fleet fleet,
+    OptionalDouble crossingShare,
+    int pool,
+    double roundTripS,
+    double recoveryS) {
+  Workload times(double factor) {
+    return new Workload(
+        given.times(factor), fleet.times(factor), crossingShare, pool, roundTripS, recoveryS);
+  }
+
+  boolean hasFleet() {
+    return fleet.brokers() > 0;
+  }
+
+  /// Whether endpoints know the address of each replica, and not only that of a load balancer.
+  boolean isDirect() {
+    return crossingShare.orElse(1) == 0;
+  }
+
+  /// The tunnels from a broker to each of its bridges. A second one needs a second address.
+  int tunnels(Replicas replicas) {
+    return isDirect() && replicas.deployed() > 1 ? 2 : 1;
+  }
+
   /// What all replicas carry together, without second hops.
-  Demand total(int replicas) {
-    return given.plus(fleet.demand(replicas));
+  Demand total(Replicas replicas) {
+    return given.plus(fleet.demand(replicas.left(), tunnels(replicas), pool));
   }
 
   double crossing(int replicas) {
     return replicas == 1 ? 0 : crossingShare.orElse(1 - 1.0 / replicas);
   }
 
-  /// A bridge waits at all replicas. A pair that crosses costs both of its replicas the same, but
-  /// each does only one of its two handshakes.
-  Demand perReplica(int replicas) {
+  /// The load of a replica while another has failed. A bridge waits at all replicas. A pair that
+  /// crosses costs both of its replicas the same, but each does only one of its two handshakes.
+  Demand perReplica(Replicas replicas) {
+    int left = replicas.left();
     return total(replicas)
         .with(
-            (kind, amount) ->
-                switch (kind) {
+            (work, amount) ->
+                switch (work) {
                   case WAITING -> amount;
-                  case PAIRING -> amount / replicas;
-                  default -> amount * (1 + crossing(replicas)) / replicas;
+                  case PAIRINGS -> amount / left;
+                  default -> amount * (1 + crossing(left)) / left;
                 });
   }
 }

@@ -1,5 +1,7 @@
-/// The capacity report, `beacon plan`: how many replicas a load needs, from what `beacon load` has
-/// measured.
+/// The capacity report, `beacon plan`: a deployment for a load, and its ceilings.
+///
+/// A [Workload] and the [Costs] give each [Usage] of relays, bridges and recovery. [CapacityPlan]
+/// multiplies the load until a usage no longer fits: that is its [Ceiling].
 @NullMarked
 package org.beaconrelay.perf.plan;
 

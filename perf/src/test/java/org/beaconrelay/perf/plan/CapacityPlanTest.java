@@ -2,368 +2,352 @@ package org.beaconrelay.perf.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.within;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalDouble;
+import java.util.regex.Pattern;
 import org.beaconrelay.app.endpoints.MaxTunnels;
+import org.beaconrelay.app.options.BridgeOptions;
+import org.beaconrelay.app.options.BrokerOptions;
+import org.beaconrelay.app.options.OptionSet;
+import org.beaconrelay.app.options.RelayOptions;
 import org.beaconrelay.perf.RelayConfiguration;
-import org.beaconrelay.perf.load.Scenario;
 import org.beaconrelay.perf.results.Figure;
 import org.beaconrelay.perf.results.MeasuredRun;
+import org.beaconrelay.perf.results.MeasuredRuns;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
+/// Reports for a host with round costs.
 final class CapacityPlanTest {
-  private static final long GIB = 1L << 30;
+  private static final String PODS = "--clusters=1 --pods=5000 --requests-per-second=20000";
 
-  private static MeasuredRun run(String load, Map<Figure, Double> figures) {
-    return new MeasuredRun(load, Map.of("load", load), "relay", figures);
+  private static final Map<Figure, Double> LINKS =
+      Map.of(
+          Figure.LINKS, 4_000.0,
+          Figure.PROCESS_MEMORY_EACH, 1_000.0,
+          Figure.KERNEL_MEMORY_EACH, 9_000.0,
+          Figure.MEMORY, 100.0);
+
+  @TempDir private Path folder;
+  private final List<MeasuredRun> runs = new ArrayList<>();
+
+  @BeforeEach
+  void measure() {
+    add(MeasuredRun.RELAY, "messages", each(10));
+    add(MeasuredRun.RELAY, "pairing", each(5_000));
+    add(MeasuredRun.RELAY, "tunnels", each(6_000));
+    add(MeasuredRun.RELAY, "bulk", bulk(0.945));
+    add(MeasuredRun.RELAY, "idle", LINKS);
+    add(MeasuredRun.RELAY, "waiting", LINKS);
+    add(MeasuredRun.BRIDGE, "tunnels", each(10_000));
+    add(MeasuredRun.BRIDGE, "requests", each(100));
+    add(MeasuredRun.BRIDGE, "bulk", bulk(2));
   }
 
-  private static MeasuredRun messages(double cpuUs) {
-    return run("messages", Map.of(Figure.PER_SECOND, 10_000.0, Figure.CPU_EACH, cpuUs));
+  private void add(String target, String load, Map<Figure, Double> figures) {
+    runs.add(new MeasuredRun(load, Map.of("load", load), target, figures));
   }
 
-  private static final MeasuredRun IDLE =
-      run(
-          "idle",
-          Map.of(
-              Figure.LINKS, 4000.0,
-              Figure.PROCESS_MEMORY_EACH, 1000.0,
-              Figure.KERNEL_MEMORY_EACH, 9000.0));
-
-  private static CapacityPlan plan(Demand demand, Scenario.Kind kind, MeasuredRun... runs) {
-    Cost cost = Cost.of(kind, List.of(runs)).orElseThrow();
-    return plan(new Workload(demand, Fleet.NONE, OptionalDouble.of(0)), new Costs(List.of(cost)));
+  private static Map<Figure, Double> each(double cpuUs) {
+    return Map.of(Figure.PER_SECOND, 100.0, Figure.CPU_EACH, cpuUs);
   }
 
-  private static CapacityPlan plan(Workload workload, Costs costs) {
-    return new CapacityPlan(
-        workload,
-        1,
-        costs,
-        100 << 20,
-        CapacityPlan.Node.of(2, GIB, 0.5, RelayConfiguration.read(null).values()));
+  private static Map<Figure, Double> bulk(double cpuS) {
+    return Map.of(Figure.GIB_PER_SECOND, 1.0, Figure.CPU_PER_GIB, cpuS);
   }
+
+  private static String run(List<String> arguments) throws Exception {
+    PlanCommand command = new PlanCommand();
+    StringWriter out = new StringWriter();
+    new CommandLine(command)
+        .setOverwrittenOptionsAllowed(true)
+        .setOut(new PrintWriter(out))
+        .parseArgs(arguments.toArray(String[]::new));
+    assertThat(command.call()).isZero();
+    return out.toString();
+  }
+
+  private String lines(String question, String... more) throws Exception {
+    Path file = folder.resolve("result.json");
+    new MeasuredRuns(Map.of("cpu", "<4> cores"), runs).write(file);
+    List<String> arguments =
+        new ArrayList<>(List.of(file.toString(), "--cores=16", "--memory-mib=16384"));
+    arguments.addAll(List.of(question.split(" ", -1)));
+    arguments.addAll(List.of(more));
+    return run(arguments);
+  }
+
+  /// The report as one line.
+  private String report(String question, String... more) throws Exception {
+    return lines(question, more).replaceAll("\\s+", " ");
+  }
+
+  private String config(String option, String text) throws IOException {
+    return "%s=%s".formatted(option, Files.writeString(folder.resolve(option), text));
+  }
+
+  // ---- the answer
 
   @Test
-  void aPairThatCrossesCountsAtBothReplicas() {
-    Demand demand = new Demand(Map.of(Scenario.Kind.MESSAGES, 100_000.0));
-    Costs costs = Costs.of(List.of(messages(50)));
-    // 5 cores, and 9 of 10 pairs cost twice.
-    assertThat(plan(new Workload(demand, Fleet.NONE, OptionalDouble.empty()), costs).replicas())
-        .isEqualTo(10);
-    assertThat(plan(new Workload(demand, Fleet.NONE, OptionalDouble.of(0.3)), costs).replicas())
-        .isEqualTo(7);
-  }
-
-  @Test
-  void theLimitIsWhereTheAnswerStopsBeingTrue() {
-    Demand demand = new Demand(Map.of(Scenario.Kind.MESSAGES, 2_000.0));
-    assertThat(plan(demand, Scenario.Kind.MESSAGES, messages(50)).limit())
-        .isCloseTo(10, within(1e-6));
-  }
-
-  /// 3,000 brokers with 2 tunnels to one bridge, at a relay whose work costs next to nothing.
-  private static CapacityPlan largeFleet() {
-    return largeFleet(1);
-  }
-
-  private static CapacityPlan largeFleet(int bridges) {
-    return largeFleet(30, bridges);
-  }
-
-  private static CapacityPlan largeFleet(int clusters, int bridges) {
-    return planOf(new Fleet(clusters, 3_000 / clusters, bridges, 1_000, 12_500));
-  }
-
-  private static CapacityPlan planOf(Fleet fleet) {
-    List<MeasuredRun> runs =
-        List.of(
-            messages(1),
-            IDLE,
-            run("waiting", IDLE.figures()),
-            run("pairing", Map.of(Figure.PER_SECOND, 100.0, Figure.CPU_EACH, 100.0)),
-            run("bulk", Map.of(Figure.GIB_PER_SECOND, 1.0, Figure.CPU_PER_GIB, 0.945)));
-    return plan(new Workload(new Demand(Map.of()), fleet, OptionalDouble.empty()), Costs.of(runs));
-  }
-
-  private static String report(CapacityPlan plan, int roundTripMs) {
-    return new PlanText(
-            plan, List.of(IDLE), RelayConfiguration.read(null), Duration.ofMillis(roundTripMs))
-        .details()
-        .toString()
-        .replaceAll("\\s+", " ");
-  }
-
-  @Test
-  void translatesAFleetIntoTheLoadOfARelay() {
-    assertThat(Amounts.of(largeFleet().perReplica(1)))
-        .isEqualTo(
-            "75 pairings per second, 9,000 messages per second, 0.1 Gbit/s, 4 waiting links, 6,000"
-                + " pairs");
-    // Each broker asks each replica for the bridges.
-    assertThat(largeFleet().perReplica(3).of(Scenario.Kind.PAIRING)).isEqualTo(75);
-  }
-
-  @Test
-  void saysWhatLimitsTheReturnOfLinks() {
-    assertThat(report(largeFleet(1, 1), 1))
-        .contains("4,500 pairs end", "about 23 seconds. The limit is --announce-rate-per-address");
-    // 4 turns in which the pool grows, and 70 with 64 links
-    assertThat(report(largeFleet(), 100))
-        .contains("about 30 seconds. The limit is the round trip to the bridges");
-  }
-
-  @Test
-  void onlyBridgesThatARelayListsSpeedUpTheReturn() {
-    assertThat(returnSeconds(32)).isLessThan(returnSeconds(8) / 2).isEqualTo(returnSeconds(64));
-  }
-
-  private static double returnSeconds(int bridges) {
-    return Recovery.of(largeFleet(bridges), 200, Duration.ofSeconds(1)).orElseThrow().seconds();
-  }
-
-  @Test
-  void theMixturesOfThisHostSayHowMuchLoadsShare() {
-    List<MeasuredRun> runs = new ArrayList<>(List.of(mixed(100, 0, 0.1, 1), mixed(0, 10, 0.1, 1)));
-    Demand both = new Demand(Map.of(Scenario.Kind.PAIRING, 10.0, Scenario.Kind.MESSAGES, 100.0));
-    assertThat(Costs.of(runs).busyCores(both)).isCloseTo(0.164, within(0.001));
-    runs.addAll(List.of(mixed(100, 10, 0.19, 1), mixed(100, 10, 0.19, 1), mixed(100, 10, 0.9, 1)));
-    assertThat(Costs.of(runs).busyCores(both)).isCloseTo(0.19, within(0.002));
-  }
-
-  @Test
-  void oneDisturbedRunOfThreeDoesNotCount() {
-    assertThat(
-            Cost.of(Scenario.Kind.MESSAGES, List.of(messages(90), messages(40), messages(50)))
-                .orElseThrow()
-                .of(10_000))
-        .isCloseTo(0.5, within(1e-9));
-  }
-
-  @Test
-  void saysWhichLimitForOneAddressIsTooLow() {
-    assertThat(report(largeFleet(1, 1), 1))
-        .contains("| --max-links-per-address | 12000 | 4096 | no: raise it |");
-  }
-
-  @Test
-  void tunnelsDoNotCountForTheAddressOfABridge() {
-    assertThat(report(largeFleet(), 1))
-        .contains("| --max-links-per-address | 400 | 4096 | yes |", "| 10/s | 200/s | yes |");
-  }
-
-  @Test
-  void givesTheMemoryOfABridge() {
-    assertThat(report(largeFleet(), 1))
+  void theLowestCeilingStandsFirst() throws Exception {
+    assertThat(report(PODS + " --bridge-cores=6 --recovery-seconds=60"))
+        .startsWith("## Answer Yes. Deploy 2 replicas and 2 bridges")
         .containsSubsequence(
-            "Settings of each bridge",
-            "holds up to 6,000 tunnels",
-            "| LimitNOFILE, ulimit -n | 7836 |",
-            "| memory limit of the container | 428 MiB |",
-            "| --max-tunnels, by default derived from these | 6857 |")
-        .doesNotContain("--max-tunnels-per-broker");
+            "(bridge: cores)", "bridge: cores [####", "## Question", "| --- | | bridge: cores |");
   }
 
   @Test
-  void namesTheLimitOfOneInvitationOnlyIfItsDefaultIsTooLow() {
-    assertThat(report(largeFleet(1, 1), 1)).contains("shares one invitation | 6000 |");
-    assertThat(report(planOf(new Fleet(1, 100, 1, 1, 1)), 1))
-        .contains("holds up to 200 tunnels")
-        .doesNotContain("--max-tunnels-per-broker");
+  void answersAtOnceFromThePublishedMeasurements() throws Exception {
+    assertThat(run(List.of("--clusters=2")).replaceAll("\\s+", " "))
+        .contains("The costs are from the published measurements", "| published costs |")
+        .doesNotContain("measured costs", "by you");
+    assertThat(report("--clusters=2")).contains("| measured costs |").doesNotContain("published");
   }
 
   @Test
-  void saysThatABridgeCannotHoldTooManyTunnels() {
-    assertThat(report(planOf(new Fleet(1_400, 100, 1, 1, 1)), 1))
-        .contains("would need 280,000 tunnels", "--max-tunnels is at most 200000")
-        .doesNotContain("derived from these");
+  void aSlowRecoveryIsANo() throws Exception {
+    assertThat(report("--clusters=50 --pods=100 --bridge-cores=1"))
+        .contains("No, not with one group of replicas and these bridges")
+        .containsPattern("recovery: cores of the bridges \\| 0.59\\d \\| no \\| 50.\\d of 30 s");
+  }
+
+  @Test
+  void callersMayWaitLongerButOpenConnectionsDoNot() throws Exception {
+    assertThat(report("--clusters=50 --pods=100 --bridge-cores=2 --recovery-seconds=60"))
+        .contains("Yes.", "of 60 s", "broker.conf wait-timeout=60s");
+    assertThatThrownBy(() -> report(PODS + " --recovery-seconds=61"))
+        .hasMessageContaining("open connections can be reset");
+  }
+
+  @Test
+  void aHundredThousandPodsNeedSeveralGroups() throws Exception {
+    assertThat(report("--clusters=100 --pods=1000 --requests-per-second=20000"))
+        .contains("No, not with one group of replicas", "Or divide the load among 7 such groups");
   }
 
   @ParameterizedTest
-  @CsvSource({"1, 6000", "9, 6000", "17, 3000", "64, 1500"})
-  void bridgesShareTheBrokersOnlyIfEachBrokerUsesSome(int bridges, int tunnels) {
-    assertThat(largeFleet(bridges).workload().fleet().tunnelsOfBridge()).isEqualTo(tunnels);
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "--config        | max-links=5000                  | 0.25  | relay: --max-links",
+        "--config        | max-links-per-address=1000      | 0.1   | relay:"
+            + " --max-links-per-address",
+        "--config        | max-waiting-per-hash=1000       | 0.2   | relay: --max-waiting-per-hash",
+        "--config        | byte-rate=16MiB                 | 0.102 | relay: --byte-rate",
+        "--config        | announce-rate-per-address=50/s  | 0.3   | recovery:"
+            + " --announce-rate-per-address",
+        "--config        | max-pending-per-address=4       | 0.3   | recovery:"
+            + " --max-pending-per-address",
+        "--config        | max-pending=8                   | 0.3   | recovery: --max-pending",
+        "--config        | byte-rate-per-pair=8KiB         | 0     | relay: --byte-rate-per-pair",
+        "--bridge-config | max-tunnels=4000                | 0.7   | bridge: --max-tunnels, without"
+            + " its reserve",
+        "--bridge-config | max-tunnels-per-broker=1000     | 0.2   | bridge:"
+            + " --max-tunnels-per-broker",
+        "--bridge-config | max-connections=3300            | 0.5   | bridge: --max-connections"
+      })
+  void aLimitOfTheUserStaysAndIsNamed(String option, String line, String factor, String name)
+      throws Exception {
+    assertThat(report(PODS, config(option, line)))
+        .contains(
+            "No, not with this configuration. With 2 replicas",
+            "is at %s times this load (%s)".formatted(factor, name))
+        .contains(line.replace("=", ": \"") + '"') // for the chart
+        .doesNotContain(line.substring(0, line.indexOf('=') + 1));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "--replicas=2 --cores=2 --pods=9 --bridge-cores=9 --requests-per-second=50000              "
+            + "   | relay: cores",
+        "--replicas=2 --memory-mib=128 --bridge-memory-mib=4096      | relay: memory",
+        "--replicas=2 --open-files=16384                             | relay: descriptors for"
+            + " links",
+        "--replicas=2 --network-gbit=1                               | relay: network",
+        "--bridge-cores=3 --pods=9                                   | bridge: cores",
+        "--bridge-memory-mib=256                                     | bridge: memory",
+        "--pods=1 --connections=15000                                | broker: --max-connections",
+        "--bridges=65                                                | relay: waiting links of one"
+            + " bridge CA",
+        "--local-ports=7000                                          | bridge: ports to the"
+            + " service",
+        "--local-ports=4000 --connections=0                          | bridge: ports to the relay",
+        "--requests-per-second=1 --round-trip-ms=100                 | recovery: round trips",
+        "--clusters=30000 --pods=1 --round-trip-ms=1 --local-ports=65000 --bridge-cores=64 | store:"
+            + " invitations"
+      })
+  void eachResourceCanBeTheLowestCeiling(String more, String name) throws Exception {
+    assertThat(report(PODS + " " + more)).contains("No,", "times this load (" + name);
+  }
+
+  // ---- replicas
+
+  @ParameterizedTest
+  @CsvSource({"0, 5", "30, 7", "100, 9"})
+  void aPairThatCrossesCountsAtBothReplicas(int crossing, int replicas) throws Exception {
+    // 4 cores, and each replica may use one.
+    assertThat(
+            report("--messages-per-second=399000 --cores=2 --headroom=50 --crossing=" + crossing))
+        .contains("Deploy %d replicas".formatted(replicas));
+  }
+
+  @Test
+  void aRelayUsesNoMoreCoresThanItHasEventLoops() throws Exception {
+    assertThat(report("--messages-per-second=100000", config("--config", "event-loops=3")))
+        .contains("| relay: cores | 3 | yes | 1 of 3 cores |");
+  }
+
+  @Test
+  void aGroupHasAtMostTenReplicas() throws Exception {
+    assertThat(report("--messages-per-second=2000000 --cores=2"))
+        .contains("No, not with one group of replicas on these nodes. With 10 replicas");
+    assertThat(report("--messages-per-second=200000 --cores=2 --replicas=2"))
+        .contains("No, not with 2 replicas", "Or add replicas");
+    assertThat(report("--waiting=1000000 --memory-mib=1024 --replicas=2"))
+        .contains("No,")
+        .doesNotContain("add replicas");
+  }
+
+  @Test
+  void failsIfNoNumberOfReplicasHelps() {
+    assertThatThrownBy(() -> report("--waiting=1000000 --memory-mib=1024"))
+        .hasMessageContaining("more memory");
+  }
+
+  @Test
+  void aBrokerHasASecondTunnelOnlyWithASecondAddress() throws Exception {
+    String fleet = "--clusters=1 --pods=1000 --bridges=1 ";
+    assertThat(report(fleet + "--replicas=2")).containsPattern("per-address [^a-z]*yes \\| 1,000 ");
+    assertThat(report(fleet + "--replicas=2 --crossing=0"))
+        .containsPattern("per-address [^a-z]*yes \\| 2,000 ");
+    assertThat(report(fleet + "--replicas=1 --crossing=0"))
+        .containsPattern("per-address [^a-z]*yes \\| 1,000 ");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, '3,000'", "9, '3,000'", "17, '1,500'", "64, 750"})
+  void bridgesShareTheBrokersOnlyIfEachBrokerUsesSome(int bridges, String tunnels)
+      throws Exception {
+    assertThat(report("--clusters=30 --pods=100 --bridges=" + bridges))
+        .containsPattern("its reserve [^a-z]*yes \\| %s of".formatted(tunnels));
+  }
+
+  // ---- settings
+
+  @Test
+  void theProductReadsThePrintedLines() throws Exception {
+    String report = lines(PODS + " --recovery-seconds=45");
+    Map<String, OptionSet> roles =
+        Map.of("relay", RelayOptions.ALL, "bridge", BridgeOptions.ALL, "broker", BrokerOptions.ALL);
+    for (Map.Entry<String, OptionSet> role : roles.entrySet()) {
+      String file =
+          Pattern.compile("```ini\n(# [^\n]*/%s.conf\n[^`]+)".formatted(role.getKey()))
+              .matcher(report)
+              .results()
+              .findFirst()
+              .orElseThrow()
+              .group(1);
+      assertThat(
+              RelayConfiguration.read(role.getValue(), Files.writeString(folder.resolve("f"), file))
+                  .warnings())
+          .isEmpty();
+    }
+    assertThat(report)
+        .contains("max-links-per-address=30000\n", "    max-links-per-address: \"30000\"\n")
+        .contains("announce-rate-per-address=334/s\n")
+        .contains("max-tunnels-per-broker=15000\n", "net.ipv4.tcp_tw_reuse");
+  }
+
+  @Test
+  void theSettingsHaveRoomForWhatTheUserHasSet() throws Exception {
+    String links = config("--config", "max-links=500000");
+    assertThat(report("--clusters=1", links, config("--bridge-config", "buffer-memory=1GiB")))
+        .containsPattern("ulimit -n \\| 53\\d{4} ")
+        .contains("memory: 2048Mi");
+    assertThatThrownBy(() -> report("--clusters=1 --open-files=20000", links))
+        .hasMessageContaining("would not start");
+  }
+
+  @Test
+  void aSmallFleetNeedsNoSetting() throws Exception {
+    assertThat(report("--clusters=10 --requests-per-second=10"))
+        .contains("memory: 512Mi", "memory: 384Mi")
+        .doesNotContain("```ini", "options:", "format 2", "tcp_tw_reuse");
+  }
+
+  @Test
+  void onlyAStoreLimitsTheInvitations() throws Exception {
+    String fleet = "--clusters=10 --pods=100 --invitation-per-pod";
+    assertThat(report(fleet)).contains("1,000 of 40,000", "needs format 2");
+    assertThat(report(fleet, config("--bridge-config", "identity=/var/lib/beacon")))
+        .doesNotContain("store: invitations", "format 2");
   }
 
   @ParameterizedTest
   @ValueSource(ints = {1_024, 4_800, 6_857, 45_713, 200_000})
   void aBridgeDerivesThePlannedLimitFromThePlannedSettings(int maxTunnels) {
     long memoryBytes = MaxTunnels.memoryBytesFor(maxTunnels);
-    long heapBytes = Math.min(4 * GIB, memoryBytes / 4 * 3);
+    long heapBytes = Math.min(4L << 30, memoryBytes / 4 * 3);
     int openFiles = (int) MaxTunnels.openFilesFor(maxTunnels);
     assertThat(MaxTunnels.derive(heapBytes, memoryBytes, openFiles)).isEqualTo(maxTunnels);
   }
 
+  // ---- the measurements
+
   @Test
-  void warnsIfOtherMachinesHaveDisturbedTheMeasurement() {
-    List<MeasuredRun> runs = List.of(run("messages", Map.of(Figure.STOLEN, 45.0)));
-    assertThat(
-            new PlanText(largeFleet(), runs, RelayConfiguration.read(null), Duration.ZERO)
-                .answer()
-                .text())
-        .contains("took up to 45 % of the time");
+  void warnsOfWhatHasDisturbedTheMeasurement() throws Exception {
+    assertThat(report(PODS)).doesNotContain("quiet host");
+    add(MeasuredRun.RELAY, "messages", Map.of(Figure.STOLEN, 45.0, Figure.OTHER_CORES, 0.8));
+    assertThat(report(PODS)).contains("took up to 45 % of the time", "kept 0.8 cores busy");
   }
 
   @Test
-  void usesTheLimitsOfTheConfiguredRelay(@TempDir Path folder) throws IOException {
-    List<String> lines = List.of("max-links=1000", "pipe-budget=2GiB", "event-loops=3");
-    RelayConfiguration relay =
-        RelayConfiguration.read(Files.write(folder.resolve("relay.conf"), lines));
-    assertThat(CapacityPlan.Node.of(8, 8 * GIB, 0.5, relay.values()))
-        .isEqualTo(new CapacityPlan.Node(3, 8 * GIB, 0.5, 2 * GIB));
-    assertThat(new PlanText(largeFleet(), List.of(IDLE), relay, Duration.ZERO).details().toString())
-        .contains("--max-links, which is only 1000");
+  void saysWhichRelayWasMeasured() throws Exception {
+    assertThat(report(PODS))
+        .contains("measured without outer TLS and proofs", "| 0.11 cores for each |");
   }
 
   @Test
-  void saysWhichRelayWasMeasured() {
-    assertThat(report(largeFleet(), 1))
-        .contains("measured without outer TLS and proofs", "0.11 cores for each");
+  void aPageShowsTheReportWithoutANetwork() throws Exception {
+    Path page = folder.resolve("plan.html");
+    report(PODS, "--html=" + page);
+    assertThat(Files.readString(page))
+        .containsSubsequence("Deploy 2 replicas", "<figure>", "<table>", "<pre>", "&lt;4> cores")
+        .doesNotContain("NaN", "http", "src=");
   }
 
   @ParameterizedTest
-  @CsvSource({"1434, 500, 3", "5735, 1000, 6", "0.07, 0.02, 4", "0, 0.2, 5"})
-  void ticksAreRound(double highest, double step, int ticks) {
-    assertThat(Axis.upTo(highest).step()).isCloseTo(step, within(1e-9));
-    assertThat(Axis.upTo(highest).ticks()).isEqualTo(ticks);
-  }
-
-  @Test
-  void calculatesReplicasFromCpu() {
-    // 100,000 messages of 50 us keep 5 cores busy, and each replica may use one.
-    Demand demand = new Demand(Map.of(Scenario.Kind.MESSAGES, 100_000.0));
-    assertThat(plan(demand, Scenario.Kind.MESSAGES, messages(40), messages(50)).replicas())
-        .isEqualTo(5);
-  }
-
-  @Test
-  void calculatesReplicasFromMemory() {
-    // Half of 1 GiB, less 100 MiB for the process and 64 MiB for pipes, is room for 36,490 pairs.
-    assertThat(
-            plan(new Demand(Map.of(Scenario.Kind.IDLE, 36_000.0)), Scenario.Kind.IDLE, IDLE)
-                .replicas())
-        .isOne();
-    assertThat(
-            plan(new Demand(Map.of(Scenario.Kind.IDLE, 37_000.0)), Scenario.Kind.IDLE, IDLE)
-                .replicas())
-        .isEqualTo(2);
-  }
-
-  @Test
-  void failsIfMoreReplicasDoNotHelp() {
-    MeasuredRun waiting = run("waiting", IDLE.figures());
-    Demand demand = new Demand(Map.of(Scenario.Kind.WAITING, 1_000_000.0));
-    assertThatThrownBy(() -> plan(demand, Scenario.Kind.WAITING, waiting).replicas())
-        .hasMessageContaining("more memory");
-  }
-
-  @Test
-  void trustsRepeatedMeasurements() {
-    Cost often =
-        Cost.of(Scenario.Kind.MESSAGES, List.of(messages(40), messages(45), messages(50)))
-            .orElseThrow();
-    assertThat(Confidence.of(often, 10_000)).isEqualTo(Confidence.HIGH);
-    assertThat(Confidence.of(often, 30_000)).isEqualTo(Confidence.MEDIUM);
-    assertThat(Confidence.of(often, 31_000)).isEqualTo(Confidence.LOW);
-    Cost once = Cost.of(Scenario.Kind.MESSAGES, List.of(messages(40))).orElseThrow();
-    assertThat(Confidence.of(once, 10_000)).isEqualTo(Confidence.MEDIUM);
-  }
-
-  private static MeasuredRun mixed(int messages, int pairings, double cores, double latencyUs) {
-    return new MeasuredRun(
-        "mixed",
-        Map.of(
-            "load",
-            "mixed",
-            "messages",
-            String.valueOf(messages),
-            "pairings",
-            String.valueOf(pairings),
-            "relay-cores",
-            "1"),
-        "relay",
-        Map.of(Figure.BUSY_CORES, cores, Figure.P99_TYPICAL, latencyUs));
-  }
-
-  private static final List<MeasuredRun> CALIBRATION =
-      List.of(
-          mixed(100, 0, 0.1, 1),
-          mixed(10_000, 0, 1, 1),
-          mixed(0, 10, 0.4, 1),
-          mixed(100, 10, 0.4, 100),
-          mixed(10_000, 10, 1.2, 1_000));
-
-  private static final Costs COSTS =
-      new Costs(
-          List.of(
-              Cost.of(Scenario.Kind.MESSAGES, CALIBRATION).orElseThrow(),
-              Cost.of(Scenario.Kind.PAIRING, CALIBRATION).orElseThrow()));
-
-  @Test
-  void interpolatesTheCostOfMessages() {
-    Cost cost = COSTS.all().getFirst();
-    assertThat(cost.of(1_000)).isCloseTo(0.316, within(0.001)); // 1 ms, 0.316 ms and 0.1 ms each
-    assertThat(cost.of(10)).isCloseTo(0.01, within(0.0001));
-    assertThat(cost.of(20_000)).isCloseTo(2, within(0.0001));
-    assertThat(cost.of(0)).isZero();
-  }
-
-  @Test
-  void loadsShareWakeUps() {
-    Demand alone = new Demand(Map.of(Scenario.Kind.PAIRING, 10.0));
-    assertThat(COSTS.busyCores(alone)).isCloseTo(0.4, within(0.001));
-    Demand both = new Demand(Map.of(Scenario.Kind.PAIRING, 10.0, Scenario.Kind.MESSAGES, 1_600.0));
-    assertThat(COSTS.busyCores(both)).isGreaterThan(0.4).isLessThan(0.8);
-  }
-
-  @Test
-  void latencyGrowsWithTheLoad() {
-    Latency latency = Latency.of(CALIBRATION).orElseThrow();
-    assertThat(latency.atUs(0.8)).isCloseTo(316, within(1.0));
-    assertThat(Latency.of(CALIBRATION.subList(0, 4))).isEmpty();
-  }
-
-  @Test
-  void comparesPredictionsWithMeasurements() {
-    double cores =
-        COSTS.busyCores(
-            new Demand(Map.of(Scenario.Kind.PAIRING, 10.0, Scenario.Kind.MESSAGES, 100.0)));
-    List<MeasuredRun> others =
-        List.of(
-            mixed(100, 10, 0.7 * cores, 80),
-            mixed(100, 11, 3 * cores, 300),
-            mixed(100, 10, 1.4 * cores, 160),
-            mixed(100, 10, 1.1 * cores, 110));
-    assertThat(new Checks(others, COSTS, Latency.of(CALIBRATION).orElseThrow()).section().text())
-        .contains("beside 2 loads", "CPU time of 1 is within 15 %", "latency of 1 within 35 %")
-        .contains("differ by 100 % in CPU time and 100 % in latency");
-  }
-
-  @Test
-  void aPageShowsTheReportWithoutANetwork() {
-    CapacityPlan plan =
-        plan(
-            new Demand(Map.of(Scenario.Kind.MESSAGES, 100_000.0)),
-            Scenario.Kind.MESSAGES,
-            messages(40));
-    String page =
-        new PlanPage(new PlanText(plan, CALIBRATION, RelayConfiguration.read(null), Duration.ZERO))
-            .toHtml(List.of(), Map.of("cpu", "<4> cores"));
-    assertThat(page)
-        .containsSubsequence(
-            "How many replicas", "Deploy 5 replicas", "<svg", "<circle", "cpu: &lt;4> cores")
-        .doesNotContain("NaN", "http", "src=");
+  @ValueSource(
+      strings = {
+        "--cores=0",
+        "--cores=NaN",
+        "--bridge-cores=-1",
+        "--bridge-memory-mib=0",
+        "--network-gbit=0",
+        "--open-files=10",
+        "--local-ports=70000",
+        "--replicas=11",
+        "--recovery-seconds=0",
+        "--connections=-1",
+        "--clusters=100000 --pods=100000",
+        "--calibrate"
+      })
+  void refusesNonsense(String more) {
+    assertThatThrownBy(() -> report(PODS + " " + more))
+        .isInstanceOf(IllegalArgumentException.class);
   }
 }

@@ -80,11 +80,14 @@ public final class BridgeOptions {
               "Tunnels of all brokers. The last eighth is reserved for the brokers that are"
                   + " connected. Others are turned away, and keep trying.");
 
+  /// The largest value of [#MAX_TUNNELS_PER_BROKER].
+  public static final int MOST_TUNNELS_PER_BROKER = 100_000;
+
   public static final Option<Integer> MAX_TUNNELS_PER_BROKER =
       ALL.addDerived(
               LIMITS,
               "max-tunnels-per-broker",
-              ValueType.count(4, 100_000),
+              ValueType.count(4, MOST_TUNNELS_PER_BROKER),
               "half of `--max-tunnels`, or more if that is small")
           .help(
               "Tunnels of one broker. All processes with the same invitation, or the same subject"

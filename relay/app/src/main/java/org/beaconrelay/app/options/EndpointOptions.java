@@ -24,7 +24,7 @@ import org.beaconrelay.endpoint.net.HostPort;
 public final class EndpointOptions {
   public static final OptionSet ALL = new OptionSet();
 
-  private static final int MAX_CONNECTION_COUNT = 100_000;
+  public static final int MAX_CONNECTION_COUNT = 100_000;
 
   public static final Option<List<HostPort>> RELAYS =
       ALL.addRequired(RELAY, "relay", HostPorts.TYPE.list())

@@ -26,6 +26,13 @@ import org.jspecify.annotations.Nullable;
 /// | `pages/NN` | in the second format: a [ListPage] |
 /// | `bridges` | in the second format: the [BridgeRegister] |
 public final class StoreSetup {
+  /// About so many brokers fit into the first format in OpenBao, which takes 1,000 strings in a
+  /// request.
+  public static final int BROKERS_IN_ONE_ENTRY = 490;
+
+  /// About so many fit into the second format.
+  public static final int BROKERS_IN_PAGES = 40_000;
+
   static final String BROKERS = "brokers";
   private static final String KEY = "key";
   private static final String BRIDGE = "bridge";

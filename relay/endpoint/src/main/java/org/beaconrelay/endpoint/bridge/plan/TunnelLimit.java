@@ -16,7 +16,7 @@ public record TunnelLimit(int max) {
   }
 
   /// The tunnels that a bridge fills with further brokers.
-  int withoutReserve() {
+  public int withoutReserve() {
     return max - max / RESERVE_DIVISOR;
   }
 

@@ -1,0 +1,258 @@
+package org.beaconrelay.perf.plan;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.beaconrelay.app.endpoints.MaxTunnels;
+import org.beaconrelay.app.options.BridgeOptions;
+import org.beaconrelay.app.options.EndpointOptions;
+import org.beaconrelay.app.options.Option;
+import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.StoreOptions;
+import org.beaconrelay.endpoint.bridge.plan.TunnelLimit;
+import org.beaconrelay.endpoint.enrol.StoreSetup;
+import org.beaconrelay.perf.plan.Usage.Basis;
+import org.beaconrelay.perf.plan.Usage.Remedy;
+import org.beaconrelay.perf.plan.Usage.Unit;
+
+/// The settings of the bridges, and what a fleet needs of each while one has failed, and of their
+/// store.
+final class BridgePlan {
+  static final String CORES = "bridge: cores";
+
+  /// The options that the ceilings depend on.
+  static final List<Option<?>> OPTIONS =
+      List.of(
+          BridgeOptions.POOL,
+          BridgeOptions.MAX_TUNNELS,
+          BridgeOptions.MAX_TUNNELS_PER_BROKER,
+          EndpointOptions.MAX_CONNECTIONS,
+          EndpointOptions.BUFFER_MEMORY);
+
+  /// With fewer connections, a broker is too far from its limit to show it.
+  private static final int MANY_CONNECTIONS = 100;
+
+  /// The limit in the chart.
+  private static final long USUAL_MEMORY_BYTES = 384L << 20;
+
+  /// What a quiet connection takes in the process and in the kernel (docs/capacity.md).
+  private static final long CONNECTION_BYTES = 12 << 10;
+
+  /// Those of Java, and the waiting links.
+  private static final int OWN_FILES = 256;
+
+  /// A request needs its connection for so many round trips between an endpoint and a relay: to the
+  /// other end and back for the answer, and again for the close.
+  private static final int ROUND_TRIPS_PER_REQUEST = 4;
+
+  /// A PING and its answer are a third of the messages of a request.
+  private static final double REQUESTS_PER_PING = 1.0 / 3;
+
+  /// How long Linux keeps the port of a closed connection.
+  private static final int TIME_WAIT_S = 60;
+
+  final Nodes nodes;
+  final Settings settings;
+  private final Replicas replicas;
+  private final Costs costs;
+  private final OptionValues config;
+  private final Workload sizedFor;
+
+  /// @param sizedFor the load that the settings are chosen for
+  BridgePlan(Replicas replicas, Nodes nodes, Costs costs, Workload sizedFor) {
+    this.replicas = replicas;
+    this.nodes = nodes;
+    this.costs = costs;
+    this.config = nodes.config();
+    this.sizedFor = sizedFor;
+    int tunnels = (int) Math.ceil(allTunnels(sizedFor));
+    int maxTunnels = Math.min(MaxTunnels.MAX, TunnelLimit.holding(tunnels).max());
+    double connections = Math.min(EndpointOptions.MAX_CONNECTION_COUNT, connections(sizedFor));
+    double memoryBytes =
+        Math.max(
+            usedBytes(maxTunnels, connections),
+            2.0 * config.get(EndpointOptions.BUFFER_MEMORY, 0L));
+    settings =
+        new Settings(
+            nodes.memoryBytesFor(Math.max(USUAL_MEMORY_BYTES, memoryBytes)),
+            nodes.openFilesFor(
+                MaxTunnels.openFilesFor(maxTunnels) + (long) Math.ceil(connections) + OWN_FILES),
+            config);
+    settings.raise(
+        BridgeOptions.MAX_TUNNELS_PER_BROKER,
+        tunnelLimit().defaultPerBroker(),
+        tunnelsOfInvitation(sizedFor),
+        BridgeOptions.MOST_TUNNELS_PER_BROKER);
+    settings.raise(EndpointOptions.MAX_CONNECTIONS, connections);
+  }
+
+  private TunnelLimit tunnelLimit() {
+    int derived =
+        MaxTunnels.derive(settings.heapBytes(), settings.memoryBytes, (int) settings.openFiles);
+    return new TunnelLimit(settings.of(BridgeOptions.MAX_TUNNELS, derived));
+  }
+
+  /// One for each broker. Brokers give up their second one if a bridge has no room for it.
+  private static double firstTunnels(Workload load) {
+    return load.fleet().brokers() * load.fleet().shareOfBridge();
+  }
+
+  private double allTunnels(Workload load) {
+    return firstTunnels(load) * load.tunnels(replicas);
+  }
+
+  private double tunnelsOfInvitation(Workload load) {
+    return load.fleet().podsOfInvitation() * load.fleet().shareOfBridge() * load.tunnels(replicas);
+  }
+
+  /// Those that pods keep open, and those of the requests that are under way.
+  private static double connections(Workload load) {
+    Fleet fleet = load.fleet();
+    double underWay = fleet.requestsPerSecond() * ROUND_TRIPS_PER_REQUEST * load.roundTripS();
+    return (fleet.brokers() * fleet.connections() + underWay) / fleet.bridgesLeft();
+  }
+
+  /// With the least memory for data that a bridge can have, or with what the user has given it.
+  private double usedBytes(double tunnels, double connections) {
+    return MaxTunnels.memoryBytesFor((int) Math.ceil(tunnels))
+        + connections * CONNECTION_BYTES
+        + config.get(EndpointOptions.BUFFER_MEMORY, EndpointOptions.MIN_BUFFER_MEMORY_BYTES);
+  }
+
+  /// What one bridge does.
+  Demand demand(Workload load) {
+    Fleet fleet = load.fleet();
+    double pings = fleet.pingsPerSecond() * fleet.shareOfBridge() * load.tunnels(replicas);
+    return new Demand(
+        Map.of(
+            Work.BRIDGE_REQUESTS,
+            fleet.requestsPerSecond() / fleet.bridgesLeft() + REQUESTS_PER_PING * pings,
+            Work.BRIDGE_BULK,
+            fleet.gbitPerSecond() / fleet.bridgesLeft()));
+  }
+
+  double busyCores(Workload load) {
+    return costs.busyCores(demand(load));
+  }
+
+  /// Whether closed connections to a service could take all local ports.
+  boolean needsPortReuse() {
+    Fleet fleet = sizedFor.fleet();
+    return fleet.requestsPerSecond() / fleet.bridgesLeft() * TIME_WAIT_S + connections(sizedFor)
+        > nodes.localPorts();
+  }
+
+  /// A bridge whose configuration is not known is assumed to have one.
+  private boolean hasStore() {
+    return config.isGiven(StoreOptions.ADDRESS)
+        || !(config.isGiven(EndpointOptions.KEPT_IDENTITY) || config.isGiven(EndpointOptions.CERT));
+  }
+
+  /// Whether the list of brokers could outgrow the first format.
+  boolean needsPages() {
+    return hasStore() && sizedFor.fleet().invitations() > StoreSetup.BROKERS_IN_ONE_ENTRY;
+  }
+
+  List<Usage> usages(Workload load) {
+    Demand demand = demand(load);
+    List<Usage> usages = new ArrayList<>();
+    usages.add(
+        new Usage(
+            CORES,
+            costs.busyCores(demand),
+            nodes.cores(),
+            Unit.CORES,
+            costs.basis(demand, false),
+            Remedy.groups("Add bridges, or give them more cores")));
+    usages.add(
+        new Usage(
+            "bridge: network",
+            demand.of(Work.BRIDGE_BULK),
+            nodes.gbit(),
+            Unit.GBIT,
+            Basis.RULES,
+            Remedy.groups("Add bridges, or give them a faster network (--network-gbit)")));
+    addTunnels(usages, load);
+    addConnections(usages, load);
+    if (load.fleet().connections() >= MANY_CONNECTIONS) {
+      usages.add(
+          Usage.count(
+              "broker: --max-connections",
+              load.fleet().connections(),
+              Objects.requireNonNull(EndpointOptions.MAX_CONNECTIONS.defaultValue()),
+              Remedy.groups("Divide the connections among more pods")));
+    }
+    if (hasStore()) {
+      usages.add(
+          Usage.count(
+              "store: invitations",
+              load.fleet().invitations(),
+              StoreSetup.BROKERS_IN_PAGES,
+              Remedy.groups("Let more pods share each invitation")));
+    }
+    return usages;
+  }
+
+  private void addTunnels(List<Usage> usages, Workload load) {
+    TunnelLimit limit = tunnelLimit();
+    Remedy larger =
+        Remedy.groups(
+            limit.max() < MaxTunnels.MAX
+                ? "Give the bridges more memory and file descriptors"
+                : "--max-tunnels cannot be higher, so use many more bridges");
+    usages.add(
+        Usage.count(
+            "bridge: --max-tunnels, without its reserve",
+            firstTunnels(load),
+            limit.withoutReserve(),
+            larger.unlessSet(BridgeOptions.MAX_TUNNELS, config)));
+    usages.add(
+        Usage.count(
+            "bridge: --max-tunnels-per-broker",
+            tunnelsOfInvitation(load),
+            settings.of(BridgeOptions.MAX_TUNNELS_PER_BROKER, limit.defaultPerBroker()),
+            Remedy.groups("Use more invitations")
+                .unlessSet(BridgeOptions.MAX_TUNNELS_PER_BROKER, config)));
+    String widen = "Widen net.ipv4.ip_local_port_range (--local-ports)";
+    usages.add(
+        Usage.count(
+            "bridge: ports to the relay",
+            allTunnels(load) / (load.isDirect() ? replicas.left() : 1),
+            nodes.localPorts(),
+            load.isDirect()
+                ? Remedy.replicas(widen)
+                : Remedy.groups(widen + ", or let endpoints dial each replica (--crossing 0)")));
+  }
+
+  private void addConnections(List<Usage> usages, Workload load) {
+    double connections = connections(load);
+    double tunnels = Math.max(firstTunnels(load), Math.min(allTunnels(load), tunnelLimit().max()));
+    usages.add(
+        Usage.count(
+            "bridge: --max-connections",
+            connections,
+            settings.of(EndpointOptions.MAX_CONNECTIONS),
+            Remedy.groups("Add bridges").unlessSet(EndpointOptions.MAX_CONNECTIONS, config)));
+    usages.add(
+        Usage.count(
+            "bridge: ports to the service",
+            connections,
+            nodes.localPorts(),
+            Remedy.groups("Add bridges, or widen net.ipv4.ip_local_port_range (--local-ports)")));
+    usages.add(
+        Usage.count(
+            "bridge: descriptors",
+            tunnels + connections + OWN_FILES,
+            (double) settings.openFiles,
+            Remedy.groups("Allow more file descriptors (LimitNOFILE, --open-files)")));
+    usages.add(
+        new Usage(
+            "bridge: memory",
+            usedBytes(tunnels, connections),
+            (double) settings.memoryBytes,
+            Unit.BYTES,
+            Basis.RULES,
+            Remedy.groups("Give the bridges more memory")));
+  }
+}

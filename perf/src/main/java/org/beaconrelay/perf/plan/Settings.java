@@ -1,0 +1,68 @@
+package org.beaconrelay.perf.plan;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.beaconrelay.app.options.Option;
+import org.beaconrelay.app.options.OptionValues;
+
+/// What the plan has chosen for each relay, or for each bridge.
+final class Settings {
+  /// The default of jvm.options is three quarters of the memory, up to this.
+  private static final long MAX_HEAP_BYTES = 4L << 30;
+
+  final long memoryBytes;
+  final long openFiles;
+  private final OptionValues config;
+  private final Map<Option<Integer>, Integer> raised = new LinkedHashMap<>();
+
+  Settings(long memoryBytes, long openFiles, OptionValues config) {
+    this.memoryBytes = memoryBytes;
+    this.openFiles = openFiles;
+    this.config = config;
+  }
+
+  long heapBytes() {
+    return Math.min(MAX_HEAP_BYTES, memoryBytes / 4 * 3);
+  }
+
+  /// Raises a limit if its default is too low, and the user has not set it.
+  void raise(Option<Integer> option, int byDefault, double needed, int max) {
+    if (!config.isGiven(option) && needed > byDefault) {
+      raised.put(option, (int) Math.min(max, Math.ceil(needed)));
+    }
+  }
+
+  /// The same for a limit that has a fixed default, and no maximum.
+  void raise(Option<Integer> option, double needed) {
+    raise(option, config.get(option), needed, Integer.MAX_VALUE);
+  }
+
+  /// The limit that holds.
+  int of(Option<Integer> option, int byDefault) {
+    return raised.getOrDefault(option, config.get(option, byDefault));
+  }
+
+  int of(Option<Integer> option) {
+    return of(option, config.get(option));
+  }
+
+  /// The values to set, by the keys of their options.
+  Map<String, String> lines() {
+    Map<String, String> lines = new LinkedHashMap<>();
+    raised.forEach((option, value) -> lines.put(option.key(), option.type().format(value)));
+    return lines;
+  }
+
+  /// The same, and those of these options that the user has set. A chart does not read their file.
+  Map<String, String> linesWith(List<Option<?>> options) {
+    Map<String, String> lines = lines();
+    options.stream().filter(config::isGiven).forEach(given -> lines.put(given.key(), text(given)));
+    return lines;
+  }
+
+  private <T> String text(Option<T> option) {
+    return option.type().format(Objects.requireNonNull(config.find(option)));
+  }
+}

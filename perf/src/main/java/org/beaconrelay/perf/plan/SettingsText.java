@@ -1,0 +1,150 @@
+package org.beaconrelay.perf.plan;
+
+import static org.beaconrelay.perf.plan.Amounts.mib;
+import static org.beaconrelay.perf.plan.Amounts.number;
+import static org.beaconrelay.perf.plan.Section.Block.paragraph;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.beaconrelay.app.options.BrokerOptions;
+import org.beaconrelay.perf.plan.Section.Block;
+import org.beaconrelay.perf.results.TextTable;
+
+/// The settings of a plan, ready to paste: lines of a configuration file, and values of a chart.
+///
+/// @param isEnough whether the plan carries its load
+record SettingsText(CapacityPlan plan, boolean isEnough) {
+  /// The least that a chart asks for.
+  private static final int MIN_MILLICORES = 100;
+
+  /// The most descriptors that Linux allows a process by default.
+  private static final int USUAL_NR_OPEN = 1 << 20;
+
+  List<Section> sections() {
+    Workload load = plan.question.workload();
+    List<Section> sections = new ArrayList<>(List.of(relays(load)));
+    if (load.hasFleet()) {
+      sections.add(bridges(load));
+      long waitS = (long) Math.ceil(load.recoveryS());
+      if (waitS > Objects.requireNonNull(BrokerOptions.WAIT_TIMEOUT.defaultValue()).toSeconds()) {
+        Map<String, String> lines = Map.of(BrokerOptions.WAIT_TIMEOUT.key(), waitS + "s");
+        sections.add(
+            new Section(
+                "Settings of each broker",
+                file("broker", lines),
+                chart("beacon-endpoint", options(lines, ""))));
+      }
+    }
+    return sections;
+  }
+
+  private Section relays(Workload load) {
+    Settings settings = plan.relays.settings;
+    List<String> values = new ArrayList<>();
+    values.add("beacon:");
+    values.add("  replicas: " + plan.relays.replicas.deployed());
+    values.addAll(options(settings.linesWith(RelayPlan.OPTIONS), "  "));
+    values.addAll(resources(settings, plan.relays.cores(), RelayPlan.CORES, Recovery.RELAY_CORES));
+    List<Block> blocks = new ArrayList<>();
+    blocks.add(
+        paragraph(
+            "%sThe settings have room for %s times the load, as far as the nodes and your files allow. Run beacon doctor on each node to check the kernel's settings.%s"
+                .formatted(
+                    isEnough ? "" : "They are not enough without the changes above. ",
+                    number(plan.question.sizedFactor()),
+                    load.hasFleet() && !load.isDirect()
+                        ? " The load balancer has to keep the address of each cluster, or send it"
+                            + " in the PROXY protocol."
+                        : "")));
+    addSettings(blocks, settings, "relay");
+    blocks.add(chart("beacon-relay", values));
+    return new Section("Settings of each replica", blocks);
+  }
+
+  private Section bridges(Workload load) {
+    Settings settings = plan.bridges.settings;
+    List<String> values = new ArrayList<>();
+    values.add("replicas: " + load.fleet().bridges());
+    values.addAll(options(settings.linesWith(BridgePlan.OPTIONS), ""));
+    values.addAll(
+        resources(settings, plan.bridges.nodes.cores(), BridgePlan.CORES, Recovery.BRIDGE_CORES));
+    List<Block> blocks = new ArrayList<>();
+    addSettings(blocks, settings, "bridge");
+    blocks.add(chart("beacon-endpoint", values));
+    if (load.fleet().bridges() > 1) {
+      blocks.add(
+          paragraph(
+              "The chart starts several bridges only if they can share their identity: set"
+                  + " bridge.identity.store, or give its volume the mode ReadWriteMany."));
+    }
+    if (plan.bridges.needsPortReuse()) {
+      blocks.add(
+          paragraph(
+              "If callers open a connection for each request, closed ones take all local ports of"
+                  + " a bridge. Then set the sysctl net.ipv4.tcp_tw_reuse=1 for it."));
+    }
+    if (plan.bridges.needsPages()) {
+      blocks.add(
+          paragraph(
+              "An identity in a store needs format 2: add --format 2 to beacon store create, or run"
+                  + " beacon store upgrade."));
+    }
+    return new Section("Settings of each bridge", blocks);
+  }
+
+  private static void addSettings(List<Block> blocks, Settings settings, String role) {
+    TextTable table = new TextTable(List.of("setting", "at least"));
+    table.add(List.of("LimitNOFILE, ulimit -n", String.valueOf(settings.openFiles)));
+    table.add(List.of("memory limit of the container", mib((double) settings.memoryBytes)));
+    blocks.add(Block.table(table));
+    if (settings.openFiles > USUAL_NR_OPEN) {
+      blocks.add(paragraph("So many descriptors also need a higher sysctl fs.nr_open."));
+    }
+    if (!settings.lines().isEmpty()) {
+      blocks.add(file(role, settings.lines()));
+    }
+  }
+
+  private static Block file(String role, Map<String, String> options) {
+    List<String> lines = new ArrayList<>(List.of("# add to /etc/beacon/%s.conf".formatted(role)));
+    options.forEach((key, value) -> lines.add(key + "=" + value));
+    return Block.code("ini", lines);
+  }
+
+  private static Block chart(String name, List<String> values) {
+    List<String> lines = new ArrayList<>(List.of("# values of the chart " + name));
+    lines.addAll(values);
+    return Block.code("yaml", lines);
+  }
+
+  private static List<String> options(Map<String, String> options, String indent) {
+    List<String> lines = new ArrayList<>();
+    if (!options.isEmpty()) {
+      lines.add(indent + "options:");
+    }
+    options.forEach((key, value) -> lines.add("%s  %s: \"%s\"".formatted(indent, key, value)));
+    return lines;
+  }
+
+  /// Requests the share of the cores that the load needs with headroom, also for a recovery. There
+  /// is no limit on CPU, because the ceilings count on all cores.
+  private List<String> resources(Settings settings, double cores, String... usages) {
+    double share =
+        plan.usages(plan.question.wantedFactor()).stream()
+            .filter(usage -> List.of(usages).contains(usage.name()))
+            .mapToDouble(usage -> Math.min(1, usage.needed() / usage.available()))
+            .max()
+            .orElse(0);
+    long millicores = (long) Math.ceil(share * cores * 1_000 / MIN_MILLICORES) * MIN_MILLICORES;
+    String memory = "    memory: %dMi".formatted(settings.memoryBytes >> 20);
+    return List.of(
+        "resources:",
+        "  requests:",
+        "    cpu: %dm".formatted(Math.max(MIN_MILLICORES, millicores)),
+        memory,
+        "  limits:",
+        memory);
+  }
+}

@@ -1,0 +1,49 @@
+package org.beaconrelay.perf.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.beaconrelay.perf.results.MeasuredRuns;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// In a process of its own, because a calibration takes cores and leaves brokers running.
+@Tag("system")
+final class CalibrationIT {
+  @Test
+  @Timeout(value = 15, unit = TimeUnit.MINUTES)
+  void measuresEachCostAndShowsItsProgress(@TempDir Path folder) throws Exception {
+    Path result = folder.resolve("host.json");
+    Path log = folder.resolve("log");
+    Process plan =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "@../native-config/jvm.options",
+                "@config/generator.options",
+                "-Djava.library.path=../relay/app/target/native",
+                "-Dperf.beacon=../beacon",
+                "-cp",
+                System.getProperty("java.class.path"),
+                PlanCommand.class.getName(),
+                "--calibrate",
+                "--checks=1",
+                "--clusters=1",
+                "--out=" + result)
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile())
+            .start();
+    try {
+      assertThat(plan.waitFor()).as(Files.readString(log)).isZero();
+    } finally {
+      plan.destroyForcibly();
+    }
+
+    assertThat(Files.readString(log)).contains("step 1 of 28", "step 28 of 28", "## Ceilings");
+    assertThat(Costs.of(MeasuredRuns.read(result).runs(), Costs.published().runs()).all().values())
+        .noneMatch(Cost::isPublished);
+  }
+}

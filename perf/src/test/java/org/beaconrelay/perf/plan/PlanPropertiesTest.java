@@ -1,0 +1,249 @@
+package org.beaconrelay.perf.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.random.RandomGenerator;
+import org.beaconrelay.app.options.BridgeOptions;
+import org.beaconrelay.app.options.EndpointOptions;
+import org.beaconrelay.app.options.Option;
+import org.beaconrelay.app.options.OptionSet;
+import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.app.options.RelayOptions;
+import org.beaconrelay.perf.plan.CapacityPlan.Question;
+import org.beaconrelay.perf.results.MeasuredRuns;
+import org.beaconrelay.server.DescriptorPlan;
+import org.beaconrelay.testing.Seeded;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// Random questions, from a handful of pods on tiny nodes to far more than one group carries.
+@ExtendWith(Seeded.class)
+final class PlanPropertiesTest {
+  private static final int CASES = Seeded.cases(300);
+
+  private final Evidence evidence;
+
+  PlanPropertiesTest() throws IOException {
+    evidence = new Evidence(new MeasuredRuns(Map.of(), List.of()), Costs.published());
+  }
+
+  /// Evenly on a logarithmic scale.
+  private static double between(RandomGenerator random, double min, double max) {
+    return min * Math.pow(max / min, random.nextDouble());
+  }
+
+  private static double sometimes(RandomGenerator random, double max) {
+    return random.nextInt(5) == 0 ? between(random, 1, max) : 0;
+  }
+
+  private static Nodes nodes(RandomGenerator random, OptionSet all, List<Option<?>> limits) {
+    Map<Option<?>, String> config = new HashMap<>();
+    for (Option<?> limit : limits) {
+      if (random.nextInt(10) == 0) {
+        config.put(limit, String.valueOf((int) between(random, 1_024, 100_000)));
+      }
+    }
+    OptionValues values = new OptionValues(all, config, Map.of());
+    limits.forEach(values::find);
+    assertThat(values.problems().lines()).isEmpty();
+    return new Nodes(
+        between(random, 0.5, 64),
+        (long) between(random, 512, 65_536) << 20,
+        between(random, 0.1, 100),
+        config.containsKey(RelayOptions.MAX_LINKS) || random.nextBoolean()
+            ? OptionalLong.empty()
+            : OptionalLong.of((long) between(random, 2_048, 1_000_000)),
+        28_232,
+        values);
+  }
+
+  private static Fleet fleet(RandomGenerator random) {
+    int clusters = (int) between(random, 1, 500);
+    double pods = Math.floor(between(random, 1, 2_000));
+    boolean isShared = random.nextBoolean();
+    return new Fleet(
+        clusters,
+        pods,
+        isShared ? clusters : clusters * pods,
+        isShared ? pods : 1,
+        (int) between(random, 1, 50),
+        Math.floor(between(random, 0.5, 20)),
+        between(random, 1, 100_000),
+        between(random, 100, 100_000));
+  }
+
+  private static Question question(RandomGenerator random) {
+    Demand given =
+        new Demand(
+            Map.of(
+                Work.PAIRS, 1 + sometimes(random, 500_000),
+                Work.WAITING, sometimes(random, 1_000),
+                Work.PAIRINGS, sometimes(random, 2_000),
+                Work.MESSAGES, sometimes(random, 500_000),
+                Work.BULK, sometimes(random, 50)));
+    Workload workload =
+        new Workload(
+            given,
+            random.nextInt(5) == 0 ? Fleet.NONE : fleet(random),
+            List.of(OptionalDouble.empty(), OptionalDouble.of(0), OptionalDouble.of(0.3))
+                .get(random.nextInt(3)),
+            (int) between(random, 1, 100),
+            between(random, 0.001, 0.3),
+            between(random, 5, 60));
+    return new Question(
+        workload,
+        nodes(
+            random,
+            RelayOptions.ALL,
+            List.of(
+                RelayOptions.MAX_LINKS,
+                RelayOptions.MAX_LINKS_PER_ADDRESS,
+                RelayOptions.MAX_PENDING_PER_ADDRESS,
+                RelayOptions.MAX_WAITING_PER_HASH,
+                RelayOptions.ANNOUNCE_RATE_PER_ADDRESS)),
+        nodes(
+            random,
+            BridgeOptions.ALL,
+            List.of(
+                BridgeOptions.MAX_TUNNELS,
+                BridgeOptions.MAX_TUNNELS_PER_BROKER,
+                EndpointOptions.MAX_CONNECTIONS)),
+        random.nextBoolean() ? OptionalInt.empty() : OptionalInt.of(random.nextInt(1, 11)),
+        random.nextInt(60) / 100.0);
+  }
+
+  private CapacityPlan plan(Question question, double factor, OptionalInt replicas) {
+    Workload load = question.workload().times(factor);
+    return CapacityPlan.of(
+        new Question(load, question.relays(), question.bridges(), replicas, question.headroom()),
+        evidence.costs());
+  }
+
+  private static boolean isYes(CapacityPlan plan) {
+    return plan.usages(plan.question.wantedFactor()).stream().allMatch(Usage::fits);
+  }
+
+  @Test
+  void theAnswerIsYesOnlyIfEachRowIs(Random random) {
+    List<Boolean> answers = new ArrayList<>();
+    for (int i = 0; i < CASES; i++) {
+      Question question = question(random);
+      CapacityPlan plan = CapacityPlan.of(question, evidence.costs());
+      List<Section> sections = new PlanText(plan, evidence).sections();
+      String report = sections.toString();
+      boolean isYes = report.contains("Yes. Deploy");
+
+      assertThat(report.contains("| no  ")).as(report).isEqualTo(!isYes);
+      assertThat(report.contains("No, not with")).as(report).isEqualTo(!isYes);
+      assertThat(isYes(plan)).as(report).isEqualTo(isYes);
+      assertThat(report + PlanPage.of(sections)).doesNotContain("NaN", "Infinity");
+      for (Ceiling ceiling : plan.ceilings()) {
+        assertThat(ceiling.factor() >= question.wantedFactor())
+            .as(report)
+            .isEqualTo(ceiling.isEnough());
+        assertThat(ceiling.usage().fits()).as(report).isEqualTo(ceiling.factor() >= 1);
+      }
+      answers.add(isYes);
+    }
+    assertThat(answers).contains(true, false);
+  }
+
+  @Test
+  void moreLoadNeverNeedsLess(Random random) {
+    for (int i = 0; i < CASES; i++) {
+      Question question = question(random);
+      double factor = between(random, 1.001, 5);
+      CapacityPlan less = plan(question, 1, question.replicas());
+      CapacityPlan more = plan(question, factor, question.replicas());
+      int replicas = less.relays.replicas.deployed();
+
+      assertThat(more.relays.replicas.deployed()).isGreaterThanOrEqualTo(replicas);
+
+      CapacityPlan onSame = plan(question, factor, OptionalInt.of(replicas));
+      assertThat(isYes(onSame) && !isYes(less)).as("yes only to more of %s", question).isFalse();
+      assertNoLess(onSame.relays.settings, less.relays.settings);
+      assertNoLess(onSame.bridges.settings, less.bridges.settings);
+      List<Usage> before = less.usages(1);
+      List<Usage> after = less.usages(factor);
+      for (int row = 0; row < before.size(); row++) {
+        assertThat(share(after.get(row)))
+            .as(before.get(row).name())
+            .isGreaterThanOrEqualTo(share(before.get(row)) * (1 - 1e-12));
+      }
+    }
+  }
+
+  private static double share(Usage usage) {
+    return usage.needed() / usage.available();
+  }
+
+  private static void assertNoLess(Settings more, Settings less) {
+    assertThat(more.memoryBytes).isGreaterThanOrEqualTo(less.memoryBytes);
+    assertThat(more.openFiles).isGreaterThanOrEqualTo(less.openFiles);
+    less.lines()
+        .forEach(
+            (key, value) ->
+                assertThat(number(more.lines().getOrDefault(key, value)))
+                    .as(key)
+                    .isGreaterThanOrEqualTo(number(value)));
+  }
+
+  private static long number(String value) {
+    return value.equals("off") ? Long.MAX_VALUE : Long.parseLong(value.replace("/s", ""));
+  }
+
+  @Test
+  void theProductAcceptsEachSetting(Random random) {
+    for (int i = 0; i < CASES; i++) {
+      CapacityPlan plan = CapacityPlan.of(question(random), evidence.costs());
+      OptionValues relay = read(RelayOptions.ALL, plan.relays.settings, RelayPlan.OPTIONS);
+      read(BridgeOptions.ALL, plan.bridges.settings, BridgePlan.OPTIONS);
+      int eventLoops = (int) Math.ceil(plan.relays.cores());
+      assertThat(relay.get(RelayOptions.MAX_LINKS, 0))
+          .isLessThanOrEqualTo(
+              DescriptorPlan.of((int) plan.relays.settings.openFiles, eventLoops).maxLinks());
+    }
+  }
+
+  private static OptionValues read(OptionSet all, Settings settings, List<Option<?>> options) {
+    Map<String, String> lines = settings.linesWith(options);
+    OptionValues values = new OptionValues(all, Map.of(), Map.of());
+    values.addDefaults(lines, "plan");
+    options.forEach(values::find);
+    assertThat(options.stream().filter(values::isGiven)).hasSize(lines.size());
+    assertThat(values.problems().lines()).isEmpty();
+    return values;
+  }
+
+  @Test
+  void settingsThatThePlanChoosesAreNeverTheReasonForANo(Random random) {
+    for (int i = 0; i < CASES; i++) {
+      Question question = question(random);
+      CapacityPlan plan = CapacityPlan.of(question, evidence.costs());
+      for (Usage usage : plan.usages(question.wantedFactor())) {
+        if (!usage.fits() && usage.remedy().kind() == Usage.Remedy.Kind.CONFIGURATION) {
+          String key = usage.name().replaceAll(".*--([a-z-]+).*", "$1");
+          assertThat(
+                  isGiven(question.relays(), RelayOptions.ALL, key)
+                      || isGiven(question.bridges(), BridgeOptions.ALL, key))
+              .as("%s in %s", usage, question)
+              .isTrue();
+        }
+      }
+    }
+  }
+
+  private static boolean isGiven(Nodes nodes, OptionSet all, String key) {
+    return all.own().stream()
+        .anyMatch(option -> option.key().equals(key) && nodes.config().isGiven(option));
+  }
+}
