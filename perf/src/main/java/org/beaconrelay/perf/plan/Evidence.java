@@ -83,21 +83,20 @@ record Evidence(MeasuredRuns own, MeasuredRuns published) {
               cost.work().isMemory() ? "" : "%.2f".formatted(cost.busyCores()),
               String.valueOf(cost.runs())));
     }
-    List<String> sentences = new ArrayList<>();
-    sentences.add(
-        "These costs are measured, each at the highest load that was reached. All ceilings are"
-            + " calculated, and assume that further cores do as much as the first.");
+    List<Block> blocks = new ArrayList<>();
+    blocks.add(
+        Block.paragraph(
+            "These costs are measured, each at the highest load that was reached. All ceilings are"
+                + " calculated, and assume that further cores do as much as the first."));
+    blocks.add(Block.table(table));
     if (!own.runs().isEmpty()) {
-      sentences.add(measuredRelay());
-      sentences.add(machine("Your measurements", own.facts()));
+      blocks.add(
+          Block.paragraph(measuredRelay() + " " + machine("Your measurements", own.facts())));
     }
     if (used.stream().anyMatch(Cost::isPublished)) {
-      sentences.add(machine("The published measurements", published.facts()));
+      blocks.add(Block.paragraph(machine("The published measurements", published.facts())));
     }
-    return new Section(
-        "What the estimate is based on",
-        Block.paragraph(String.join(" ", sentences)),
-        Block.table(table));
+    return new Section("What the estimate is based on", blocks);
   }
 
   private static String machine(String whose, Map<String, String> facts) {
