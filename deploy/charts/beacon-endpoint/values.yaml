@@ -146,3 +146,5 @@ priorityClassName: ""
 nodeSelector: {}
 affinity: {}
 tolerations: []
+# Settings of the pod's network, as beacon plan prints them: { net.ipv4.tcp_tw_reuse: "1" }
+sysctls: {}

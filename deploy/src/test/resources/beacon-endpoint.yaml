@@ -66,6 +66,7 @@ scheduled:
   <<: *broker
   nodeSelector: { disk: fast }
   tolerations: [{ key: edge, operator: Exists }]
+  sysctls: { net.ipv4.tcp_tw_reuse: "1" }
   resources: { limits: { memory: 1Gi } }
 registry:
   <<: *broker

@@ -163,6 +163,12 @@ final class EndpointChartIT {
   }
 
   @Test
+  void aPodGetsItsSysctls() throws IOException {
+    assertThat(Chart.ENDPOINT.render(Chart.ENDPOINT.example("scheduled")).pod().toString())
+        .contains("\"sysctls\":[{\"name\":\"net.ipv4.tcp_tw_reuse\",\"value\":\"1\"}]");
+  }
+
+  @Test
   void theClaimHasTheChosenSize() throws IOException {
     Manifests manifests =
         Chart.ENDPOINT.render(Chart.ENDPOINT.example("bridge-with-shared-identity"));
