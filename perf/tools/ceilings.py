@@ -13,8 +13,10 @@ import pathlib
 import resource
 import shlex
 import signal
+import subprocess
 import sys
 import time
+from collections.abc import Mapping
 
 from lib.callers import EchoService
 from lib.cpu_quota import CpuQuota, cpu_quota
@@ -36,7 +38,7 @@ CALLS_S = 15
 WARM_UP_S = 60
 # An overload of 1.5 builds a longer queue within CALLS_S.
 SLOWEST_CALL_S = 2
-THROTTLED_SHARE = 0.8
+THROTTLED_SHARE = 0.7
 # What a process says when it reaches a limit.
 MESSAGES = {
     "by max-links-per-address": "relay: --max-links-per-address",
@@ -59,8 +61,7 @@ class Case:
     open_files: int = 0  # 0: all that this process may have
     relay_config: str = ""
     bridge_config: str = ""
-    relay_cores: float = 0  # 0: no quota
-    bridge_cores: float = 0
+    bridge_cores: float = 0  # 0: no quota
 
 
 CASES = {
@@ -72,8 +73,17 @@ CASES = {
     "distance": Case(250, recovery_s=20, round_trip_ms=500),
     "requests": Case(40, requests_per_second=400, bridge_cores=0.15),
     "handshakes": Case(250, recovery_s=20, bridge_cores=0.15),
-    "relay": Case(40, requests_per_second=400, relay_cores=0.06, recovery_s=60),
 }
+# A fleet that saturates a relay needs many more cores for its brokers. So this case has only a relay.
+RELAY = "relay"
+RELAY_CORES = 0.35
+PAIRINGS_PER_SECOND = 50
+
+
+def plan_for(question: Mapping[str, object], site: Site, options: argparse.Namespace, *flags: str) -> Plan:
+    arguments = (f"--{name}={value}" for name, value in question.items())
+    files = (str(pathlib.Path(file).absolute()) for file in options.calibration)
+    return Plan(site.run("plan", *files, *flags, *arguments, launcher=[options.beacon]))
 
 
 def ask(case: Case, site: Site, options: argparse.Namespace) -> Plan:
@@ -84,11 +94,9 @@ def ask(case: Case, site: Site, options: argparse.Namespace) -> Plan:
         "requests-per-second": case.requests_per_second, "request-kib": REQUEST_KIB, "config": "relay.conf",
         "bridge-config": "bridge.conf", "recovery-seconds": case.recovery_s, "round-trip-ms": case.round_trip_ms,
         "open-files": case.open_files or resource.getrlimit(resource.RLIMIT_NOFILE)[0],
-        "cores": case.relay_cores or 1, "bridge-cores": case.bridge_cores or 1,
+        "cores": 1, "bridge-cores": case.bridge_cores or 1,
     }  # fmt: skip
-    arguments = (f"--{name}={value}" for name, value in question.items())
-    files = (str(pathlib.Path(file).absolute()) for file in options.calibration)
-    return Plan(site.run("plan", *files, "--invitation-per-pod", *arguments, launcher=[options.beacon]))
+    return plan_for(question, site, options, "--invitation-per-pod")
 
 
 def deploy(case: Case, plan: Plan, load: float, site: Site, service: str, options: argparse.Namespace) -> Fleet:
@@ -110,10 +118,10 @@ def deploy(case: Case, plan: Plan, load: float, site: Site, service: str, option
 class Trial:
     """One deployment under one load. Each step returns what has failed, or nothing."""
 
-    def __init__(self, case: Case, fleet: Fleet, quotas: dict[str, CpuQuota]) -> None:
+    def __init__(self, case: Case, fleet: Fleet, quota: CpuQuota | None) -> None:
         self.case = case
         self.fleet = fleet
-        self.quotas = quotas
+        self.quota = quota
         self.figures: list[str] = []
         self.limits: set[str] = set()
 
@@ -128,21 +136,16 @@ class Trial:
         silent = len(self.fleet.tally.silent)
         return f"{silent} brokers are not served" if silent else ""
 
-    def apply_quotas(self) -> None:
-        for role, quota in self.quotas.items():
-            quota.add((self.fleet.site.relays if role == "relay" else self.fleet.bridges)[0].process.pid)
-            quota.take_throttled_share()
-
-    def note_throttled(self, name: str) -> None:
-        throttled = (role for role, quota in self.quotas.items() if quota.take_throttled_share() > THROTTLED_SHARE)
-        self.limits |= {name.format(role) for role in throttled}
+    def note_throttled(self, limit: str) -> None:
+        if self.quota and self.quota.take_throttled_share() > THROTTLED_SHARE:
+            self.limits.add(limit)
 
     def call(self) -> str:
         fleet = self.fleet
-        if self.quotas:
+        if self.quota:
             with fleet.steady_callers():
                 time.sleep(WARM_UP_S)
-        self.apply_quotas()
+            self.quota.add(fleet.bridges[0].process.pid)
         tally = fleet.tally = Tally()
         with open_connections(fleet.brokers * self.case.connections, SLOWEST_CALL_S * 2, tally), fleet.steady_callers():
             time.sleep(CALLS_S)
@@ -150,62 +153,98 @@ class Trial:
         if tally.lost or tally.failed or tally.timed_out:
             return f"{tally.lost + tally.failed + tally.timed_out} callers are not served"
         if tally.slowest_s > SLOWEST_CALL_S + 4 * self.case.round_trip_ms / 1000:
-            self.note_throttled("{}: cores")
+            self.note_throttled("bridge: cores")
             return "calls queue"
         return ""
 
     def recover(self) -> str:
         fleet = self.fleet
         fleet.restart(fleet.site.relays[0], signal.SIGKILL)
-        self.apply_quotas()
+        if self.quota:
+            self.quota.take_throttled_share()
         fleet.start_clock()
         fleet.call_each()
         took_s = fleet.answered_s - fleet.begun_s
         self.figures.append(f"recovery {took_s:.0f} s")
         if took_s <= self.case.recovery_s and not fleet.tally.silent:
             return ""
-        self.note_throttled("recovery: cores of the {}s")
+        self.note_throttled("recovery: cores of the bridges")
         if not self.limits and self.case.round_trip_ms > ROUND_TRIP_MS:  # nothing says so
             self.limits.add("recovery: round trips of the bridges")
         return f"recovery takes over {self.case.recovery_s} s"
 
 
-def run(name: str, share: float, options: argparse.Namespace) -> tuple[list[str], bool]:
-    """Returns a row of the table, and whether the plan was right."""
-    case = CASES[name]
+@dataclasses.dataclass
+class Outcome:
+    predicted: str  # the lowest ceiling
+    load: str
+    failure: str  # empty if it works
+    limits: set[str]  # those that were reached
+    figures: str
+
+    def is_right(self, share: float) -> bool:
+        return not self.failure if share < 1 else bool(self.failure) and self.limits == {self.predicted}
+
+    def row(self, share: float) -> list[str]:
+        result = f"{self.failure}, by {'; '.join(sorted(self.limits)) or 'nothing known'}" if self.failure else "works"
+        return [self.predicted, f"{share}: {self.load}", result, self.figures, "" if self.is_right(share) else "WRONG"]
+
+
+def run_fleet(case: Case, share: float, options: argparse.Namespace) -> Outcome:
     with contextlib.ExitStack() as stack:
-        cores = {"relay": case.relay_cores, "bridge": case.bridge_cores}
-        quotas = {role: stack.enter_context(cpu_quota(role, each)) for role, each in cores.items() if each}
+        quota = stack.enter_context(cpu_quota("bridge", case.bridge_cores)) if case.bridge_cores else None
         service = stack.enter_context(EchoService())
         site = stack.enter_context(Site(enrols=True, limits=True))
         plan = ask(case, site, options)
-        trial = Trial(case, deploy(case, plan, share * plan.factor, site, service.address, options), quotas)
+        trial = Trial(case, deploy(case, plan, share * plan.factor, site, service.address, options), quota)
         failure = trial.run()
-    is_right = not failure if share < 1 else bool(failure) and trial.limits == {plan.lowest}
-    load = f"{share}: {len(trial.fleet.brokers)} pods, {trial.fleet.options.calls_per_second:.0f} requests/s"
-    result = f"{failure}, by {'; '.join(sorted(trial.limits)) or 'nothing known'}" if failure else "works"
-    return [plan.lowest, load, result, ", ".join(trial.figures), "" if is_right else "WRONG"], is_right
+    load = f"{len(trial.fleet.brokers)} pods, {trial.fleet.options.calls_per_second:.0f} requests/s"
+    return Outcome(plan.lowest, load, failure, trial.limits, ", ".join(trial.figures))
+
+
+def run_relay(share: float, options: argparse.Namespace) -> Outcome:
+    with cpu_quota("relay", RELAY_CORES) as quota, Site() as site:
+        question = {"replicas": 1, "cores": RELAY_CORES, "pairings-per-second": PAIRINGS_PER_SECOND}
+        plan = plan_for(question, site, options)
+        settings = (f"--{line}" for line in plan.options("replica"))
+        relay = site.add_relay("--event-loops=1", *settings, launcher=[options.beacon])
+
+        def load(rate: int, warm_up_s: int, duration_s: int) -> bool:
+            command = [options.beacon, "load", "pairing", *site.relay_options(), f"--set=rate={rate}",
+                       f"--set=warmup={warm_up_s}s", f"--set=duration={duration_s}s"]  # fmt: skip
+            return subprocess.run(command, capture_output=True).returncode == 0
+
+        if not load(PAIRINGS_PER_SECOND, WARM_UP_S // 2, WARM_UP_S // 2):
+            raise SystemExit(f"without a quota, this host does not reach {PAIRINGS_PER_SECOND} pairings per second")
+        quota.add(relay.process.pid)
+        rate = round(share * plan.factor * PAIRINGS_PER_SECOND)
+        failure = "" if load(rate, 2, CALLS_S) else "pairings queue"
+        throttled = quota.take_throttled_share()
+    limits = {"relay: cores"} if throttled > THROTTLED_SHARE else set()
+    return Outcome(plan.lowest, f"{rate} pairings/s", failure, limits, f"throttled {throttled:.0%} of the time")
 
 
 def main() -> None:
+    names = [*CASES, RELAY]
     parser = argparse.ArgumentParser(prog="ceilings", description=__doc__)
-    parser.add_argument("cases", nargs="*", metavar="CASE", help=f"of {', '.join(CASES)}; default: all")
+    parser.add_argument("cases", nargs="*", metavar="CASE", help=f"of {', '.join(names)}; default: all")
     parser.add_argument("--calibration", action="append", default=[], metavar="FILE",
                         help="of this host, from beacon plan --out; default: the published one")  # fmt: skip
     parser.add_argument("--beacon", default=LAUNCHER, help="the absolute path of a launcher; default: this checkout")
     parser.add_argument("--java", action="append", required=True, help=argparse.SUPPRESS)  # as for perf/fleet
     options = parser.parse_args()
-    if unknown := [name for name in options.cases if name not in CASES]:
-        parser.error(f"{unknown[0]}: write one of {', '.join(CASES)}")
+    if unknown := [name for name in options.cases if name not in names]:
+        parser.error(f"{unknown[0]}: write one of {', '.join(names)}")
     build(options.beacon)  # in a namespace, Maven could download nothing
     rows, wrong = [["lowest ceiling", "load", "result", "figures", ""]], 0
-    for name in options.cases or CASES:
-        addresses.enter(CASES[name].round_trip_ms)
+    for name in options.cases or names:
+        if name != RELAY:
+            addresses.enter(CASES[name].round_trip_ms)
         for share in (BELOW, ABOVE):
-            row, is_right = run(name, share, options)
-            print(*row, sep="; ", file=sys.stderr)
-            rows.append(row)
-            wrong += not is_right
+            outcome = run_relay(share, options) if name == RELAY else run_fleet(CASES[name], share, options)
+            rows.append(outcome.row(share))
+            print(*rows[-1], sep="; ", file=sys.stderr)
+            wrong += not outcome.is_right(share)
     print(table(rows), end="")
     if wrong:
         raise SystemExit(f"the plan was wrong in {wrong} runs")
