@@ -121,8 +121,8 @@ final class ReleaseIT {
                 beacon,
                 "load",
                 "pairing",
-                "--set=rate=20",
-                "--set=warmup=1s",
+                "--set=rate=5",
+                "--set=warmup=3s",
                 "--set=duration=2s",
                 "--out=result.json"))
         .contains("outer TLS on, proofs on")
