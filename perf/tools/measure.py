@@ -55,8 +55,8 @@ COMMANDS = {
     ],
     "load": ["beacon load waiting-links", "beacon load idle-pairs"],
     "plan": [
-        "beacon plan --calibrate --clusters 50 --pods 100 --requests-per-second 20000 --cores 8 --memory-mib 16384"
-        f" --out {CALIBRATION} --html perf/results/plan.html"
+        "beacon plan --calibrate --clusters 1 --pods 5000 --requests-per-second 20000 --cores 16 --bridges 3"
+        f" --memory-mib 16384 --out {CALIBRATION} --html perf/results/plan.html"
     ],
     "ceilings": [f"perf/ceilings --calibration {CALIBRATION}"],
     "startup": ["perf/startup"],
@@ -101,6 +101,8 @@ def measure(name: str, launcher: str) -> bool:
     for command in COMMANDS[name]:
         print(f"measure: {command}", file=sys.stderr)
         program, *arguments = shlex.split(command)
+        if program == "perf/ceilings":
+            arguments += ["--beacon", launcher]
         run = subprocess.run([launcher if program == "beacon" else program, *arguments], stdout=subprocess.PIPE)
         # The heading and the command say that already.
         output = re.sub(r"(?m)^(command|commit|kernel|cpu|load|cores|path) {2,}.*\n", "", run.stdout.decode())
@@ -118,7 +120,7 @@ def measure(name: str, launcher: str) -> bool:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("names", nargs="*", metavar="NAME", help=f"only these files, of: {', '.join(COMMANDS)}")
-    parser.add_argument("--beacon", default=LAUNCHER, help="the launcher for load and plan; default: this checkout")
+    parser.add_argument("--beacon", default=LAUNCHER, help="for load, plan and ceilings; default: this checkout")
     arguments = parser.parse_args()
     if unknown := [name for name in arguments.names if name not in COMMANDS]:
         parser.error(f"{unknown[0]}: write one of {', '.join(COMMANDS)}")

@@ -64,7 +64,7 @@ final class Amounts {
 
   static String each(Cost cost) {
     return switch (cost.work()) {
-      case PAIRS, WAITING -> number(cost.each() / (1 << 10)) + " KiB each";
+      case PAIRS, WAITING -> throw new IllegalArgumentException("no cost: " + cost.work());
       case BULK, BRIDGE_BULK -> number(cost.each()) + " cores for each";
       case PAIRINGS, RELAY_TUNNELS, BRIDGE_TUNNELS -> number(cost.each() * 1e3) + " ms of CPU each";
       case MESSAGES, BRIDGE_REQUESTS -> number(cost.each() * 1e6) + " us of CPU each";

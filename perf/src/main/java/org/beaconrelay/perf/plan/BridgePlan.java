@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.beaconrelay.app.endpoints.BufferMemory;
 import org.beaconrelay.app.endpoints.MaxTunnels;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.EndpointOptions;
@@ -58,6 +59,7 @@ final class BridgePlan {
   private final Costs costs;
   private final OptionValues config;
   private final Workload sizedFor;
+  private final long bufferBytes;
 
   /// @param sizedFor the load that the settings are chosen for
   BridgePlan(Replicas replicas, Nodes nodes, Costs costs, Workload sizedFor) {
@@ -67,12 +69,21 @@ final class BridgePlan {
     this.config = nodes.config();
     this.sizedFor = sizedFor;
     int tunnels = (int) Math.ceil(allTunnels(sizedFor));
-    int maxTunnels = Math.min(MaxTunnels.MAX, TunnelLimit.holding(tunnels).max());
+    int maxTunnels =
+        Math.clamp(
+            TunnelLimit.holding(tunnels).max(),
+            config.get(BridgeOptions.MAX_TUNNELS, 0),
+            MaxTunnels.MAX);
     double connections = Math.min(EndpointOptions.MAX_CONNECTION_COUNT, connections(sizedFor));
-    double memoryBytes =
-        Math.max(
-            usedBytes(maxTunnels, connections),
-            2.0 * config.get(EndpointOptions.BUFFER_MEMORY, 0L));
+    long spareMib = (long) (nodes.memoryBytes() - linkBytes(maxTunnels, connections)) >> 20;
+    bufferBytes =
+        config.get(
+            EndpointOptions.BUFFER_MEMORY,
+            Math.clamp(
+                Math.min(spareMib, nodes.memoryBytes() >> 21) << 20,
+                EndpointOptions.MIN_BUFFER_MEMORY_BYTES,
+                BufferMemory.DEFAULT_BYTES));
+    double memoryBytes = usedBytes(maxTunnels, connections);
     settings =
         new Settings(
             nodes.memoryBytesFor(Math.max(USUAL_MEMORY_BYTES, memoryBytes)),
@@ -85,6 +96,10 @@ final class BridgePlan {
         tunnelsOfInvitation(sizedFor),
         BridgeOptions.MOST_TUNNELS_PER_BROKER);
     settings.raise(EndpointOptions.MAX_CONNECTIONS, connections);
+    if (!config.isGiven(EndpointOptions.BUFFER_MEMORY)
+        && bufferBytes < BufferMemory.DEFAULT_BYTES) {
+      settings.print(EndpointOptions.BUFFER_MEMORY, bufferBytes);
+    }
   }
 
   private TunnelLimit tunnelLimit() {
@@ -107,17 +122,28 @@ final class BridgePlan {
   }
 
   /// Those that pods keep open, and those of the requests that are under way.
-  private static double connections(Workload load) {
+  private static double allConnections(Workload load) {
     Fleet fleet = load.fleet();
     double underWay = fleet.requestsPerSecond() * ROUND_TRIPS_PER_REQUEST * load.roundTripS();
-    return (fleet.brokers() * fleet.connections() + underWay) / fleet.bridgesLeft();
+    return fleet.brokers() * fleet.connections() + underWay;
   }
 
-  /// With the least memory for data that a bridge can have, or with what the user has given it.
+  private static double connections(Workload load) {
+    return allConnections(load) / load.fleet().busyBridges();
+  }
+
+  private static double connectionsOfBroker(Workload load) {
+    return allConnections(load) / load.fleet().brokers();
+  }
+
+  /// Without buffers.
+  private static double linkBytes(double tunnels, double connections) {
+    return MaxTunnels.memoryBytesFor((int) Math.ceil(tunnels)) + connections * CONNECTION_BYTES;
+  }
+
+  /// With full buffers, which may take half of the memory.
   private double usedBytes(double tunnels, double connections) {
-    return MaxTunnels.memoryBytesFor((int) Math.ceil(tunnels))
-        + connections * CONNECTION_BYTES
-        + config.get(EndpointOptions.BUFFER_MEMORY, EndpointOptions.MIN_BUFFER_MEMORY_BYTES);
+    return bufferBytes + Math.max((double) bufferBytes, linkBytes(tunnels, connections));
   }
 
   /// What one bridge does.
@@ -127,9 +153,9 @@ final class BridgePlan {
     return new Demand(
         Map.of(
             Work.BRIDGE_REQUESTS,
-            fleet.requestsPerSecond() / fleet.bridgesLeft() + REQUESTS_PER_PING * pings,
+            fleet.requestsPerSecond() / fleet.busyBridges() + REQUESTS_PER_PING * pings,
             Work.BRIDGE_BULK,
-            fleet.gbitPerSecond() / fleet.bridgesLeft()));
+            fleet.gbitPerSecond() / fleet.busyBridges()));
   }
 
   double busyCores(Workload load) {
@@ -139,7 +165,7 @@ final class BridgePlan {
   /// Whether closed connections to a service could take all local ports.
   boolean needsPortReuse() {
     Fleet fleet = sizedFor.fleet();
-    return fleet.requestsPerSecond() / fleet.bridgesLeft() * TIME_WAIT_S + connections(sizedFor)
+    return fleet.requestsPerSecond() / fleet.busyBridges() * TIME_WAIT_S + connections(sizedFor)
         > nodes.localPorts();
   }
 
@@ -163,7 +189,7 @@ final class BridgePlan {
             costs.busyCores(demand),
             nodes.cores(),
             Unit.CORES,
-            costs.basis(demand, false),
+            costs.basis(demand),
             Remedy.groups("Add bridges, or give them more cores")));
     usages.add(
         new Usage(
@@ -175,11 +201,11 @@ final class BridgePlan {
             Remedy.groups("Add bridges, or give them a faster network (--network-gbit)")));
     addTunnels(usages, load);
     addConnections(usages, load);
-    if (load.fleet().connections() >= MANY_CONNECTIONS) {
+    if (connectionsOfBroker(sizedFor) >= MANY_CONNECTIONS) {
       usages.add(
           Usage.count(
               "broker: --max-connections",
-              load.fleet().connections(),
+              connectionsOfBroker(load),
               Objects.requireNonNull(EndpointOptions.MAX_CONNECTIONS.defaultValue()),
               Remedy.groups("Divide the connections among more pods")));
     }

@@ -31,14 +31,13 @@ final class Calibration {
   /// Each load is measured so often, at different times, because the speed of a host varies.
   private static final int PASSES = 3;
 
-  private static final int LINKS = 2_000;
-
   /// The brokers of each pass, and of the warm-up.
   private static final int BROKERS = 250;
 
   /// Java compiles the bridge's code meanwhile. Before, a request costs several times as much.
   private static final int BRIDGE_WARM_UP_S = 120;
 
+  private static final int BULK_WARM_UP_S = 40;
   private static final int CALLERS = 64;
   private static final int FIRST_PAIRINGS = 50;
 
@@ -48,8 +47,8 @@ final class Calibration {
   /// The share of a core that a random load takes, and that the generator can still produce.
   private static final double BUSY_IN_CHECKS = 0.4;
 
-  /// Two warm-ups of the relay and its memory, and the start and two warm-ups of the fleet.
-  private static final int OTHER_STEPS = 7;
+  /// Two warm-ups of the relay, and the start and three warm-ups of the fleet.
+  private static final int OTHER_STEPS = 6;
 
   final List<MeasuredRun> runs = new ArrayList<>();
 
@@ -132,11 +131,6 @@ final class Calibration {
       begin(pairings + " pairings per second");
       measurePairings(relay, 4, runs);
     }
-    for (String name : List.of("idle-pairs", "waiting-links")) {
-      begin("memory of " + name.replace('-', ' '));
-      Map<String, String> links = Map.of("links", String.valueOf(LINKS));
-      run(relay, Scenario.read(Scenario.stock(name), links), runs);
-    }
   }
 
   /// Each run sets the rate of the next, so that relay or generator is nearly saturated.
@@ -191,6 +185,9 @@ final class Calibration {
         begin("tunnels of %d brokers".formatted(BROKERS));
         measureTunnels(fleet, relay.process(), ofRelay);
       }
+      // First, because Java compiles parts of the code for requests again when bulk data comes.
+      begin("warm-up of its bulk data");
+      measureBridge(fleet, scenario("bulk", BULK_WARM_UP_S, 1), ofRelay);
       begin("warm-up of its requests");
       measureBridge(fleet, requests(BRIDGE_WARM_UP_S), ofRelay);
       for (int pass = 0; pass < PASSES; pass++) {

@@ -3,9 +3,11 @@ package org.beaconrelay.perf.plan;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import org.beaconrelay.perf.plan.Usage.Remedy;
+import org.beaconrelay.protocol.BridgeList;
 
 /// A deployment for a load: its replicas, its settings, and all its ceilings.
 final class CapacityPlan {
@@ -23,6 +25,10 @@ final class CapacityPlan {
   /// @param headroom the share of each ceiling that stays free
   record Question(
       Workload workload, Nodes relays, Nodes bridges, OptionalInt replicas, double headroom) {
+    Question withBridges(int count) {
+      return new Question(workload.withBridges(count), relays, bridges, replicas, headroom);
+    }
+
     /// The multiple of the load that each ceiling has to reach.
     double wantedFactor() {
       return 1 / (1 - headroom);
@@ -40,9 +46,13 @@ final class CapacityPlan {
   final BridgePlan bridges;
 
   private CapacityPlan(Question question, Costs costs, Replicas replicas) {
+    this(question, costs, replicas, question.sizedFactor());
+  }
+
+  private CapacityPlan(Question question, Costs costs, Replicas replicas, double sizedFactor) {
     this.question = question;
     this.costs = costs;
-    Workload sizedFor = question.workload().times(question.sizedFactor());
+    Workload sizedFor = question.workload().times(sizedFactor);
     this.relays = new RelayPlan(replicas, question.relays(), costs, sizedFor);
     this.bridges = new BridgePlan(replicas, question.bridges(), costs, sizedFor);
   }
@@ -52,14 +62,18 @@ final class CapacityPlan {
   ///
   /// @throws IllegalArgumentException if no number of these nodes can carry it
   static CapacityPlan of(Question question, Costs costs) {
+    return smallestGroup(question, costs).orElseGet(() -> largestGroup(question, costs));
+  }
+
+  private static Optional<CapacityPlan> smallestGroup(Question question, Costs costs) {
     if (question.replicas().isPresent()) {
-      return new CapacityPlan(question, costs, new Replicas(question.replicas().getAsInt()));
+      return Optional.of(
+          new CapacityPlan(question, costs, new Replicas(question.replicas().getAsInt())));
     }
     return IntStream.rangeClosed(2, Replicas.MAX)
         .mapToObj(count -> new CapacityPlan(question, costs, new Replicas(count)))
         .filter(CapacityPlan::hasEnoughReplicas)
-        .findFirst()
-        .orElseGet(() -> largestGroup(question, costs));
+        .findFirst();
   }
 
   private static CapacityPlan largestGroup(Question question, Costs costs) {
@@ -76,6 +90,26 @@ final class CapacityPlan {
   /// Whether the largest group would have all that replicas can give.
   boolean couldHaveEnoughReplicas() {
     return new CapacityPlan(question, costs, new Replicas(Replicas.MAX)).hasEnoughReplicas();
+  }
+
+  /// The fewest bridges, more than in the question, with which the answer is yes.
+  OptionalInt enoughBridges() {
+    Workload load = question.workload();
+    // With one more than a relay lists, the last is the spare one.
+    int most = load.hasFleet() ? BridgeList.MAX_TAGS + 1 : 0;
+    return IntStream.rangeClosed(load.fleet().bridges() + 1, most)
+        .filter(
+            count ->
+                smallestGroup(question.withBridges(count), costs)
+                    .filter(plan -> plan.wanted().stream().allMatch(Usage::fits))
+                    .isPresent())
+        .findFirst();
+  }
+
+  /// Whether the same nodes carry a quarter more than this multiple, with higher settings.
+  boolean couldCarryMore(double factor) {
+    CapacityPlan larger = new CapacityPlan(question, costs, relays.replicas, GROWTH * factor);
+    return larger.usages(1.25 * factor).stream().allMatch(Usage::fits);
   }
 
   private boolean hasEnoughReplicas() {

@@ -12,7 +12,7 @@ import org.beaconrelay.perf.results.MeasuredRun;
 /// At a lower load it costs more, because a process then wakes up for each operation. But only the
 /// cost at saturation says where the ceiling is.
 ///
-/// @param each seconds of CPU, or bytes of memory
+/// @param each seconds of CPU
 /// @param load of the run that it is from
 /// @param runs how many there were at about that load. It is from their median
 /// @param isPublished whether it comes with Beacon, instead of from the user's measurements
@@ -64,11 +64,7 @@ record Cost(Work work, double each, double load, int runs, boolean isPublished) 
           new Point(
               run.figure(Figure.GIB_PER_SECOND) * GBIT_PER_GIB,
               run.figure(Figure.CPU_PER_GIB) / GBIT_PER_GIB);
-      case WAITING, PAIRS ->
-          new Point(
-              run.figure(Figure.LINKS),
-              Math.max(0, run.figure(Figure.PROCESS_MEMORY_EACH))
-                  + run.figure(Figure.KERNEL_MEMORY_EACH));
+      case WAITING, PAIRS -> Point.NONE;
     };
   }
 
@@ -78,8 +74,7 @@ record Cost(Work work, double each, double load, int runs, boolean isPublished) 
       case PAIRINGS -> load.equals("pairing");
       case MESSAGES -> load.equals("messages") || load.equals("saturation");
       case BULK, BRIDGE_BULK -> load.equals("bulk");
-      case WAITING -> load.equals("waiting");
-      case PAIRS -> load.equals("idle");
+      case WAITING, PAIRS -> false;
       case RELAY_TUNNELS, BRIDGE_TUNNELS -> load.equals(Calibration.TUNNELS);
       case BRIDGE_REQUESTS -> load.equals("requests");
     };

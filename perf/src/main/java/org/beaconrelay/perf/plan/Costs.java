@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalDouble;
+import java.util.stream.Stream;
 import org.beaconrelay.perf.results.Figure;
 import org.beaconrelay.perf.results.MeasuredRun;
 import org.beaconrelay.perf.results.MeasuredRuns;
@@ -25,8 +26,10 @@ record Costs(Map<Work, Cost> all, double relayBytes) {
   static Costs of(List<MeasuredRun> own, List<MeasuredRun> published) {
     Map<Work, Cost> all = new EnumMap<>(Work.class);
     for (Work work : Work.values()) {
-      all.put(
-          work, Cost.of(work, own, false).or(() -> Cost.of(work, published, true)).orElseThrow());
+      if (work.takesTime()) {
+        all.put(
+            work, Cost.of(work, own, false).or(() -> Cost.of(work, published, true)).orElseThrow());
+      }
     }
     double mib = relayMib(own).orElseGet(() -> relayMib(published).orElseThrow());
     return new Costs(all, mib * Figure.BYTES_PER_MIB);
@@ -44,26 +47,17 @@ record Costs(Map<Work, Cost> all, double relayBytes) {
     return Objects.requireNonNull(all.get(work));
   }
 
+  /// Those of the parts of a load.
+  Stream<Cost> of(Demand load) {
+    return load.parts().keySet().stream().filter(Work::takesTime).map(this::of);
+  }
+
   double busyCores(Demand load) {
-    return sum(load, false);
+    return of(load).mapToDouble(cost -> load.of(cost.work()) * cost.each()).sum();
   }
 
-  double bytes(Demand load) {
-    return sum(load, true);
-  }
-
-  private double sum(Demand load, boolean ofMemory) {
-    return load.parts().keySet().stream()
-        .filter(work -> work.isMemory() == ofMemory)
-        .mapToDouble(work -> load.of(work) * of(work).each())
-        .sum();
-  }
-
-  /// What the cores or the memory for this load are calculated from.
-  Usage.Basis basis(Demand load, boolean ofMemory) {
-    boolean isPublished =
-        load.parts().keySet().stream()
-            .anyMatch(work -> work.isMemory() == ofMemory && of(work).isPublished());
-    return isPublished ? Usage.Basis.PUBLISHED : Usage.Basis.MEASURED;
+  /// What the cores for this load are calculated from.
+  Usage.Basis basis(Demand load) {
+    return of(load).anyMatch(Cost::isPublished) ? Usage.Basis.PUBLISHED : Usage.Basis.MEASURED;
   }
 }

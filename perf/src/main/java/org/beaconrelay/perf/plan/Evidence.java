@@ -15,6 +15,7 @@ import org.beaconrelay.perf.results.Figure;
 import org.beaconrelay.perf.results.FigureSpread;
 import org.beaconrelay.perf.results.MeasuredRuns;
 import org.beaconrelay.perf.results.TextTable;
+import org.beaconrelay.server.HeapNeeds;
 
 /// The measurements behind a plan, and how far they can be trusted.
 ///
@@ -36,13 +37,13 @@ record Evidence(MeasuredRuns own, MeasuredRuns published) {
       works.addAll(plan.bridges.demand(load).parts().keySet());
       works.add(Work.BRIDGE_TUNNELS);
     }
-    return works.stream().map(plan.costs::of).toList();
+    return works.stream().filter(Work::takesTime).map(plan.costs::of).toList();
   }
 
   /// What a reader of the answer has to know.
   List<String> warnings(CapacityPlan plan) {
     List<String> warnings = new ArrayList<>();
-    if (used(plan).stream().anyMatch(Cost::isPublished)) {
+    if (own.runs().isEmpty() || used(plan).stream().anyMatch(Cost::isPublished)) {
       warnings.add(
           "%s from the published measurements, not from your host. Cores can differ by a factor of two. To measure yours, add --calibrate%s."
               .formatted(
@@ -80,7 +81,7 @@ record Evidence(MeasuredRuns own, MeasuredRuns published) {
               Amounts.each(cost),
               cost.isPublished() ? "published" : "by you",
               number(cost.load()),
-              cost.work().isMemory() ? "" : "%.2f".formatted(cost.busyCores()),
+              "%.2f".formatted(cost.busyCores()),
               String.valueOf(cost.runs())));
     }
     List<Block> blocks = new ArrayList<>();
@@ -88,12 +89,19 @@ record Evidence(MeasuredRuns own, MeasuredRuns published) {
         Block.paragraph(
             "These costs are measured, each at the highest load that was reached. All ceilings are"
                 + " calculated, and assume that further cores do as much as the first."));
-    blocks.add(Block.table(table));
+    if (!used.isEmpty()) {
+      blocks.add(Block.table(table));
+    }
+    blocks.add(
+        Block.paragraph(
+            "A relay was measured with %s of memory. The plan adds full pipes, and %d KiB for each link."
+                .formatted(
+                    Amounts.mib(plan.costs.relayBytes()), HeapNeeds.MEMORY_PER_LINK_BYTES >> 10)));
     if (!own.runs().isEmpty()) {
       blocks.add(
           Block.paragraph(measuredRelay() + " " + machine("Your measurements", own.facts())));
     }
-    if (used.stream().anyMatch(Cost::isPublished)) {
+    if (own.runs().isEmpty() || used.stream().anyMatch(Cost::isPublished)) {
       blocks.add(Block.paragraph(machine("The published measurements", published.facts())));
     }
     return new Section("What the estimate is based on", blocks);

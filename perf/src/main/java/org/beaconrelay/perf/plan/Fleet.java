@@ -47,6 +47,18 @@ record Fleet(
         requestBytes);
   }
 
+  Fleet withBridges(int count) {
+    return new Fleet(
+        clusters,
+        pods,
+        invitations,
+        podsOfInvitation,
+        count,
+        connections,
+        requestsPerSecond,
+        requestBytes);
+  }
+
   double brokers() {
     return clusters * pods;
   }
@@ -54,6 +66,11 @@ record Fleet(
   /// The bridges that brokers use while one has failed. A relay lists only some.
   int bridgesLeft() {
     return Math.clamp(bridges - 1, 1, BridgeList.MAX_TAGS);
+  }
+
+  /// Those of them that share the callers. A few brokers do not use all.
+  double busyBridges() {
+    return Math.min(bridgesLeft(), Math.max(1, brokers()) * KnownBridges.MAX_USED);
   }
 
   /// The bridges to which each broker has tunnels.

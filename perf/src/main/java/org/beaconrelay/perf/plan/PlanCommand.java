@@ -125,7 +125,8 @@ public final class PlanCommand extends ToolCommand {
   @Option(
       names = "--recovery-seconds",
       paramLabel = "N",
-      description = "How long callers may wait while all tunnels return, up to 60. Default: 30")
+      description =
+          "How long callers may wait after a restart of all replicas, up to 60. Default: 30")
   private double recoveryS =
       Objects.requireNonNull(BrokerOptions.WAIT_TIMEOUT.defaultValue()).toSeconds();
 

@@ -7,23 +7,24 @@ import static org.beaconrelay.perf.plan.Section.Block.paragraph;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import org.beaconrelay.perf.plan.Section.Block;
 import org.beaconrelay.perf.plan.Usage.Remedy;
 import org.beaconrelay.perf.results.TextTable;
 
 /// A [CapacityPlan] in words and tables: the answer first, and then its reasons.
 final class PlanText {
-  private static final double ROUNDING = 1e-6;
-
   private final CapacityPlan plan;
   private final Workload load;
   private final List<Ceiling> ceilings;
+  private final OptionalInt enoughBridges;
   private final Evidence evidence;
 
   PlanText(CapacityPlan plan, Evidence evidence) {
     this.plan = plan;
     this.load = plan.question.workload();
     this.ceilings = plan.ceilings();
+    this.enoughBridges = lacking().isEmpty() ? OptionalInt.empty() : plan.enoughBridges();
     this.evidence = evidence;
   }
 
@@ -61,9 +62,9 @@ final class PlanText {
             deployment(),
             Amounts.factor(lowest),
             lowest.usage().name(),
-            lowest.factor() < plan.question.sizedFactor() * (1 - ROUNDING)
-                ? ""
-                : " For more, ask again: the settings grow with the load.");
+            plan.couldCarryMore(lowest.factor())
+                ? " These nodes carry more with higher settings: ask for a larger load to get them."
+                : "");
   }
 
   private boolean isOnlyConfiguration() {
@@ -77,18 +78,23 @@ final class PlanText {
             .allMatch(ceiling -> ceiling.usage().remedy().kind() != Remedy.Kind.GROUPS);
   }
 
+  private String whatFails() {
+    if (isOnlyConfiguration()) {
+      return "this configuration";
+    }
+    if (helpMoreReplicas()) {
+      return count(plan.relays.replicas.deployed(), "replica");
+    }
+    return enoughBridges.isPresent()
+        ? count(load.fleet().bridges(), "bridge")
+        : "one group of replicas on these nodes";
+  }
+
   private String no() {
     Ceiling lowest = ceilings.getFirst();
-    String why =
-        isOnlyConfiguration()
-            ? "not with this configuration"
-            : helpMoreReplicas()
-                ? "not with " + count(plan.relays.replicas.deployed(), "replica")
-                : "not with one group of replicas"
-                    + (load.hasFleet() ? " and these bridges" : " on these nodes");
-    return "No, %s. With %s, the lowest ceiling is at %s times this load (%s).%s"
+    return "No, not with %s. With %s, the lowest ceiling is at %s times this load (%s).%s"
         .formatted(
-            why,
+            whatFails(),
             deployment(),
             Amounts.factor(lowest),
             lowest.usage().name(),
@@ -106,9 +112,16 @@ final class PlanText {
                 .map(Ceiling::usage)
                 .map(usage -> "%s. %s.".formatted(usage.name(), usage.remedy().text()))
                 .toList());
-    return isOnlyConfiguration()
-        ? List.of(each)
-        : List.of(each, paragraph(helpMoreReplicas() ? "Or add replicas." : groups() + "."));
+    return isOnlyConfiguration() ? List.of(each) : List.of(each, paragraph(largerDeployment()));
+  }
+
+  private String largerDeployment() {
+    if (helpMoreReplicas()) {
+      return "Or add replicas.";
+    }
+    return enoughBridges.isPresent()
+        ? "With --bridges %d, the answer is yes.".formatted(enoughBridges.getAsInt())
+        : groups() + ".";
   }
 
   private String groups() {
@@ -120,7 +133,7 @@ final class PlanText {
             .orElseThrow();
     double groups = Math.max(2, Math.ceil(plan.question.wantedFactor() / factor));
     return groups > Ceiling.MAX_FACTOR
-        ? "Dividing the load does not help"
+        ? "Further groups of replicas do not help"
         : "Or divide the load among %s such groups, each with its own replicas%s"
             .formatted(number(groups), load.hasFleet() ? " and bridge CA" : "");
   }
@@ -149,10 +162,11 @@ final class PlanText {
 
   private String fleet() {
     Fleet fleet = load.fleet();
-    return "%s with %s each, %s, %s for each broker, and %s requests per second of %s KiB"
+    return "%s with %s%s, %s, %s for each broker, and %s requests per second of %s KiB"
         .formatted(
             count(fleet.clusters(), "cluster"),
             count(fleet.pods(), "broker"),
+            fleet.clusters() > 1 ? " each" : "",
             count(fleet.invitations(), "invitation"),
             count(fleet.connections(), "open connection"),
             number(fleet.requestsPerSecond()),
@@ -180,7 +194,7 @@ final class PlanText {
     return new Section(
         "Ceilings",
         paragraph(
-            "A ceiling is the multiple of the load at which something runs out. With %.0f %% headroom, %s is enough. %s Recovery is the time until all tunnels are back after an outage. The plan does not know what your service can do."
+            "A ceiling is the multiple of the load at which something runs out. With %.0f %% headroom, %s is enough. %s Recovery is the time until all callers are served again after a restart of all replicas. The plan does not size your service, or the cores of a broker."
                 .formatted(
                     100 * plan.question.headroom(),
                     number(plan.question.wantedFactor()),

@@ -11,14 +11,18 @@ import org.beaconrelay.perf.plan.Usage.Basis;
 import org.beaconrelay.perf.plan.Usage.Remedy;
 import org.beaconrelay.perf.plan.Usage.Unit;
 
-/// How long all tunnels need to return, as after an outage of the network. Each usage is the time
-/// that one part would take alone. The parts work at the same time.
+/// How long callers wait for their tunnels when all replicas have started again. Each usage is the
+/// time that one part would take alone. The parts work at the same time.
 record Recovery(RelayPlan relays, BridgePlan bridges, Costs costs) {
   static final String RELAY_CORES = "recovery: cores of the relays";
   static final String BRIDGE_CORES = "recovery: cores of the bridges";
 
   /// A waiting link that was used is replaced after so many round trips (decision 28).
   private static final int ROUND_TRIPS = 4;
+
+  /// Java interprets and compiles the code of a relay that has just started. With 40 to 1,000
+  /// brokers in `perf/fleet`, that takes about as long as this.
+  private static final Demand START = new Demand(Map.of(Work.RELAY_TUNNELS, 1_000.0));
 
   /// Open connections wait so long for a tunnel. In a large fleet they can wait longer, but not
   /// with each version, so the plan does not count on that.
@@ -48,13 +52,15 @@ record Recovery(RelayPlan relays, BridgePlan bridges, Costs costs) {
   List<Usage> usages(Workload load) {
     int replicas = relays.replicas.left();
     Demand handshakes = handshakes(load);
+    double startS = load.hasFleet() ? costs.busyCores(START) : 0;
     List<Usage> usages = new ArrayList<>();
     usages.add(
         time(
             RELAY_CORES,
-            costs.busyCores(handshakes) / replicas / free(relays.cores(), relays.busyCores(load)),
+            (startS + costs.busyCores(handshakes) / replicas)
+                / free(relays.cores(), relays.busyCores(load)),
             load,
-            costs.basis(handshakes, false),
+            costs.basis(handshakes),
             Remedy.replicas("Give the relays more cores" + orWait(load))));
     if (load.hasFleet()) {
       addBridges(usages, load);
@@ -84,7 +90,7 @@ record Recovery(RelayPlan relays, BridgePlan bridges, Costs costs) {
             BRIDGE_CORES,
             costs.busyCores(handshakes) / free(bridges.nodes.cores(), bridges.busyCores(load)),
             load,
-            costs.basis(handshakes, false),
+            costs.basis(handshakes),
             Remedy.groups("Add bridges, or give them more cores" + orWait(load))));
     usages.add(
         time(

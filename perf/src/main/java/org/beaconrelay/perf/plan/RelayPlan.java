@@ -38,11 +38,15 @@ final class RelayPlan {
   /// The headers of Ethernet, IP, TCP, TLS and the tunnel.
   private static final int MESSAGE_OVERHEAD_BYTES = 120;
 
+  /// A pair that needs less is too far from its limit to show it.
+  private static final double BUSY_PAIR_CORES = 0.1;
+
   final Replicas replicas;
   final Nodes nodes;
   final Settings settings;
   private final Costs costs;
   private final OptionValues config;
+  private final boolean hasBusyPairs;
 
   /// @param sizedFor the load that the settings are chosen for
   RelayPlan(Replicas replicas, Nodes nodes, Costs costs, Workload sizedFor) {
@@ -51,7 +55,11 @@ final class RelayPlan {
     this.costs = costs;
     this.config = nodes.config();
     Demand load = sizedFor.perReplica(replicas);
-    double memoryBytes = Math.max(USUAL_MEMORY_BYTES, usedBytes(load, nodes.memoryBytes()));
+    hasBusyPairs = coresOfPair(sizedFor) >= BUSY_PAIR_CORES;
+    double leastBytes =
+        Math.max(
+            USUAL_MEMORY_BYTES, Settings.memoryBytesFor(HeapNeeds.heapBytesFor(givenMaxLinks())));
+    double memoryBytes = Math.max(leastBytes, usedBytes(load, nodes.memoryBytes()));
     settings =
         new Settings(
             nodes.memoryBytesFor(memoryBytes), nodes.openFilesFor(openFilesFor(load)), config);
@@ -93,10 +101,18 @@ final class RelayPlan {
     return costs.busyCores(load.perReplica(replicas));
   }
 
+  /// 0 if the question has no pairs.
+  private double coresOfPair(Workload load) {
+    Demand traffic = load.given().with((work, amount) -> work == Work.PAIRINGS ? 0 : amount);
+    return traffic.of(Work.PAIRS) == 0 ? 0 : costs.busyCores(traffic) / traffic.of(Work.PAIRS);
+  }
+
   /// In its process and in the kernel, with full pipes.
   private double usedBytes(Demand load, long containerBytes) {
     long pipeBytes = new HostLimits(0, 0, 0, true, containerBytes).defaultPipeBudgetBytes();
-    return costs.relayBytes() + config.get(RelayOptions.PIPE_BUDGET, pipeBytes) + costs.bytes(load);
+    return costs.relayBytes()
+        + config.get(RelayOptions.PIPE_BUDGET, pipeBytes)
+        + load.links() * HeapNeeds.MEMORY_PER_LINK_BYTES;
   }
 
   private int defaultMaxLinks() {
@@ -136,15 +152,25 @@ final class RelayPlan {
             costs.busyCores(load),
             cores(),
             Unit.CORES,
-            costs.basis(load, false),
+            costs.basis(load),
             Remedy.replicas("Give the relays more cores, each with an event loop")));
+    if (hasBusyPairs) {
+      usages.add(
+          new Usage(
+              "relay: one core for each pair",
+              coresOfPair(workload),
+              1,
+              Unit.CORES,
+              costs.basis(load),
+              Remedy.groups("Divide the traffic among more pairs")));
+    }
     usages.add(
         new Usage(
             MEMORY,
             usedBytes(load, settings.memoryBytes),
             (double) settings.memoryBytes,
             Unit.BYTES,
-            costs.basis(load, true),
+            Basis.RULES,
             moreMemory));
     usages.add(
         Usage.count(

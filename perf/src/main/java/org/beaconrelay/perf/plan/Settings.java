@@ -16,6 +16,7 @@ final class Settings {
   final long openFiles;
   private final OptionValues config;
   private final Map<Option<Integer>, Integer> raised = new LinkedHashMap<>();
+  private final Map<String, String> lines = new LinkedHashMap<>();
 
   Settings(long memoryBytes, long openFiles, OptionValues config) {
     this.memoryBytes = memoryBytes;
@@ -27,11 +28,23 @@ final class Settings {
     return Math.min(MAX_HEAP_BYTES, memoryBytes / 4 * 3);
   }
 
+  /// The memory that gives Java this heap.
+  static double memoryBytesFor(long heapBytes) {
+    return heapBytes * 4.0 / 3;
+  }
+
   /// Raises a limit if its default is too low, and the user has not set it.
   void raise(Option<Integer> option, int byDefault, double needed, int max) {
     if (!config.isGiven(option) && needed > byDefault) {
-      raised.put(option, (int) Math.min(max, Math.ceil(needed)));
+      int value = (int) Math.min(max, Math.ceil(needed));
+      raised.put(option, value);
+      print(option, value);
     }
+  }
+
+  /// Adds a line to those that the user has to set.
+  <T> void print(Option<T> option, T value) {
+    lines.put(option.key(), option.type().format(value));
   }
 
   /// The same for a limit that has a fixed default, and no maximum.
@@ -50,16 +63,14 @@ final class Settings {
 
   /// The values to set, by the keys of their options.
   Map<String, String> lines() {
-    Map<String, String> lines = new LinkedHashMap<>();
-    raised.forEach((option, value) -> lines.put(option.key(), option.type().format(value)));
-    return lines;
+    return new LinkedHashMap<>(lines);
   }
 
   /// The same, and those of these options that the user has set. A chart does not read their file.
   Map<String, String> linesWith(List<Option<?>> options) {
-    Map<String, String> lines = lines();
-    options.stream().filter(config::isGiven).forEach(given -> lines.put(given.key(), text(given)));
-    return lines;
+    Map<String, String> all = lines();
+    options.stream().filter(config::isGiven).forEach(given -> all.put(given.key(), text(given)));
+    return all;
   }
 
   private <T> String text(Option<T> option) {

@@ -22,6 +22,8 @@ record SettingsText(CapacityPlan plan, boolean isEnough) {
   /// The most descriptors that Linux allows a process by default.
   private static final int USUAL_NR_OPEN = 1 << 20;
 
+  private static final String PORT_REUSE = "net.ipv4.tcp_tw_reuse";
+
   List<Section> sections() {
     Workload load = plan.question.workload();
     List<Section> sections = new ArrayList<>(List.of(relays(load)));
@@ -50,13 +52,16 @@ record SettingsText(CapacityPlan plan, boolean isEnough) {
     List<Block> blocks = new ArrayList<>();
     blocks.add(
         paragraph(
-            "%sThe settings have room for %s times the load, as far as the nodes and your files allow. Run beacon doctor on each node to check the kernel's settings.%s"
+            "%sThe limits have room for %s times the load, as far as the nodes and your files allow. Run beacon doctor on each node to check the kernel's settings.%s"
                 .formatted(
-                    isEnough ? "" : "They are not enough without the changes above. ",
+                    isEnough
+                        ? ""
+                        : "The answer is no, so change the deployment and ask again before you use"
+                            + " these settings. ",
                     number(plan.question.sizedFactor()),
                     load.hasFleet() && !load.isDirect()
-                        ? " The load balancer has to keep the address of each cluster, or send it"
-                            + " in the PROXY protocol."
+                        ? " The load balancer has to keep the address of each cluster. If it sends"
+                            + " the PROXY protocol instead, set proxy-protocol-from."
                         : "")));
     addSettings(blocks, settings, "relay");
     blocks.add(chart("beacon-relay", values));
@@ -82,8 +87,10 @@ record SettingsText(CapacityPlan plan, boolean isEnough) {
     if (plan.bridges.needsPortReuse()) {
       blocks.add(
           paragraph(
-              "If callers open a connection for each request, closed ones take all local ports of"
-                  + " a bridge. Then set the sysctl net.ipv4.tcp_tw_reuse=1 for it."));
+              "If callers open a connection for each request, closed ones take all local ports of a bridge. It then needs the sysctl %s=1. A kubelet has to allow that with --allowed-unsafe-sysctls."
+                  .formatted(PORT_REUSE)));
+      blocks.add(
+          chart("beacon-endpoint", List.of("sysctls:", "  %s: \"1\"".formatted(PORT_REUSE))));
     }
     if (plan.bridges.needsPages()) {
       blocks.add(

@@ -21,8 +21,9 @@ enum Work {
     this.unit = unit;
   }
 
-  boolean isMemory() {
-    return this == WAITING || this == PAIRS;
+  /// Whether it has a [Cost]. A link that stays open only takes memory.
+  boolean takesTime() {
+    return this != WAITING && this != PAIRS;
   }
 
   boolean isOfBridge() {

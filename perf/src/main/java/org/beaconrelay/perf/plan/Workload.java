@@ -22,6 +22,11 @@ record Workload(
         given.times(factor), fleet.times(factor), crossingShare, pool, roundTripS, recoveryS);
   }
 
+  Workload withBridges(int count) {
+    return new Workload(
+        given, fleet.withBridges(count), crossingShare, pool, roundTripS, recoveryS);
+  }
+
   boolean hasFleet() {
     return fleet.brokers() > 0;
   }

@@ -42,7 +42,7 @@ final class CalibrationIT {
       plan.destroyForcibly();
     }
 
-    assertThat(Files.readString(log)).contains("step 1 of 28", "step 28 of 28", "## Ceilings");
+    assertThat(Files.readString(log)).contains("step 1 of 27", "step 27 of 27", "## Ceilings");
     assertThat(Costs.of(MeasuredRuns.read(result).runs(), Costs.published().runs()).all().values())
         .noneMatch(Cost::isPublished);
   }

@@ -33,13 +33,6 @@ import picocli.CommandLine;
 final class CapacityPlanTest {
   private static final String PODS = "--clusters=1 --pods=5000 --requests-per-second=20000";
 
-  private static final Map<Figure, Double> LINKS =
-      Map.of(
-          Figure.LINKS, 4_000.0,
-          Figure.PROCESS_MEMORY_EACH, 1_000.0,
-          Figure.KERNEL_MEMORY_EACH, 9_000.0,
-          Figure.MEMORY, 100.0);
-
   @TempDir private Path folder;
   private final List<MeasuredRun> runs = new ArrayList<>();
 
@@ -49,8 +42,7 @@ final class CapacityPlanTest {
     add(MeasuredRun.RELAY, "pairing", each(5_000));
     add(MeasuredRun.RELAY, "tunnels", each(6_000));
     add(MeasuredRun.RELAY, "bulk", bulk(0.945));
-    add(MeasuredRun.RELAY, "idle", LINKS);
-    add(MeasuredRun.RELAY, "waiting", LINKS);
+    add(MeasuredRun.RELAY, "idle", Map.of(Figure.MEMORY, 100.0));
     add(MeasuredRun.BRIDGE, "tunnels", each(10_000));
     add(MeasuredRun.BRIDGE, "requests", each(100));
     add(MeasuredRun.BRIDGE, "bulk", bulk(2));
@@ -109,6 +101,15 @@ final class CapacityPlanTest {
   }
 
   @Test
+  void promisesMoreOnlyIfSettingsAreTheCeiling() throws Exception {
+    String more = "carry more with higher settings";
+    assertThat(report("--clusters=1 --pods=100 --connections=50")).contains("Yes.", more);
+    assertThat(report("--messages-per-second=100000 --cores=4"))
+        .contains("at 4 times this load (relay: cores)")
+        .doesNotContain(more);
+  }
+
+  @Test
   void answersAtOnceFromThePublishedMeasurements() throws Exception {
     assertThat(run(List.of("--clusters=2")).replaceAll("\\s+", " "))
         .contains("The costs are from the published measurements", "| published costs |")
@@ -119,8 +120,33 @@ final class CapacityPlanTest {
   @Test
   void aSlowRecoveryIsANo() throws Exception {
     assertThat(report("--clusters=50 --pods=100 --bridge-cores=1"))
-        .contains("No, not with one group of replicas and these bridges")
+        .contains("No, not with 2 bridges", "With --bridges 4, the answer is yes")
         .containsPattern("recovery: cores of the bridges \\| 0.59\\d \\| no \\| 50.\\d of 30 s");
+  }
+
+  @Test
+  void aRelayThatHasJustStartedIsSlow() throws Exception {
+    assertThat(report("--clusters=1 --pods=100 --cores=1"))
+        .containsPattern("recovery: cores of the relays [^a-z]*yes \\| 6.6\\d* of 30 s");
+  }
+
+  @Test
+  void aFewBrokersDoNotUseAllBridges() throws Exception {
+    assertThat(
+            report("--clusters=1 --pods=1 --bridges=33 --requests-per-second=8000 --request-kib=0"))
+        .containsPattern("bridge: cores [^a-z]*yes \\| 0.1 of 16 cores");
+  }
+
+  @Test
+  void aSmallBridgeGetsSmallerBuffers() throws Exception {
+    assertThat(report(PODS)).doesNotContain("buffer-memory");
+    assertThat(report("--clusters=50 --pods=100 --bridge-memory-mib=640"))
+        .contains("Yes.", "buffer-memory=64MiB");
+    assertThat(
+            report(
+                "--clusters=1 --bridge-memory-mib=1280",
+                config("--bridge-config", "buffer-memory=1GiB")))
+        .contains("No,", "(bridge: memory)");
   }
 
   @Test
@@ -181,6 +207,8 @@ final class CapacityPlanTest {
         "--bridge-cores=3 --pods=9                                   | bridge: cores",
         "--bridge-memory-mib=256                                     | bridge: memory",
         "--pods=1 --connections=15000                                | broker: --max-connections",
+        "--pods=1 --round-trip-ms=200 --bridges=3 | broker: --max-connections",
+        "--pairs=1 --messages-per-second=200000 | relay: one core for each pair",
         "--bridges=65                                                | relay: waiting links of one"
             + " bridge CA",
         "--local-ports=7000                                          | bridge: ports to the"
@@ -277,7 +305,9 @@ final class CapacityPlanTest {
     String links = config("--config", "max-links=500000");
     assertThat(report("--clusters=1", links, config("--bridge-config", "buffer-memory=1GiB")))
         .containsPattern("ulimit -n \\| 53\\d{4} ")
-        .contains("memory: 2048Mi");
+        .contains("memory: 662Mi", "memory: 2048Mi");
+    assertThat(report("--clusters=1", config("--bridge-config", "max-tunnels=100000")))
+        .contains("memory: 4259Mi");
     assertThatThrownBy(() -> report("--clusters=1 --open-files=20000", links))
         .hasMessageContaining("would not start");
   }
@@ -313,6 +343,16 @@ final class CapacityPlanTest {
     assertThat(report(PODS)).doesNotContain("quiet host");
     add(MeasuredRun.RELAY, "messages", Map.of(Figure.STOLEN, 45.0, Figure.OTHER_CORES, 0.8));
     assertThat(report(PODS)).contains("took up to 45 % of the time", "kept 0.8 cores busy");
+  }
+
+  /// Java's compiler can take more memory during a run than all its links do.
+  @Test
+  void theMemoryOfALinkIsThatOfTheProductsRule() throws Exception {
+    Map<Figure, Double> figures =
+        Map.of(Figure.LINKS, 2_000.0, Figure.PROCESS_MEMORY_EACH, 12_700.0);
+    add(MeasuredRun.RELAY, "waiting", figures);
+    assertThat(report("--waiting=1048576", config("--config", "pipe-budget=64MiB")))
+        .containsPattern("relay: memory [^a-z]*yes \\| 5,284 of ");
   }
 
   @Test

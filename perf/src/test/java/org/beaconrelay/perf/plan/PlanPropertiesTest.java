@@ -189,12 +189,13 @@ final class PlanPropertiesTest {
   private static void assertNoLess(Settings more, Settings less) {
     assertThat(more.memoryBytes).isGreaterThanOrEqualTo(less.memoryBytes);
     assertThat(more.openFiles).isGreaterThanOrEqualTo(less.openFiles);
-    less.lines()
-        .forEach(
-            (key, value) ->
-                assertThat(number(more.lines().getOrDefault(key, value)))
-                    .as(key)
-                    .isGreaterThanOrEqualTo(number(value)));
+    Map<String, String> lines = less.lines();
+    lines.remove(EndpointOptions.BUFFER_MEMORY.key()); // it gets what the links leave
+    lines.forEach(
+        (key, value) ->
+            assertThat(number(more.lines().getOrDefault(key, value)))
+                .as(key)
+                .isGreaterThanOrEqualTo(number(value)));
   }
 
   private static long number(String value) {

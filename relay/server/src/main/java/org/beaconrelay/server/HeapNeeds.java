@@ -14,7 +14,7 @@ public final class HeapNeeds {
   private static final long LINK_WITH_GARBAGE_BYTES = 700;
 
   /// What an idle link takes, most of it in the kernel.
-  private static final long MEMORY_PER_LINK_BYTES = 5 << 10;
+  public static final long MEMORY_PER_LINK_BYTES = 5 << 10;
 
   /// What earlier versions allowed on every host.
   private static final int MIN_DEFAULT_LINKS = 181_888;

@@ -7,8 +7,8 @@ import org.beaconrelay.server.HostLimits;
 
 /// `--buffer-memory`: the limit on Netty's direct memory, from which bridge and broker derive their
 /// budget.
-final class BufferMemory {
-  private static final long DEFAULT_BYTES = 192L << 20;
+public final class BufferMemory {
+  public static final long DEFAULT_BYTES = 192L << 20;
 
   private BufferMemory() {}
 
