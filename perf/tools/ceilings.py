@@ -21,7 +21,7 @@ from collections.abc import Mapping
 from lib.callers import EchoService
 from lib.cpu_quota import CpuQuota, cpu_quota
 from lib.fleet import addresses
-from lib.fleet.calls import Tally, open_connections
+from lib.fleet.calls import Tally, open_connections, steady_callers
 from lib.fleet.steps import Fleet, start
 from lib.plan import Plan
 from lib.processes import LAUNCHER, build
@@ -34,8 +34,8 @@ PATIENCE_S = 20
 # A question and its echo.
 REQUEST_KIB = 0.125
 CALLS_S = 15
-# Java has compiled the code by then. The plan is for processes that have run for a while.
-WARM_UP_S = 60
+# The plan is for processes whose code Java has compiled. That takes tens of thousands of requests.
+WARM_UP_CALLS_PER_SECOND = 800
 # An overload of 1.5 builds a longer queue within CALLS_S.
 SLOWEST_CALL_S = 2
 THROTTLED_SHARE = 0.7
@@ -62,21 +62,23 @@ class Case:
     relay_config: str = ""
     bridge_config: str = ""
     bridge_cores: float = 0  # 0: no quota
+    warm_up_s: int = 0  # before the quota applies
 
 
 CASES = {
+    "requests": Case(40, requests_per_second=400, bridge_cores=0.15, warm_up_s=90),
+    "handshakes": Case(250, recovery_s=20, bridge_cores=0.15, warm_up_s=10),
     "address": Case(100, relay_config="max-links-per-address=150"),
     "descriptors": Case(200, open_files=1024),
     "tunnels": Case(100, bridge_config="max-tunnels=160"),
     "connections": Case(20, connections=10, bridge_config="max-connections=300"),
     "announces": Case(250, recovery_s=20, relay_config="announce-rate-per-address=15/s"),
     "distance": Case(250, recovery_s=20, round_trip_ms=500),
-    "requests": Case(40, requests_per_second=400, bridge_cores=0.15),
-    "handshakes": Case(250, recovery_s=20, bridge_cores=0.15),
 }
 # A fleet that saturates a relay needs many more cores for its brokers. So this case has only a relay.
 RELAY = "relay"
 RELAY_CORES = 0.35
+RELAY_WARM_UP_S = 40
 PAIRINGS_PER_SECOND = 50
 
 
@@ -143,8 +145,8 @@ class Trial:
     def call(self) -> str:
         fleet = self.fleet
         if self.quota:
-            with fleet.steady_callers():
-                time.sleep(WARM_UP_S)
+            with steady_callers(fleet.brokers, WARM_UP_CALLS_PER_SECOND, PATIENCE_S, Tally()):
+                time.sleep(self.case.warm_up_s)
             self.quota.add(fleet.bridges[0].process.pid)
         tally = fleet.tally = Tally()
         with open_connections(fleet.brokers * self.case.connections, SLOWEST_CALL_S * 2, tally), fleet.steady_callers():
@@ -214,7 +216,7 @@ def run_relay(share: float, options: argparse.Namespace) -> Outcome:
                        f"--set=warmup={warm_up_s}s", f"--set=duration={duration_s}s"]  # fmt: skip
             return subprocess.run(command, capture_output=True).returncode == 0
 
-        if not load(PAIRINGS_PER_SECOND, WARM_UP_S // 2, WARM_UP_S // 2):
+        if not load(PAIRINGS_PER_SECOND, RELAY_WARM_UP_S, CALLS_S):
             raise SystemExit(f"without a quota, this host does not reach {PAIRINGS_PER_SECOND} pairings per second")
         quota.add(relay.process.pid)
         rate = round(share * plan.factor * PAIRINGS_PER_SECOND)
@@ -225,7 +227,7 @@ def run_relay(share: float, options: argparse.Namespace) -> Outcome:
 
 
 def main() -> None:
-    names = [*CASES, RELAY]
+    names = [RELAY, *CASES]
     parser = argparse.ArgumentParser(prog="ceilings", description=__doc__)
     parser.add_argument("cases", nargs="*", metavar="CASE", help=f"of {', '.join(names)}; default: all")
     parser.add_argument("--calibration", action="append", default=[], metavar="FILE",
