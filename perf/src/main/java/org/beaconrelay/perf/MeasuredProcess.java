@@ -33,12 +33,18 @@ public record MeasuredProcess(ProcessHandle main) {
   private static final int INODE = 9;
   private static final String LISTENING = "0A";
 
-  /// The beginning of /proc/PID/task/TID/stat of an event loop: see proc_pid_stat(5).
-  private static final Pattern LOOP_STAT =
-      Pattern.compile(
-          "(?<id>\\d+) \\(beacon-shard-\\d+\\)(?: \\S+){11} (?<user>\\d+) (?<system>\\d+)");
+  private static final Pattern LOOP_STAT = threadStat("beacon-shard-\\d+");
+
+  /// Linux keeps 15 characters of a thread's name.
+  private static final Pattern COMPILER_STAT = threadStat("C[12] CompilerThre");
 
   private static final Duration TICK = Duration.ofMillis(10);
+
+  /// The beginning of /proc/PID/task/TID/stat: see proc_pid_stat(5).
+  private static Pattern threadStat(String name) {
+    return Pattern.compile(
+        "(?<id>\\d+) \\(" + name + "\\)(?: \\S+){11} (?<user>\\d+) (?<system>\\d+)");
+  }
 
   /// Finds the process that listens at an address of this host.
   ///
@@ -94,12 +100,21 @@ public record MeasuredProcess(ProcessHandle main) {
 
   /// The CPU time of each event loop, by its thread's id. Empty unless this is a Beacon relay.
   public Map<String, Duration> loopTimes() throws IOException {
+    return threadTimes(LOOP_STAT);
+  }
+
+  /// The same for the threads of Java's compiler.
+  public Map<String, Duration> compilerTimes() throws IOException {
+    return threadTimes(COMPILER_STAT);
+  }
+
+  private Map<String, Duration> threadTimes(Pattern ofStat) throws IOException {
     Map<String, Duration> times = new TreeMap<>();
     for (ProcessHandle process : all()) {
       try (DirectoryStream<Path> threads =
           Files.newDirectoryStream(folder(process).resolve("task"))) {
         for (Path thread : threads) {
-          Matcher stat = LOOP_STAT.matcher(statOf(thread));
+          Matcher stat = ofStat.matcher(statOf(thread));
           if (stat.lookingAt()) {
             long ticks = Long.parseLong(stat.group("user")) + Long.parseLong(stat.group("system"));
             times.put(stat.group("id"), TICK.multipliedBy(ticks));

@@ -84,6 +84,7 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
       followSeconds(loads, warmup, "warm-up");
       loads.forEach(Load::measure);
       Duration cpuBefore = relay == null ? Duration.ZERO : relay.cpuTime();
+      Map<String, Duration> compilersBefore = relay == null ? Map.of() : relay.compilerTimes();
       long memoryBefore = relay == null ? 0 : relay.memoryBytes();
       boolean saturates = scenario.load() == Scenario.Kind.SATURATION;
       Map<String, Duration> loopsBefore = saturates ? loopTimes() : Map.of();
@@ -111,6 +112,7 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
       if (relay != null) {
         putProcess(figures, relay, memoryBefore);
         figures.put(Figure.BUSY_CORES, busy.relay());
+        putCompiler(figures, compilersBefore, relay.compilerTimes(), seconds);
         if (rates.getFirst() > 0) {
           putCpu(figures, busy.relay() / rates.getFirst());
         }
@@ -142,6 +144,19 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
 
   private Map<String, Duration> loopTimes() throws IOException {
     return relay == null ? Map.of() : relay.loopTimes();
+  }
+
+  /// Java starts and ends these threads as it needs them.
+  private static void putCompiler(
+      Map<Figure, Double> figures,
+      Map<String, Duration> before,
+      Map<String, Duration> after,
+      double seconds) {
+    after.forEach(
+        (thread, time) -> {
+          long ns = time.minus(before.getOrDefault(thread, Duration.ZERO)).toNanos();
+          figures.merge(Figure.COMPILER_CORES, ns / 1e9 / seconds, Double::sum);
+        });
   }
 
   private BusyCores busyCores(

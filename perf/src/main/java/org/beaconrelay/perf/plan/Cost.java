@@ -24,6 +24,14 @@ record Cost(Work work, double each, double load, int runs, boolean isPublished) 
 
   private record Point(double load, double each) {
     static final Point NONE = new Point(0, 0);
+
+    /// Java compiles for minutes, and can take a third of the time meanwhile.
+    Point withoutCompiler(MeasuredRun run) {
+      double compiler = run.figure(Figure.COMPILER_CORES);
+      return compiler > 0
+          ? new Point(load, each * (1 - compiler / run.figure(Figure.BUSY_CORES)))
+          : this;
+    }
   }
 
   /// @param runs of any kind
@@ -32,7 +40,7 @@ record Cost(Work work, double each, double load, int runs, boolean isPublished) 
     List<Point> points =
         runs.stream()
             .filter(run -> run.target().equals(MeasuredRun.BRIDGE) == work.isOfBridge())
-            .map(run -> point(work, run))
+            .map(run -> point(work, run).withoutCompiler(run))
             .filter(point -> point.load() > 0 && point.each() > 0)
             .toList();
     double highest = points.stream().mapToDouble(Point::load).max().orElse(0);

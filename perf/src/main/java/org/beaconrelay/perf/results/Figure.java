@@ -17,6 +17,8 @@ public enum Figure {
   CPU_EACH("CPU each, us", "%.1f"),
   /// CPU time of the relay for each second.
   BUSY_CORES("busy cores", "%.3f"),
+  /// The part of these that ends when Java has compiled the code.
+  COMPILER_CORES("of these for Java's compiler", "%.3f"),
   EVENT_LOOPS("event loops", "%.0f"),
   SATURATED_LOOPS("saturated event loops", "%.0f"),
   /// CPU time of a loop's thread, as a share of one core.

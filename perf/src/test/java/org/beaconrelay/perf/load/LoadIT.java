@@ -87,6 +87,7 @@ final class LoadIT {
     assertThat(figures.get(Figure.PER_SECOND)).isPositive();
     assertThat(figures.get(Figure.P50)).isPositive();
     assertThat(figures.get(Figure.CPU_EACH)).isPositive();
+    assertThat(figures.get(Figure.COMPILER_CORES)).isNotNegative();
   }
 
   @Test

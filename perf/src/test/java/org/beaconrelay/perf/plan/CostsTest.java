@@ -51,6 +51,13 @@ final class CostsTest {
   }
 
   @Test
+  void javasCompilerDoesNotCount() throws IOException {
+    Costs costs = of(mixed(0, 100, Map.of(Figure.BUSY_CORES, 0.8, Figure.COMPILER_CORES, 0.3)));
+
+    assertThat(costs.of(Work.PAIRINGS).each()).isCloseTo(0.005, within(1e-9));
+  }
+
+  @Test
   void whatWasNotMeasuredIsPublished() throws IOException {
     Costs costs = of(messages("messages", 1_000, 90));
 
