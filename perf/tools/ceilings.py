@@ -210,17 +210,16 @@ def run_relay(share: float, options: argparse.Namespace) -> Outcome:
         plan = plan_for(question, site, options)
         settings = (f"--{line}" for line in plan.options("replica"))
         relay = site.add_relay("--event-loops=1", *settings, launcher=[options.beacon])
-
-        def load(rate: int, warm_up_s: int, duration_s: int) -> bool:
-            command = [options.beacon, "load", "pairing", *site.relay_options(), f"--set=rate={rate}",
-                       f"--set=warmup={warm_up_s}s", f"--set=duration={duration_s}s"]  # fmt: skip
-            return subprocess.run(command, capture_output=True).returncode == 0
-
-        if not load(PAIRINGS_PER_SECOND, RELAY_WARM_UP_S, CALLS_S):
-            raise SystemExit(f"without a quota, this host does not reach {PAIRINGS_PER_SECOND} pairings per second")
+        site.run("load", "connections", *site.relay_options(), "--set=callers=16", "--set=warmup=0s",
+                 f"--set=duration={RELAY_WARM_UP_S}s", launcher=[options.beacon])  # fmt: skip
         quota.add(relay.process.pid)
         rate = round(share * plan.factor * PAIRINGS_PER_SECOND)
-        failure = "" if load(rate, 2, CALLS_S) else "pairings queue"
+        command = [options.beacon, "load", "pairing", *site.relay_options(), f"--set=rate={rate}", "--set=warmup=5s",
+                   f"--set=duration={CALLS_S}s"]  # fmt: skip
+        done = subprocess.run(command, capture_output=True, text=True)
+        if done.returncode != 0 and "The load is too high" not in done.stderr:
+            raise SystemExit(f"beacon load has failed: {done.stderr}")
+        failure = "pairings queue" if done.returncode != 0 else ""
         throttled = quota.take_throttled_share()
     limits = {"relay: cores"} if throttled > THROTTLED_SHARE else set()
     return Outcome(plan.lowest, f"{rate} pairings/s", failure, limits, f"throttled {throttled:.0%} of the time")

@@ -38,11 +38,9 @@ final class Calibration {
   private static final int BRIDGE_WARM_UP_S = 120;
 
   private static final int BULK_WARM_UP_S = 40;
-  private static final int CALLERS = 64;
+  private static final int CALLERS_OF_BRIDGE = 64;
+  private static final int CALLERS_OF_RELAY = 16;
   private static final int FIRST_PAIRINGS = 50;
-
-  /// The rate of pairings aims at this share of a core. At more, one delay would leave some out.
-  private static final double BUSY = 0.85;
 
   /// The share of a core that a random load takes, and that the generator can still produce.
   private static final double BUSY_IN_CHECKS = 0.4;
@@ -57,7 +55,6 @@ final class Calibration {
 
   private final int steps;
   private int step;
-  private int pairings = FIRST_PAIRINGS;
 
   private Calibration(int randomLoads) {
     steps = OTHER_STEPS + PASSES * (6 + randomLoads);
@@ -106,13 +103,12 @@ final class Calibration {
   }
 
   /// Leaves out a run whose load was too high for this host.
-  private MeasuredRun run(LoadedRelay relay, Scenario scenario, List<MeasuredRun> into)
+  private static void run(LoadedRelay relay, Scenario scenario, List<MeasuredRun> into)
       throws IOException, InterruptedException {
     MeasuredRun run = relay.run(scenario);
     if (run.carriedAll()) {
       into.add(run);
     }
-    return run;
   }
 
   // ---- the relay
@@ -122,25 +118,21 @@ final class Calibration {
     begin("warm-up of the relay");
     relay.run(scenario("mixed", 10, 15, "pairings", FIRST_PAIRINGS));
     begin("warm-up of its handshakes");
-    measurePairings(relay, 20, new ArrayList<>());
+    relay.run(pairings(20));
     for (int pass = 0; pass < PASSES; pass++) {
       begin("messages");
       run(relay, scenario("saturation", 2, 4), runs);
       begin("bulk data");
       run(relay, scenario("bulk", 1, 3), runs);
-      begin(pairings + " pairings per second");
-      measurePairings(relay, 4, runs);
+      begin("pairings");
+      run(relay, pairings(2), runs);
     }
   }
 
-  /// Each run sets the rate of the next, so that relay or generator is nearly saturated.
-  private void measurePairings(LoadedRelay relay, int durationS, List<MeasuredRun> into)
-      throws IOException, InterruptedException {
-    MeasuredRun run = run(relay, scenario("pairing", 2, durationS, "rate", pairings), into);
-    double busy = Math.max(run.figure(Figure.BUSY_CORES), run.figure(Figure.GENERATOR_CORES));
-    double next =
-        run.figure(Figure.PER_SECOND) * Math.min(BUSY / busy, run.carriedAll() ? 4 : BUSY);
-    pairings = (int) Math.max(1, next);
+  /// Each caller opens its next pair at once. At a set rate just below saturation, a pairing costs
+  /// up to twice as much, because the loop then takes each handshake alone.
+  private static Scenario pairings(int warmupS) throws IOException {
+    return scenario("connections", warmupS, 4, "callers", CALLERS_OF_RELAY);
   }
 
   private void check(LoadedRelay relay, int count, Costs costs)
@@ -200,7 +192,7 @@ final class Calibration {
   }
 
   private static Scenario requests(int warmupS) throws IOException {
-    return scenario("connections", warmupS, 4, "callers", CALLERS);
+    return scenario("connections", warmupS, 4, "callers", CALLERS_OF_BRIDGE);
   }
 
   private void measureTunnels(OwnFleet fleet, MeasuredProcess relay, Map<String, String> ofRelay)

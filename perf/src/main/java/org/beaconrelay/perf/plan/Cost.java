@@ -2,6 +2,7 @@ package org.beaconrelay.perf.plan;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.beaconrelay.perf.results.Figure;
@@ -25,7 +26,7 @@ record Cost(Work work, double each, double load, int runs, boolean isPublished) 
   private record Point(double load, double each) {
     static final Point NONE = new Point(0, 0);
 
-    /// Java compiles for minutes, and can take a third of the time meanwhile.
+    /// Java compiles for minutes, and can take a quarter of the time meanwhile.
     Point withoutCompiler(MeasuredRun run) {
       double compiler = run.figure(Figure.COMPILER_CORES);
       return compiler > 0
@@ -62,7 +63,7 @@ record Cost(Work work, double each, double load, int runs, boolean isPublished) 
       double reached = run.figures().getOrDefault(Figure.PER_SECOND, mixed.of(work));
       return new Point(reached, run.figure(Figure.BUSY_CORES) / reached);
     }
-    if (!isMeasuredBy(work, run.settings().getOrDefault("load", ""))) {
+    if (!isMeasuredBy(work, run.settings())) {
       return Point.NONE;
     }
     return switch (work) {
@@ -76,10 +77,12 @@ record Cost(Work work, double each, double load, int runs, boolean isPublished) 
     };
   }
 
-  /// @param load that of a scenario
-  private static boolean isMeasuredBy(Work work, String load) {
+  private static boolean isMeasuredBy(Work work, Map<String, String> scenario) {
+    String load = scenario.getOrDefault("load", "");
     return switch (work) {
-      case PAIRINGS -> load.equals("pairing");
+      case PAIRINGS ->
+          load.equals("pairing")
+              || (load.equals("requests") && "new".equals(scenario.get("connections")));
       case MESSAGES -> load.equals("messages") || load.equals("saturation");
       case BULK, BRIDGE_BULK -> load.equals("bulk");
       case WAITING, PAIRS -> false;

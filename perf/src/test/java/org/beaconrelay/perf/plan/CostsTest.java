@@ -19,6 +19,14 @@ final class CostsTest {
         Map.of(Figure.PER_SECOND, perSecond, Figure.CPU_EACH, cpuUs));
   }
 
+  private static MeasuredRun requests(String connections, double perSecond, double cpuUs) {
+    return new MeasuredRun(
+        "requests",
+        Map.of("load", "requests", "connections", connections),
+        MeasuredRun.RELAY,
+        Map.of(Figure.PER_SECOND, perSecond, Figure.CPU_EACH, cpuUs));
+  }
+
   private static MeasuredRun mixed(int messages, int pairings, Map<Figure, Double> figures) {
     Map<String, String> settings =
         Map.of("load", "mixed", "messages", "" + messages, "pairings", "" + pairings);
@@ -48,6 +56,13 @@ final class CostsTest {
     Costs costs = of(mixed(0, 100, Map.of(Figure.PER_SECOND, 57.0, Figure.BUSY_CORES, 0.57)));
 
     assertThat(costs.of(Work.PAIRINGS).each()).isCloseTo(0.01, within(1e-9));
+  }
+
+  @Test
+  void onlyRequestsOnNewConnectionsArePairings() throws IOException {
+    Costs costs = of(requests("new", 200, 4_000), requests("kept", 20_000, 40));
+
+    assertThat(costs.of(Work.PAIRINGS)).isEqualTo(new Cost(Work.PAIRINGS, 0.004, 200, 1, false));
   }
 
   @Test
