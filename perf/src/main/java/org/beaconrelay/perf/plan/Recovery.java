@@ -21,7 +21,7 @@ record Recovery(RelayPlan relays, BridgePlan bridges, Costs costs) {
   private static final int ROUND_TRIPS = 4;
 
   /// Java interprets and compiles the code of a relay that has just started. With 40 to 1,000
-  /// brokers in `perf/fleet`, that takes about as long as this.
+  /// brokers in `perf/fleet`, that takes about as much CPU time as these tunnels.
   private static final Demand START = new Demand(Map.of(Work.RELAY_TUNNELS, 1_000.0));
 
   /// Open connections wait so long for a tunnel. In a large fleet they can wait longer, but not

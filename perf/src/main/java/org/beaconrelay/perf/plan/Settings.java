@@ -47,7 +47,7 @@ final class Settings {
     lines.put(option.key(), option.type().format(value));
   }
 
-  /// The same for a limit that has a fixed default, and no maximum.
+  /// Raises a limit that has a fixed default, and no maximum.
   void raise(Option<Integer> option, double needed) {
     raise(option, config.get(option), needed, Integer.MAX_VALUE);
   }
