@@ -38,7 +38,8 @@ CALLS_S = 15
 WARM_UP_CALLS_PER_SECOND = 800
 # An overload of 1.5 builds a longer queue within CALLS_S.
 SLOWEST_CALL_S = 2
-THROTTLED_SHARE = 0.7
+# A process is short of cores if it uses up its quota in this share of all periods.
+THROTTLED_SHARE = 0.8
 # What a process says when it reaches a limit.
 MESSAGES = {
     "by max-links-per-address": "relay: --max-links-per-address",

@@ -2,8 +2,9 @@ package org.beaconrelay.perf.plan;
 
 import java.math.BigDecimal;
 import java.math.MathContext;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
 import org.beaconrelay.perf.results.Figure;
 
 /// Loads and costs as people read them.
@@ -35,9 +36,15 @@ final class Amounts {
   }
 
   static String of(Demand load) {
-    return load.parts().entrySet().stream()
-        .map(part -> number(part.getValue()) + " " + part.getKey().unit)
-        .collect(Collectors.joining(", "));
+    List<String> parts = new ArrayList<>();
+    load.parts().forEach((work, amount) -> parts.add(number(amount) + " " + work.unit));
+    if (load.waitingLinks() > 0) {
+      parts.add(count(load.waitingLinks(), "waiting link"));
+    }
+    if (load.pairs() > 0) {
+      parts.add(count(load.pairs(), "pair"));
+    }
+    return String.join(", ", parts);
   }
 
   /// What is needed, of what is there.
@@ -64,7 +71,6 @@ final class Amounts {
 
   static String each(Cost cost) {
     return switch (cost.work()) {
-      case PAIRS, WAITING -> throw new IllegalArgumentException("no cost: " + cost.work());
       case BULK, BRIDGE_BULK -> number(cost.each()) + " cores for each";
       case PAIRINGS, RELAY_TUNNELS, BRIDGE_TUNNELS -> number(cost.each() * 1e3) + " ms of CPU each";
       case MESSAGES, BRIDGE_REQUESTS -> number(cost.each() * 1e6) + " us of CPU each";

@@ -38,7 +38,7 @@ final class BridgePlan {
   private static final long USUAL_MEMORY_BYTES = 384L << 20;
 
   /// What a quiet connection takes in the process and in the kernel (docs/capacity.md).
-  private static final long CONNECTION_BYTES = 12 << 10;
+  private static final long CONNECTION_BYTES = 13 << 10;
 
   /// Those of Java, and the waiting links.
   private static final int OWN_FILES = 256;

@@ -73,7 +73,6 @@ record Cost(Work work, double each, double load, int runs, boolean isPublished) 
           new Point(
               run.figure(Figure.GIB_PER_SECOND) * GBIT_PER_GIB,
               run.figure(Figure.CPU_PER_GIB) / GBIT_PER_GIB);
-      case WAITING, PAIRS -> Point.NONE;
     };
   }
 
@@ -85,7 +84,6 @@ record Cost(Work work, double each, double load, int runs, boolean isPublished) 
               || (load.equals("requests") && "new".equals(scenario.get("connections")));
       case MESSAGES -> load.equals("messages") || load.equals("saturation");
       case BULK, BRIDGE_BULK -> load.equals("bulk");
-      case WAITING, PAIRS -> false;
       case RELAY_TUNNELS, BRIDGE_TUNNELS -> load.equals(Calibration.TUNNELS);
       case BRIDGE_REQUESTS -> load.equals("requests");
     };

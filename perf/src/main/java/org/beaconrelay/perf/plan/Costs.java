@@ -26,10 +26,8 @@ record Costs(Map<Work, Cost> all, double relayBytes) {
   static Costs of(List<MeasuredRun> own, List<MeasuredRun> published) {
     Map<Work, Cost> all = new EnumMap<>(Work.class);
     for (Work work : Work.values()) {
-      if (work.takesTime()) {
-        all.put(
-            work, Cost.of(work, own, false).or(() -> Cost.of(work, published, true)).orElseThrow());
-      }
+      all.put(
+          work, Cost.of(work, own, false).or(() -> Cost.of(work, published, true)).orElseThrow());
     }
     double mib = relayMib(own).orElseGet(() -> relayMib(published).orElseThrow());
     return new Costs(all, mib * Figure.BYTES_PER_MIB);
@@ -49,7 +47,7 @@ record Costs(Map<Work, Cost> all, double relayBytes) {
 
   /// Those of the parts of a load.
   Stream<Cost> of(Demand load) {
-    return load.parts().keySet().stream().filter(Work::takesTime).map(this::of);
+    return load.parts().keySet().stream().map(this::of);
   }
 
   double busyCores(Demand load) {

@@ -6,8 +6,10 @@ import java.util.function.BiFunction;
 
 /// The load of all replicas together, or of one replica.
 ///
-/// @param parts there is none without load. Waiting links are those of each replica
-record Demand(Map<Work, Double> parts) {
+/// @param parts there is none without load
+/// @param pairs those that stay open. Like waiting links, they only take memory and descriptors
+/// @param waitingLinks at each replica
+record Demand(Map<Work, Double> parts, double pairs, double waitingLinks) {
   static final double MBIT_PER_GBIT = 1_000;
 
   Demand {
@@ -15,6 +17,11 @@ record Demand(Map<Work, Double> parts) {
     sorted.putAll(parts);
     sorted.values().removeIf(amount -> amount == 0);
     parts = sorted;
+  }
+
+  /// Without links that stay open.
+  Demand(Map<Work, Double> parts) {
+    this(parts, 0, 0);
   }
 
   /// The load of a scenario with `load=mixed`, without its open pairs. Others have none.
@@ -30,25 +37,30 @@ record Demand(Map<Work, Double> parts) {
     return parts.getOrDefault(work, 0.0);
   }
 
+  boolean isEmpty() {
+    return parts.isEmpty() && links() == 0;
+  }
+
   Demand times(double factor) {
-    return with((_, amount) -> factor * amount);
+    return new Demand(parts((_, amount) -> factor * amount), factor * pairs, factor * waitingLinks);
   }
 
   Demand plus(Demand other) {
     Map<Work, Double> sum = new EnumMap<>(Work.class);
     sum.putAll(parts);
     other.parts.forEach((work, amount) -> sum.merge(work, amount, Double::sum));
-    return new Demand(sum);
+    return new Demand(sum, pairs + other.pairs, waitingLinks + other.waitingLinks);
   }
 
-  Demand with(BiFunction<Work, Double, Double> change) {
+  /// Its parts with other amounts.
+  Map<Work, Double> parts(BiFunction<Work, Double, Double> change) {
     Map<Work, Double> changed = new EnumMap<>(Work.class);
     parts.forEach((work, amount) -> changed.put(work, change.apply(work, amount)));
-    return new Demand(changed);
+    return changed;
   }
 
   /// A pair has two links, one to each end.
   double links() {
-    return 2 * of(Work.PAIRS) + of(Work.WAITING);
+    return 2 * pairs + waitingLinks;
   }
 }

@@ -37,7 +37,7 @@ record Evidence(MeasuredRuns own, MeasuredRuns published) {
       works.addAll(plan.bridges.demand(load).parts().keySet());
       works.add(Work.BRIDGE_TUNNELS);
     }
-    return works.stream().filter(Work::takesTime).map(plan.costs::of).toList();
+    return works.stream().map(plan.costs::of).toList();
   }
 
   /// What a reader of the answer has to know.

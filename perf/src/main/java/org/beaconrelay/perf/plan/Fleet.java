@@ -118,15 +118,13 @@ record Fleet(
     int ofBroker = tunnels * bridgesOfBroker();
     return new Demand(
         Map.of(
-            Work.PAIRS,
-            brokers() * ofBroker,
-            Work.WAITING,
-            (double) bridges * pool,
             Work.PAIRINGS,
             listsPerSecond(replicas) / 2, // a pairing has two links
             Work.MESSAGES,
             MESSAGES_PER_REQUEST * requestsPerSecond + 2 * pingsPerSecond() * ofBroker,
             Work.BULK,
-            gbitPerSecond()));
+            gbitPerSecond()),
+        brokers() * ofBroker,
+        (double) bridges * pool);
   }
 }

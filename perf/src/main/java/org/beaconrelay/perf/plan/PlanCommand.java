@@ -323,14 +323,11 @@ public final class PlanCommand extends ToolCommand {
     require(requests == 0 || clusters > 0, "--requests-per-second needs --clusters");
     Demand given =
         new Demand(
-            Map.of(
-                Work.PAIRS, pairs,
-                Work.WAITING, waiting,
-                Work.PAIRINGS, pairings,
-                Work.MESSAGES, messages,
-                Work.BULK, gbit));
+            Map.of(Work.PAIRINGS, pairings, Work.MESSAGES, messages, Work.BULK, gbit),
+            pairs,
+            waiting);
     require(
-        clusters > 0 || !given.parts().isEmpty(),
+        clusters > 0 || !given.isEmpty(),
         "name the load to plan for, such as --clusters 50 --requests-per-second 1000");
     return new Workload(
         given,

@@ -145,7 +145,7 @@ final class PlanText {
       parts.add(fleet());
       hosts += " Each bridge has %s.".formatted(host(plan.question.bridges()));
     }
-    if (!load.given().parts().isEmpty()) {
+    if (!load.given().isEmpty()) {
       parts.add(Amounts.of(load.given()));
     }
     return new Section(

@@ -46,7 +46,7 @@ record Recovery(RelayPlan relays, BridgePlan bridges, Costs costs) {
   /// The work of all replicas together.
   static Demand handshakes(Workload load) {
     return new Demand(
-        Map.of(Work.RELAY_TUNNELS, tunnels(load), Work.PAIRINGS, load.given().of(Work.PAIRS)));
+        Map.of(Work.RELAY_TUNNELS, tunnels(load), Work.PAIRINGS, load.given().pairs()));
   }
 
   List<Usage> usages(Workload load) {

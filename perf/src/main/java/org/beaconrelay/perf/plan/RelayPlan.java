@@ -103,8 +103,9 @@ final class RelayPlan {
 
   /// 0 if the question has no pairs.
   private double coresOfPair(Workload load) {
-    Demand traffic = load.given().with((work, amount) -> work == Work.PAIRINGS ? 0 : amount);
-    return traffic.of(Work.PAIRS) == 0 ? 0 : costs.busyCores(traffic) / traffic.of(Work.PAIRS);
+    Demand given = load.given();
+    Demand traffic = new Demand(given.parts((work, amount) -> work == Work.PAIRINGS ? 0 : amount));
+    return given.pairs() == 0 ? 0 : costs.busyCores(traffic) / given.pairs();
   }
 
   /// In its process and in the kernel, with full pipes.
@@ -223,7 +224,7 @@ final class RelayPlan {
       usages.add(byteRate(RelayOptions.BYTE_RATE, load.of(Work.BULK)));
     }
     Demand total = workload.total(replicas);
-    double pairs = total.of(Work.PAIRS);
+    double pairs = total.pairs();
     if (config.get(RelayOptions.BYTE_RATE_PER_PAIR) > 0 && pairs > 0) {
       // A second tunnel need not get its share.
       double busyPairs = pairs / workload.tunnels(replicas);

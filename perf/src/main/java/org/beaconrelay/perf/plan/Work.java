@@ -1,13 +1,11 @@
 package org.beaconrelay.perf.plan;
 
-/// What a relay or a bridge spends processor time or memory on.
+/// What a relay or a bridge spends processor time on.
 enum Work {
   PAIRINGS("pairings per second"),
   MESSAGES("messages per second"),
   /// In both directions of all pairs together.
   BULK("Gbit/s"),
-  WAITING("waiting links"),
-  PAIRS("pairs"),
   /// A broker opens a tunnel, and asks for the bridges.
   RELAY_TUNNELS("new tunnels per second"),
   BRIDGE_TUNNELS("new tunnels per second"),
@@ -19,11 +17,6 @@ enum Work {
 
   Work(String unit) {
     this.unit = unit;
-  }
-
-  /// Whether it has a [Cost]. A link that stays open only takes memory.
-  boolean takesTime() {
-    return this != WAITING && this != PAIRS;
   }
 
   boolean isOfBridge() {

@@ -54,13 +54,11 @@ record Workload(
   /// crosses costs both of its replicas the same, but each does only one of its two handshakes.
   Demand perReplica(Replicas replicas) {
     int left = replicas.left();
-    return total(replicas)
-        .with(
-            (work, amount) ->
-                switch (work) {
-                  case WAITING -> amount;
-                  case PAIRINGS -> amount / left;
-                  default -> amount * (1 + crossing(left)) / left;
-                });
+    double hops = 1 + crossing(left);
+    Demand total = total(replicas);
+    return new Demand(
+        total.parts((work, amount) -> (work == Work.PAIRINGS ? amount : amount * hops) / left),
+        total.pairs() * hops / left,
+        total.waitingLinks());
   }
 }

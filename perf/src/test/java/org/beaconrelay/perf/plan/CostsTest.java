@@ -80,7 +80,7 @@ final class CostsTest {
         .filteredOn(cost -> !cost.isPublished())
         .extracting(Cost::work)
         .containsExactly(Work.MESSAGES);
-    assertThat(costs.basis(new Demand(Map.of(Work.MESSAGES, 1.0, Work.PAIRS, 1.0))))
+    assertThat(costs.basis(new Demand(Map.of(Work.MESSAGES, 1.0), 1, 0)))
         .isEqualTo(Usage.Basis.MEASURED);
     assertThat(costs.basis(new Demand(Map.of(Work.MESSAGES, 1.0, Work.BULK, 1.0))))
         .isEqualTo(Usage.Basis.PUBLISHED);

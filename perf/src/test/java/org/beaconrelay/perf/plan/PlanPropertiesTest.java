@@ -85,11 +85,11 @@ final class PlanPropertiesTest {
     Demand given =
         new Demand(
             Map.of(
-                Work.PAIRS, 1 + sometimes(random, 500_000),
-                Work.WAITING, sometimes(random, 1_000),
                 Work.PAIRINGS, sometimes(random, 2_000),
                 Work.MESSAGES, sometimes(random, 500_000),
-                Work.BULK, sometimes(random, 50)));
+                Work.BULK, sometimes(random, 50)),
+            1 + sometimes(random, 500_000),
+            sometimes(random, 1_000));
     Workload workload =
         new Workload(
             given,
