@@ -67,6 +67,7 @@ COMMANDS = {
         "perf/fleet --max-links 3.5 --kind pods --addresses 1 kill-relay replace-bridge",
         "perf/fleet --brokers 4200 --allow-timeouts kill-relay",
         "perf/fleet --bridges 2 --relays 3 --lifetime 1000 restart-each renew",
+        "perf/fleet --bridges 2 --relays 3 --seconds 60 restart-each",
     ],
     "standstill": [
         "perf/standstill",
@@ -96,8 +97,8 @@ def heading() -> str:
 
 
 def measure(name: str, launcher: str) -> bool:
-    """Replaces the file only if all its commands succeed."""
-    text = heading()
+    """Publishes a bad result too. The file stays as it was only if a command fails without a result."""
+    text, has_failed = heading(), False
     for command in COMMANDS[name]:
         print(f"measure: {command}", file=sys.stderr)
         program, *arguments = shlex.split(command)
@@ -107,14 +108,17 @@ def measure(name: str, launcher: str) -> bool:
         # The heading and the command say that already.
         output = re.sub(r"(?m)^(command|commit|kernel|cpu|load|cores|path) {2,}.*\n", "", run.stdout.decode())
         text += f"\n$ {command}\n\n{output.strip()}\n"
-        if run.returncode != 0:
+        if run.returncode != 0 and "| ---" not in output:
             print(f"{text}\nmeasure: exit code {run.returncode}, so {name}.txt stays as it was", file=sys.stderr)
             return False
+        if run.returncode != 0:
+            text += f"\nIt has failed, with exit code {run.returncode}.\n"
+            has_failed = True
     (RESULTS / f"{name}.txt").write_text(text)
     if name == "compare":
         runs = [run for file in PICTURED for run in json.loads(pathlib.Path(file).read_text())["runs"]]
         (RESULTS / "compare.svg").write_text(picture.comparison(runs))
-    return True
+    return not has_failed
 
 
 def main() -> int:
