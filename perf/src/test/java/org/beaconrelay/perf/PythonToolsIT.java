@@ -224,7 +224,8 @@ final class PythonToolsIT {
     assertThat(failure(Map.of(), measure, "load", "--beacon=/bin/false")).contains("failed: load");
     assertThat(result).hasContent(published);
 
-    Path failing = Files.writeString(copy.resolve("failing"), "#!/bin/sh\necho '| --- |'; exit 1\n");
+    Path failing =
+        Files.writeString(copy.resolve("failing"), "#!/bin/sh\necho '| --- |'; exit 1\n");
     assertThat(failing.toFile().setExecutable(true)).isTrue();
     assertThat(failure(Map.of(), measure, "load", "--beacon=" + failing)).contains("failed: load");
     assertThat(result).content().contains("| --- |\n\nIt has failed, with exit code 1.\n");

@@ -15,6 +15,7 @@ import org.beaconrelay.endpoint.enrol.BrokerMembership;
 import org.beaconrelay.endpoint.enrol.Invitation;
 import org.beaconrelay.endpoint.enrol.InvitedBrokers;
 import org.beaconrelay.endpoint.pki.PkiException;
+import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 
 /// Adds brokers to the directory of a bridge, without a process or a tunnel for each.
 final class Inviter {
@@ -57,6 +58,8 @@ final class Inviter {
     BrokerMembership membership = BrokerMembership.open(directory, invitation, Instant.now());
     membership.keep();
     membership.renew(
-        (shown, request) -> issuer.certify(shown.certificate(), request.create(true)), CLOCK);
+        (shown, request) ->
+            issuer.certify(shown.certificate(), request.create(ServiceOffer.ENROLMENT)).answer(),
+        CLOCK);
   }
 }

@@ -44,6 +44,7 @@ import org.beaconrelay.endpoint.pki.Sha256;
 import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tls.RelayTrust;
+import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.Patience;
@@ -440,7 +441,12 @@ final class CheckIT {
             past,
             _ -> {});
     BrokerMembership.open(directory, once, Instant.now())
-        .renew((shown, request) -> issuer.certify(shown.certificate(), request.create(true)), past);
+        .renew(
+            (shown, request) ->
+                issuer
+                    .certify(shown.certificate(), request.create(ServiceOffer.ENROLMENT))
+                    .answer(),
+            past);
     Map<Path, String> kept = contents(directory);
 
     CheckResult result =

@@ -31,6 +31,7 @@ import org.beaconrelay.endpoint.bridge.NamedService;
 import org.beaconrelay.endpoint.enrol.BridgeFolder;
 import org.beaconrelay.endpoint.enrol.BridgeIdentity;
 import org.beaconrelay.endpoint.enrol.InvitedBrokers;
+import org.beaconrelay.endpoint.enrol.Logins;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.status.EndpointObserver;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
@@ -241,8 +242,9 @@ record BridgeConfig(
     BrokerListWatch watch = new BrokerListWatch(own, place(), terminal);
     watch.start();
     EndpointIdentity identity = own.newBridgeIdentity(lifetime);
+    Logins logins = store == null ? Logins.NONE : store.newLogins();
     BrokerRules brokers =
-        new InvitedBrokers(own, lifetime, InstantSource.system(), terminal::inform);
+        new InvitedBrokers(own, logins, lifetime, InstantSource.system(), terminal::inform);
     Bridge bridge =
         start(settings.with(identity, brokers), publisher.observer(observer), accessLog);
     publisher.follow(bridge, observer::onReady);

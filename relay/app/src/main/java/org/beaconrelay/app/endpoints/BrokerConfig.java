@@ -8,11 +8,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.beaconrelay.app.options.BrokerOptions;
+import org.beaconrelay.app.options.CertificateFiles;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.InvitationText;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.Service;
+import org.beaconrelay.app.store.JoinToken;
 import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.KeyValueLine;
 import org.beaconrelay.app.terminal.Terminal;
@@ -46,6 +48,7 @@ record BrokerConfig(
     if (isInvited && membership == null) {
       return null;
     }
+    readToken(values, membership);
     if (membership != null) {
       RelayDefaults.add(values, membership.relay());
     }
@@ -90,6 +93,30 @@ record BrokerConfig(
     } catch (PkiException e) {
       values.refuse(source, e.problem());
       return null;
+    }
+  }
+
+  /// Reads the token once now, so that a job with a wrong one fails at once.
+  private static void readToken(OptionValues values, @Nullable BrokerMembership membership) {
+    Path file = values.find(BrokerOptions.TOKEN_FILE);
+    if (membership == null || !membership.needsToken()) {
+      values.refuse(
+          BrokerOptions.TOKEN_FILE,
+          "has no effect without an invitation from `beacon invite --login`");
+    } else if (file != null) {
+      CertificateFiles.warnIfReadableByOthers(values::warn, "token", file);
+      JoinToken token = new JoinToken(file, membership.audience());
+      membership.setToken(token);
+      String fault = token.fault();
+      if (fault != null) {
+        values.refuse(BrokerOptions.TOKEN_FILE, fault);
+      }
+    } else if (!values.isGiven(BrokerOptions.TOKEN_FILE)) {
+      values.refuse(
+          values.isGiven(BrokerOptions.INVITE)
+              ? BrokerOptions.INVITE
+              : EndpointOptions.KEPT_IDENTITY,
+          "needs the token of this pod or CI job: add --token-file");
     }
   }
 

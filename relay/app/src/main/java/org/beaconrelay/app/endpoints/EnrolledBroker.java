@@ -26,6 +26,11 @@ record EnrolledBroker(Broker broker, BrokerMembership membership) implements Kep
   }
 
   @Override
+  public Instant urgentTime() {
+    return membership.urgentTime();
+  }
+
+  @Override
   public void renew(EndpointConfig config) throws IOException {
     // A long search at a relay that is gone would delay the move to the next one.
     boolean mayMove = membership.nextRelay() != null;

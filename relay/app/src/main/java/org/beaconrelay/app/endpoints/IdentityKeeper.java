@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -136,17 +137,28 @@ final class IdentityKeeper implements FileWatch.Reader {
           renew();
           pause = FIRST_PAUSE;
         } catch (IOException | BadValueException | RuntimeException e) {
-          observer.onProblem("cannot get a new certificate: " + textOf(e));
+          Instant now = Instant.now();
+          Instant urgent = identity.urgentTime();
+          boolean hasExpired = !urgent.equals(Instant.MIN) && now.isAfter(urgent);
+          observer.onProblem(
+              (hasExpired ? "the certificate has expired, so callers fail: " : "")
+                  + "cannot get a new certificate: "
+                  + textOf(e));
+          pause = limit(pause, now, urgent);
           sleep(pause);
-          Duration next = pause.multipliedBy(2);
-          Duration longest =
-              identity.renewalTime().equals(Instant.MIN) ? LONGEST_FIRST_PAUSE : LONGEST_PAUSE;
-          pause = next.compareTo(longest) < 0 ? next : longest;
+          pause = pause.multipliedBy(2);
         }
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /// A pause after a failure, shortened so that it does not last far into the urgent time.
+  static Duration limit(Duration pause, Instant now, Instant urgent) {
+    Duration untilUrgent = Duration.ofSeconds(urgent.getEpochSecond() - now.getEpochSecond());
+    Duration longest = Collections.max(List.of(untilUrgent, LONGEST_FIRST_PAUSE));
+    return Collections.min(List.of(pause, longest, LONGEST_PAUSE));
   }
 
   private void sleep(Duration time) throws InterruptedException {

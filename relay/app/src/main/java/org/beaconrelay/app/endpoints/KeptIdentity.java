@@ -18,6 +18,11 @@ interface KeptIdentity {
     return Duration.ZERO;
   }
 
+  /// From when a renewal that has failed should be repeated within seconds.
+  default Instant urgentTime() {
+    return renewalTime().equals(Instant.MIN) ? Instant.MIN : Instant.MAX;
+  }
+
   /// Gets the next certificate. Blocks.
   ///
   /// @param config the latest one

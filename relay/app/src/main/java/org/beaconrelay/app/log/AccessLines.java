@@ -5,7 +5,9 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
+import java.util.SortedMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.LongSupplier;
 import org.beaconrelay.endpoint.bridge.AccessEvent;
@@ -20,6 +22,9 @@ final class AccessLines implements LineFormat<AccessEvent> {
 
   /// Keeps a line within [LinkLines#MAX_BYTES]. Only the subject of a certificate can be longer.
   private static final int MAX_TEXT_BYTES = 100;
+
+  /// What such a line has left for all that the secret store says.
+  private static final int MAX_STORE_BYTES = 250;
 
   private final LinkLines addresses;
   private final RefusalLimit refusals;
@@ -70,9 +75,16 @@ final class AccessLines implements LineFormat<AccessEvent> {
         request(begin(line, "refused", event), refused.service(), refused.caller());
         text(line, "reason", refused.reason());
       }
-      case AccessEvent.Certified _ -> begin(line, "certified", event);
-      case AccessEvent.Denied denied ->
-          text(begin(line, "denied", event), "reason", denied.reason());
+      case AccessEvent.Certified certified -> {
+        text(begin(line, "certified", event), "issued", certified.issued());
+        login(line, certified.login());
+      }
+      case AccessEvent.Denied denied -> {
+        text(begin(line, "denied", event), "reason", denied.reason());
+        if (!denied.detail().isEmpty()) {
+          quote(field(line, "detail"), denied.detail(), MAX_STORE_BYTES);
+        }
+      }
     }
     line.append("}\n");
   }
@@ -100,6 +112,24 @@ final class AccessLines implements LineFormat<AccessEvent> {
   private void request(StringBuilder line, String service, @Nullable InetSocketAddress caller) {
     text(line, "service", service);
     text(line, "claimed_caller", caller == null ? null : addresses.address(caller));
+  }
+
+  /// A field for each part of the metadata that fits, and the number of the others.
+  private static void login(StringBuilder line, SortedMap<String, String> metadata) {
+    int end = line.length() + MAX_STORE_BYTES;
+    int omitted = 0;
+    for (Map.Entry<String, String> part : metadata.entrySet()) {
+      int start = line.length();
+      quote(line.append(','), "login." + part.getKey(), MAX_TEXT_BYTES);
+      quote(line.append(':'), part.getValue(), MAX_TEXT_BYTES);
+      if (line.length() > end) {
+        line.setLength(start);
+        omitted++;
+      }
+    }
+    if (omitted > 0) {
+      number(line, "omitted_fields", omitted);
+    }
   }
 
   // ---- what is missing
@@ -166,13 +196,17 @@ final class AccessLines implements LineFormat<AccessEvent> {
     field(line, name).append(value);
   }
 
-  /// Escapes all but printable ASCII, so that no name controls a terminal.
   private static void text(StringBuilder line, String name, @Nullable String value) {
     if (value == null) {
       field(line, name).append("null");
-      return;
+    } else {
+      quote(field(line, name), value, MAX_TEXT_BYTES);
     }
-    int end = field(line, name).append('"').length() + MAX_TEXT_BYTES;
+  }
+
+  /// Escapes all but printable ASCII, so that no name controls a terminal.
+  private static void quote(StringBuilder line, String value, int maxBytes) {
+    int end = line.append('"').length() + maxBytes;
     for (int i = 0; i < value.length(); i++) {
       char c = value.charAt(i);
       if (line.length() >= end && !Character.isLowSurrogate(c)) {

@@ -4,6 +4,7 @@ import static org.beaconrelay.app.options.OptionGroup.CONNECTIONS;
 import static org.beaconrelay.app.options.OptionGroup.IDENTITY;
 import static org.beaconrelay.app.options.OptionGroup.TIMES;
 
+import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.util.List;
@@ -47,6 +48,12 @@ public final class BrokerOptions {
                   + " cannot read in the process list. It says where the relay is, and gets this"
                   + " broker its certificate. Without `--identity`, the certificate is only in"
                   + " memory, and a restart needs a reusable invitation.");
+
+  public static final Option<Path> TOKEN_FILE =
+      ALL.add(IDENTITY, "token-file", StoreOptions.SECRET_FILE)
+          .help(
+              "File with the token of this pod or CI job, for an invitation from `beacon invite"
+                  + " --login`. It is read for each certificate. A pipe is read once.");
 
   public static final Option<Integer> READY =
       ALL.add(CONNECTIONS, "ready", ValueType.count(1, 1_000), 2)

@@ -18,7 +18,7 @@ import org.beaconrelay.endpoint.pki.TextEncoding;
 /// Reads options from the file of `--config`.
 final class PropertiesFile {
   /// An invitation, or a URL with a password. The same options can also name a file or a host.
-  private static final Pattern SECRET = Pattern.compile("beacon1_|:.*@");
+  private static final Pattern SECRET = Pattern.compile("beacon(join)?1_|:.*@");
 
   private final OptionSet options;
   private final Path path;

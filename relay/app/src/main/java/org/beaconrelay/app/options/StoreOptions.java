@@ -15,7 +15,7 @@ public final class StoreOptions {
   public static final OptionSet ALL = new OptionSet();
 
   /// Somebody may give the token itself in place of its file.
-  private static final ValueType<Path> SECRET_FILE =
+  static final ValueType<Path> SECRET_FILE =
       ValueType.of(
               "FILE",
               ValueType.FILE::parse,

@@ -38,7 +38,8 @@ public final class BrokersCommand extends IdentityCommand {
               broker.state(now),
               time(certified == null || broker.reusable() ? broker.invitedUntil() : certified),
               time(broker.seen()),
-              broker.services().isEmpty() ? "all" : String.join(",", broker.services())));
+              (broker.services().isEmpty() ? "all" : String.join(",", broker.services()))
+                  + (broker.login() == null ? "" : " (login %s)".formatted(broker.login()))));
     }
     return ExitCode.OK;
   }

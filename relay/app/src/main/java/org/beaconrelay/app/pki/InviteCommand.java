@@ -15,8 +15,10 @@ import org.beaconrelay.app.values.Durations;
 import org.beaconrelay.endpoint.bridge.NamedService;
 import org.beaconrelay.endpoint.enrol.BridgeIdentity;
 import org.beaconrelay.endpoint.enrol.Invitation;
+import org.beaconrelay.endpoint.enrol.Login;
 import org.beaconrelay.endpoint.enrol.StoredIdentity;
 import org.beaconrelay.endpoint.pki.PkiException;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
@@ -42,6 +44,7 @@ import picocli.CommandLine.ParseResult;
       "  beacon invite cluster-eu-1 --identity /var/lib/beacon-bridge > invitation",
       "  beacon invite $(cat names) --identity /var/lib/beacon-bridge > invitations",
       "  beacon invite pods --reusable --valid 30d --identity /var/lib/beacon-bridge",
+      "  beacon invite shop --login shop/broker --valid 365d --config bridge.conf",
       "  beacon invite pods --again --valid 365d --identity /var/lib/beacon-bridge"
     })
 public final class InviteCommand extends IdentityCommand {
@@ -68,6 +71,15 @@ public final class InviteCommand extends IdentityCommand {
   private boolean reusable;
 
   @Option(
+      names = "--login",
+      paramLabel = "MOUNT/ROLE",
+      converter = LoginName.class,
+      description =
+          "Let any broker use it whose token passes this JWT or Kubernetes login of the store. The"
+              + " invitation alone then opens nothing. Needs `--identity-store` with format 2.")
+  private @Nullable Login login;
+
+  @Option(
       names = "--services",
       paramLabel = "NAME,…",
       split = ",",
@@ -92,13 +104,26 @@ public final class InviteCommand extends IdentityCommand {
     }
   }
 
+  static final class LoginName implements ITypeConverter<Login> {
+    @Override
+    public Login convert(String text) throws BadValueException {
+      try {
+        return Login.parse(text.strip());
+      } catch (PkiException e) {
+        throw new BadValueException(e.problem());
+      }
+    }
+  }
+
   @Override
   public int run(ParseResult arguments, Terminal terminal) {
     hasValid = arguments.hasMatchedOption("--valid");
-    if (again && arguments.hasMatchedOption("--services")) {
-      throw new ParameterException(
-          arguments.commandSpec().commandLine(),
-          "--again keeps the services of the invitation: leave out --services");
+    for (String kept : List.of("services", "login")) {
+      if (again && arguments.hasMatchedOption("--" + kept)) {
+        throw new ParameterException(
+            arguments.commandSpec().commandLine(),
+            "--again keeps the %s of the invitation: leave out --%1$s".formatted(kept));
+      }
     }
     return super.run(arguments, terminal);
   }
@@ -116,24 +141,38 @@ public final class InviteCommand extends IdentityCommand {
             "--services takes names of services of the bridge, such as --services vault,db");
       }
     }
-    List<Instant> ends = new ArrayList<>();
+    List<Invitation> printed = new ArrayList<>();
     BiConsumer<String, Invitation> print =
         (name, invitation) -> {
           terminal.out().println((names.size() == 1 ? "" : name + " ") + invitation.toText());
-          ends.add(invitation.certificate().getNotAfter().toInstant());
+          printed.add(invitation);
         };
     if (again) {
       for (String name : names) {
         print.accept(name, identity.inviteAgain(name, hasValid ? valid : null));
       }
+    } else if (login != null) {
+      identity.inviteToJoin(names, new TreeSet<>(services), login, valid, print);
     } else {
       identity.invite(names, new TreeSet<>(services), reusable, valid, print);
     }
+    explain(printed, identity, terminal);
+    return ExitCode.OK;
+  }
+
+  private void explain(List<Invitation> printed, BridgeIdentity identity, Terminal terminal) {
+    List<Instant> ends =
+        printed.stream().map(each -> each.certificate().getNotAfter().toInstant()).toList();
     terminal.inform(
         "%s can enrol until %s"
             .formatted(
                 names.size() == 1 ? "broker " + names.getFirst() : names.size() + " brokers",
                 Collections.min(ends)));
+    boolean needsToken = printed.stream().anyMatch(each -> each.kind() == Invitation.Kind.JOIN);
+    if (needsToken) {
+      terminal.inform(
+          "a broker also needs a token for the audience " + Login.audienceOf(identity.infoHash()));
+    }
     if (identity instanceof StoredIdentity stored && stored.isNearlyFull()) {
       terminal.warn(
           "the list of brokers is one entry, which holds about 1,400 brokers in Vault, and 490 in"
@@ -141,9 +180,11 @@ public final class InviteCommand extends IdentityCommand {
     }
     if (again && hasValid) {
       terminal.inform(
-          "the earlier copy still ends at its own time. Give this one to every broker, and restart"
-              + " those of version 0.2.0 or earlier: they do not read their file again");
+          "the earlier copy still ends at its own time. Give this one to every broker"
+              + (needsToken
+                  ? ""
+                  : ", and restart those of version 0.2.0 or earlier: they do not read their file"
+                        + " again"));
     }
-    return ExitCode.OK;
   }
 }

@@ -21,6 +21,19 @@ final class Credential {
   static final Pattern TOKEN = Pattern.compile("[!-~]+");
   private static final int MAX_FILE_BYTES = 64 << 10;
 
+  /// It cannot be read, or is not what it should be.
+  static final class UnusableException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    /// The message without the origin.
+    final String problem;
+
+    UnusableException(Credential of, String problem) {
+      super(of.origin + ": " + problem);
+      this.problem = problem;
+    }
+  }
+
   private final String origin;
   private final @Nullable Path file;
 
@@ -42,25 +55,29 @@ final class Credential {
     return new Credential(name, null, value);
   }
 
-  String read() throws IOException {
+  String read() throws UnusableException {
     String text = fixed != null ? fixed : file != null ? read(file) : "";
     String token = TypedText.clean(text.strip());
     if (!TOKEN.matcher(token).matches()) {
-      throw new IOException(
-          "%s: the %s must have one token, and nothing else"
-              .formatted(origin, file == null ? "variable" : "file"));
+      throw new UnusableException(
+          this,
+          "the %s must have one token, and nothing else"
+              .formatted(file == null ? "variable" : "file"));
     }
     return token;
   }
 
-  private String read(Path from) throws IOException {
+  private String read(Path from) throws UnusableException {
     byte[] bytes;
     try (InputStream in = Files.newInputStream(from)) {
       bytes = in.readNBytes(MAX_FILE_BYTES + 1);
     } catch (IOException e) {
-      throw new IOException("%s: %s".formatted(origin, IoProblems.text(e)), e);
+      throw new UnusableException(this, IoProblems.text(e));
     }
-    String text = bytes.length > MAX_FILE_BYTES ? "" : TextEncoding.decode(bytes);
+    if (bytes.length > MAX_FILE_BYTES) {
+      throw new UnusableException(this, "the file is too large for a token");
+    }
+    String text = TextEncoding.decode(bytes);
     if (isPipe(from)) {
       fixed = text;
     }

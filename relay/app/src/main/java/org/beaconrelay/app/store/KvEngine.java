@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.beaconrelay.endpoint.enrol.Logins;
 import org.beaconrelay.endpoint.enrol.VersionedEntries;
 import org.jspecify.annotations.Nullable;
 
@@ -75,6 +76,11 @@ public final class KvEngine implements VersionedEntries {
           "the store would delete the entry `%s` by itself. Set delete_version_after to 0, and run: bao kv undelete -mount=%s -versions=%d %s/%1$s"
               .formatted(name, mount, version, folder));
     }
+  }
+
+  /// For the tokens of brokers, at the same store and in the same namespace.
+  public Logins newLogins() {
+    return store.newLogins();
   }
 
   /// The least rights of a bridge in the second format, as lines of a policy.

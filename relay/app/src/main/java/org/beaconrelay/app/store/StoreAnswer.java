@@ -92,14 +92,18 @@ final class StoreAnswer {
     return status >= SERVER_ERROR || status / 100 == 3;
   }
 
+  /// Status and error, for a message.
+  String summary() {
+    return "the store answers %d%s".formatted(status, error.isEmpty() ? "" : " (" + error + ")");
+  }
+
   /// @param refusalAdvice what to do after a 403
   /// @throws IOException unless the request has succeeded
   StoreAnswer requireOk(String refusalAdvice) throws IOException {
     if (status == OK) {
       return this;
     }
-    String said =
-        "the store answers %d%s".formatted(status, error.isEmpty() ? "" : " (" + error + ")");
+    String said = summary();
     if (status == TOO_MANY_REQUESTS) {
       throw new StoreOutageException(
           said + ". Give the mount of the identity a rate limit quota of its own", null);

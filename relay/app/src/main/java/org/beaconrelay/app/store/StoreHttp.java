@@ -34,6 +34,11 @@ final class StoreHttp {
     this.namespace = namespace;
   }
 
+  /// See [StoreNodes#another].
+  StoreHttp another() {
+    return new StoreHttp(nodes.another(), namespace);
+  }
+
   /// @param body null to read
   StoreAnswer send(String path, @Nullable Map<String, ?> body, String token) throws IOException {
     return exchange(request(path, Map.of("X-Vault-Token", token), body, token));

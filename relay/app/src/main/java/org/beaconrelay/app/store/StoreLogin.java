@@ -54,6 +54,11 @@ final class StoreLogin {
     this.clockNs = clockNs;
   }
 
+  /// See [KvEngine#newLogins].
+  BrokerLogins newLogins() {
+    return new BrokerLogins(http::another);
+  }
+
   /// See [StoreHttp#send].
   synchronized StoreAnswer send(String path, @Nullable Map<String, ?> body) throws IOException {
     return switch (method) {

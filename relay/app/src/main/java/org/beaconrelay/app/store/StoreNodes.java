@@ -57,6 +57,11 @@ final class StoreNodes {
     this.timeout = timeout;
   }
 
+  /// The same store, with a connection of its own. Any thread.
+  StoreNodes another() {
+    return new StoreNodes(store, resolver, trust, timeout);
+  }
+
   Duration timeout() {
     return timeout;
   }

@@ -10,7 +10,7 @@ public final class Quoted {
 
   /// An invitation behind its prefix. People paste it in the wrong place, and messages quote wrong
   /// arguments.
-  private static final Pattern INVITATION = Pattern.compile("(?<=beacon1_)[\\w-]+");
+  private static final Pattern INVITATION = Pattern.compile("(?<=beacon1_|beaconjoin1_)[\\w-]+");
 
   private Quoted() {}
 

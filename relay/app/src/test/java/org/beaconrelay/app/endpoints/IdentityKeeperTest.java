@@ -108,4 +108,15 @@ final class IdentityKeeperTest {
 
     assertThat(identity.tries).isOne();
   }
+
+  @Test
+  void aPauseDoesNotLastFarBeyondTheEndOfACertificate() {
+    Instant now = Instant.now();
+    Duration hour = Duration.ofHours(1);
+    assertThat(IdentityKeeper.limit(hour, now, Instant.MAX)).hasMinutes(5);
+    assertThat(IdentityKeeper.limit(hour, now, now.plusSeconds(40))).hasSeconds(40);
+    assertThat(IdentityKeeper.limit(hour, now, now.plusSeconds(1))).hasSeconds(10);
+    assertThat(IdentityKeeper.limit(hour, now, Instant.MIN)).hasSeconds(10);
+    assertThat(IdentityKeeper.limit(Duration.ofSeconds(1), now, Instant.MIN)).hasSeconds(1);
+  }
 }

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -29,6 +30,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class AccessLogTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   static final X509Certificate CERTIFICATE = certificate();
+
+  private static final AccessEvent.What CERTIFIED =
+      new AccessEvent.Certified("0".repeat(64), new TreeMap<>());
 
   @TempDir private Path folder;
   private final ManualClock clock = new ManualClock("2026-11-26T10:00:00Z");
@@ -73,7 +77,7 @@ final class AccessLogTest {
   void namesStayText() throws Exception {
     String name = "CN=\"},\\\n\033[2J\177\u202e\u00e4\ud83d\ude00";
     AccessLog log = log(10, Privacy.FULL);
-    log.accept(event(name, new AccessEvent.Certified()));
+    log.accept(event(name, CERTIFIED));
     assertThat(finish(log))
         .singleElement()
         .satisfies(line -> assertThat(line).containsEntry("broker", name));
@@ -101,6 +105,27 @@ final class AccessLogTest {
     LogReader.requireAccessLog(folder.resolve("log"));
     assertThatThrownBy(() -> LogReader.requireConnectionLog(folder.resolve("log")))
         .hasMessageContaining("access log");
+  }
+
+  @Test
+  void whatTheStoreSaysStaysTextAndFits() throws Exception {
+    String name = "x".repeat(99) + "\ud83d\ude00".repeat(500);
+    String pod = "\",\"broker\":\"\n\033";
+    AccessLog log = log(100, Privacy.FULL);
+    for (int chars = 1; chars < 110; chars += 13) {
+      Map<String, String> login =
+          Map.of("a\"", pod, "b", name, "c", "y".repeat(chars), name, "1", name + "2", "2");
+      log.accept(event(name, new AccessEvent.Certified("0".repeat(64), new TreeMap<>(login))));
+    }
+    log.accept(event(name, new AccessEvent.Denied("too_many_logins", "\033".repeat(500))));
+    List<Map<String, String>> lines = finish(log);
+    assertThat(lines.getFirst())
+        .containsEntry("login.a\"", pod)
+        .containsEntry("omitted_fields", "2");
+    assertThat(lines.getLast().get("detail")).startsWith("\033").endsWith("...");
+    assertThat(lines).hasSize(10).allMatch(line -> line.containsKey("broker"));
+    assertThat(Files.readAllLines(folder.resolve("log")))
+        .allMatch(line -> line.matches("[ -~]+") && line.length() < LinkLines.MAX_BYTES);
   }
 
   @Test
@@ -146,7 +171,7 @@ final class AccessLogTest {
       log.accept(event("noisy", opened));
       log.accept(event("noisy", new AccessEvent.Closed(opened, 1, 2, 3, "completed")));
     }
-    log.accept(event("quiet", new AccessEvent.Certified()));
+    log.accept(event("quiet", CERTIFIED));
     assertThat(finish(log)).hasSize(10 + 1 + 2);
     String sums =
         """
@@ -213,7 +238,7 @@ final class AccessLogTest {
     Sink sink = failingOnce();
     AccessLog log = log(10, sink, Privacy.FULL, 0);
     for (int i = 0; i < 3; i++) {
-      log.accept(event("broker", new AccessEvent.Certified()));
+      log.accept(event("broker", CERTIFIED));
     }
     log.start();
     sink.await("\"event\":\"lost\",\"bridge\":\"0000000a\",\"lines\":3}");
@@ -225,7 +250,7 @@ final class AccessLogTest {
     Sink sink = failingOnce();
     AccessLog log = log(10, sink, Privacy.FULL, 1);
     for (int i = 0; i < 3; i++) {
-      log.accept(event("broker", new AccessEvent.Certified()));
+      log.accept(event("broker", CERTIFIED));
     }
     log.start();
     sink.await("\"broker\":\"broker\",\"lines\":2}");
@@ -243,13 +268,12 @@ final class AccessLogTest {
               clock.advance(Duration.ofSeconds(1));
               floods.compareAndSet(true, !lines.contains("omitted"));
               for (int i = 0; floods.get() && i < 10; i++) {
-                Objects.requireNonNull(log.get())
-                    .accept(event("noisy", new AccessEvent.Certified()));
+                Objects.requireNonNull(log.get()).accept(event("noisy", CERTIFIED));
               }
             });
     AccessLog flooded = log(10, sink, Privacy.FULL, 0);
     log.set(flooded);
-    flooded.accept(event("noisy", new AccessEvent.Certified()));
+    flooded.accept(event("noisy", CERTIFIED));
     flooded.start();
     sink.await("omitted");
     flooded.stop(PATIENCE);
@@ -272,7 +296,7 @@ final class AccessLogTest {
     StringBuilder line = new StringBuilder();
     BrokerShares shares = new BrokerShares(0, 1, files::disk, clock);
     new AccessLines(Privacy.FULL, new RefusalLimit(), shares, () -> 0, clock)
-        .append(line, event("broker", new AccessEvent.Certified()));
+        .append(line, event("broker", CERTIFIED));
     files.write(files.startOfSpan(clock.millis()), line.toString().getBytes(UTF_8));
   }
 

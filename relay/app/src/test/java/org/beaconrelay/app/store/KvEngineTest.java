@@ -23,15 +23,22 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.beaconrelay.app.Outcome;
 import org.beaconrelay.app.Programs;
+import org.beaconrelay.endpoint.enrol.Login;
+import org.beaconrelay.endpoint.enrol.Logins;
 import org.beaconrelay.endpoint.enrol.VersionedEntries;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.endpoint.pki.SelfSigned;
+import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -55,11 +62,14 @@ final class KvEngineTest {
   private volatile int status = 200;
   private volatile int loginStatus = 200;
   private volatile String body = ENTRY;
+  private volatile String loginBody = "{'auth':{'client_token':'issued','lease_duration':30}}";
+  private final CompletableFuture<Boolean> slowLogins = new CompletableFuture<>();
   private long nowNs;
 
   @BeforeEach
   void start() throws IOException {
     server = HttpServer.create(ANY_PORT, 0, "/", this::answer);
+    server.setExecutor(Thread::startVirtualThread);
     server.start();
     Files.writeString(folder.resolve("token"), TOKEN);
   }
@@ -73,7 +83,10 @@ final class KvEngineTest {
     paths.add(exchange.getRequestURI().getPath());
     boolean isLogin = exchange.getRequestURI().getPath().endsWith("/login");
     requests.add(isLogin ? "login" : exchange.getRequestHeaders().getFirst("X-Vault-Token"));
-    String json = isLogin ? "{'auth':{'client_token':'issued','lease_duration':30}}" : body;
+    if (exchange.getRequestURI().getPath().contains("/slow/")) {
+      slowLogins.join();
+    }
+    String json = isLogin ? loginBody : body;
     exchange.getResponseHeaders().add("Location", "/elsewhere");
     exchange.sendResponseHeaders(isLogin ? loginStatus : status, 0);
     try (exchange) {
@@ -109,6 +122,56 @@ final class KvEngineTest {
         folder.resolve("token"), "\uFEFF" + TOKEN + " \r\n", Charset.forName(charset));
     assertThat(withToken().read("x")).isEqualTo(new VersionedEntries.Entry(Map.of("a", "b"), 3));
     assertThat(requests).containsOnly(TOKEN);
+  }
+
+  private Map<String, String> logInAsBroker() throws Exception {
+    return withToken().newLogins().logIn(new Login("jwt/shop", "broker"), "eyJ.secret");
+  }
+
+  @Test
+  void theLoginOfABrokerGivesItsMetadata() throws Exception {
+    loginBody = "{'auth':{'client_token':'a','metadata':{'pod':'b','none':'','jwt':'eyJ.secret'}}}";
+    assertThat(logInAsBroker()).isEqualTo(Map.of("pod", "b"));
+    assertThat(paths).containsExactly("/v1/auth/jwt/shop/login");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "200 | {'auth':{'client_token':'','mfa_requirement':{}}} | true | second factor",
+        "200 | <html> | true | without a token",
+        "400 | {'errors':['bad eyJ.secret']} | true | 400 (bad (hidden))",
+        "403 | {'auth':{'client_token':'a'}} | true | that the mount exists",
+        "307 | {} | false | 307",
+        "503 | {'errors':['sealed']} | false | sealed"
+      })
+  void theLoginOfABrokerNeedsAToken(int code, String json, boolean isRefusal, String problem) {
+    loginStatus = code;
+    loginBody = json;
+    assertThatThrownBy(this::logInAsBroker)
+        .hasMessageContaining(problem)
+        .matches(e -> e instanceof VersionedEntries.RefusedException == isRefusal);
+  }
+
+  @Test
+  void loginsOfBrokersThatHangDelayNoRead() throws Exception {
+    KvEngine engine = withJwt();
+    Logins logins = engine.newLogins();
+    try (ExecutorService brokers = Executors.newVirtualThreadPerTaskExecutor()) {
+      List<Future<?>> results = new ArrayList<>();
+      try {
+        while (results.size() < BrokerLogins.CONNECTIONS) {
+          results.add(brokers.submit(() -> logins.logIn(new Login("slow", "broker"), "eyJ")));
+        }
+        Patience.until(Duration.ofSeconds(20), "all wait", () -> paths.size() >= results.size());
+        assertThat(engine.read("x")).isNotNull();
+        assertThat(results).noneMatch(Future::isDone);
+      } finally {
+        slowLogins.complete(true);
+      }
+    }
   }
 
   @Test

@@ -2,6 +2,7 @@ package org.beaconrelay.endpoint.bridge;
 
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /// What a broker has got from a bridge, or has not.
@@ -29,7 +30,10 @@ public record AccessEvent(
   public record Refused(String service, @Nullable InetSocketAddress caller, String reason)
       implements What {}
 
-  public record Certified() implements What {}
+  /// @param issued SHA-256 of the new certificate
+  /// @param login what the secret store has said of the broker's token: any text
+  public record Certified(String issued, SortedMap<String, String> login) implements What {}
 
-  public record Denied(String reason) implements What {}
+  /// @param detail any text, or empty
+  public record Denied(String reason, String detail) implements What {}
 }

@@ -3,6 +3,7 @@ package org.beaconrelay.endpoint.bridge;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.Locale;
+import java.util.SortedMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -66,8 +67,8 @@ final class AccessEvents implements AccessListener {
   }
 
   @Override
-  public void onCertified(Guest guest) {
-    add(guest.name(), certificateOf(guest), new AccessEvent.Certified());
+  public void onCertified(Guest guest, String issued, SortedMap<String, String> login) {
+    add(guest.name(), certificateOf(guest), new AccessEvent.Certified(issued, login));
   }
 
   @Override
@@ -75,7 +76,7 @@ final class AccessEvents implements AccessListener {
     add(
         denial.name().isEmpty() ? guest.name() : denial.name(),
         certificateOf(guest),
-        new AccessEvent.Denied(word(denial.reason())));
+        new AccessEvent.Denied(word(denial.reason()), denial.detail()));
   }
 
   private void add(String name, X509Certificate certificate, AccessEvent.What what) {

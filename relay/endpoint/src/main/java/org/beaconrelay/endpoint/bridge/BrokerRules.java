@@ -3,6 +3,7 @@ package org.beaconrelay.endpoint.bridge;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.util.Set;
+import java.util.SortedMap;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 
@@ -18,6 +19,13 @@ public interface BrokerRules {
   /// @param name what its operator calls it; empty if it has no name
   /// @param services names of those that it may use; empty for all
   record Guest(String name, Set<String> services) {}
+
+  /// A certificate that a broker gets.
+  ///
+  /// @param answer the payload of CERTIFICATES
+  /// @param login what the secret store has said of the broker's token; empty without one
+  @SuppressWarnings("ArrayRecordComponent") // nobody compares them
+  record Issued(byte[] answer, X509Certificate certificate, SortedMap<String, String> login) {}
 
   /// Whether enrolment certificates are accepted.
   default boolean issuesCertificates() {
@@ -48,10 +56,9 @@ public interface BrokerRules {
   ///
   /// @param certificate which the broker has shown; any but an enrolment certificate is denied
   /// @param request see [org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel.Services#certify]
-  /// @return what the broker gets
   /// @throws DeniedException if it gets none
   /// @throws IOException if none can be issued now
-  default byte[] certify(X509Certificate certificate, byte[] request) throws IOException {
+  default Issued certify(X509Certificate certificate, byte[] request) throws IOException {
     throw new DeniedException("a broker", DenyReason.NO_INVITATIONS);
   }
 }

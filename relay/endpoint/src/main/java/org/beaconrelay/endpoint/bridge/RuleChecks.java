@@ -14,6 +14,7 @@ import org.beaconrelay.endpoint.bridge.plan.AccessListener;
 import org.beaconrelay.endpoint.bridge.plan.Guest;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.net.ErrorText;
+import org.beaconrelay.endpoint.pki.Sha256;
 import org.beaconrelay.endpoint.status.EventRecord;
 import org.beaconrelay.endpoint.tunnel.Answer;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
@@ -103,10 +104,10 @@ final class RuleChecks {
       throw new DeniedException("a broker", DenyReason.BAD_REQUEST);
     }
     try {
-      byte[] issued =
+      BrokerRules.Issued issued =
           rules.certify(((ShownCertificate) guest.credentials()).certificate(), request);
-      accesses.onCertified(guest);
-      return issued;
+      accesses.onCertified(guest, Sha256.of(issued.certificate()), issued.login());
+      return issued.answer();
     } catch (DeniedException e) {
       events.onProblem(String.valueOf(e.getMessage()));
       accesses.onDenied(guest, e);

@@ -45,6 +45,7 @@ import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.beaconrelay.endpoint.tunnel.Call;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
+import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel;
 import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
 import org.beaconrelay.protocol.BridgeTag;
@@ -250,10 +251,10 @@ public final class Broker implements Endpoint {
 
   /// Creates a request for a certificate.
   public interface Request {
-    /// @param acceptsNewKey whether this bridge accepts another key than that of the last
-    ///   certificate. Bridges of earlier versions lock a broker out that has a second key.
+    /// @param offer what this bridge accepts: see [ServiceOffer#ENROLMENT]. Bridges of earlier
+    ///   versions lock a broker out that has a second key.
     /// @return see [BridgeTunnel.Services#certify]
-    byte[] create(boolean acceptsNewKey) throws IOException;
+    byte[] create(ServiceOffer offer) throws IOException;
   }
 
   /// The time over which the bridges can take the renewals of all their brokers; zero for a few.
@@ -287,8 +288,8 @@ public final class Broker implements Endpoint {
 
   private byte[] ask(BrokerTunnel tunnel, Request request) throws IOException {
     try {
-      boolean acceptsNewKey = tunnel.offer().resultNow().acceptsNewKey();
-      byte[] answer = Waits.await(tunnel.certify(request.create(acceptsNewKey)), CERTIFY_TIMEOUT);
+      byte[] payload = request.create(tunnel.offer().resultNow());
+      byte[] answer = Waits.await(tunnel.certify(payload), CERTIFY_TIMEOUT);
       enrolments.onSuccess();
       return answer;
     } catch (IOException e) {

@@ -112,12 +112,12 @@ final class BrokerCredentials {
     identity =
         BrokenHop.unless(
             Hop.ENROLMENT,
-            "See the bridge's log. It must be able to write its list of brokers",
+            copy.needsToken()
+                ? "See the bridge's log. It must reach the store, and the token must fit the role"
+                : "See the bridge's log. It must be able to write its list of brokers",
             () -> {
               copy.renew(
-                  (_, request) ->
-                      tunnel.certify(
-                          request.create(bridge.offer().acceptsNewKey()), CERTIFY_TIMEOUT),
+                  (_, request) -> tunnel.certify(request.create(bridge.offer()), CERTIFY_TIMEOUT),
                   InstantSource.system());
               return copy.identity(Instant.now());
             });

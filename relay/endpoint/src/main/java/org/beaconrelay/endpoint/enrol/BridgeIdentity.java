@@ -49,6 +49,12 @@ public abstract sealed class BridgeIdentity permits BridgeFolder, StoredIdentity
   /// Begins the relay options until a bridge has connected. Earlier versions skip it as a comment.
   private static final String UNTRIED = "# no bridge has connected yet\n";
 
+  /// Follows the id in the certificate of a join invitation. A bridge that knows no logins then
+  /// finds no record for it, and one that does wants a token even if the record has lost its login.
+  private static final String JOIN_MARK = "01";
+
+  private static final Pattern MARKED_ID = Pattern.compile(ID.pattern() + JOIN_MARK);
+
   private static final String NO_REUSABLE =
       "there is no valid reusable invitation of this name: see beacon brokers";
 
@@ -104,6 +110,11 @@ public abstract sealed class BridgeIdentity permits BridgeFolder, StoredIdentity
   public abstract boolean revoke(String name) throws IOException;
 
   public abstract Duration revocationTime();
+
+  /// Whether it is in a store, and that had the second format at the last read.
+  public boolean hasPages() {
+    return false;
+  }
 
   /// A number that grows when a broker may have lost its access. A bridge asks for it every second,
   /// so it must cost no request to a store, and no work for each broker.
@@ -227,6 +238,35 @@ public abstract sealed class BridgeIdentity permits BridgeFolder, StoredIdentity
       Duration valid,
       BiConsumer<String, Invitation> onSaved)
       throws IOException, PkiException {
+    invite(names, new Terms(services, reusable, null, valid), onSaved);
+  }
+
+  /// Like [#invite(List, SortedSet, boolean, Duration, BiConsumer)] with `reusable`, but a broker
+  /// also needs a token that passes the login.
+  ///
+  /// @throws PkiException also if earlier bridges could read the records, which would drop the
+  ///   login
+  public void inviteToJoin(
+      List<String> names,
+      SortedSet<String> services,
+      Login login,
+      Duration valid,
+      BiConsumer<String, Invitation> onSaved)
+      throws IOException, PkiException {
+    if (!hasPages()) {
+      throw new PkiException(
+          this instanceof StoredIdentity
+              ? "--login needs format 2 of the store: see beacon store upgrade --help"
+              : "--login needs the identity in OpenBao or Vault: see beacon store import --help");
+    }
+    invite(names, new Terms(services, true, login, valid), onSaved);
+  }
+
+  private record Terms(
+      SortedSet<String> services, boolean reusable, @Nullable Login login, Duration valid) {}
+
+  private void invite(List<String> names, Terms terms, BiConsumer<String, Invitation> onSaved)
+      throws IOException, PkiException {
     requireValid(names);
     SequencedMap<String, String> relay = relay();
     if (relay.isEmpty()) {
@@ -238,25 +278,24 @@ public abstract sealed class BridgeIdentity permits BridgeFolder, StoredIdentity
     Map<String, Invitation> unsaved = new LinkedHashMap<>();
     List<InvitedBroker> brokers = new ArrayList<>();
     for (String name : names) {
-      KeyPair keys = CertificateAuthority.newKeys();
-      X509Certificate certificate = authority.issueEnrolment(newId(), keys.getPublic(), valid);
+      Invitation invitation = newInvitation(newId(), terms, relay);
+      X509Certificate certificate = invitation.certificate();
       Instant end = certificate.getNotAfter().toInstant();
       brokers.add(
           new InvitedBroker(
               idOf(certificate),
               name,
-              services,
-              reusable,
+              terms.services(),
+              terms.reusable(),
               clock.instant(),
               end,
               "",
               null,
               null,
-              null));
-      unsaved.put(
-          name,
-          new Invitation(
-              relay, authority.own().certificate(), certificate, keys.getPrivate(), reusable));
+              null,
+              terms.login(),
+              ""));
+      unsaved.put(name, invitation);
     }
     add(
         brokers,
@@ -265,6 +304,19 @@ public abstract sealed class BridgeIdentity permits BridgeFolder, StoredIdentity
     if (!unsaved.isEmpty()) {
       throw taken(unsaved.keySet().iterator().next());
     }
+  }
+
+  private Invitation newInvitation(String id, Terms terms, SequencedMap<String, String> relay) {
+    Invitation.Kind kind =
+        terms.login() != null
+            ? Invitation.Kind.JOIN
+            : terms.reusable() ? Invitation.Kind.REUSABLE : Invitation.Kind.ONE_TIME;
+    KeyPair keys = CertificateAuthority.newKeys();
+    X509Certificate certificate =
+        authority.issueEnrolment(
+            terms.login() == null ? id : id + JOIN_MARK, keys.getPublic(), terms.valid());
+    return new Invitation(
+        relay, authority.own().certificate(), certificate, keys.getPrivate(), kind);
   }
 
   private static void requireValid(List<String> names) throws PkiException {
@@ -315,17 +367,14 @@ public abstract sealed class BridgeIdentity permits BridgeFolder, StoredIdentity
     if (valid == null && !broker.isActive(now)) {
       throw new PkiException("this invitation has ended. To extend it, add --valid");
     }
-    KeyPair keys = CertificateAuthority.newKeys();
-    X509Certificate certificate =
-        authority.issueEnrolment(
-            broker.id(),
-            keys.getPublic(),
-            valid == null ? Duration.between(now, broker.invitedUntil()) : valid);
+    Duration left = valid == null ? Duration.between(now, broker.invitedUntil()) : valid;
+    Invitation invitation =
+        newInvitation(
+            broker.id(), new Terms(broker.services(), true, broker.login(), left), relay());
     if (valid != null) {
-      extend(broker.id(), certificate.getNotAfter().toInstant());
+      extend(broker.id(), invitation.certificate().getNotAfter().toInstant());
     }
-    return new Invitation(
-        relay(), authority.own().certificate(), certificate, keys.getPrivate(), true);
+    return invitation;
   }
 
   private @Nullable InvitedBroker findReusable(String name) throws IOException {
@@ -350,6 +399,16 @@ public abstract sealed class BridgeIdentity permits BridgeFolder, StoredIdentity
 
   /// The id in a certificate that this identity has issued to a broker.
   static String idOf(X509Certificate certificate) {
+    String name = commonNameOf(certificate);
+    return isToJoin(certificate) ? name.substring(0, name.length() - JOIN_MARK.length()) : name;
+  }
+
+  /// Whether it is the certificate of an invitation that needs a token.
+  static boolean isToJoin(X509Certificate certificate) {
+    return MARKED_ID.matcher(commonNameOf(certificate)).matches();
+  }
+
+  private static String commonNameOf(X509Certificate certificate) {
     return certificate.getSubjectX500Principal().getName().replaceFirst("^CN=", "");
   }
 }

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -23,8 +24,8 @@ record BrokerList(
   /// What Consul takes as storage of a secret store. Raft takes twice as much.
   static final int MAX_BYTES = 512 << 10;
 
-  /// What a record needs besides its name and services, with all that can be added to it later. So
-  /// a full list never prevents a renewal or a revocation.
+  /// What a record needs besides its name, services and login, with all that can be added to it
+  /// later. So a full list never prevents a renewal or a revocation.
   private static final int RECORD_BYTES = 340;
 
   private static final int OTHER_BYTES = 16 << 10;
@@ -139,6 +140,7 @@ record BrokerList(
     long bytes = OTHER_BYTES;
     for (InvitedBroker broker : brokers.values()) {
       bytes += RECORD_BYTES + broker.name().length() + String.join(",", broker.services()).length();
+      bytes += Objects.toString(broker.login(), "").length();
     }
     return bytes;
   }

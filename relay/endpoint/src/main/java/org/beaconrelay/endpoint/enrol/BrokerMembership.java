@@ -1,37 +1,22 @@
 package org.beaconrelay.endpoint.enrol;
 
 import java.io.IOException;
-import java.io.StringReader;
-import java.nio.channels.FileChannel;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.FileSystemException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.cert.X509Certificate;
-import java.security.spec.PKCS8EncodedKeySpec;
-import java.security.spec.X509EncodedKeySpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.Properties;
 import java.util.SequencedMap;
-import java.util.stream.Stream;
 import org.beaconrelay.endpoint.broker.Broker;
-import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.endpoint.pki.CertificateAuthority;
-import org.beaconrelay.endpoint.pki.GitIgnore;
 import org.beaconrelay.endpoint.pki.PkiException;
-import org.beaconrelay.endpoint.pki.SecretFile;
 import org.beaconrelay.endpoint.pki.Sha256;
 import org.beaconrelay.endpoint.pki.Validity;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
+import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.protocol.Role;
 import org.jspecify.annotations.Nullable;
 
@@ -48,63 +33,36 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** confined to one at a time.
 public final class BrokerMembership {
-  private static final String FILE = "broker";
-
-  /// The identity that a new invitation has replaced. That invitation can be a mistake, and the
-  /// earlier one would not work again with a new key.
-  private static final String REPLACED = "broker.replaced";
-
-  private static final String LOCK = "broker.lock";
-  private static final int LOCK_ATTEMPTS = 100;
-  private static final Duration LOCK_INTERVAL = Duration.ofMillis(20);
-
-  /// The properties of the next key. Earlier versions ignore them.
-  private static final String NEXT = "next-";
-
   /// Asks a bridge for certificates: see [Broker#certify].
   public interface Bridge {
     byte[] certify(EndpointIdentity shown, Broker.Request request) throws IOException;
   }
 
-  /// What is saved.
-  ///
-  /// @param origin SHA-256 of the public key in the original invitation
-  /// @param keys of the certificate, or of the first request
-  /// @param nextKeys of a renewal whose answer has not arrived; null if there is none
-  /// @param enrolment has the relay options in use. Earlier versions read only these.
-  /// @param issuedRelay the latest relay options from the bridge
-  private record State(
-      String origin,
-      KeyPair keys,
-      @Nullable KeyPair nextKeys,
-      Invitation enrolment,
-      @Nullable X509Certificate certificate,
-      SequencedMap<String, String> issuedRelay) {
-    KeyPair requestedKeys() {
-      return nextKeys == null ? keys : nextKeys;
-    }
+  /// The token of a pod or a CI job, for an invitation that needs one.
+  public interface Token {
+    /// What fits into a frame behind the request.
+    int MAX_BYTES = 3_800;
 
-    State withIssuedRelay(SequencedMap<String, String> relay) {
-      return new State(origin, keys, nextKeys, enrolment, certificate, relay);
-    }
-
-    State withIssuedRelayInUse() {
-      return new State(
-          origin, keys, nextKeys, enrolment.withRelay(issuedRelay), certificate, issuedRelay);
-    }
+    /// Called for each request.
+    ///
+    /// @return printable ASCII, at most [#MAX_BYTES]
+    String read() throws IOException;
   }
 
-  private final @Nullable Path directory;
+  private final @Nullable BrokerFolder folder;
   private final boolean isFromFile;
-  private volatile State state;
+  private volatile MembershipState state;
+
+  private Token token = () -> "";
 
   /// See [#offer].
   private @Nullable Invitation offered;
 
   private SequencedMap<String, String> relayBeforeOffer;
 
-  private BrokerMembership(@Nullable Path directory, boolean isFromFile, State state) {
-    this.directory = directory;
+  private BrokerMembership(
+      @Nullable BrokerFolder folder, boolean isFromFile, MembershipState state) {
+    this.folder = folder;
     this.isFromFile = isFromFile;
     this.state = state;
     this.relayBeforeOffer = state.issuedRelay();
@@ -118,21 +76,22 @@ public final class BrokerMembership {
   /// @throws PkiException if there is neither, the invitation has expired, or the file is damaged
   public static BrokerMembership open(
       @Nullable Path directory, @Nullable Invitation invitation, Instant now) throws PkiException {
-    State kept = directory == null ? null : read(directory, FILE); // reports a damaged file
-    if (directory != null && invitation != null) {
-      kept = find(directory, originOf(invitation));
+    BrokerFolder folder = directory == null ? null : new BrokerFolder(directory);
+    MembershipState kept = folder == null ? null : folder.read(); // reports a damaged file
+    if (folder != null && invitation != null) {
+      kept = folder.find(originOf(invitation));
     }
     if (kept != null) {
-      return new BrokerMembership(directory, true, kept);
+      return new BrokerMembership(folder, true, kept);
     }
     if (invitation == null) {
       throw new PkiException("has no identity of a broker yet: add --invite");
     }
     requireValid(invitation, now);
     return new BrokerMembership(
-        directory,
+        folder,
         false,
-        new State(
+        new MembershipState(
             originOf(invitation),
             CertificateAuthority.newKeys(),
             null,
@@ -158,159 +117,35 @@ public final class BrokerMembership {
     return Sha256.hex(invitation.certificate().getPublicKey().getEncoded());
   }
 
-  // ---- the file
-
-  private static @Nullable State read(Path directory, String file) throws PkiException {
-    try {
-      Properties values = new Properties();
-      values.load(new StringReader(SecretFile.read(directory.resolve(file))));
-      byte[] answer = bytes(values, "certificate");
-      IssuedCertificates issued = answer.length == 0 ? null : IssuedCertificates.parse(answer);
-      Invitation enrolment =
-          Invitation.parse(Objects.requireNonNull(values.getProperty("enrolment")));
-      return new State(
-          Objects.requireNonNull(values.getProperty("origin")),
-          readKeys(values, ""),
-          values.containsKey(NEXT + "public-key") ? readKeys(values, NEXT) : null,
-          enrolment,
-          issued == null ? null : issued.certificate(),
-          issued == null ? enrolment.relay() : issued.relay());
-    } catch (NoSuchFileException _) {
-      return null;
-    } catch (FileSystemException e) {
-      String why =
-          e instanceof AccessDeniedException
-              ? "permission denied. Run this as its owner, or as root"
-              : e.getReason();
-      throw new PkiException("has a file `%s` that cannot be read: %s".formatted(file, why));
-    } catch (IOException | GeneralSecurityException | RuntimeException e) {
-      // Omits the cause, because parsers quote their input.
-      throw new PkiException(
-          "has a damaged file `%s`. Delete it, and start with a new invitation".formatted(file));
-    }
-  }
-
-  private static KeyPair readKeys(Properties values, String prefix)
-      throws GeneralSecurityException {
-    KeyFactory factory = KeyFactory.getInstance("EC");
-    return new KeyPair(
-        factory.generatePublic(new X509EncodedKeySpec(bytes(values, prefix + "public-key"))),
-        factory.generatePrivate(new PKCS8EncodedKeySpec(bytes(values, prefix + "private-key"))));
-  }
-
-  private static byte[] bytes(Properties values, String key) {
-    return Base64.getDecoder().decode(Objects.requireNonNull(values.getProperty(key)));
-  }
+  // ---- the directory
 
   /// Writes the file, if there is a directory and it has no such identity yet.
   ///
   /// @throws IOException if the directory cannot be written
   public void keep() throws IOException {
-    if (directory == null) {
+    if (folder == null) {
       return;
     }
-    try (FileChannel channel = openLock(directory)) { // fails now, and not only at the next renewal
-      lockBriefly(channel);
-      reload(directory);
-      if (readIfWhole(directory, FILE)
-          .filter(saved -> saved.origin().equals(state.origin()))
-          .isEmpty()) {
+    try (BrokerFolder.Lock lock = folder.openLock()) { // fails now, and not only at a renewal
+      lock.takeBriefly();
+      reload(folder);
+      if (!folder.isCurrent(state.origin())) {
         save(state);
       }
     }
   }
 
-  /// Waits while another broker saves a key, but not while that one waits for a bridge or hangs.
-  private static void lockBriefly(FileChannel channel) {
-    try {
-      for (int left = LOCK_ATTEMPTS; left > 0 && channel.tryLock() == null; left--) {
-        Waits.sleep(LOCK_INTERVAL);
-      }
-    } catch (IOException _) {
-      // The file system has no locks. A broker that is alone needs none.
-    }
-  }
-
-  private static FileChannel openLock(Path directory) throws IOException {
-    SecretFile.createDirectory(directory);
-    return SecretFile.openForWriting(directory.resolve(LOCK));
-  }
-
   /// Reads the file again, because another broker can have renewed the identity.
-  private void reload(Path from) {
-    state = Objects.requireNonNullElse(readOwn(from), state);
-  }
-
-  /// @return null if no file has this identity
-  private @Nullable State readOwn(Path from) {
-    return find(from, state.origin());
-  }
-
-  private static @Nullable State find(Path directory, String origin) {
-    return Stream.of(FILE, REPLACED)
-        .flatMap(file -> readIfWhole(directory, file).stream())
-        .filter(saved -> saved.origin().equals(origin))
-        .findFirst()
-        .orElse(null);
-  }
-
-  private static Optional<State> readIfWhole(Path directory, String file) {
-    try {
-      return Optional.ofNullable(read(directory, file));
-    } catch (PkiException _) {
-      return Optional.empty(); // the next write replaces the damaged file
-    }
+  private void reload(BrokerFolder from) {
+    state = Objects.requireNonNullElse(from.find(state.origin()), state);
   }
 
   /// Nothing changes if this fails.
-  private void save(State next) throws IOException {
-    if (directory != null) {
-      write(directory, next);
+  private void save(MembershipState next) throws IOException {
+    if (folder != null) {
+      folder.write(next);
     }
     state = next;
-  }
-
-  private static void write(Path directory, State next) throws IOException {
-    State present = readIfWhole(directory, FILE).orElse(null);
-    if (present != null
-        && present.certificate() != null
-        && !present.origin().equals(next.origin())) {
-      GitIgnore.add(directory, REPLACED);
-      SecretFile.write(directory.resolve(REPLACED), textOf(present));
-    }
-    GitIgnore.add(directory, FILE);
-    SecretFile.write(directory.resolve(FILE), textOf(next));
-  }
-
-  private static String textOf(State state) {
-    X509Certificate certificate = state.certificate();
-    return """
-    origin=%s
-    enrolment=%s
-    certificate=%s
-    """
-            .formatted(
-                state.origin(),
-                state.enrolment().toText(),
-                certificate == null
-                    ? ""
-                    : base64(
-                        new IssuedCertificates(state.issuedRelay(), certificate, null).toBytes()))
-        + textOf("", state.keys())
-        + (state.nextKeys() == null ? "" : textOf(NEXT, state.nextKeys()));
-  }
-
-  private static String textOf(String prefix, KeyPair keys) {
-    return """
-    %1$spublic-key=%2$s
-    %1$sprivate-key=%3$s
-    """
-        .formatted(
-            prefix, base64(keys.getPublic().getEncoded()), base64(keys.getPrivate().getEncoded()));
-  }
-
-  private static String base64(byte[] bytes) {
-    return Base64.getEncoder().encodeToString(bytes);
   }
 
   // ---- the relay
@@ -330,16 +165,34 @@ public final class BrokerMembership {
   /// @throws IOException if that cannot be saved; they are replaced in memory anyway
   public void useNextRelay() throws IOException {
     state = state.withIssuedRelayInUse();
-    if (directory == null) {
+    if (folder == null) {
       return;
     }
-    try (FileChannel channel = openLock(directory)) {
-      lock(channel);
-      State saved = readOwn(directory); // another broker can have saved a newer key
+    try (BrokerFolder.Lock lock = folder.openLock()) {
+      lock.take();
+      MembershipState saved =
+          folder.find(state.origin()); // another broker can have saved a newer key
       if (saved != null && saved.issuedRelay().equals(relay())) {
-        write(directory, saved.withIssuedRelayInUse());
+        folder.write(saved.withIssuedRelayInUse());
       }
     }
+  }
+
+  // ---- tokens
+
+  /// Whether the bridge wants a token with each request: see [#setToken].
+  public boolean needsToken() {
+    return state.enrolment().kind() == Invitation.Kind.JOIN;
+  }
+
+  /// See [Login#audienceOf].
+  public String audience() {
+    return Login.audienceOf(Sha256.of(state.enrolment().bridgeCa()));
+  }
+
+  /// Call it before the first request.
+  public void setToken(Token source) {
+    token = source;
   }
 
   // ---- reusable invitations
@@ -361,10 +214,9 @@ public final class BrokerMembership {
     if (originOf(invitation).equals(state.origin())) {
       return false;
     }
-    if (!invitation.reusable() || !invitation.bridgeCa().equals(state.enrolment().bridgeCa())) {
-      throw new PkiException(
-          "%s. Restart the broker to use it"
-              .formatted(invitation.reusable() ? "is of another bridge CA" : "works only once"));
+    String difference = differenceOf(invitation);
+    if (difference != null) {
+      throw new PkiException(difference + ". Restart the broker to use it");
     }
     requireValid(invitation, now);
     offered = invitation;
@@ -373,6 +225,20 @@ public final class BrokerMembership {
       save(state.withIssuedRelay(invitation.relay()));
     }
     return true;
+  }
+
+  /// @return null if a running broker can change to it
+  private @Nullable String differenceOf(Invitation invitation) {
+    if (invitation.kind() != state.enrolment().kind()) {
+      return switch (invitation.kind()) {
+        case ONE_TIME -> "works only once";
+        case REUSABLE -> "needs no token";
+        case JOIN -> "needs --token-file";
+      };
+    }
+    return invitation.bridgeCa().equals(state.enrolment().bridgeCa())
+        ? null
+        : "is of another bridge CA";
   }
 
   private void withdrawOffer() throws IOException {
@@ -387,17 +253,20 @@ public final class BrokerMembership {
 
   /// Whether a restart needs a new invitation.
   public boolean isLostAtEnd() {
-    return directory == null && !state.enrolment().reusable();
+    return folder == null && !state.enrolment().reusable();
   }
 
   /// A copy that can get a certificate without an effect on any broker, and that writes no file.
   ///
-  /// @return null unless this is a new identity from a reusable invitation. With any other, the
-  ///   bridge would see two keys, and lock the broker out.
+  /// @return null unless it needs a token, or is a new identity from a reusable invitation. With
+  ///   any other, the bridge could see two keys, and lock the broker out.
   public @Nullable BrokerMembership disposableCopy() {
-    return state.enrolment().reusable() && !isFromFile
-        ? new BrokerMembership(null, false, state)
-        : null;
+    if (!needsToken() && (!state.enrolment().reusable() || isFromFile)) {
+      return null;
+    }
+    BrokerMembership copy = new BrokerMembership(null, false, state);
+    copy.setToken(token);
+    return copy;
   }
 
   /// The latest certificate, valid or not; null before the first one.
@@ -420,6 +289,16 @@ public final class BrokerMembership {
     }
     Duration most = Duration.between(now, certificate.getNotAfter().toInstant()).dividedBy(4);
     return time.compareTo(most) < 0 ? time : most;
+  }
+
+  /// From when a request that has failed should be repeated soon. A token or its role can be mended
+  /// at any moment, and callers wait for that once the certificate has ended.
+  public Instant urgentTime() {
+    X509Certificate certificate = state.certificate();
+    if (certificate == null || offered != null) {
+      return Instant.MIN;
+    }
+    return needsToken() ? certificate.getNotAfter().toInstant() : Instant.MAX;
   }
 
   private Instant halfTime() {
@@ -449,26 +328,17 @@ public final class BrokerMembership {
   ///
   /// @throws IOException if there is none, or it cannot be saved; then the old one stays in use
   public void renew(Bridge bridge, InstantSource clock) throws IOException {
-    if (directory == null) {
+    if (folder == null) {
       ask(bridge, clock);
       return;
     }
-    try (FileChannel channel = openLock(directory)) {
-      lock(channel);
+    try (BrokerFolder.Lock lock = folder.openLock()) {
+      lock.take();
       X509Certificate before = state.certificate();
-      reload(directory);
+      reload(folder);
       if (Objects.equals(state.certificate(), before)) {
         ask(bridge, clock);
       }
-    }
-  }
-
-  /// Locks it until it is closed: two brokers with one directory must not ask with different keys.
-  private static void lock(FileChannel channel) {
-    try {
-      channel.lock();
-    } catch (IOException _) {
-      // The file system has no locks. A broker that is alone needs none.
     }
   }
 
@@ -494,9 +364,12 @@ public final class BrokerMembership {
   /// Creates the request for a certificate. A new key is saved before its first use, so that a
   /// broker that crashes can ask for the same again.
   ///
-  /// @param acceptsNewKey see [Broker.Request]
-  byte[] request(boolean acceptsNewKey) throws IOException {
-    boolean mayChange = acceptsNewKey || state.enrolment().reusable();
+  /// @param offer see [Broker.Request]
+  byte[] request(ServiceOffer offer) throws IOException {
+    if (needsToken() && !offer.acceptsToken()) {
+      throw new IOException("this bridge is too old to take a token. Update all bridges");
+    }
+    boolean mayChange = offer.acceptsNewKey() || state.enrolment().reusable();
     if (state.nextKeys() != null && !mayChange) {
       // It is unknown which key the list of brokers has. The wrong one would lock this broker out.
       throw new IOException(
@@ -504,16 +377,9 @@ public final class BrokerMembership {
               + " all bridges, or invite this broker again");
     }
     if (state.nextKeys() == null && state.certificate() != null && mayChange) {
-      save(
-          new State(
-              state.origin(),
-              state.keys(),
-              CertificateAuthority.newKeys(),
-              state.enrolment(),
-              state.certificate(),
-              state.issuedRelay()));
+      save(state.withNextKeys(CertificateAuthority.newKeys()));
     }
-    return CertificateRequest.make(state.requestedKeys());
+    return CertificateRequest.make(state.requestedKeys(), needsToken() ? token.read() : "");
   }
 
   /// Takes the answer of the bridge, and saves it.
@@ -538,8 +404,9 @@ public final class BrokerMembership {
     X509Certificate next = issued.enrolment();
     Invitation enrolment =
         next == null
-            ? new Invitation(old.relay(), old.bridgeCa(), old.certificate(), old.key(), true)
-            : new Invitation(old.relay(), old.bridgeCa(), next, keys.getPrivate(), false);
-    save(new State(origin, keys, null, enrolment, issued.certificate(), issued.relay()));
+            ? old
+            : new Invitation(
+                old.relay(), old.bridgeCa(), next, keys.getPrivate(), Invitation.Kind.ONE_TIME);
+    save(new MembershipState(origin, keys, null, enrolment, issued.certificate(), issued.relay()));
   }
 }

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Everything that a broker needs to get a certificate from its bridge.
 ///
-/// Its text is one line: `beacon1_` and URL-safe base64 of a zlib stream (RFC 1950), whose checksum
-/// detects an incomplete copy.
+/// Its text is one line: the prefix of its [Kind] and URL-safe base64 of a zlib stream (RFC 1950),
+/// whose checksum detects an incomplete copy.
 ///
 /// **Thread:** immutable.
 ///
@@ -34,14 +34,32 @@ import org.jspecify.annotations.Nullable;
 /// @param bridgeCa the CA certificate whose hash is the info_hash
 /// @param certificate an enrolment certificate: see [org.beaconrelay.protocol.EnrolmentMark]
 /// @param key an EC key, the private key of `certificate`
-/// @param reusable whether several brokers can use it
 public record Invitation(
     SequencedMap<String, String> relay,
     X509Certificate bridgeCa,
     X509Certificate certificate,
     PrivateKey key,
-    boolean reusable) {
-  private static final String PREFIX = "beacon1_";
+    Kind kind) {
+  /// Who can use an invitation. The position is its first byte.
+  public enum Kind {
+    /// The first broker that comes.
+    ONE_TIME("beacon1_"),
+    /// Any number of brokers.
+    REUSABLE("beacon1_"),
+    /// Any broker whose token passes a [Login]. It has a prefix of its own, so that tools can
+    /// refuse the others in a place that is not secret.
+    JOIN("beaconjoin1_");
+
+    private final String prefix;
+
+    Kind(String prefix) {
+      this.prefix = prefix;
+    }
+  }
+
+  /// What an invitation of any kind begins with.
+  private static final Pattern PREFIX = Pattern.compile("beacon(join)?1_");
+
   private static final int MAX_BYTES = 1 << 16;
   private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9_-]+");
 
@@ -53,7 +71,7 @@ public record Invitation(
   public String toText() {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (DataOutputStream out = new DataOutputStream(new DeflaterOutputStream(bytes))) {
-      out.writeBoolean(reusable);
+      out.writeByte(kind.ordinal());
       Fields.write(out, relay);
       Fields.write(out, bridgeCa);
       Fields.write(out, certificate);
@@ -61,7 +79,8 @@ public record Invitation(
     } catch (IOException e) {
       throw new IllegalStateException("an array takes all bytes", e);
     }
-    return PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.toByteArray());
+    return kind.prefix
+        + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.toByteArray());
   }
 
   /// Finds the invitation in a text, such as a whole mail.
@@ -71,20 +90,19 @@ public record Invitation(
   public static Invitation parse(String text) throws PkiException {
     String joined = WRAPPING.matcher(text).replaceAll("");
     Set<Invitation> found = new HashSet<>();
-    int prefix = joined.indexOf(PREFIX);
-    if (prefix < 0) {
+    Matcher prefix = PREFIX.matcher(joined);
+    if (!prefix.find()) {
       throw new PkiException(
           "is not an invitation, nor a file with one: `beacon invite NAME` at the bridge prints it."
-              + " It begins with "
-              + PREFIX);
+              + " It begins with beacon1_ or beaconjoin1_");
     }
-    for (; prefix >= 0; prefix = joined.indexOf(PREFIX, prefix + 1)) {
-      Matcher base64 = BASE64.matcher(joined).region(prefix + PREFIX.length(), joined.length());
+    do {
+      Matcher base64 = BASE64.matcher(joined).region(prefix.end(), joined.length());
       Invitation invitation = base64.lookingAt() ? decode(base64.group()) : null;
-      if (invitation != null) {
+      if (invitation != null && invitation.kind.prefix.equals(prefix.group())) {
         found.add(invitation);
       }
-    }
+    } while (prefix.find());
     if (found.isEmpty()) {
       throw new PkiException("is damaged: copy the whole line again");
     }
@@ -103,21 +121,29 @@ public record Invitation(
       byte[] fields =
           new InflaterInputStream(new ByteArrayInputStream(bytes)).readNBytes(MAX_BYTES);
       DataInputStream in = new DataInputStream(new ByteArrayInputStream(fields));
-      boolean reusable = in.readBoolean();
+      int kind = in.readUnsignedByte();
+      if (kind >= Kind.values().length) {
+        return null;
+      }
       return new Invitation(
           Fields.readSettings(in),
           Fields.readCertificate(in),
           Fields.readCertificate(in),
           KeyFactory.getInstance("EC")
               .generatePrivate(new PKCS8EncodedKeySpec(Fields.readBytes(in))),
-          reusable);
+          Kind.values()[kind]);
     } catch (IOException | GeneralSecurityException | IllegalArgumentException _) {
       return null; // without the cause, because parsers quote their input
     }
   }
 
   Invitation withRelay(SequencedMap<String, String> other) {
-    return new Invitation(other, bridgeCa, certificate, key, reusable);
+    return new Invitation(other, bridgeCa, certificate, key, kind);
+  }
+
+  /// Whether several brokers can use it.
+  public boolean reusable() {
+    return kind != Kind.ONE_TIME;
   }
 
   /// With this, a broker can connect to a bridge, and do nothing but enrol.

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.jspecify.annotations.Nullable;
 
@@ -25,9 +26,10 @@ import org.jspecify.annotations.Nullable;
 /// @param invitedUntil when the invitation ends; for a reusable one, its copy that lasts longest
 /// @param key SHA-256 of the latest public key that got a certificate; empty if none did, or if the
 ///   invitation is reusable
-/// @param certifiedUntil when its latest certificate expires; null if it has none
+/// @param certifiedUntil when its latest certificate expires; null if it has none, or has a login
 /// @param seen when it was last connected, to the minute; null if never
 /// @param denied why it is locked out; null if it is not
+/// @param login that the token of each of its brokers has to pass; null if it needs no token
 /// @param laterFields lines that a later version has added. They are written back as they are.
 public record InvitedBroker(
     String id,
@@ -40,9 +42,13 @@ public record InvitedBroker(
     @Nullable Instant certifiedUntil,
     @Nullable Instant seen,
     @Nullable DenyReason denied,
+    @Nullable Login login,
     String laterFields) {
   /// How long after its certificate has expired a broker can still get a new one.
   static final Duration MAX_ABSENCE = Duration.ofDays(90);
+
+  /// A broker that stays connected is seen once an hour, and a store gets that half an hour later.
+  private static final Duration SEEN_LATELY = Duration.ofHours(2);
 
   private static final Set<String> FIELDS =
       Set.of(
@@ -54,7 +60,13 @@ public record InvitedBroker(
           "key",
           "certified-until",
           "seen",
-          "denied");
+          "denied",
+          "login");
+
+  public InvitedBroker {
+    // The end of one broker's certificate must not keep the connections of another open.
+    certifiedUntil = login == null ? certifiedUntil : null;
+  }
 
   public InvitedBroker(
       String id,
@@ -68,7 +80,18 @@ public record InvitedBroker(
       @Nullable Instant seen,
       @Nullable DenyReason denied) {
     this(
-        id, name, services, reusable, invited, invitedUntil, key, certifiedUntil, seen, denied, "");
+        id,
+        name,
+        services,
+        reusable,
+        invited,
+        invitedUntil,
+        key,
+        certifiedUntil,
+        seen,
+        denied,
+        null,
+        "");
   }
 
   InvitedBroker withName(String newName) {
@@ -83,6 +106,7 @@ public record InvitedBroker(
         certifiedUntil,
         seen,
         denied,
+        login,
         laterFields);
   }
 
@@ -98,6 +122,7 @@ public record InvitedBroker(
         until,
         seen,
         denied,
+        login,
         laterFields);
   }
 
@@ -113,6 +138,7 @@ public record InvitedBroker(
         certifiedUntil,
         seen,
         denied,
+        login,
         laterFields);
   }
 
@@ -139,6 +165,7 @@ public record InvitedBroker(
         certifiedUntil,
         seen,
         denied,
+        login,
         laterFields);
   }
 
@@ -154,6 +181,7 @@ public record InvitedBroker(
         certifiedUntil,
         now,
         denied,
+        login,
         laterFields);
   }
 
@@ -169,6 +197,7 @@ public record InvitedBroker(
         certifiedUntil,
         seen,
         reason,
+        login,
         laterFields);
   }
 
@@ -187,10 +216,11 @@ public record InvitedBroker(
     if (!isActive(now)) {
       return "expired";
     }
-    if (certifiedUntil == null) {
+    Instant until = login == null || seen == null ? certifiedUntil : seen.plus(SEEN_LATELY);
+    if (until == null) {
       return "invited";
     }
-    return now.isBefore(certifiedUntil) ? "enrolled" : "offline";
+    return now.isBefore(until) ? "enrolled" : "offline";
   }
 
   // ---- the form on disk
@@ -218,6 +248,7 @@ public record InvitedBroker(
                 orEmpty(certifiedUntil),
                 orEmpty(seen),
                 orEmpty(denied))
+        + (login == null ? "" : "login=%s\n".formatted(login))
         + laterFields;
   }
 
@@ -235,6 +266,7 @@ public record InvitedBroker(
         services.addAll(List.of(values.getProperty("services").split(",")));
       }
       String denied = values.getProperty("denied");
+      String login = values.getProperty("login");
       return new InvitedBroker(
           id,
           values.getProperty("name"),
@@ -246,8 +278,9 @@ public record InvitedBroker(
           instant(values.getProperty("certified-until")),
           instant(values.getProperty("seen")),
           denied.isEmpty() ? null : DenyReason.valueOf(denied),
+          login == null ? null : Login.parse(login),
           FIELDS.containsAll(values.keySet()) ? "" : laterFieldsOf(text));
-    } catch (RuntimeException e) { // a value is missing or has another form
+    } catch (PkiException | RuntimeException e) { // a value is missing or has another form
       throw new IOException(
           "brokers/%s is damaged. Restore it from a backup, or delete it and invite again"
               .formatted(id),

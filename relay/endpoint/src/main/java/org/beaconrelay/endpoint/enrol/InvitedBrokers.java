@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -32,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 /// in the next one. Any other key means that somebody has copied the invitation or the broker. The
 /// bridge cannot know which key is the right one, so it locks out both.
 ///
+/// With a [Login], each certificate also needs a token. Its end is not recorded, so a broker's
+/// connections end with its own certificate, whatever other brokers of the invitation do.
+///
 /// **Thread:** any; blocks.
 public final class InvitedBrokers implements BrokerRules {
   /// New keys that a broker can bring in without a pause. Each one is a write.
@@ -46,6 +50,7 @@ public final class InvitedBrokers implements BrokerRules {
   private static final Duration SEEN_INTERVAL = Duration.ofHours(1);
 
   private final BridgeIdentity identity;
+  private final TokenChecks tokens;
   private final Duration lifetime;
 
   /// In the long run, a broker causes one write in this time. One that works renews far less often.
@@ -61,12 +66,23 @@ public final class InvitedBrokers implements BrokerRules {
 
   private final AtomicBoolean isReadOnly = new AtomicBoolean();
 
+  /// For an identity that is not in a store.
+  public InvitedBrokers(
+      BridgeIdentity identity, Duration lifetime, InstantSource clock, Consumer<String> log) {
+    this(identity, Logins.NONE, lifetime, clock, log);
+  }
+
   /// @param lifetime of the certificates that it issues
   /// @param log gets a line for each
   public InvitedBrokers(
-      BridgeIdentity identity, Duration lifetime, InstantSource clock, Consumer<String> log) {
+      BridgeIdentity identity,
+      Logins logins,
+      Duration lifetime,
+      InstantSource clock,
+      Consumer<String> log) {
     this(
         identity,
+        logins,
         lifetime,
         clock,
         log,
@@ -76,12 +92,14 @@ public final class InvitedBrokers implements BrokerRules {
   /// @param background writes when a broker was seen. A slow disk must not delay a revocation.
   InvitedBrokers(
       BridgeIdentity identity,
+      Logins logins,
       Duration lifetime,
       InstantSource clock,
       Consumer<String> log,
       Executor background) {
     this.log = log;
     this.identity = identity;
+    this.tokens = new TokenChecks(logins, clock);
     this.lifetime = lifetime;
     this.step = Collections.min(List.of(lifetime.dividedBy(STEPS_PER_LIFETIME), MAX_STEP));
     this.clock = clock;
@@ -107,6 +125,11 @@ public final class InvitedBrokers implements BrokerRules {
 
   @Override
   public Guest admit(X509Certificate certificate) throws IOException {
+    InvitedBroker broker = requireAccess(certificate);
+    return new Guest(broker.name(), broker.services());
+  }
+
+  private InvitedBroker requireAccess(X509Certificate certificate) throws IOException {
     InvitedBroker broker = identity.find(BridgeIdentity.idOf(certificate));
     if (broker == null) {
       throw new DeniedException("a broker", DenyReason.UNKNOWN);
@@ -121,10 +144,15 @@ public final class InvitedBrokers implements BrokerRules {
     if (reason != null) {
       throw DeniedException.of(broker.name(), reason);
     }
+    if (identity.hasPages() && !broker.laterFields().isEmpty()) { // it could be a restriction
+      throw new IOException(
+          "the record of broker %s has a field of a later version. Upgrade Beacon"
+              .formatted(broker.name()));
+    }
     if (!EnrolmentMark.isOn(certificate) && isSeenDue(broker)) {
       recordSeen(broker.id());
     }
-    return new Guest(broker.name(), broker.services());
+    return broker;
   }
 
   /// An open connection continues after its certificate if the broker has renewed that. A later end
@@ -179,14 +207,25 @@ public final class InvitedBrokers implements BrokerRules {
   // ---- certificates
 
   @Override
-  public byte[] certify(X509Certificate shown, byte[] request) throws IOException {
-    Guest guest = admit(shown);
+  public Issued certify(X509Certificate shown, byte[] payload) throws IOException {
+    InvitedBroker guest = requireAccess(shown);
+    boolean needsToken = guest.login() != null || BridgeIdentity.isToJoin(shown);
     // Any other certificate gets none, so that a stolen one cannot outlive itself.
-    PublicKey key = EnrolmentMark.isOn(shown) ? CertificateRequest.keyOf(request) : null;
-    if (key == null) {
+    CertificateRequest request =
+        EnrolmentMark.isOn(shown) ? CertificateRequest.parse(payload) : null;
+    if (request == null || !(needsToken || request.token().isEmpty())) {
       throw DeniedException.of(guest.name(), DenyReason.BAD_REQUEST);
     }
-    String id = BridgeIdentity.idOf(shown);
+    SortedMap<String, String> login =
+        needsToken ? tokens.check(guest, request.token()) : Collections.emptySortedMap();
+    return issue(record(guest, shown, request.key()), shown, request.key(), login);
+  }
+
+  /// @return the broker as the list has it now
+  /// @throws IOException if it may not get a certificate for this key
+  private InvitedBroker record(InvitedBroker guest, X509Certificate shown, PublicKey key)
+      throws IOException {
+    String id = guest.id();
     Allowance allowance = newKeys.computeIfAbsent(id, _ -> new Allowance(KEY_BURST, step));
     boolean mayChangeKey = allowance.delay(clock.instant()).isZero();
     AtomicBoolean hasChangedKey = new AtomicBoolean();
@@ -214,7 +253,7 @@ public final class InvitedBrokers implements BrokerRules {
           "broker %s asks for new certificates too often, and has to wait. Check its clock, or revoke it"
               .formatted(guest.name()));
     }
-    return issue(broker, shown, key);
+    return broker;
   }
 
   /// Records the use before the certificate exists, so that a crash in between changes nothing.
@@ -271,11 +310,12 @@ public final class InvitedBrokers implements BrokerRules {
     return one.isBefore(other) ? one : other;
   }
 
-  private byte[] issue(InvitedBroker broker, X509Certificate shown, PublicKey key)
+  private Issued issue(
+      InvitedBroker broker, X509Certificate shown, PublicKey key, SortedMap<String, String> login)
       throws IOException {
     CertificateAuthority authority = identity.authority();
-    Instant until =
-        earlier(Objects.requireNonNull(broker.certifiedUntil()), wantedEnd(broker, shown));
+    Instant wanted = wantedEnd(broker, shown);
+    Instant until = earlier(Objects.requireNonNullElse(broker.certifiedUntil(), wanted), wanted);
     Duration valid = Duration.between(clock.instant(), until);
     X509Certificate certificate = authority.issueBroker(broker.id(), key, valid);
     X509Certificate enrolment =
@@ -283,6 +323,7 @@ public final class InvitedBrokers implements BrokerRules {
             ? null
             : authority.issueEnrolment(broker.id(), key, valid.plus(InvitedBroker.MAX_ABSENCE));
     log.accept("broker %s has a certificate until %s".formatted(broker.name(), until));
-    return new IssuedCertificates(identity.relay(), certificate, enrolment).toBytes();
+    byte[] answer = new IssuedCertificates(identity.relay(), certificate, enrolment).toBytes();
+    return new Issued(answer, certificate, login);
   }
 }

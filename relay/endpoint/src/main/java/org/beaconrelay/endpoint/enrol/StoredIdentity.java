@@ -112,7 +112,7 @@ public final class StoredIdentity extends BridgeIdentity {
     return ids.size();
   }
 
-  /// Whether the store had the second format at the last read.
+  @Override
   public boolean hasPages() {
     return list.head().content().hasPages();
   }

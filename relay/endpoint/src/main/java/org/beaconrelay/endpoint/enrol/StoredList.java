@@ -320,10 +320,12 @@ final class StoredList {
   }
 
   /// A broker without a valid certificate in its record may have one from another bridge. Its end
-  /// must become known here, or nothing would look for the renewal.
+  /// must become known here, or nothing would look for the renewal. A record with a login has none.
   void onAsked(InvitedBroker broker) {
     Instant end = broker.certifiedUntil();
-    if (broker.denied() == null && (end == null || !end.isAfter(clock.instant()))) {
+    if (broker.denied() == null
+        && broker.login() == null
+        && (end == null || !end.isAfter(clock.instant()))) {
       doubted.add(ListPage.of(broker));
     }
   }

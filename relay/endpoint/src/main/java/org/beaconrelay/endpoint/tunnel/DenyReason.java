@@ -24,7 +24,11 @@ public enum DenyReason {
   OLD_LIST(
       "the bridge cannot read its list of brokers, which is older than its --store-max-age, or may"
           + " lack a revocation. Access returns when it can"),
-  FULL("the bridge holds as many tunnels as it can (--max-tunnels). This broker keeps trying");
+  FULL("the bridge holds as many tunnels as it can (--max-tunnels). This broker keeps trying"),
+  NO_LOGIN(
+      "its token has not passed the login of the secret store. The log of the bridge says why"),
+  TOO_MANY_LOGINS(
+      "too many logins with its invitation have just failed. The log of the bridge says why");
 
   private static final DenyReason[] REASONS = values();
 

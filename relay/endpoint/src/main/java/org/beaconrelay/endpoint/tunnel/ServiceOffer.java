@@ -27,10 +27,12 @@ public record ServiceOffer(SortedSet<String> names, String defaultName) {
 
   private static final Pattern PORT = Pattern.compile("[0-9]{1,5}|unix");
   private static final String NEW_KEY = "new-key";
+  private static final String TOKEN = "token";
 
   /// For a tunnel that can only enrol. It has no service, but says that this bridge accepts a new
-  /// key at each renewal. Earlier versions offer nothing there, and ignore what is offered.
-  public static final ServiceOffer ENROLMENT = new ServiceOffer(List.of(NEW_KEY));
+  /// key at each renewal, and a token. Earlier versions offer nothing there, and ignore what is
+  /// offered.
+  public static final ServiceOffer ENROLMENT = new ServiceOffer(List.of(NEW_KEY, TOKEN));
 
   public ServiceOffer(Collection<String> names) {
     this(new TreeSet<>(names), "");
@@ -59,6 +61,11 @@ public record ServiceOffer(SortedSet<String> names, String defaultName) {
   /// See [#ENROLMENT].
   public boolean acceptsNewKey() {
     return names.contains(NEW_KEY);
+  }
+
+  /// See [#ENROLMENT].
+  public boolean acceptsToken() {
+    return names.contains(TOKEN);
   }
 
   /// The services of this offer that a broker may use.

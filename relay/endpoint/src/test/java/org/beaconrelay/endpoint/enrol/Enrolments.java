@@ -24,6 +24,7 @@ import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
+import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
@@ -125,7 +126,7 @@ final class Enrolments implements BeforeEachCallback, AfterEachCallback {
 
   /// A newly started bridge with this identity.
   InvitedBrokers bridge() {
-    return new InvitedBrokers(folder(), LIFETIME, () -> now, log::add, Runnable::run);
+    return new InvitedBrokers(folder(), Logins.NONE, LIFETIME, () -> now, log::add, Runnable::run);
   }
 
   Invitation invite(String name) throws Exception {
@@ -155,7 +156,9 @@ final class Enrolments implements BeforeEachCallback, AfterEachCallback {
   }
 
   private byte[] certify(EndpointIdentity shown, Broker.Request request) throws IOException {
-    return bridge().certify(shown.chain().getFirst(), request.create(true));
+    return bridge()
+        .certify(shown.chain().getFirst(), request.create(ServiceOffer.ENROLMENT))
+        .answer();
   }
 
   /// Asks for a certificate. The answer is lost.

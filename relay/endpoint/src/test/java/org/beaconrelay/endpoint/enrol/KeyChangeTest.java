@@ -21,6 +21,7 @@ import org.beaconrelay.endpoint.pki.Sha256;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
+import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.testing.Seeded;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -74,11 +75,12 @@ final class KeyChangeTest {
       EndpointIdentity identity, Broker.Request request, boolean isOldBridge, Fate fate)
       throws IOException {
     X509Certificate shown = identity.chain().getFirst();
-    byte[] sent = request.create(!isOldBridge);
+    byte[] sent = request.create(isOldBridge ? ServiceOffer.NONE : ServiceOffer.ENROLMENT);
     if (fate == Fate.LOSE_REQUEST) {
       throw new LostException();
     }
-    byte[] answer = isOldBridge ? certifyAsBefore(shown, sent) : site.bridge().certify(shown, sent);
+    byte[] answer =
+        isOldBridge ? certifyAsBefore(shown, sent) : site.bridge().certify(shown, sent).answer();
     if (fate == Fate.LOSE_ANSWER) {
       throw new LostException();
     }
@@ -87,7 +89,7 @@ final class KeyChangeTest {
 
   /// The rule of earlier versions.
   private byte[] certifyAsBefore(X509Certificate shown, byte[] request) throws IOException {
-    PublicKey key = Objects.requireNonNull(CertificateRequest.keyOf(request));
+    PublicKey key = Objects.requireNonNull(CertificateRequest.parse(request)).key();
     String hash = Sha256.hex(key.getEncoded());
     InvitedBroker broker =
         site.folder()
@@ -237,7 +239,7 @@ final class KeyChangeTest {
     assertThat(before)
         .containsOnlyKeys("origin", "public-key", "private-key", "enrolment", "certificate");
 
-    broker.request(true);
+    broker.request(ServiceOffer.ENROLMENT);
     assertThat(file()).hasSize(7).containsAllEntriesOf(before);
 
     Files.writeString(

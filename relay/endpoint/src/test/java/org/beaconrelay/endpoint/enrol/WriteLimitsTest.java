@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.FutureTask;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
+import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -31,7 +32,10 @@ final class WriteLimitsTest {
 
   private void renew(BrokerMembership broker) throws Exception {
     broker.renew(
-        (shown, request) -> bridge.certify(shown.chain().getFirst(), request.create(true)),
+        (shown, request) ->
+            bridge
+                .certify(shown.chain().getFirst(), request.create(ServiceOffer.ENROLMENT))
+                .answer(),
         () -> site.now);
   }
 
@@ -69,7 +73,8 @@ final class WriteLimitsTest {
     BrokerMembership broker = BrokerMembership.open(null, site.invite("broker"), site.now);
     int writes = site.store.writes;
     for (int i = 0; i < 3 * InvitedBrokers.KEY_BURST; i++) {
-      bridge.certify(broker.enrolmentIdentity().chain().getFirst(), broker.request(true));
+      bridge.certify(
+          broker.enrolmentIdentity().chain().getFirst(), broker.request(ServiceOffer.ENROLMENT));
       site.pass(Duration.ofSeconds(5));
     }
     renew(broker);

@@ -1,5 +1,6 @@
 package org.beaconrelay.endpoint.bridge.plan;
 
+import java.util.SortedMap;
 import org.beaconrelay.endpoint.session.LocalSocket;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
@@ -16,7 +17,9 @@ public interface AccessListener {
 
   default void onRefused(Guest guest, OpenRequest request, Refusal reason) {}
 
-  default void onCertified(Guest guest) {}
+  /// @param issued SHA-256 of the new certificate
+  /// @param login what the secret store has said of the broker's token; empty without one
+  default void onCertified(Guest guest, String issued, SortedMap<String, String> login) {}
 
   default void onDenied(Guest guest, DeniedException denial) {}
 }

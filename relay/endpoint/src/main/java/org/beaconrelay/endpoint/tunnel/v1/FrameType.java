@@ -25,7 +25,8 @@ enum FrameType {
   PONG,
   /// Bridge to broker: the first frame of a tunnel. The payload is a [ServiceOffer].
   SERVICES,
-  /// Broker to bridge: asks for a certificate. The payload is a request by PKCS #10 (RFC 2986).
+  /// Broker to bridge: asks for a certificate. The payload is a request by PKCS #10 (RFC 2986), and
+  /// then the token, if the invitation needs one.
   CERTIFY,
   /// Bridge to broker: answers CERTIFY. The payload is not read in this package.
   CERTIFICATES,
