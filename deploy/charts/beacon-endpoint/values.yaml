@@ -1,5 +1,5 @@
 # Values of the chart beacon-endpoint. Set bridge.beacon.address to install a bridge, or
-# operator.broker.invitation to install a broker.
+# operator.broker.join or operator.broker.invitation to install a broker.
 
 # A bridge runs beside a service, and makes it available to brokers.
 bridge:
@@ -26,7 +26,7 @@ bridge:
     existingClaim: ""
     # Keeps the identity in OpenBao or Vault instead. The bridges then need no volume.
     store:
-      # Such as https://openbao-active.openbao:8200.
+      # Such as https://openbao-active.openbao:8200. It needs TLS, except on loopback.
       address: ""
       # The certificate of a private CA that has issued the store's (PEM). Default: public CAs.
       ca: ""
@@ -53,7 +53,14 @@ bridge:
 # A broker runs beside the clients, and gives the service a name and a port in this cluster.
 operator:
   broker:
-    # Name of a secret with a reusable invitation in the key `invitation`. It says where the relay is.
+    # Lets each pod join with a token of its own serviceAccount, so that it needs no secret.
+    join:
+      # What `beacon invite --login` has printed. It says where the relay is. It opens nothing without
+      # a token, but keep it out of public repositories.
+      invitation: ""
+      # The audience that the same command has named: beacon:INFO_HASH.
+      audience: ""
+    # Or name of a secret with a reusable invitation in the key `invitation`.
     invitation: ""
     # As for a bridge. Not needed with an invitation.
     beacon:
@@ -126,8 +133,8 @@ podLabels: {}
 # Further environment variables, as in a container: a list of `name` with `value` or `valueFrom`.
 extraEnv: []
 
-# By default, pods use the service account `default`. Beacon itself needs no permission. A bridge that
-# logs in to the store with a role needs an account of its own.
+# By default, pods use the service account `default`. Beacon itself needs no permission. A broker that
+# joins with a token, and a bridge that logs in to the store with a role, need an account of their own.
 serviceAccount:
   create: false
   # Default if it is created: the name of the release. Or name an existing one.

@@ -25,10 +25,12 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{- end }}
 
-{{- /* What the endpoint proves its identity with: certificate, invitation, or a store or volume that keeps its identity. */ -}}
+{{- /* What the endpoint proves its identity with: certificate, join, invitation, or a store or volume that keeps its identity. */ -}}
 {{- define "endpoint.identity" -}}
 {{- if or .Values.certificate.secret .Values.certificate.issuer -}}
 certificate
+{{- else if (.Values.operator.broker.join).invitation -}}
+join
 {{- else if eq (include "endpoint.role" .) "broker" -}}
 invitation
 {{- else if (.Values.bridge.identity.store).address -}}
@@ -85,6 +87,9 @@ true
 {{- range $option, $file := dict "ca" "ca.crt" "cert" "tls.crt" "key" "tls.key" -}}
 {{- $_ := set $options $option (printf "/etc/beacon/tls/%s" $file) -}}
 {{- end -}}
+{{- else if eq $identity "join" -}}
+{{- $_ := set $options "invite" "@/etc/beacon/join/invitation" -}}
+{{- $_ := set $options "token-file" "/etc/beacon/join/token" -}}
 {{- else if eq $identity "invitation" -}}
 {{- $_ := set $options "invite" "@/etc/beacon/invitation/invitation" -}}
 {{- else if eq $identity "store" -}}

@@ -39,6 +39,17 @@ volumes:
     secret:
       secretName: {{ include "endpoint.secret" . }}
       defaultMode: 0440
+  {{- else if eq $identity "join" }}
+  - name: join
+    projected:
+      defaultMode: 0440
+      sources:
+        - configMap:
+            name: {{ include "endpoint.name" . }}-join
+        - serviceAccountToken:
+            path: token
+            expirationSeconds: 600
+            audience: {{ .Values.operator.broker.join.audience | trim | quote }}
   {{- else if eq $identity "invitation" }}
   - name: invitation
     secret:
@@ -118,6 +129,10 @@ volumeMounts:
   {{- if eq $identity "certificate" }}
   - name: tls
     mountPath: /etc/beacon/tls
+    readOnly: true
+  {{- else if eq $identity "join" }}
+  - name: join
+    mountPath: /etc/beacon/join
     readOnly: true
   {{- else if eq $identity "invitation" }}
   - name: invitation

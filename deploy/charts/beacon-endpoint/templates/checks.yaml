@@ -1,18 +1,20 @@
 {{- /* Mistakes that the schema cannot describe in a sentence. */ -}}
 {{- $bridge := .Values.bridge }}
 {{- $broker := .Values.operator.broker }}
+{{- $join := $broker.join | default dict }}
+{{- $hasOwnAccount := not (has (include "endpoint.serviceAccount" .) (list "" "default")) }}
 {{- if and $bridge.beacon.address $broker.beacon.address }}
 {{- fail "bridge.beacon.address and operator.broker.beacon.address are both set: install the chart once for each" }}
 {{- else if $bridge.beacon.address }}
 {{- if not $bridge.services }}
 {{- fail "bridge.services is missing: name the service that brokers can reach, such as openbao.openbao:8200" }}
 {{- end }}
-{{- else if or $broker.beacon.address $broker.invitation }}
+{{- else if or $broker.beacon.address $broker.invitation $join.invitation $join.audience }}
 {{- if not $broker.listeners }}
 {{- fail "operator.broker.listeners is missing: name the port for clients, such as port: 8200" }}
 {{- end }}
 {{- else }}
-{{- fail "nothing to install: set bridge.beacon.address for a bridge, or operator.broker.invitation for a broker" }}
+{{- fail "nothing to install: set bridge.beacon.address for a bridge, or operator.broker.join or operator.broker.invitation for a broker" }}
 {{- end }}
 {{- range compact (list $bridge.beacon.address $broker.beacon.address) }}
 {{- if not (regexMatch ":[0-9]+$" .) }}
@@ -44,13 +46,31 @@
 {{- end }}
 {{- $_ := set $podPorts $podPort true }}
 {{- end }}
+{{- if regexMatch "beacon(join)?1_" ($broker.invitation | default "") }}
+{{- fail "operator.broker.invitation is an invitation, but must be the name of a secret with one. For one from `beacon invite --login`, set operator.broker.join.invitation" }}
+{{- end }}
+{{- if or $join.invitation $join.audience }}
+{{- if $bridge.beacon.address }}
+{{- fail "operator.broker.join is set for a bridge: remove it" }}
+{{- else if or $broker.invitation .Values.certificate.secret .Values.certificate.issuer }}
+{{- fail "operator.broker.join replaces operator.broker.invitation and certificate: set only one of them" }}
+{{- else if regexMatch "beacon1_" ($join.invitation | default "") }}
+{{- fail "operator.broker.join.invitation gives access without a token, so it must not be a value. Create one with `beacon invite --login`" }}
+{{- else if ne 1 (regexFindAll "beaconjoin1_" ($join.invitation | default "") 2 | len) }}
+{{- fail "operator.broker.join.invitation must be one line that `beacon invite --login` has printed. For a file in UTF-8, use --set-file" }}
+{{- else if not (regexMatch "^beacon:[0-9a-f]{64}$" ($join.audience | default "" | trim)) }}
+{{- fail "operator.broker.join.audience must be what `beacon invite --login` has named: beacon: and 64 hexadecimal digits" }}
+{{- else if not $hasOwnAccount }}
+{{- fail "operator.broker.join needs serviceAccount.create or serviceAccount.name: with the account default, other pods could join too" }}
+{{- end }}
+{{- end }}
 {{- with .Values.certificate }}
 {{- if and .secret .issuer }}
 {{- fail "certificate has a secret and an issuer: remove one of them" }}
 {{- else if and $broker.invitation (or .secret .issuer) }}
 {{- fail "operator.broker.invitation and certificate are both set: remove one of them" }}
-{{- else if and $broker.beacon.address (not (or .secret .issuer $broker.invitation)) }}
-{{- fail "the invitation is missing: set operator.broker.invitation, or certificate.secret or certificate.issuer" }}
+{{- else if and $broker.beacon.address (not (or .secret .issuer $broker.invitation $join.invitation)) }}
+{{- fail "the invitation is missing: set operator.broker.join, operator.broker.invitation, certificate.secret or certificate.issuer" }}
 {{- end }}
 {{- end }}
 {{- $store := $bridge.identity.store | default dict }}
@@ -66,8 +86,16 @@
 {{- fail "bridge.identity.store needs either a role or a tokenSecret" }}
 {{- else if and $store.tokenSecret (or $store.login $store.audience) }}
 {{- fail "bridge.identity.store has a tokenSecret: remove login and audience, which are for a role" }}
-{{- else if and $store.role (has (include "endpoint.serviceAccount" .) (list "" "default")) }}
+{{- else if and $store.role (not $hasOwnAccount) }}
 {{- fail "bridge.identity.store.role needs serviceAccount.create or serviceAccount.name: with the account default, other pods could read the key of the bridge CA" }}
+{{- else if hasPrefix "http://" ($store.address | trim | lower) }}
+{{- if not (regexMatch `^http://(localhost|127(\.[0-9]{1,3}){3}|\[::1\])(:[0-9]+)?(/v1)?/?$` ($store.address | trim | lower)) }}
+{{- fail "bridge.identity.store.address would send the key of the bridge CA in plain text: use https, or a loopback address. The chart of OpenBao has no TLS by default" }}
+{{- else if or $store.ca $store.serverName }}
+{{- fail "bridge.identity.store has an address with http://: remove ca and serverName, which are for TLS" }}
+{{- end }}
+{{- else if not (hasPrefix "https://" ($store.address | trim | lower)) }}
+{{- fail "bridge.identity.store.address must begin with https://" }}
 {{- end }}
 {{- if and (.Values.proxy).secret (hasKey .Values.options "proxy") }}
 {{- fail "proxy.secret and options.proxy are both set: remove one of them" }}
@@ -75,7 +103,7 @@
 {{- if eq (toString .Values.options.admin) "false" }}
 {{- fail "options.admin cannot be off: Kubernetes checks the endpoint at this port" }}
 {{- end }}
-{{- $instead := dict "relay" "beacon.address" "relay-pin" "beacon.pin" "relay-ca" "beacon.ca" "service" "bridge.services" "ca" "certificate" "cert" "certificate" "key" "certificate" "invite" "operator.broker.invitation" "identity" "bridge.identity" "identity-store" "bridge.identity.store" "drain-timeout" "drainSeconds" }}
+{{- $instead := dict "relay" "beacon.address" "relay-pin" "beacon.pin" "relay-ca" "beacon.ca" "service" "bridge.services" "ca" "certificate" "cert" "certificate" "key" "certificate" "invite" "operator.broker.invitation" "token-file" "operator.broker.join" "identity" "bridge.identity" "identity-store" "bridge.identity.store" "drain-timeout" "drainSeconds" }}
 {{- range $option, $value := $instead }}
 {{- if hasKey $.Values.options $option }}
 {{- fail (printf "options.%s does not work here: set %s instead" $option $value) }}

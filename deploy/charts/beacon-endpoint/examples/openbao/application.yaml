@@ -27,7 +27,11 @@ spec:
               bao kv get -field=password secret/demo
           env:
             - name: BAO_ADDR
-              value: http://beacon-broker:8200
+              value: https://beacon-broker:8200
+            - name: BAO_TLS_SERVER_NAME
+              value: openbao-active.openbao
+            - name: BAO_CACERT
+              value: /run/openbao/ca.crt
           volumeMounts:
             - name: login
               mountPath: /run/openbao
@@ -40,3 +44,5 @@ spec:
                   path: token
                   audience: openbao # so the API of the cluster does not accept it
                   expirationSeconds: 600 # the minimum
+              - configMap:
+                  name: openbao-ca

@@ -1,8 +1,9 @@
-# Values of the broker, in the cluster with the application.
+# Values of the broker, in the cluster with the application. The command adds operator.broker.join.
 operator:
   broker:
-    invitation: beacon-invitation # a secret with what `beacon invite` printed
     listeners:
       - port: 8200
+serviceAccount:
+  create: true
 image:
   repository: registry.example.com/beacon

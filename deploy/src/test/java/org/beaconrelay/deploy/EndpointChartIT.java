@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Needs("openssl")
 final class EndpointChartIT {
   private static final Path EXAMPLES = Path.of("charts/beacon-endpoint/examples");
+  private static final String AUDIENCE = "beacon:" + "ab".repeat(32);
 
   @TempDir private Path folder;
 
@@ -251,12 +252,74 @@ final class EndpointChartIT {
         "bridge | {address: a, role: b, tokenSecret: c} | either a role or a tokenSecret",
         "bridge | {address: a, login: b, tokenSecret: c} | remove login and audience",
         "bridge | {address: a, role: b} | needs serviceAccount.create",
+        "bridge | {address: 'http://openbao.openbao:8200', tokenSecret: a} | in plain text",
+        "bridge | {address: 'HTTP://localhost.example.com', tokenSecret: a} | in plain text",
+        "bridge | {address: 'http://127.0.0.1:8200', tokenSecret: a, ca: b} | remove ca and",
+        "bridge | {address: 'openbao:8200', tokenSecret: a} | must begin with https://",
         "bridge-with-secret | {address: a, tokenSecret: b} | store and certificate are both set"
       })
   void saysWhatIsWrongWithAStore(String example, String store, String problem) throws IOException {
     JsonObject values = Chart.ENDPOINT.example(example);
     Manifests.at(values, "bridge").add("identity", Yaml.read("{store: %s}".formatted(store)));
     assertThatThrownBy(() -> Chart.ENDPOINT.render(values)).hasMessageContaining(problem);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"http://127.0.0.1:8100", "http://localhost", "http://[::1]:8200/"})
+  void aStoreOnLoopbackNeedsNoTls(String address) throws IOException {
+    JsonObject values = Chart.ENDPOINT.example("bridge-that-moves-to-a-store");
+    Manifests.at(values, "bridge", "identity", "store").addProperty("address", address);
+    assertThat(Chart.ENDPOINT.render(values).environment())
+        .containsEntry("BEACON_IDENTITY_STORE", address);
+  }
+
+  /// The broker of the OpenBao example, with what its command adds.
+  private static JsonObject joiningBroker() throws IOException {
+    JsonObject values = Yaml.read(Files.readString(EXAMPLES.resolve("openbao/broker.yaml")));
+    Manifests.at(values, "operator", "broker")
+        .add(
+            "join",
+            Yaml.read(
+                "{invitation: \"beaconjoin1_eJw\\r\\n\", audience: '%s'}".formatted(AUDIENCE)));
+    return values;
+  }
+
+  @Test
+  void aBrokerThatJoinsMountsNoSecret() throws IOException {
+    Manifests manifests = Chart.ENDPOINT.renderWithTest(joiningBroker(), folder);
+    assertThat(manifests.all()).allSatisfy(one -> assertThat(ManifestCheck.fault(one)).isNull());
+    assertThat(manifests.all().toString()).doesNotContainIgnoringCase("secret");
+    assertThat(Manifests.at(manifests.the("ConfigMap"), "data"))
+        .hasToString("{\"invitation\":\"beaconjoin1_eJw\"}");
+    assertThat(manifests.pod().toString())
+        .contains("\"expirationSeconds\":600", "\"audience\":\"%s\"".formatted(AUDIENCE));
+    assertThat(manifests.environment())
+        .containsEntry("BEACON_INVITE", "@/etc/beacon/join/invitation")
+        .containsEntry("BEACON_TOKEN_FILE", "/etc/beacon/join/token");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "operator broker join | invitation | beacon1_eJw | gives access without a token",
+        "operator broker join | invitation | beaconjoin1_a beacon1_eJw | without a token",
+        "operator broker join | invitation | ./invitation | use --set-file",
+        "operator broker join | invitation | '' | must be one line",
+        "operator broker join | invitation | a beaconjoin1_a b beaconjoin1_b | must be one line",
+        "operator broker join | audience | '' | audience must be",
+        "operator broker join | audience | https://kubernetes.default.svc | audience must be",
+        "operator broker | invitation | beacon-invitation | set only one of them",
+        "operator broker | invitation | beacon1_eJw | must be the name of a secret",
+        "serviceAccount | name | default | other pods could join too"
+      })
+  void saysWhatIsWrongWithAJoin(String path, String key, String value, String problem)
+      throws IOException {
+    JsonObject values = joiningBroker();
+    Manifests.at(values, path.split(" ", -1)).addProperty(key, value);
+    assertThatThrownBy(() -> Chart.ENDPOINT.render(values))
+        .hasMessageContaining(problem)
+        .hasMessageNotContaining("eJw");
   }
 
   @Test
@@ -273,11 +336,10 @@ final class EndpointChartIT {
     return Manifests.at(manifests.the("Deployment"), "spec").get("replicas").getAsInt();
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"openbao/bridge.yaml", "openbao/broker.yaml"})
-  void theOpenBaoExampleRenders(String values) throws IOException {
+  @Test
+  void theBridgeOfTheOpenBaoExampleRenders() throws IOException {
     Manifests manifests =
-        Chart.ENDPOINT.render(Yaml.read(Files.readString(EXAMPLES.resolve(values))));
+        Chart.ENDPOINT.render(Yaml.read(Files.readString(EXAMPLES.resolve("openbao/bridge.yaml"))));
     assertThat(manifests.all()).allSatisfy(one -> assertThat(ManifestCheck.fault(one)).isNull());
   }
 

@@ -84,4 +84,18 @@ final class SystemIT {
   void chartsWorkInKubernetes() throws Exception {
     check("cluster/run", Release.make().image());
   }
+
+  /// Two bridges without a disk, a broker and an application, by the commands of the example. No
+  /// pod beside the application mounts a Secret.
+  @Test
+  @Timeout(Release.TIMEOUT_S + 600) // the script bounds itself
+  @Needs(
+      value = {"containerd", "podman", "kubelet", "helm", "vault", "jq"},
+      root = true)
+  @Tag("system")
+  void theOpenBaoExampleWorksInKubernetes() throws Exception {
+    String image = Release.make().image().toString();
+    Run run = Run.of(Release.PROJECT, "deploy/src/test/cluster/run", image, "join");
+    assertThat(run.exitCode()).as(run.output()).isZero();
+  }
 }
