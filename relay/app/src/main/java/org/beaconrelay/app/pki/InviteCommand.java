@@ -184,7 +184,7 @@ public final class InviteCommand extends IdentityCommand {
               + (needsToken
                   ? ""
                   : ", and restart those of version 0.2.0 or earlier: they do not read their file"
-                        + " again"));
+                      + " again"));
     }
   }
 }
