@@ -254,8 +254,8 @@ final class EndpointConfigTest {
     assertThat(broker.line())
         .contains(" relay-pin=none relay-ca=java relay-tls=on ")
         .endsWith(
-            " listen=127.0.0.1:0(flag) socket-mode=umask socket-group=none invite=none ready=2"
-                + " wait-timeout=30s log-level=info");
+            " listen=127.0.0.1:0(flag) socket-mode=umask socket-group=none invite=none"
+                + " token-file=none ready=2 wait-timeout=30s log-level=info");
   }
 
   @Test
