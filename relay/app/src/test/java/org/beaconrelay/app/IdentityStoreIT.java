@@ -248,6 +248,16 @@ final class IdentityStoreIT {
             "--admin=127.0.0.1:" + admin));
   }
 
+  /// In a process of its own, because the first HTTP client of a JVM fixes settings for all others.
+  @Test
+  void theCheckReadsTheStoreBesideAHealthCheck() throws Exception {
+    succeed("store", "create");
+    String health = "--health-check=http://127.0.0.1:%d/v1/sys/health".formatted(port);
+
+    Outcome outcome = startBridge(withStore("check", "--json"), health).awaitEnd();
+    assertThat(CheckResult.of(outcome).assertPasses().hops("ok")).contains("store", "health");
+  }
+
   @Test
   void anOldListIsAProblemAndBeyondItsLimitEndsAccess() throws Exception {
     succeed("store", "create");

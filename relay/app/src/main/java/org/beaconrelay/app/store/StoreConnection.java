@@ -39,11 +39,6 @@ final class StoreConnection {
 
   private static final int MAX_ANSWER_BYTES = 2 << 20;
 
-  static {
-    // A proxy in front of the store routes by this header. The JDK reads the property only once.
-    System.setProperty("jdk.httpclient.allowRestrictedHeaders", "host");
-  }
-
   final InetAddress node;
   private final URI store;
   private final HttpClient client;
@@ -75,6 +70,7 @@ final class StoreConnection {
 
   /// @return never fails, and has no time limit
   CompletableFuture<Result> send(Request request) {
+    // A proxy in front of the store routes by this header. Main allows it.
     HttpRequest.Builder http =
         HttpRequest.newBuilder(uriOf(request.path())).header("Host", store.getAuthority());
     request.headers().forEach(http::header);
