@@ -52,7 +52,7 @@ abstract class IdentityCommand implements Subcommand {
 
   @Override
   public int run(ParseResult arguments, Terminal terminal) {
-    OptionValues values = StoreFlags.read(arguments, terminal);
+    OptionValues values = StoreFlags.readOrPackaged(arguments, terminal);
     boolean hasDirectory = arguments.hasMatchedOption("--identity");
     if (!StoreFlags.isAnyGiven(arguments)
         && (hasDirectory || !values.isGiven(StoreOptions.ADDRESS))) {

@@ -37,7 +37,7 @@ import picocli.CommandLine.ParseResult;
       "is no way back, and a bridge of an earlier version then serves no broker.",
       "First upgrade all bridges, and let them read and update the entries 'brokers',",
       "'bridges' and 'pages/*'. They can go on running. If the upgrade is",
-      "interrupted, repeat it."
+      "interrupted, repeat it. It needs --config or --identity-store."
     },
     exitCodeList = {"0:it is there", "64:wrong command line", "1:it was not stored"},
     footer = {
@@ -86,7 +86,11 @@ public final class StoreCommand implements Subcommand {
           arguments.commandSpec().commandLine(),
           isUpgrade ? "an upgrade leads to --format 2 only" : "--format takes 1 or 2");
     }
-    OptionValues values = StoreFlags.read(arguments, terminal);
+    // An upgrade cannot be undone, so its store is never a default.
+    OptionValues values =
+        isUpgrade
+            ? StoreFlags.read(arguments, terminal)
+            : StoreFlags.readOrPackaged(arguments, terminal);
     KvEngine store = StoreConfig.ofCommand(values);
     if (!values.isGiven(StoreOptions.ADDRESS)) {
       values

@@ -1,8 +1,13 @@
 package org.beaconrelay.app.pki;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.beaconrelay.app.options.BridgeOptions;
+import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionFlags;
 import org.beaconrelay.app.options.OptionSet;
@@ -18,7 +23,14 @@ final class StoreFlags {
   static final String HELP =
       "For an identity in OpenBao or Vault, give --identity-store and the --store-…%n"
           + "options of 'beacon bridge', or its --config. Without a login there, the token%n"
-          + "is that of BAO_TOKEN, VAULT_TOKEN or ~/.vault-token.";
+          + "is that of BAO_TOKEN, VAULT_TOKEN or ~/.vault-token. If no option names an%n"
+          + "identity, the store in /etc/beacon/bridge.conf is used, if there is one.";
+
+  private static final Path PACKAGED_CONFIG = Path.of("/etc/beacon/bridge.conf");
+
+  /// Each of these says which identity is meant.
+  private static final List<Option<?>> SELECTING =
+      List.of(EndpointOptions.KEPT_IDENTITY, StoreOptions.ADDRESS, OptionSet.CONFIG);
 
   private StoreFlags() {}
 
@@ -50,6 +62,27 @@ final class StoreFlags {
 
   static OptionValues read(ParseResult arguments, Terminal terminal) {
     return OptionFlags.read(BridgeOptions.ALL, arguments, terminal.environment());
+  }
+
+  /// Falls back to the bridge of the packages if that uses a store. Its state directory then has no
+  /// identity, or an old one in which a revocation would have no effect.
+  static OptionValues readOrPackaged(ParseResult arguments, Terminal terminal) {
+    return readOr(PACKAGED_CONFIG, arguments, terminal);
+  }
+
+  static OptionValues readOr(Path packaged, ParseResult arguments, Terminal terminal) {
+    OptionValues given = read(arguments, terminal);
+    if (SELECTING.stream().anyMatch(given::isGiven) || !Files.isReadable(packaged)) {
+      return given;
+    }
+    Map<String, String> withFile = new HashMap<>(terminal.environment());
+    withFile.put(OptionSet.CONFIG.variable(), packaged.toString());
+    OptionValues configured = OptionFlags.read(BridgeOptions.ALL, arguments, withFile);
+    if (!configured.isGiven(StoreOptions.ADDRESS)) {
+      return given;
+    }
+    terminal.inform("using the store in " + packaged);
+    return configured;
   }
 
   /// Prints warnings and problems.
