@@ -264,6 +264,18 @@ final class CheckIT {
   }
 
   @Test
+  void warnsOfAPinThatTheNextRenewalBreaks() throws Exception {
+    CheckResult result =
+        check(
+            "--relay=" + vault.address(),
+            "--relay-pin=" + Sha256.hex(vaultCertificate.der()),
+            identity("new-bridge"),
+            "--service=" + plain.address());
+
+    assertThat(result.assertPasses().hops("warn")).containsExactly("outer-tls");
+  }
+
+  @Test
   void proof() throws Exception {
     Issued ca = TestCertificates.ca(_ -> {});
     Issued named = TestCertificates.leaf(ca, Role.BROKER, wanted -> wanted.dnsNames.add("a.test"));

@@ -4,6 +4,7 @@ import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.util.List;
+import javax.security.auth.x500.X500Principal;
 import org.beaconrelay.endpoint.check.Report.Kind;
 import org.beaconrelay.endpoint.dial.BeyondProxyException;
 import org.beaconrelay.endpoint.dial.DialledLink;
@@ -83,13 +84,22 @@ record RelayHops(EventLoopGroup loops, RelayTrust trust, TrustRoots roots) {
       return;
     }
     roots.add(Kind.RELAY, link.replica().relay().toString(), tls.certificate());
-    lines.ok(
-        Hop.OUTER_TLS,
+    X500Principal issuer = tls.certificate().getIssuerX500Principal();
+    String result =
         "ends %s the relay; trusted by %s; issuer %s; SHA-256 %s"
             .formatted(
                 tls.endsAtRelay() ? "at" : "in front of",
                 trust.checksHost() ? "its CA" : "its pin",
-                tls.certificate().getIssuerX500Principal(),
-                TrustRoots.sha256(tls.certificate())));
+                issuer,
+                TrustRoots.sha256(tls.certificate()));
+    if (trust.checksHost() || issuer.equals(tls.certificate().getSubjectX500Principal())) {
+      lines.ok(Hop.OUTER_TLS, result);
+    } else {
+      lines.warn(
+          Hop.OUTER_TLS,
+          result,
+          "A CA has issued this certificate, so the pin fails at its next renewal. Trust the CA"
+              + " instead: see \"Move from a pin to a public CA\" in the manual's procedures");
+    }
   }
 }
