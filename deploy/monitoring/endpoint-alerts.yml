@@ -83,6 +83,14 @@ groups:
           summary: Revocations do not reach the bridge {{ $labels.instance }}
           description: It cannot read its list of brokers, so it may serve revoked ones. beacon status shows the reason.
 
+      - alert: BeaconBridgeCaExpires
+        expr: beacon_bridge_ca_expiry_timestamp_seconds - time() < 90 * 86400
+        labels:
+          severity: warning
+        annotations:
+          summary: The bridge CA of {{ $labels.instance }} expires within 90 days
+          description: All brokers lose access then. Follow "Replace the bridge CA" in the manual's procedures.
+
       - alert: BeaconInvitationEnds
         # Less than 7 days are left, and less than a fifth of its lifetime.
         expr: beacon_endpoint_invitation_expiry_timestamp_seconds - time() < clamp_max(beacon_endpoint_invitation_lifetime_seconds / 5, 7 * 86400)

@@ -186,6 +186,17 @@ tests:
           - { labels: '{alertname="BeaconEndpointResetsConnections"}', value: 1 }
           - { labels: '{alertname="BeaconEndpointCertificateExpires"}', value: 1 }
 
+  - name: one bridge CA expires in 80 days, and another in 100
+    interval: 1m
+    input_series:
+      - *relay
+      - { series: 'beacon_bridge_ca_expiry_timestamp_seconds{instance="ends"}', values: 6912000x30 }
+      - { series: 'beacon_bridge_ca_expiry_timestamp_seconds{instance="lasts"}', values: 8640000x30 }
+    promql_expr_test:
+      - <<: *firing
+        exp_samples:
+          - { labels: '{alertname="BeaconBridgeCaExpires"}', value: 1 }
+
   - name: one bridge has an old list, and one yearly invitation ends within a week
     interval: 1m
     input_series:

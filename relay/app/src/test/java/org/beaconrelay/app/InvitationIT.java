@@ -10,12 +10,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.beaconrelay.endpoint.enrol.BridgeFolder;
 import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.AfterEach;
@@ -238,6 +240,20 @@ final class InvitationIT {
         .isGreaterThan(firstEndS + Duration.ofDays(364).toSeconds())
         .isEqualTo(Metrics.read(bridgeAdmin).get(metric.formatted("pods")));
     assertNoSecretIsLogged();
+  }
+
+  @Test
+  void statusAndMetricsShowABridgeCaThatExpiresWithinWeeks() throws Exception {
+    Instant created = Instant.now().minus(Duration.ofDays(3600));
+    Instant end = BridgeFolder.openOrCreate(folder.resolve("bridge"), () -> created).caEnd();
+    BeaconProcess bridge = startBridge("--admin=127.0.0.1:0");
+
+    assertThat(Outcome.of("status", "--admin=" + bridge.readyLine().value("admin")).out())
+        .containsPattern("problem +the bridge CA expires at " + end);
+    assertThat(Outcome.of("status", "--json", "--admin=" + bridge.readyLine().value("admin")).out())
+        .containsPattern("\"bridge_ca_expires\": ?\"" + end);
+    assertThat(Metrics.read(adminOf(bridge)).get("beacon_bridge_ca_expiry_timestamp_seconds"))
+        .isEqualTo((double) end.getEpochSecond());
   }
 
   private static URI adminOf(BeaconProcess process) {

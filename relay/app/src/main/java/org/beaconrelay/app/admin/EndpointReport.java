@@ -60,6 +60,8 @@ record EndpointReport(
             status.serviceFaults(),
             "broker_list_problem",
             identity.listProblem(),
+            "bridge_ca_expires",
+            identity.caEnd() == null ? null : time(identity.caEnd()),
             "invitations",
             identity.invitations().stream().map(EndpointReport::json).toList(),
             "tag",
@@ -145,6 +147,10 @@ record EndpointReport(
     StatusText text = new StatusText(word(status.role()), version, reasons, service);
     if (!identity.listProblem().isEmpty()) {
       text.add("problem", identity.listProblem());
+    }
+    String caWarning = identity.caWarning(Instant.now());
+    if (caWarning != null) {
+      text.add("problem", caWarning);
     }
     identity.invitations().stream()
         .filter(invitation -> invitation.isNear(Instant.now()))

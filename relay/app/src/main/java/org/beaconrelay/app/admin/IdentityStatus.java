@@ -9,9 +9,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param list null at a broker
 /// @param invitations the reusable ones that are in use
-public record IdentityStatus(@Nullable BrokerList list, List<InvitationEnd> invitations) {
+/// @param caEnd when the bridge CA expires; null at a broker
+public record IdentityStatus(
+    @Nullable BrokerList list, List<InvitationEnd> invitations, @Nullable Instant caEnd) {
   /// Of an endpoint with certificate files.
-  public static final IdentityStatus NONE = new IdentityStatus(null, List.of());
+  public static final IdentityStatus NONE = new IdentityStatus(null, List.of(), null);
+
+  /// Time enough to invite each broker again. The alert BeaconBridgeCaExpires has the same.
+  private static final Duration CA_NOTICE = Duration.ofDays(90);
 
   /// @param age the time since it was read
   /// @param problem why revocations do not arrive in time; empty if they do
@@ -42,6 +47,14 @@ public record IdentityStatus(@Nullable BrokerList list, List<InvitationEnd> invi
           : "the invitation of broker %s ends at %s, and its access too. Run `beacon invite %1$s --again --valid 365d`, and give the output to its brokers"
               .formatted(broker, end);
     }
+  }
+
+  /// @return null unless the bridge CA expires soon
+  public @Nullable String caWarning(Instant now) {
+    return caEnd == null || now.plus(CA_NOTICE).isBefore(caEnd)
+        ? null
+        : "the bridge CA expires at %s, and the access of all brokers too. See \"Replace the bridge CA\" in the manual's procedures"
+            .formatted(caEnd);
   }
 
   /// Empty if there is none.

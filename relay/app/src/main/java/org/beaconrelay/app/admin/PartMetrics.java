@@ -28,6 +28,14 @@ public record PartMetrics(Supplier<IdentityStatus> identity, @Nullable AccessLog
               parts ->
                   Stream.ofNullable(parts.identity.get().list())
                       .map(list -> new Sample(list.age().toMillis() / 1_000.0))),
+          gauge(
+              "beacon_bridge_ca_expiry_timestamp_seconds",
+              "",
+              "With --identity or --identity-store: when the bridge CA expires, in seconds since"
+                  + " 1970.",
+              parts ->
+                  Stream.ofNullable(parts.identity.get().caEnd())
+                      .map(end -> new Sample(end.getEpochSecond()))),
           counter(
               "beacon_bridge_access_log_lost_total",
               "",

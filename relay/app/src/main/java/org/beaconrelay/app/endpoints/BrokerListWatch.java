@@ -108,7 +108,8 @@ final class BrokerListWatch {
                             ? "the brokers of changed pages are not served"
                             : "revoked brokers may still be served",
                     why.isEmpty() ? "reading it takes too long" : why);
-    return new IdentityStatus(new IdentityStatus.BrokerList(age, text, isTooOld), invitations);
+    return new IdentityStatus(
+        new IdentityStatus.BrokerList(age, text, isTooOld), invitations, identity.caEnd());
   }
 
   /// Whether the store works, but no longer for this process. Then others can revoke brokers, and

@@ -118,7 +118,7 @@ final class EndpointProcess implements EndpointObserver {
     IdentityKeeper keeper =
         started.identity() == null ? null : IdentityKeeper.start(config, started.identity(), this);
     if (keeper != null) {
-      InvitationWarnings.start(keeper.identity(), terminal);
+      IdentityWarnings.start(keeper.identity(), terminal);
     }
     ConfigFile file = config.values().configFile();
     if (file != null) {

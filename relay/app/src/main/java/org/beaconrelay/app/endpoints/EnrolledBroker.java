@@ -66,6 +66,6 @@ record EnrolledBroker(Broker broker, BrokerMembership membership) implements Kep
     }
     Instant end = invitation.getNotAfter().toInstant();
     Duration lifetime = Duration.between(Validity.issued(invitation), end);
-    return new IdentityStatus(null, List.of(new InvitationEnd("", end, lifetime)));
+    return new IdentityStatus(null, List.of(new InvitationEnd("", end, lifetime)), null);
   }
 }

@@ -159,6 +159,11 @@ public abstract sealed class BridgeIdentity permits BridgeFolder, StoredIdentity
     return authority.own().certificatePem();
   }
 
+  /// When the bridge CA expires.
+  public Instant caEnd() {
+    return authority.own().certificate().getNotAfter().toInstant();
+  }
+
   public String infoHash() {
     return infoHashOf(authority.own());
   }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import org.beaconrelay.app.admin.IdentityStatus;
 import org.beaconrelay.app.admin.IdentityStatus.InvitationEnd;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.endpoint.enrol.BridgeFolder;
@@ -19,8 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// When the end of a reusable invitation is reported.
-final class InvitationWarningsTest {
+/// When the end of a bridge CA or a reusable invitation is reported.
+final class IdentityWarningsTest {
   private static final Instant START = Instant.parse("2027-12-19T00:00:00Z");
 
   private static InvitedBroker broker(@Nullable Instant invited, Duration valid, boolean reusable) {
@@ -31,7 +32,7 @@ final class InvitationWarningsTest {
 
   /// @return the hours that were left at each warning
   private static List<Long> warningsOf(InvitedBroker broker) {
-    InvitationWarnings warnings = new InvitationWarnings();
+    IdentityWarnings warnings = new IdentityWarnings();
     List<Long> hours = new ArrayList<>();
     Instant end = broker.invitedUntil();
     for (Instant now = START; !now.isAfter(end); now = now.plus(Duration.ofMinutes(10))) {
@@ -49,6 +50,24 @@ final class InvitationWarningsTest {
         .extracting(String::valueOf)
         .containsExactly(hours.split(" "));
     assertThat(warningsOf(broker(START, valid, false))).isEmpty();
+  }
+
+  /// The bridge's own certificate always expires first, so its warnings would hide this one.
+  @Test
+  void warnsOfTheBridgeCaOnEachOfItsLast90Days(@TempDir Path directory) throws Exception {
+    BridgeFolder identity = BridgeFolder.openOrCreate(directory, () -> START);
+    Terminal terminal = new Terminal(Map.of(), System.in, System.out, System.err, false);
+    IdentityStatus status = new BrokerListWatch(identity, "", terminal).status();
+    IdentityWarnings warnings = new IdentityWarnings();
+    Instant end = identity.caEnd();
+
+    List<Long> days = new ArrayList<>();
+    for (Instant now = START; now.isBefore(end); now = now.plus(Duration.ofHours(6))) {
+      if (warnings.dueForCa(status, now).isPresent()) {
+        days.add(Duration.between(now, end).toDays());
+      }
+    }
+    assertThat(days).hasSize(90).startsWith(90L, 89L);
   }
 
   @Test

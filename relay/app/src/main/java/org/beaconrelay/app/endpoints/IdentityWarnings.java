@@ -5,32 +5,49 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import org.beaconrelay.app.admin.IdentityStatus;
 import org.beaconrelay.app.admin.IdentityStatus.InvitationEnd;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.endpoint.net.Waits;
 
-/// Warns once a day of reusable invitations that end soon: their brokers lose access then.
+/// Warns once a day of a bridge CA or a reusable invitation that ends soon: its brokers lose access
+/// then.
 ///
 /// **Thread:** confined to one.
-final class InvitationWarnings {
+final class IdentityWarnings {
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 
   /// The days that were left at the last warning.
   private final Map<InvitationEnd, Long> given = new HashMap<>();
 
+  private Instant nextCaWarning = Instant.MIN;
+
   /// Starts a thread that runs until the process ends.
   static void start(KeptIdentity identity, Terminal terminal) {
-    InvitationWarnings warnings = new InvitationWarnings();
+    IdentityWarnings warnings = new IdentityWarnings();
     Thread.ofVirtual()
-        .name("beacon-invitations")
+        .name("beacon-identity-warnings")
         .start(
             () -> {
               while (Waits.sleep(INTERVAL)) {
+                IdentityStatus status = identity.status();
+                warnings.dueForCa(status, Instant.now()).ifPresent(terminal::warn);
                 warnings
-                    .due(identity.status().invitations(), Instant.now())
+                    .due(status.invitations(), Instant.now())
                     .forEach(invitation -> terminal.warn(invitation.warning()));
               }
             });
+  }
+
+  /// Call it regularly.
+  Optional<String> dueForCa(IdentityStatus status, Instant now) {
+    String warning = status.caWarning(now);
+    if (warning == null || now.isBefore(nextCaWarning)) {
+      return Optional.empty();
+    }
+    nextCaWarning = now.plus(Duration.ofDays(1));
+    return Optional.of(warning);
   }
 
   /// Call it regularly.
