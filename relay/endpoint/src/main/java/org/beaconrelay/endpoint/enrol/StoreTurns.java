@@ -5,7 +5,6 @@ import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.beaconrelay.endpoint.net.Waits;
 import org.jspecify.annotations.Nullable;
@@ -90,14 +89,7 @@ final class StoreTurns {
   }
 
   private void takeTurn() throws IOException {
-    try {
-      if (!turn.tryLock(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
-        throw new IOException("the store answers too slowly");
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException();
-    }
+    Waits.lock(turn, TIMEOUT, "the store answers too slowly");
   }
 
   static void pause(Duration time) throws InterruptedIOException {

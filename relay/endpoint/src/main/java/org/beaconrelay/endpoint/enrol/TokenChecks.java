@@ -1,16 +1,15 @@
 package org.beaconrelay.endpoint.enrol;
 
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.beaconrelay.endpoint.enrol.VersionedEntries.RefusedException;
+import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +59,7 @@ final class TokenChecks {
       throw denial(broker, "it has sent no token");
     }
     Attempts attempts = byInvitation.computeIfAbsent(broker.id(), _ -> new Attempts());
-    await(attempts.turn);
+    Waits.lock(attempts.turn, TURN_TIMEOUT, "the store answers logins too slowly");
     try {
       if (!attempts.failures.delay(clock.instant()).isZero()) {
         throw attempts.outage == null
@@ -87,16 +86,5 @@ final class TokenChecks {
 
   private static DeniedException denial(InvitedBroker broker, String why) {
     return DeniedException.of(broker.name(), DenyReason.NO_LOGIN, why);
-  }
-
-  private static void await(Lock turn) throws IOException {
-    try {
-      if (!turn.tryLock(TURN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-        throw new IOException("the store answers logins too slowly");
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException();
-    }
   }
 }

@@ -10,6 +10,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.Lock;
 import java.util.function.BooleanSupplier;
 
 /// Waits for other threads, and for the time.
@@ -42,6 +43,20 @@ public final class Waits {
     long dueNs = System.nanoTime() + (atMost.isZero() ? FOREVER : atMost).toNanos();
     while (!condition.getAsBoolean() && System.nanoTime() - dueNs < 0) {
       Thread.sleep(POLL_INTERVAL);
+    }
+  }
+
+  /// Takes a lock.
+  ///
+  /// @throws IOException with the message `problem` if that takes longer than `atMost`
+  public static void lock(Lock lock, Duration atMost, String problem) throws IOException {
+    try {
+      if (!lock.tryLock(atMost.toNanos(), TimeUnit.NANOSECONDS)) {
+        throw new IOException(problem);
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException();
     }
   }
 
