@@ -15,6 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
+import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.StablePorts;
 import org.beaconrelay.testing.Tools;
 import org.beaconrelay.testing.TrustingAll;
@@ -23,8 +24,6 @@ import org.beaconrelay.testing.TrustingAll;
 final class ApiServer implements AutoCloseable {
   static final String ISSUER = "https://kubernetes.default.svc";
   private static final String NAMESPACE = "/api/v1/namespaces/shop/";
-  private static final int START_ATTEMPTS = 600;
-
   /// The server signs with these.
   final Jwts keys = new Jwts();
 
@@ -64,9 +63,7 @@ final class ApiServer implements AutoCloseable {
     SSLContext tls = SSLContext.getInstance("TLS");
     tls.init(null, new TrustManager[] {new TrustingAll()}, null);
     client = HttpClient.newBuilder().sslContext(tls).proxy(HttpClient.Builder.NO_PROXY).build();
-    for (int left = START_ATTEMPTS; left > 0 && !isReady(); left--) {
-      Thread.sleep(Duration.ofMillis(200));
-    }
+    Patience.until(Duration.ofMinutes(2), "the API server is ready", this::isReady);
     create("/api/v1/namespaces", "{'metadata':{'name':'shop'}}");
     for (String account : accounts) {
       create(NAMESPACE + "serviceaccounts", "{'metadata':{'name':'%s'}}".formatted(account));
@@ -78,7 +75,7 @@ final class ApiServer implements AutoCloseable {
         .header("Authorization", "Bearer admin");
   }
 
-  private boolean isReady() throws InterruptedException {
+  private boolean isReady() {
     try {
       return client
               .send(request("/readyz").build(), HttpResponse.BodyHandlers.discarding())
@@ -86,6 +83,8 @@ final class ApiServer implements AutoCloseable {
           == 200;
     } catch (IOException _) {
       return false;
+    } catch (InterruptedException e) {
+      throw new AssertionError(e);
     }
   }
 

@@ -3,9 +3,11 @@ package org.beaconrelay.app;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.beaconrelay.app.JoinSite.PATIENCE;
 
 import io.netty.channel.EventLoopGroup;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -296,7 +298,9 @@ final class PodJoinIT {
         """;
     String before = site.shell(versions) + site.succeed("brokers");
     Path root = ProjectFiles.root();
-    Programs.run(folder, root + "/.ci/build-release", LAST_RELEASE_WITHOUT_LOGINS, "earlier");
+    // Without the module perf, whose libraries Maven copies only after this module.
+    String build = root + "/.ci/build-release";
+    Programs.run(folder, build, LAST_RELEASE_WITHOUT_LOGINS, "earlier", "relay");
     int admin = StablePorts.next();
     Process earlier =
         Programs.startServer(
@@ -366,8 +370,10 @@ final class PodJoinIT {
             threads.submit(
                 () -> {
                   while (denials.get() < 1_000 || !isRevoked.get()) {
-                    assertThatThrownBy(() -> thief.ask(wrong)).isInstanceOf(DeniedException.class);
-                    denials.incrementAndGet();
+                    // A bridge only closes the link if a login has to wait too long for its turn.
+                    Throwable answer = catchThrowable(() -> thief.ask(wrong));
+                    assertThat(answer).isInstanceOfAny(DeniedException.class, EOFException.class);
+                    denials.addAndGet(answer instanceof DeniedException ? 1 : 0);
                   }
                 }));
       }
