@@ -53,7 +53,12 @@ COMMANDS = {
         "perf/compare --scenario pairing,bulk --contender beacon-replicas,beacon --rounds 3 --preheat 15"
         " --set warmup=1s --set duration=3s",
     ],
-    "load": ["beacon load waiting-links", "beacon load idle-pairs"],
+    "load": [
+        "beacon load bulk --set warmup=20s",
+        "beacon load pairing --set rate=100 --set warmup=90s --set duration=30s",
+        "beacon load waiting-links",
+        "beacon load idle-pairs",
+    ],
     "plan": [
         "beacon plan --calibrate --clusters 1 --pods 5000 --requests-per-second 20000 --cores 16 --bridges 3"
         f" --memory-mib 16384 --out {CALIBRATION} --html perf/results/plan.html"
@@ -118,6 +123,8 @@ def measure(name: str, launcher: str) -> bool:
     if name == "compare":
         runs = [run for file in PICTURED for run in json.loads(pathlib.Path(file).read_text())["runs"]]
         (RESULTS / "compare.svg").write_text(picture.comparison(runs))
+    if name == "plan":
+        picture.screenshot(RESULTS / "plan.html", RESULTS / "plan.png")
     return not has_failed
 
 

@@ -1,8 +1,10 @@
-"""The README's picture: the CPU time of each relay, divided by HAProxy's."""
+"""The manual's pictures: the CPU time of each relay divided by HAProxy's, and the top of a capacity report."""
 from __future__ import annotations
 
 import math
+import pathlib
 import statistics
+import subprocess
 from typing import Any
 
 LOADS = {"one-pair": "1 pair, bulk", "tunnel": "1 tunnel, bulk", "bulk": "16 pairs, bulk",
@@ -54,3 +56,9 @@ def comparison(runs: list[dict[str, Any]]) -> str:
     return (f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{bottom + 30}" font-family="sans-serif"'
             ' font-size="13" fill="#222">\n<rect width="100%" height="100%" fill="#fff"/>\n'
             + "\n".join(parts) + "\n</svg>\n")  # fmt: skip
+
+
+def screenshot(page: pathlib.Path, image: pathlib.Path) -> None:
+    # Chromium's sandbox does not work for root.
+    options = ["--headless", "--no-sandbox", "--hide-scrollbars", "--window-size=1000,436", f"--screenshot={image}"]
+    subprocess.run(["chromium", *options, page.resolve().as_uri()], check=True)
