@@ -63,7 +63,8 @@ public final class RelayRun implements AutoCloseable {
     arguments.addAll(options);
     Process process = program.builder(launcher, arguments).redirectErrorStream(true).start();
     RelayRun run = new RelayRun(process, arguments);
-    Thread.ofVirtual().start(run::readOutput);
+    // Reading a pipe would block the carrier of a virtual thread, and there may be only one.
+    Thread.ofPlatform().daemon().name("beacon-relay-output").start(run::readOutput);
     try {
       run.awaitReady(readyTimeout);
       return run;
