@@ -234,6 +234,19 @@ final class AdminIT {
   }
 
   @Test
+  void statusSaysWhyLinksFail() throws Exception {
+    try (RelayJar relay = relay("--deny-from", "127.0.0.0/8")) {
+      assertThat(statusText(relay)).doesNotContain("failed links");
+      TestLink.connectFrom(InetAddress.getLoopbackAddress(), relay.address()).close();
+
+      Patience.until(
+          PATIENCE,
+          "the status has the rejected link",
+          () -> statusText(relay).contains("\nfailed links   not_allowed: 1 in the last hour"));
+    }
+  }
+
+  @Test
   void countsCopiedBytes() throws Exception {
     try (RelayJar relay = relay("--data-path", "copy");
         TestPair pair = TestPair.open(relay.address())) {

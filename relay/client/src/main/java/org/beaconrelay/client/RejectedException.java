@@ -21,7 +21,7 @@ public final class RejectedException extends IOException {
     if (reason == RejectReason.PROOF_INVALID) {
       return ". Check the certificate, and the clocks of this host and of the relay";
     }
-    return retryAfterS == 0 ? "; a retry needs another configuration" : "";
+    return retryAfterS == 0 ? "; retries fail until a configuration changes" : "";
   }
 
   /// Whether a link has failed only because its relay is of an earlier version, which knows no

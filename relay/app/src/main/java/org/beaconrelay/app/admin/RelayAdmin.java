@@ -94,7 +94,9 @@ public final class RelayAdmin extends ServiceAdmin {
   @Override
   Response text() throws InterruptedException {
     Census census = audit.census();
-    return census == null ? Response.text(503, EVENT_LOOP_HANGS) : report(census).text(service());
+    return census == null
+        ? Response.text(503, EVENT_LOOP_HANGS)
+        : report(census).text(failures, service());
   }
 
   private RelayReport report(Census census) {

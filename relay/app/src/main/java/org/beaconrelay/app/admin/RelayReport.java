@@ -231,7 +231,7 @@ record RelayReport(
 
   // ---- for people
 
-  Response text(ServiceState service) {
+  Response text(RecentFailures failures, ServiceState service) {
     StatusText text = new StatusText("relay", facts.build().version(), reasons, service);
     int alone = census.waitingBrokers();
     if (alone > 0) {
@@ -240,6 +240,15 @@ record RelayReport(
           alone == 1
               ? "1 link waits, because no bridge with its info_hash is here"
               : alone + " links wait, because their bridge is not here");
+    }
+    for (RecentFailures.Failure failure : failures.lastHour()) {
+      text.add(
+          "failed links",
+          "%s: %d in the last hour, the last at %s"
+              .formatted(
+                  word(failure.reason()),
+                  failure.lastHour(),
+                  StatusText.time(Instant.ofEpochMilli(failure.lastMs()))));
     }
     text.add(
             "listens on",

@@ -24,8 +24,8 @@ public final class BridgeCommand extends ServiceCommand {
             "listens on no port.");
     return List.of(
         "  beacon bridge --relay relay.example.com:443 --service 127.0.0.1:8200 \\",
-        "    --identity /var/lib/beacon",
-        "  beacon invite cluster-eu-1 --identity /var/lib/beacon > invitation");
+        "    --identity /var/lib/beacon-bridge",
+        "  beacon invite cluster-eu-1 --identity /var/lib/beacon-bridge > invitation");
   }
 
   @Override

@@ -24,7 +24,7 @@ public final class BrokerCommand extends ServiceCommand {
             "a bridge.");
     return List.of(
         "  beacon broker --invite @invitation --listen 127.0.0.1:8200 \\",
-        "    --identity /var/lib/beacon");
+        "    --identity /var/lib/beacon-broker");
   }
 
   @Override

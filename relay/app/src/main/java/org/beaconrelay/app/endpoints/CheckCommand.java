@@ -58,7 +58,7 @@ public final class CheckCommand implements Subcommand {
             "Without options, it reads broker.conf or else bridge.conf in /etc/beacon.")
         .footer(
             "  beacon check --config /etc/beacon/broker.conf",
-            "  beacon check --identity /var/lib/beacon --tls-name vault.example.com")
+            "  beacon check --identity /var/lib/beacon-broker --tls-name vault.example.com")
         .exitCodeList(
             UsageMessageSpec.keyValuesMap(
                 "0:no line has failed",

@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 import org.beaconrelay.app.admin.PartMetrics;
 import org.beaconrelay.app.report.AdminClient;
 import org.beaconrelay.app.store.KvEngine;
+import org.beaconrelay.app.store.StoreOutageException;
 import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.endpoint.check.Hop;
 import org.beaconrelay.endpoint.check.Line;
@@ -55,8 +56,7 @@ record StoreCheck(KvEngine store, @Nullable InetSocketAddress admin) {
   private Line read() {
     long begunNs = System.nanoTime();
     try {
-      String result =
-          "read the list, with %d brokers".formatted(StoredIdentity.countBrokers(store));
+      String result = "read the list, with %d brokers".formatted(countBrokers());
       return new Line(Hop.STORE, "", Status.OK, msSince(begunNs), result, "");
     } catch (IOException e) {
       return new Line(
@@ -65,7 +65,18 @@ record StoreCheck(KvEngine store, @Nullable InetSocketAddress admin) {
           Status.FAIL,
           msSince(begunNs),
           IoProblems.text(e),
-          "Until this works, a bridge with these options learns of no revocation");
+          "Check that the store is unsealed, and the bridge's token or login. Until this works, a"
+              + " bridge cannot start, and one that runs learns of no revocation. It needs no"
+              + " restart");
+    }
+  }
+
+  /// Tries twice, because the first request also loads classes, which takes seconds on a busy host.
+  private int countBrokers() throws IOException {
+    try {
+      return StoredIdentity.countBrokers(store);
+    } catch (StoreOutageException _) {
+      return StoredIdentity.countBrokers(store);
     }
   }
 

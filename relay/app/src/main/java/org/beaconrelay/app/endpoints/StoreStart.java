@@ -40,7 +40,7 @@ final class StoreStart {
             throw new IOException(
                 "this configuration is not applied, and the earlier process goes on: " + why, e);
           }
-          handOver.tellWaiting(why);
+          handOver.tellWaiting("not ready: this bridge waits for its store: " + why);
           log.onFailure(IoProblems.text(e) + ". This bridge waits");
         }
       } while (Waits.sleep(RETRY_INTERVAL));

@@ -112,7 +112,8 @@ public final class StoreCommand implements Subcommand {
       terminal.print(identity.infoHash());
       terminal.inform(result);
       if (identity.hasPages()) {
-        terminal.inform("the list has format 2. Bridges need this policy:");
+        terminal.inform(
+            "the list has format 2. The policy of a bridge needs at least these rights:");
         store.bridgePolicy().forEach(terminal::inform);
       } else if (format.equals("2") || identity.isNearlyFull()) {
         terminal.warn("the list has format 1. To change that, run `beacon store upgrade`");

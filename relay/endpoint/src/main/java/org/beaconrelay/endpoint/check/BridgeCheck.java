@@ -63,8 +63,8 @@ public final class BridgeCheck {
     if (settings.bridgeCas().isEmpty()) {
       untested.skipRest(
           List.of(Hop.CERTIFICATE),
-          "The bridge's identity is not read. To test that, run `beacon brokers` with the same"
-              + " --config");
+          "The bridge's identity is not read. To test that, run `beacon brokers` for this"
+              + " bridge");
     }
     untested.skipRest(
         List.of(Hop.PROOF),
