@@ -243,7 +243,8 @@ final class PythonToolsIT {
   @Tag("system")
   @Needs("openssl")
   void anOutageFailsIfCallersAreReset() throws Exception {
-    assertThat(failure(RESETTING, OUTAGES)).contains("18 connections have failed");
+    // The other two are reset as well if the first tunnel takes more than their second.
+    assertThat(failure(RESETTING, OUTAGES)).containsPattern("(18|19|20) connections have failed");
   }
 
   @Test

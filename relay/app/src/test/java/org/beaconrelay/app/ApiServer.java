@@ -24,6 +24,7 @@ import org.beaconrelay.testing.TrustingAll;
 final class ApiServer implements AutoCloseable {
   static final String ISSUER = "https://kubernetes.default.svc";
   private static final String NAMESPACE = "/api/v1/namespaces/shop/";
+
   /// The server signs with these.
   final Jwts keys = new Jwts();
 

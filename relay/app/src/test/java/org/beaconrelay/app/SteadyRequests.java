@@ -32,6 +32,7 @@ final class SteadyRequests implements AutoCloseable {
   private final ServerSocket service;
   private final Thread load = Thread.ofPlatform().unstarted(this::askOverAndOver);
   private final Queue<String> failures = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger sent = new AtomicInteger();
   private final AtomicInteger answered = new AtomicInteger();
   private volatile InetSocketAddress broker = new InetSocketAddress(0);
   private volatile boolean finished;
@@ -91,7 +92,7 @@ final class SteadyRequests implements AutoCloseable {
   }
 
   /// Answers after as many milliseconds as the request says.
-  private static void answer(Socket connection) {
+  private void answer(Socket connection) {
     try (connection) {
       String request =
           new BufferedReader(
@@ -99,6 +100,7 @@ final class SteadyRequests implements AutoCloseable {
               .readLine();
       Thread.sleep(Integer.parseInt(request));
       connection.getOutputStream().write("done".getBytes(StandardCharsets.US_ASCII));
+      sent.incrementAndGet();
     } catch (IOException | InterruptedException | NumberFormatException e) {
       // The caller notices that there is no answer.
     }
@@ -117,7 +119,9 @@ final class SteadyRequests implements AutoCloseable {
         failures.add("request %d of %d ms: \"%s\"".formatted(number, tookMs, answer));
       }
     } catch (IOException e) {
-      failures.add("request %d of %d ms: %s".formatted(number, tookMs, e));
+      failures.add(
+          "request %d of %d ms: %s, when the service had sent %s answers and %s had arrived"
+              .formatted(number, tookMs, e, sent, answered));
     }
   }
 
