@@ -20,7 +20,11 @@ jobs:
     runs-on: ${{ matrix.runner }}
     permissions:
       contents: read
+    # The Debian of the tests. The image gets its C library, and all packages get its list of CAs.
+    container:
+      image: debian:12
     steps:
+      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends git ca-certificates
       - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
         with:
           persist-credentials: false
@@ -28,8 +32,7 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
-      - run: deploy/reproduce "$(uname -m)"
-      - run: deploy/build "$(uname -m)"
+      - run: git config --global --add safe.directory '*' && .ci/packages
       - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         with:
           name: ${{ matrix.runner }}

@@ -30,6 +30,21 @@ final class WorkflowTest {
     }
   }
 
+  /// The packages contain files of the system that builds them.
+  @Test
+  void releasesAreBuiltInTheSystemOfTheTests() throws IOException {
+    assertThat(image("release.yml", "build")).isEqualTo(image("test.yml", "test"));
+  }
+
+  private static String image(String workflow, String job) throws IOException {
+    return Yaml.read(Files.readString(Release.PROJECT.resolve(".github/workflows/" + workflow)))
+        .getAsJsonObject("jobs")
+        .getAsJsonObject(job)
+        .getAsJsonObject("container")
+        .get("image")
+        .getAsString();
+  }
+
   private static Stream<String> lines(Path file) {
     try {
       return Files.readAllLines(file).stream();
