@@ -5,7 +5,7 @@
   <parent>
     <groupId>org.beaconrelay</groupId>
     <artifactId>beacon-parent</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
 
   <artifactId>beacon-perf</artifactId>
@@ -70,4 +70,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>system</id>
+      <properties>
+        <!-- Its long tests measure the host, and fail beside other work. -->
+        <it.forks>1</it.forks>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -55,7 +55,7 @@ COMMANDS = {
     ],
     "load": [
         "beacon load bulk --set warmup=20s",
-        "beacon load pairing --set rate=100 --set warmup=90s --set duration=30s",
+        "beacon load pairing --set rate=40 --set warmup=120s --set duration=30s",
         "beacon load waiting-links",
         "beacon load idle-pairs",
     ],

@@ -1,8 +1,5 @@
-# Values of the bridge, in the cluster with OpenBao.
+# Values of the bridge, in the cluster with OpenBao. docs/production.md has the command, which adds the relay and the image.
 bridge:
-  beacon:
-    address: relay.example.com:443
-    pin: "0000000000000000000000000000000000000000000000000000000000000000" # see the notes of beacon-relay
   services:
     - openbao-active.openbao:8200 # the Service openbao includes sealed pods
   identity:
@@ -14,6 +11,4 @@ bridge:
 serviceAccount:
   create: true
 options:
-  certificate-lifetime: 24h # how long a stolen token gives access
-image:
-  repository: registry.example.com/beacon
+  certificate-lifetime: 24h # how long a thief with invitation and token has access

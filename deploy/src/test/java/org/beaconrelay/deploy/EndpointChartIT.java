@@ -338,8 +338,9 @@ final class EndpointChartIT {
 
   @Test
   void theBridgeOfTheOpenBaoExampleRenders() throws IOException {
-    Manifests manifests =
-        Chart.ENDPOINT.render(Yaml.read(Files.readString(EXAMPLES.resolve("openbao/bridge.yaml"))));
+    JsonObject values = Yaml.read(Files.readString(EXAMPLES.resolve("openbao/bridge.yaml")));
+    values.getAsJsonObject("bridge").add("beacon", Yaml.read("address: relay.example.com:443"));
+    Manifests manifests = Chart.ENDPOINT.render(values);
     assertThat(manifests.all()).allSatisfy(one -> assertThat(ManifestCheck.fault(one)).isNull());
   }
 

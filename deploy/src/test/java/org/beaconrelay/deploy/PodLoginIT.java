@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// The OpenBao example, with the commands of its page.
+/// The logins of the guide for Kubernetes, with the commands of its page.
 @Tag("system")
 final class PodLoginIT {
   /// The JWT login works although the store cannot reach the cluster. The Kubernetes login does

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,7 +60,7 @@ final class ReleaseIT {
   /// Runs the command of the manual, and returns the line that `beacon version` must print.
   private String hashLineOf(String root) throws IOException, InterruptedException {
     String command =
-        Files.readAllLines(Release.PROJECT.resolve("docs/install.md")).stream()
+        Files.readAllLines(Release.PROJECT.resolve("docs/evidence.md")).stream()
             .filter(line -> line.startsWith("find -L "))
             .findFirst()
             .orElseThrow();
@@ -113,6 +114,37 @@ final class ReleaseIT {
   }
 
   @Test
+  void recordsTheListOfAuthoritiesAndTheToolsOfTheBuild() throws Exception {
+    String version = run("dpkg-query", "--show", "--showformat=${Version}", "ca-certificates");
+    Path list = release.tree().resolve("runtime/lib/security/ca-certificates.crt");
+
+    assertThat(release.tree().resolve("beacon.cdx.json"))
+        .content()
+        .contains("/ca-certificates@" + version);
+    assertThat(Path.of(release.archive().toString().replace(".tar.gz", ".buildinfo.txt")))
+        .content()
+        .contains(version, run("sha256sum", list.toString()).substring(0, 64))
+        .containsPattern("(?m)^jdk +.+ 25")
+        .containsPattern("(?m)^maven +\\S")
+        .containsPattern("(?m)^libc6 +2");
+  }
+
+  /// Pages for developers also link to source files, which the packages lack.
+  @Test
+  void packagesContainTheManualWithAllThatItLinksTo() throws Exception {
+    run("tar", "-xf", release.archive().toString());
+    run("dpkg-deb", "--extract", release.debianPackage().toString(), "root");
+
+    for (String path :
+        List.of(
+            "beacon-%s/manual".formatted(release.version()),
+            "root/usr/share/doc/beacon-relay/manual")) {
+      Manual manual = new Manual(folder.resolve(path).toRealPath());
+      assertThat(manual.brokenLinks(manual.pagesForOperators())).isEmpty();
+    }
+  }
+
+  @Test
   void debianPackageMeasuresARelayAndPlans() throws Exception {
     run("dpkg-deb", "--extract", release.debianPackage().toString(), "root");
     String beacon = folder.resolve("root/usr/bin/beacon").toString();
@@ -129,6 +161,17 @@ final class ReleaseIT {
         .doesNotContain("\033");
     assertThat(run(beacon, "plan", "result.json", "--pairings-per-second=1"))
         .contains("Deploy 2 replicas", "measured with outer TLS and proofs");
+  }
+
+  /// The run without a relay comes first. After 30 s of it, the JDK has retired its spare carriers
+  /// of virtual threads.
+  @Test
+  @Tag("system")
+  void measuresARelayAfterALongRunWithoutOne() throws Exception {
+    String beacon = release.tree().resolve("bin/beacon").toString();
+
+    assertThat(run(beacon, "load", "bulk", "--set=warmup=33s", "--set=duration=1s"))
+        .containsPattern("GiB/s +\\| [\\d.]+ +\\| \\d");
   }
 
   @Test

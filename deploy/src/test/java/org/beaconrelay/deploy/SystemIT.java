@@ -55,6 +55,18 @@ final class SystemIT {
     assertThat(run.exitCode()).as(run.output()).isZero();
   }
 
+  /// The commands of the guide to production, in seven Debians, and then those of the procedures
+  /// under load.
+  @Test
+  @Timeout(Release.TIMEOUT_S + 3_300) // the script bounds itself
+  @Needs(
+      value = {"mmdebstrap", "systemd-nspawn", "ip", "nsenter", "openssl", "vault"},
+      root = true)
+  @Tag("system")
+  void theGuideAndTheProceduresWorkInDebian() throws Exception {
+    check("guide/run", Release.make().debianPackage());
+  }
+
   /// The archive needs no other program, and can be installed twice.
   @Test
   @Needs(value = "mmdebstrap", root = true)
@@ -85,15 +97,15 @@ final class SystemIT {
     check("cluster/run", Release.make().image());
   }
 
-  /// Two bridges without a disk, a broker and an application, by the commands of the example. No
-  /// pod beside the application mounts a Secret.
+  /// Two bridges without a disk, a broker and an application, by the commands of the guide. No pod
+  /// beside the application mounts a Secret.
   @Test
   @Timeout(Release.TIMEOUT_S + 600) // the script bounds itself
   @Needs(
       value = {"containerd", "podman", "kubelet", "helm", "vault", "jq"},
       root = true)
   @Tag("system")
-  void theOpenBaoExampleWorksInKubernetes() throws Exception {
+  void theGuideWorksInKubernetes() throws Exception {
     String image = Release.make().image().toString();
     Run run = Run.of(Release.PROJECT, "deploy/src/test/cluster/run", image, "join");
     assertThat(run.exitCode()).as(run.output()).isZero();

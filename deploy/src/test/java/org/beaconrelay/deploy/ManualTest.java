@@ -1,0 +1,63 @@
+package org.beaconrelay.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/// What holds for all pages.
+final class ManualTest {
+  private final Manual manual = new Manual(Release.PROJECT);
+
+  @Test
+  void eachLinkLeadsToAFileAndItsHeading() throws IOException {
+    assertThat(manual.brokenLinks(manual.pages())).isEmpty();
+  }
+
+  @Test
+  void theReadmeListsEachPage() throws IOException {
+    assertThat(manual.text(Path.of("README.md")))
+        .contains(
+            manual.pages().stream()
+                .map(Path::toString)
+                .filter(page -> page.matches("docs/[^/]+"))
+                .map("](%s)"::formatted)
+                .toList());
+  }
+
+  @Test
+  void onlyThePageOnUpgradesNamesReleasedCommits() throws IOException {
+    List<String> commits =
+        Files.readAllLines(Release.PROJECT.resolve(".ci/releases")).stream()
+            .filter(line -> !line.startsWith("#"))
+            .map(line -> line.substring(0, 7))
+            .toList();
+
+    assertThat(pagesWith(String.join("|", commits))).containsExactly("docs/upgrade.md");
+  }
+
+  @Test
+  void examplesInstallTheVersionOfTheProject() throws IOException {
+    String chart = manual.text(Path.of("deploy/charts/beacon-relay/Chart.yaml"));
+    String version = Pattern.quote(Yaml.read(chart).get("version").getAsString());
+    String example = "(beacon(-relay)?[-_:]|<version>)";
+
+    assertThat(pagesWith(example + version)).isNotEmpty();
+    assertThat(pagesWith(example + "(?!" + version + ")\\d+\\.\\d+\\.\\d+")).isEmpty();
+  }
+
+  private List<String> pagesWith(String pattern) throws IOException {
+    List<String> found = new ArrayList<>();
+    for (Path page : manual.pages()) {
+      if (Pattern.compile(pattern).matcher(manual.text(page)).find()) {
+        found.add(page.toString());
+      }
+    }
+    return found;
+  }
+}
