@@ -79,7 +79,10 @@ final class StoreFlags {
     withFile.put(OptionSet.CONFIG.variable(), packaged.toString());
     OptionValues configured = OptionFlags.read(BridgeOptions.ALL, arguments, withFile);
     if (!configured.isGiven(StoreOptions.ADDRESS)) {
-      return given;
+      // An error can hide the line for the store, so the command has to show it.
+      boolean isUnclear =
+          !configured.isGiven(EndpointOptions.KEPT_IDENTITY) && !configured.problems().isEmpty();
+      return isUnclear ? configured : given;
     }
     terminal.inform("using the store in " + packaged);
     return configured;

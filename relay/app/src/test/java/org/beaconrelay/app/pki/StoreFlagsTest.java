@@ -45,6 +45,14 @@ final class StoreFlagsTest {
   }
 
   @Test
+  void reportsAnErrorThatMayHideItsStore() throws IOException {
+    OptionValues values = read(STORE.replace("store", "stroe"), Map.of());
+
+    assertThat(values.isGiven(OptionSet.CONFIG)).isTrue();
+    assertThat(values.problems().lines()).anyMatch(line -> line.contains("identity-stroe"));
+  }
+
+  @Test
   void ignoresAFileWithoutAStoreAndItsErrors() throws IOException {
     OptionValues values = read("identity=/srv/other\ntpyo=1\n", Map.of());
 
