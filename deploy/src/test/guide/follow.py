@@ -217,12 +217,16 @@ def replace_the_ca(site: Deployment, place: str, has_leaked: bool = False) -> No
         with site.under_load(f"replace a leaked CA in a {place}", may_fail=("open", "new")):
             site.follow(note, *forbid_old)
             assert "NOT_ALLOWED" in site.app.attempt("beacon check").stdout
+            for host in *site.bridges, site.app:
+                host.run("systemctl stop beacon-bridge beacon-broker")
             if place == "store":
                 site.follow(*PROCEDURES.under("Replace the bridges' tokens"))
             move_brokers()
     else:
         with site.under_load(f"replace the CA in a {place}", may_fail=("open",)):
             site.follow(note, serve_old)
+            for bridge in site.bridges:
+                bridge.wait_for("beacon status --admin 127.0.0.1:9454 | grep '^ready  *yes'")
             move_brokers()
             site.follow(remove_old, *forbid_old)
     assert before != info_hash(site) == site.relays[0].run("cat /etc/beacon/hashes")

@@ -19,9 +19,11 @@ class Block:
 class Page:
     def __init__(self, name: str, until: str | None = None) -> None:
         text = (DOCS / name).read_text()
+        if until:
+            text = text[: text.index(until)]
         self.blocks = []
         heading = ""
-        for part in re.finditer(r"(?ms)^#{2,} ([^\n]*)|^ *```(\w+)\n(.*?)^ *```", text[: until and text.index(until)]):
+        for part in re.finditer(r"(?ms)^#{2,} ([^\n]*)|^ *```(\w+)\n(.*?)^ *```", text):
             heading = part[1] or heading
             if part[2] in ("sh", "yaml"):
                 self.blocks.append(Block(heading, textwrap.dedent(part[3])))
