@@ -27,6 +27,7 @@ import org.beaconrelay.perf.compare.Contender;
 import org.beaconrelay.perf.results.Figure;
 import org.beaconrelay.perf.results.MeasuredRun;
 import org.beaconrelay.perf.results.MeasuredRuns;
+import org.beaconrelay.testing.RotatedLog;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -129,7 +130,8 @@ final class LoadIT {
     relay.started().destroy();
     relay.started().waitFor();
     Pattern hash = Pattern.compile("\"info_hash\":\"\\w+");
-    assertThat(hash.matcher(Files.readString(log)).results().map(MatchResult::group).distinct())
+    String lines = String.join("\n", RotatedLog.lines(log));
+    assertThat(hash.matcher(lines).results().map(MatchResult::group).distinct())
         .hasSize(count + 1); // one is from the wait for the relay's start
   }
 

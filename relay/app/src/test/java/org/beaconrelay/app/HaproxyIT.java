@@ -2,12 +2,9 @@ package org.beaconrelay.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -15,6 +12,7 @@ import org.beaconrelay.app.log.JsonLine;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.Patience;
+import org.beaconrelay.testing.RotatedLog;
 import org.beaconrelay.testing.StablePorts;
 import org.beaconrelay.testing.TestLink;
 import org.beaconrelay.testing.TestPair;
@@ -88,16 +86,10 @@ final class HaproxyIT {
 
   /// The sources of all links but the port check that waited for HAProxy, which never announced.
   private static List<String> sources(Path log) {
-    try {
-      return Files.readAllLines(log).stream()
-          .map(JsonLine::parse)
-          .filter(line -> !"unannounced".equals(line.get("close_reason")))
-          .map(line -> String.valueOf(line.get("source")))
-          .toList();
-    } catch (NoSuchFileException e) {
-      return List.of(); // before the first record
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return RotatedLog.lines(log).stream()
+        .map(JsonLine::parse)
+        .filter(line -> !"unannounced".equals(line.get("close_reason")))
+        .map(line -> String.valueOf(line.get("source")))
+        .toList();
   }
 }

@@ -2,15 +2,13 @@ package org.beaconrelay.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.Patience;
+import org.beaconrelay.testing.RotatedLog;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,11 +78,7 @@ final class NetworkLossIT {
   }
 
   private static boolean contains(Path log, String text) {
-    try {
-      return Files.readString(log).contains(text);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return RotatedLog.lines(log).stream().anyMatch(line -> line.contains(text));
   }
 
   private static boolean answers(Deployment deployment) {

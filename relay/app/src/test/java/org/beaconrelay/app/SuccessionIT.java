@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.testing.Patience;
+import org.beaconrelay.testing.RotatedLog;
 import org.beaconrelay.testing.StablePorts;
 import org.beaconrelay.testing.TestPair;
 import org.junit.jupiter.api.AfterEach;
@@ -367,11 +368,11 @@ final class SuccessionIT {
     String[] options = {"--connection-log", log.toString()};
     BeaconProcess first = startReady("relay", options);
     new Socket(LOOPBACK, relayPort).close();
-    Patience.until(PATIENCE, "a record", () -> log.toFile().length() > 0);
+    Patience.until(PATIENCE, "a record", () -> !RotatedLog.lines(log).isEmpty());
     BeaconProcess next = startReady("relay", options);
     new Socket(LOOPBACK, relayPort).close();
     assertEnds(first);
-    Patience.until(PATIENCE, "both records", () -> linesOf(log) == 2);
+    Patience.until(PATIENCE, "both records", () -> RotatedLog.lines(log).size() == 2);
     assertThat(next.err()).isEmpty();
   }
 
@@ -388,7 +389,7 @@ final class SuccessionIT {
       next.awaitLine("drain");
     }
     assertEnds(next);
-    assertThat(linesOf(log)).isEqualTo(4);
+    assertThat(RotatedLog.lines(log)).hasSize(4);
   }
 
   @Test
@@ -401,14 +402,6 @@ final class SuccessionIT {
       first.signal("STOP");
       Patience.until(Duration.ofSeconds(60), "its end", () -> next.err().contains("which hangs"));
       assertThat(first.awaitExitCode()).isNotEqualTo(ExitCode.OK);
-    }
-  }
-
-  private static long linesOf(Path file) {
-    try {
-      return Files.readAllLines(file).size();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 
