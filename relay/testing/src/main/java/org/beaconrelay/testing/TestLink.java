@@ -66,22 +66,26 @@ public final class TestLink extends RelayLink {
   /// @param earlyData sent in the same segment as the announce
   public static TestLink announce(InetSocketAddress relay, Announce wanted, byte... earlyData)
       throws IOException {
-    TestLink link = connect(relay);
     byte[] announce = wanted.toBytes();
-    link.send(
-        ByteBuffer.allocate(announce.length + earlyData.length)
-            .put(announce)
-            .put(earlyData)
-            .array());
-    return link;
+    ByteBuffer all = ByteBuffer.allocate(announce.length + earlyData.length);
+    return connect(relay).sendOrClose(all.put(announce).put(earlyData).array());
   }
 
   /// Opens a link with outer TLS and sends an announce.
   public static TestLink announceTls(InetSocketAddress relay, Announce announce)
       throws IOException {
-    TestLink link = connect(relay).secure();
-    link.send(announce.toBytes());
-    return link;
+    return connect(relay).secure().sendOrClose(announce.toBytes());
+  }
+
+  /// A relay that stops can reset a link before its first message, and no caller has it yet.
+  private TestLink sendOrClose(byte[] bytes) throws IOException {
+    try {
+      send(bytes);
+      return this;
+    } catch (IOException e) {
+      close();
+      throw e;
+    }
   }
 
   // ---- outer TLS
