@@ -255,7 +255,11 @@ final class IdentityStoreIT {
     String health = "--health-check=http://127.0.0.1:%d/v1/sys/health".formatted(port);
 
     Outcome outcome = startBridge(withStore("check", "--json"), health).awaitEnd();
-    assertThat(CheckResult.of(outcome).assertPasses().hops("ok")).contains("store", "health");
+    CheckResult result = CheckResult.of(outcome).assertPasses();
+    assertThat(result.hops("ok")).contains("health");
+    // On a busy host, the first read can time out, which is a warning.
+    assertThat(Stream.concat(result.hops("ok").stream(), result.hops("warn").stream()))
+        .contains("store");
   }
 
   @Test

@@ -12,14 +12,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.beaconrelay.app.admin.PartMetrics;
 import org.beaconrelay.app.report.AdminClient;
-import org.beaconrelay.app.store.KvEngine;
-import org.beaconrelay.app.store.StoreOutageException;
 import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.endpoint.check.Hop;
 import org.beaconrelay.endpoint.check.Line;
 import org.beaconrelay.endpoint.check.Line.Status;
 import org.beaconrelay.endpoint.check.Report.Section;
 import org.beaconrelay.endpoint.enrol.StoredIdentity;
+import org.beaconrelay.endpoint.enrol.VersionedEntries;
 import org.jspecify.annotations.Nullable;
 
 /// The part of `beacon check` that tests whether revocations reach a bridge with a secret store. It
@@ -28,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// **Thread:** any.
 ///
 /// @param admin the bridge's admin port; null if it has none
-record StoreCheck(KvEngine store, @Nullable InetSocketAddress admin) {
+record StoreCheck(VersionedEntries store, @Nullable InetSocketAddress admin) {
   private static final Pattern AGE =
       Pattern.compile("^" + PartMetrics.LIST_AGE + " (\\d+\\.\\d+(E\\d+)?)$", Pattern.MULTILINE);
 
@@ -53,10 +52,27 @@ record StoreCheck(KvEngine store, @Nullable InetSocketAddress admin) {
         .completeOnTimeout(late, atMost.toMillis(), TimeUnit.MILLISECONDS);
   }
 
+  /// Tries twice, because the first request also loads classes, which takes seconds on a busy host.
   private Line read() {
+    Line first = readOnce();
+    if (first.status() == Status.OK) {
+      return first;
+    }
+    Line second = readOnce();
+    if (second.status() != Status.OK) {
+      return second;
+    }
+    String result =
+        "%s, but the first try has failed: %s".formatted(second.result(), first.result());
+    String advice = "If this happens again, look at the load and the log of the store";
+    return new Line(Hop.STORE, "", Status.WARN, second.timeMs(), result, advice);
+  }
+
+  private Line readOnce() {
     long begunNs = System.nanoTime();
     try {
-      String result = "read the list, with %d brokers".formatted(countBrokers());
+      String result =
+          "read the list, with %d brokers".formatted(StoredIdentity.countBrokers(store));
       return new Line(Hop.STORE, "", Status.OK, msSince(begunNs), result, "");
     } catch (IOException e) {
       return new Line(
@@ -65,18 +81,9 @@ record StoreCheck(KvEngine store, @Nullable InetSocketAddress admin) {
           Status.FAIL,
           msSince(begunNs),
           IoProblems.text(e),
-          "Check that the store is unsealed, and the bridge's token or login. Until this works, a"
-              + " bridge cannot start, and one that runs learns of no revocation. It needs no"
-              + " restart");
-    }
-  }
-
-  /// Tries twice, because the first request also loads classes, which takes seconds on a busy host.
-  private int countBrokers() throws IOException {
-    try {
-      return StoredIdentity.countBrokers(store);
-    } catch (StoreOutageException _) {
-      return StoredIdentity.countBrokers(store);
+          "Check that the store is unsealed, and that it accepts the bridge's token or login. Until"
+              + " then, a bridge cannot start, and one that runs learns of no revocation. It needs"
+              + " no restart");
     }
   }
 

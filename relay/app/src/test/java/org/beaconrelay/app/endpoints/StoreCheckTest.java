@@ -1,0 +1,60 @@
+package org.beaconrelay.app.endpoints;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
+import org.beaconrelay.endpoint.check.Line;
+import org.beaconrelay.endpoint.enrol.StoreSetup;
+import org.beaconrelay.endpoint.enrol.VersionedEntries;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// IdentityStoreIT has a real Vault, which cannot fail just one request.
+final class StoreCheckTest {
+  private static final class FailingStore implements VersionedEntries {
+    private final Map<String, Entry> entries = new HashMap<>();
+    private int failuresLeft;
+
+    @Override
+    public Entry read(String name) throws IOException {
+      if (failuresLeft > 0) {
+        failuresLeft--;
+        throw new IOException("the store is overloaded");
+      }
+      return entries.get(name);
+    }
+
+    @Override
+    public Entry read(String name, long version) throws IOException {
+      return read(name);
+    }
+
+    @Override
+    public boolean write(String name, Map<String, String> fields, long version) {
+      entries.put(name, new Entry(fields, version + 1));
+      return true;
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0, OK, 'read the list, with 0 brokers'",
+    "1, WARN, 'read the list, with 0 brokers, but the first try has failed: the store is"
+        + " overloaded'",
+    "2, FAIL, the store is overloaded"
+  })
+  void reportsEachFailedRead(int failures, Line.Status status, String result) throws Exception {
+    FailingStore store = new FailingStore();
+    StoreSetup.create(store, InstantSource.system());
+    store.failuresLeft = failures;
+
+    Line line = new StoreCheck(store, null).start(Duration.ofMinutes(1)).get().lines().getFirst();
+
+    assertThat(line.status()).isEqualTo(status);
+    assertThat(line.result()).isEqualTo(result);
+  }
+}
