@@ -53,7 +53,7 @@ public record IdentityStatus(
   public @Nullable String caWarning(Instant now) {
     return caEnd == null || now.plus(CA_NOTICE).isBefore(caEnd)
         ? null
-        : "the bridge CA expires at %s, and the access of all brokers too. See \"Replace the bridge CA\" in the manual's procedures"
+        : "the bridge CA expires at %s. All brokers lose their access then. See \"Replace the bridge CA\" in the manual's procedures"
             .formatted(caEnd);
   }
 
