@@ -34,7 +34,7 @@ public final class CheckCommand implements Subcommand {
   private final PackagedFiles packaged;
 
   public CheckCommand() {
-    this(PackagedFiles.FOLDER);
+    this(OptionSet.PACKAGED_FOLDER);
   }
 
   /// @param folder has the configuration files of the packages

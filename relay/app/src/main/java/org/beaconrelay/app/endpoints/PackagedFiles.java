@@ -16,8 +16,6 @@ import org.beaconrelay.app.options.StoreOptions;
 
 /// The configuration files of the packages, for a check that is not told what to test.
 record PackagedFiles(Path folder) {
-  static final Path FOLDER = Path.of("/etc/beacon");
-
   /// Each of these says which endpoint or path is meant, and that can be another one.
   private static final List<Option<?>> SELECTING =
       List.of(

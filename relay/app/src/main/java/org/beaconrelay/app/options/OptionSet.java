@@ -42,6 +42,9 @@ public final class OptionSet {
               LogLevel.INFO)
           .help("Least severe level of the messages on standard error.");
 
+  /// Where the packages keep the files for [#CONFIG].
+  public static final Path PACKAGED_FOLDER = Path.of("/etc/beacon");
+
   public static final Option<Path> CONFIG =
       OF_ALL_SERVICES
           .add(CONFIGURATION, "config", ValueType.FILE)

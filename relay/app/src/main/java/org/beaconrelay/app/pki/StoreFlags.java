@@ -26,7 +26,7 @@ final class StoreFlags {
           + "is that of BAO_TOKEN, VAULT_TOKEN or ~/.vault-token. If no option names an%n"
           + "identity, the store in /etc/beacon/bridge.conf is used, if there is one.";
 
-  private static final Path PACKAGED_CONFIG = Path.of("/etc/beacon/bridge.conf");
+  private static final Path PACKAGED_CONFIG = OptionSet.PACKAGED_FOLDER.resolve("bridge.conf");
 
   /// Each of these says which identity is meant.
   private static final List<Option<?>> SELECTING =
