@@ -243,8 +243,7 @@ final class PythonToolsIT {
   @Tag("system")
   @Needs("openssl")
   void anOutageFailsIfCallersAreReset() throws Exception {
-    // The other two are reset as well if the first tunnel takes more than their second.
-    assertThat(failure(RESETTING, OUTAGES)).containsPattern("(18|19|20) connections have failed");
+    assertThat(failure(RESETTING, OUTAGES)).contains("18 connections have failed");
   }
 
   @Test

@@ -3,11 +3,9 @@ package org.beaconrelay.app;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.beaconrelay.app.JoinSite.PATIENCE;
 
 import io.netty.channel.EventLoopGroup;
-import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -370,10 +368,8 @@ final class PodJoinIT {
             threads.submit(
                 () -> {
                   while (denials.get() < 1_000 || !isRevoked.get()) {
-                    // A bridge only closes the link if a login has to wait too long for its turn.
-                    Throwable answer = catchThrowable(() -> thief.ask(wrong));
-                    assertThat(answer).isInstanceOfAny(DeniedException.class, EOFException.class);
-                    denials.addAndGet(answer instanceof DeniedException ? 1 : 0);
+                    assertThatThrownBy(() -> thief.ask(wrong)).isInstanceOf(DeniedException.class);
+                    denials.incrementAndGet();
                   }
                 }));
       }
