@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -13,8 +14,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// The packages in whole systems, which a script starts and then uses as an operator does.
 final class SystemIT {
-  private static void check(String script, Path artifact) throws IOException, InterruptedException {
-    Run run = Run.of(Release.PROJECT, "deploy/src/test/" + script, artifact.toString());
+  private static void check(String script, Path artifact, String... more)
+      throws IOException, InterruptedException {
+    Stream<String> command = Stream.of("deploy/src/test/" + script, artifact.toString());
+    Run run =
+        Run.of(Release.PROJECT, Stream.concat(command, Stream.of(more)).toArray(String[]::new));
     assertThat(run.exitCode()).as(run.output()).isZero();
   }
 
@@ -106,8 +110,6 @@ final class SystemIT {
       root = true)
   @Tag("system")
   void theGuideWorksInKubernetes() throws Exception {
-    String image = Release.make().image().toString();
-    Run run = Run.of(Release.PROJECT, "deploy/src/test/cluster/run", image, "join");
-    assertThat(run.exitCode()).as(run.output()).isZero();
+    check("cluster/run", Release.make().image(), "join");
   }
 }

@@ -8,7 +8,6 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -28,6 +27,7 @@ import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.InfoHashes;
 import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.Patience;
+import org.beaconrelay.testing.RotatedLog;
 import org.beaconrelay.testing.TestLink;
 import org.beaconrelay.testing.TestPair;
 import org.beaconrelay.testing.Tools;
@@ -66,23 +66,7 @@ final class ConnectionLogIT {
 
   /// All lines in a directory of logs, while the relay may rotate them.
   private static List<String> lines(Path folder) {
-    List<String> lines = new ArrayList<>();
-    try (Stream<Path> files = Files.list(folder)) {
-      for (Path file : files.sorted().toList()) {
-        lines.addAll(linesOf(file));
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return lines;
-  }
-
-  private static List<String> linesOf(Path file) throws IOException {
-    try {
-      return Files.readAllLines(file);
-    } catch (NoSuchFileException e) {
-      return List.of(); // renamed or removed since the listing
-    }
+    return RotatedLog.lines(folder.resolve("log"));
   }
 
   private List<Map<String, String>> records() {
