@@ -248,7 +248,7 @@ def change_to_one_bridge_with_a_directory(site: Deployment) -> None:
 
 
 def restore_a_directory(site: Deployment) -> None:
-    save, restore = PROCEDURES.under("An identity in a directory")
+    save, restore, start = PROCEDURES.under("An identity in a directory")
     with site.under_load("back up a directory"):
         site.follow(save)
         await_metric(site.app, 9445, "beacon_endpoint_certificate_expiry", time.time() + LIFETIME_S + 2)
@@ -256,7 +256,7 @@ def restore_a_directory(site: Deployment) -> None:
         site.bridges[0].run("""systemctl kill --signal=KILL beacon-bridge
             systemctl stop beacon-bridge
             rm -r /var/lib/beacon-bridge""")
-        site.follow(restore)
+        site.follow(restore, start)
     with site.under_load("renew with a bridge that has the old list"):
         await_metric(site.app, 9445, "beacon_endpoint_certificate_expiry", time.time() + LIFETIME_S + 2)
 
