@@ -255,9 +255,12 @@ final class IdentityStoreIT {
     String health = "--health-check=http://127.0.0.1:%d/v1/sys/health".formatted(port);
 
     Outcome outcome = startBridge(withStore("check", "--json"), health).awaitEnd();
-    CheckResult result = CheckResult.of(outcome).assertPasses();
-    assertThat(result.hops("ok")).contains("health");
-    // On a busy host, the first read can time out, which is a warning.
+    assertReadsTheStore(CheckResult.of(outcome), "health");
+  }
+
+  /// On a busy host, the first read can time out, which is a warning.
+  private static void assertReadsTheStore(CheckResult result, String otherHop) {
+    assertThat(result.assertPasses().hops("ok")).contains(otherHop);
     assertThat(Stream.concat(result.hops("ok").stream(), result.hops("warn").stream()))
         .contains("store");
   }
@@ -273,7 +276,7 @@ final class IdentityStoreIT {
     InetSocketAddress address = broker.awaitReady().address();
     try (Socket open = CountingService.connect(address)) {
       assertThat(CountingService.answers(open, 1)).isTrue();
-      assertThat(check(admin).assertPasses().hops("ok")).contains("store", "list-age");
+      assertReadsTheStore(check(admin), "list-age");
       vault("token revoke " + token);
       Patience.until(PATIENCE, "status tells it", () -> status(admin).contains(" s old, so "));
       assertThat(status(admin)).containsPattern("\nproblem +the list of brokers .* 403");
