@@ -79,7 +79,9 @@ public record LimitFindings(HostLimits limits) {
   }
 
   private String unlessPrivileged(String meaning) {
-    return limits.privileged() ? "does not apply, because this process is privileged" : meaning;
+    return limits.privileged()
+        ? "does not apply to this privileged process. Run the doctor as the relay's user"
+        : meaning;
   }
 
   /// @param somaxconn null if it cannot be read

@@ -214,6 +214,7 @@ final class DiagnosisTest {
   void ignoresPipeLimitsOfPrivilegedProcesses() {
     Diagnosis facts = facts(new HostLimits(1 << 20, 1 << 16, 16, true, 8L << 30));
     assertThat(facts.findings()).allMatch(finding -> finding.status() == Finding.Status.OK);
+    assertThat(facts.findings().toString()).contains("Run the doctor as the relay's user");
   }
 
   @Test
