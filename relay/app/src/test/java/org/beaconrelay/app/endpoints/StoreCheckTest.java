@@ -10,6 +10,7 @@ import java.util.Map;
 import org.beaconrelay.endpoint.check.Line;
 import org.beaconrelay.endpoint.enrol.StoreSetup;
 import org.beaconrelay.endpoint.enrol.VersionedEntries;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -20,7 +21,7 @@ final class StoreCheckTest {
     private int failuresLeft;
 
     @Override
-    public Entry read(String name) throws IOException {
+    public @Nullable Entry read(String name) throws IOException {
       if (failuresLeft > 0) {
         failuresLeft--;
         throw new IOException("the store is overloaded");
@@ -29,7 +30,7 @@ final class StoreCheckTest {
     }
 
     @Override
-    public Entry read(String name, long version) throws IOException {
+    public @Nullable Entry read(String name, long version) throws IOException {
       return read(name);
     }
 
