@@ -12,6 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.beaconrelay.app.admin.PartMetrics;
 import org.beaconrelay.app.report.AdminClient;
+import org.beaconrelay.app.store.StoreOutageException;
 import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.endpoint.check.Hop;
 import org.beaconrelay.endpoint.check.Line;
@@ -52,28 +53,22 @@ record StoreCheck(VersionedEntries store, @Nullable InetSocketAddress admin) {
         .completeOnTimeout(late, atMost.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /// Tries twice, because the first request also loads classes, which takes seconds on a busy host.
+  /// Tries again after an outage, because the first request also loads classes, which can take
+  /// longer than its timeout on a busy host. A refusal is final.
   private Line read() {
-    Line first = readOnce();
-    if (first.status() == Status.OK) {
-      return first;
-    }
-    Line second = readOnce();
-    if (second.status() != Status.OK) {
-      return second;
-    }
-    String result =
-        "%s, but the first try has failed: %s".formatted(second.result(), first.result());
-    String advice = "If this happens again, look at the load and the log of the store";
-    return new Line(Hop.STORE, "", Status.WARN, second.timeMs(), result, advice);
-  }
-
-  private Line readOnce() {
     long begunNs = System.nanoTime();
     try {
-      String result =
-          "read the list, with %d brokers".formatted(StoredIdentity.countBrokers(store));
-      return new Line(Hop.STORE, "", Status.OK, msSince(begunNs), result, "");
+      Status status = Status.OK;
+      String result;
+      String advice = "";
+      try {
+        result = readList();
+      } catch (StoreOutageException e) {
+        status = Status.WARN;
+        result = "%s, but the first try has failed: %s".formatted(readList(), IoProblems.text(e));
+        advice = "If this happens again, look at the load and the log of the store";
+      }
+      return new Line(Hop.STORE, "", status, msSince(begunNs), result, advice);
     } catch (IOException e) {
       return new Line(
           Hop.STORE,
@@ -85,6 +80,10 @@ record StoreCheck(VersionedEntries store, @Nullable InetSocketAddress admin) {
               + " then, a bridge cannot start, and one that runs learns of no revocation. It needs"
               + " no restart");
     }
+  }
+
+  private String readList() throws IOException {
+    return "read the list, with %d brokers".formatted(StoredIdentity.countBrokers(store));
   }
 
   private static long msSince(long begunNs) {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public final class StoreOutageException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  StoreOutageException(String message, @Nullable Throwable cause) {
+  public StoreOutageException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }
 }

@@ -7,10 +7,12 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
+import org.beaconrelay.app.store.StoreOutageException;
 import org.beaconrelay.endpoint.check.Line;
 import org.beaconrelay.endpoint.enrol.StoreSetup;
 import org.beaconrelay.endpoint.enrol.VersionedEntries;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -18,13 +20,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class StoreCheckTest {
   private static final class FailingStore implements VersionedEntries {
     private final Map<String, Entry> entries = new HashMap<>();
+    private IOException failure = new StoreOutageException("the store is overloaded", null);
     private int failuresLeft;
 
     @Override
     public @Nullable Entry read(String name) throws IOException {
       if (failuresLeft > 0) {
         failuresLeft--;
-        throw new IOException("the store is overloaded");
+        throw failure;
       }
       return entries.get(name);
     }
@@ -49,13 +52,26 @@ final class StoreCheckTest {
     "2, FAIL, the store is overloaded"
   })
   void reportsEachFailedRead(int failures, Line.Status status, String result) throws Exception {
-    FailingStore store = new FailingStore();
-    StoreSetup.create(store, InstantSource.system());
-    store.failuresLeft = failures;
-
-    Line line = new StoreCheck(store, null).start(Duration.ofMinutes(1)).get().lines().getFirst();
+    Line line = check(new FailingStore(), failures);
 
     assertThat(line.status()).isEqualTo(status);
     assertThat(line.result()).isEqualTo(result);
+  }
+
+  @Test
+  void doesNotRepeatARefusedRead() throws Exception {
+    FailingStore store = new FailingStore();
+    store.failure = new IOException("permission denied");
+
+    Line line = check(store, 1);
+
+    assertThat(line.status()).isEqualTo(Line.Status.FAIL);
+    assertThat(line.result()).isEqualTo("permission denied");
+  }
+
+  private static Line check(FailingStore store, int failures) throws Exception {
+    StoreSetup.create(store, InstantSource.system());
+    store.failuresLeft = failures;
+    return new StoreCheck(store, null).start(Duration.ofMinutes(1)).get().lines().getFirst();
   }
 }
