@@ -233,9 +233,16 @@ final class ConnectionLogIT {
         pair.exchange();
       }
       List<Map<String, String>> records = await(2);
-      assertThat(String.join("\n", lines(folder)))
-          .doesNotContain(hosts)
-          .doesNotContain(infoHash.toHex());
+      try (Stream<Path> files = Files.list(folder)) {
+        assertThat(files)
+            .isNotEmpty()
+            .allSatisfy(
+                file ->
+                    assertThat(file)
+                        .content(US_ASCII)
+                        .doesNotContain(hosts)
+                        .doesNotContain(infoHash.toHex()));
+      }
       assertThat(records)
           .allSatisfy(
               line -> {
