@@ -8,8 +8,9 @@ import org.beaconrelay.endpoint.session.KernelAccount;
 /// budget (docs/decisions/0042). The whole size counts, because the sender may fill it at any time.
 ///
 /// A buffer begins small, and doubles while data comes fast, the tunnel takes it, and memory is
-/// free. From 256 KiB on, the kernel tunes it if the sender is far away. If memory is short when a
-/// socket becomes quiet, it gives its buffer back.
+/// free. From 256 KiB on, the kernel tunes it if the sender is far away. It shrinks again if the
+/// kernel has given it more than its share. If memory is short when a socket becomes quiet, it
+/// gives its buffer back.
 ///
 /// The kernel enlarges a buffer for two reasons: because it is read fast, and because data that the
 /// window has allowed does not fit. A lock prevents both, and in the second case the kernel drops
@@ -17,9 +18,9 @@ import org.beaconrelay.endpoint.session.KernelAccount;
 /// is read.
 ///
 /// **Thread:** the loop of its socket.
-final class BufferTuning {
+public final class BufferTuning {
   /// The receive buffer of a TCP socket.
-  interface Kernel {
+  public interface Kernel {
     int receiveBytes();
 
     /// Also locks the buffer. It gets at most twice `net.core.rmem_max`.
@@ -35,7 +36,7 @@ final class BufferTuning {
   }
 
   /// Its window holds a sender's first ten segments of 1,460 bytes. The budget does not count it.
-  static final int FIRST_BYTES = 32 << 10;
+  public static final int FIRST_BYTES = 32 << 10;
 
   /// The default of `net.ipv4.tcp_rmem`, for a kernel that cannot begin with less.
   private static final int USUAL_BYTES = 128 << 10;
@@ -60,8 +61,8 @@ final class BufferTuning {
   /// A buffer grows only while so many of its size are free.
   private static final int FREE_BUFFERS = 8;
 
-  /// The kernel can multiply a buffer by about this before the next check. So a buffer that the
-  /// kernel tunes counts so many times.
+  /// A buffer that the kernel tunes counts so many times, and can always keep a growth up to that.
+  /// It is no bound: after a stall, Linux can multiply a buffer by 40 and more.
   private static final int GROWTH_FACTOR = 4;
 
   /// Data comes fast if a quarter of the buffer is read within this time.
@@ -101,7 +102,7 @@ final class BufferTuning {
   private boolean hasTimer;
   private boolean wasBusy;
 
-  BufferTuning(Kernel kernel, Socket socket, KernelAccount account) {
+  public BufferTuning(Kernel kernel, Socket socket, KernelAccount account) {
     this.kernel = kernel;
     this.socket = socket;
     this.account = account;
@@ -112,14 +113,14 @@ final class BufferTuning {
   }
 
   /// Counts the buffer for a peer. It stays with an earlier one while that is charged for it.
-  void chargeTo(KernelAccount ofPeer) {
+  public void chargeTo(KernelAccount ofPeer) {
     if (countedBytes == 0) {
       account = ofPeer;
     }
   }
 
   /// Reading has begun or paused.
-  void onReading() {
+  public void onReading() {
     if (socket.isOpen()) {
       followKernel();
       wasBusy |= socket.isReading();
@@ -128,12 +129,12 @@ final class BufferTuning {
   }
 
   /// An answer can follow.
-  void onWrite() {
+  public void onWrite() {
     coverWindow();
   }
 
   /// @param creditBytes what the tunnel would have taken
-  void onRead(int readBytes, int creditBytes) {
+  public void onRead(int readBytes, int creditBytes) {
     coverWindow();
     if (uncoveredBytes > 0) {
       uncoveredBytes = uncoveredBytes - readBytes > bytes ? uncoveredBytes - readBytes : 0;
@@ -154,7 +155,7 @@ final class BufferTuning {
   /// @param isTooSmall whether more could be read with a larger buffer
   private void check(boolean isTooSmall) {
     followKernel();
-    boolean hasRoom = (long) FREE_BUFFERS * bytes <= account.freeBytes() + countedBytes;
+    boolean hasRoom = hasRoom();
     boolean isLargeEnough = bytes >= ownLimitBytes;
     isTunedByKernel = hasRoom && (isLargeEnough || !kernel.canUnlock()) && !isNear();
     if (!isTunedByKernel) {
@@ -168,10 +169,25 @@ final class BufferTuning {
     apply();
   }
 
-  /// Accepts the size that the kernel has chosen, unless this class sets it.
+  private boolean hasRoom() {
+    return (long) FREE_BUFFERS * bytes <= account.freeBytes() + countedBytes;
+  }
+
+  /// Accepts the size that the kernel has chosen up to the buffer's share, unless this class sets
+  /// the size. The window opens only as data arrives, so the rest of a new size is still unused.
   private void followKernel() {
-    if (isTunedByKernel || bytes > ownLimitBytes) {
-      bytes = Math.max(bytes, kernel.receiveBytes());
+    int chosenBytes = isTunedByKernel || bytes > ownLimitBytes ? kernel.receiveBytes() : 0;
+    if (chosenBytes <= bytes) {
+      return;
+    }
+    long shareBytes = firstBytes + Math.max(countedBytes, account.shareBytes(countedBytes));
+    if (chosenBytes <= shareBytes) {
+      bytes = chosenBytes;
+      isTunedByKernel = isTunedByKernel && hasRoom();
+    } else {
+      ownLimitBytes = Math.max(ownLimitBytes, chosenBytes);
+      isTunedByKernel = false;
+      resize((int) shareBytes);
     }
   }
 

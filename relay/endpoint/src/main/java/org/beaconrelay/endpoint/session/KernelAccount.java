@@ -2,7 +2,8 @@ package org.beaconrelay.endpoint.session;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/// What the kernel's receive buffers for the connections of one peer take of their pool.
+/// What the kernel's receive buffers for the connections of one peer take of their pool. That is
+/// their size, however empty they are, so it never refuses or resets a connection.
 ///
 /// **Thread:** any.
 public final class KernelAccount {
@@ -13,19 +14,29 @@ public final class KernelAccount {
     this.process = process;
   }
 
-  long bytes() {
-    return bytes.get();
-  }
-
   /// @param changeBytes negative if buffers have shrunk or are closed
   public void hold(long changeBytes) {
     bytes.addAndGet(changeBytes);
     process.kernelBytes.addAndGet(changeBytes);
   }
 
-  /// By how much they may still grow. A peer leaves a quarter of the pool to the others.
+  /// By how much they may still grow.
   public long freeBytes() {
-    return Math.min(process.freeBytes(process.kernelBytes.get()), poolBytes() / 4 * 3 - bytes());
+    return Math.min(process.freeBytes(process.kernelBytes.get()), peerBytes() - bytes.get());
+  }
+
+  /// The most that one buffer may keep of a sudden growth. That is all that is left if it is alone,
+  /// half of that if others have half of the peer's part, and so on.
+  ///
+  /// @param ownBytes what that buffer counts now
+  public long shareBytes(long ownBytes) {
+    double leftBytes = Math.max(0, freeBytes() + ownBytes);
+    return (long) (leftBytes * leftBytes / peerBytes());
+  }
+
+  /// A peer leaves a quarter of the pool to the others.
+  private long peerBytes() {
+    return poolBytes() / 4 * 3;
   }
 
   public long poolBytes() {

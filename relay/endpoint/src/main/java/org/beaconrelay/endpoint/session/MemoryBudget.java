@@ -57,7 +57,12 @@ public final class MemoryBudget {
     return drops.sum();
   }
 
-  /// All that counts towards the limit.
+  /// What the buffers of the process really hold.
+  public long bufferBytes() {
+    return bufferBytes.get();
+  }
+
+  /// The same, and what is set aside for the kernel's receive buffers.
   public long heldBytes() {
     return bufferBytes.get() + kernelBytes.get();
   }

@@ -10,6 +10,9 @@ import java.util.concurrent.atomic.AtomicLong;
 /// peer that holds more than an equal part: its connections get the minimum. Above the budget it is
 /// *exhausted*, and they are reset.
 ///
+/// Only bytes that buffers really hold make memory tight or exhausted. The [KernelAccount] is an
+/// estimate, so it only stops pools from growing.
+///
 /// **Thread:** any.
 public final class PeerBudget {
   private static final int COPY_ABOVE_CONNECTIONS = 128;
@@ -96,8 +99,7 @@ public final class PeerBudget {
   }
 
   private boolean isAbove(long bytes) {
-    return process.heldBytes() > bytes
-        && (heldBytes.get() + kernel.bytes()) * process.peers.get() > bytes;
+    return process.bufferBytes() > bytes && heldBytes.get() * process.peers.get() > bytes;
   }
 
   /// Whether connections have to slow down, so that the budget is not exhausted.
@@ -105,10 +107,15 @@ public final class PeerBudget {
     return isAbove(process.limitBytes / 3 * 2);
   }
 
+  /// Whether half of the budget is used, and this peer holds more than an equal part of that.
+  public boolean isHalfUsed() {
+    return isAbove(process.limitBytes / 2);
+  }
+
   /// Whether a fast reader may hold more than its share.
   ///
   /// @param isMuch whether it has fallen far behind. Such readers leave a reserve to the others.
-  public boolean hasSpareMemory(boolean isMuch) {
-    return !(isMuch ? isAbove(process.limitBytes / 2) : isTight()) && process.unusedBytes() > 0;
+  boolean hasSpareMemory(boolean isMuch) {
+    return !(isMuch ? isHalfUsed() : isTight()) && process.unusedBytes() > 0;
   }
 }

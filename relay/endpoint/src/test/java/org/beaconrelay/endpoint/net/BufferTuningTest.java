@@ -164,6 +164,48 @@ final class BufferTuningTest {
     assertThat(memory.heldBytes()).isGreaterThan(2 * MIB);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void buffersThatJumpShrinkToTheirShare(boolean pauses) {
+    List<Sender> all = Stream.generate(() -> new Sender(FAR_US).send(200 * KIB)).limit(25).toList();
+    assertThat(all).noneMatch(each -> each.isLocked);
+
+    for (Sender each : all) {
+      each.bufferBytes = 11 * MIB;
+      each.socket.setReading(!pauses);
+      each.send(64 * KIB);
+    }
+
+    assertThat(all).allMatch(each -> each.bufferBytes >= MIB, "keeps what it has reserved");
+    assertThat(all.stream().mapToLong(each -> each.bufferBytes - BufferTuning.FIRST_BYTES).sum())
+        .isLessThanOrEqualTo(memory.heldBytes());
+    assertThat(memory.heldBytes()).isLessThan(PEER_BYTES);
+    assertThat(new Sender(FAR_US).send(MIB).bufferBytes).isGreaterThanOrEqualTo(256 * KIB);
+  }
+
+  /// A smaller size would be capped by `net.core.rmem_max`, which can be tiny.
+  @Test
+  void aBufferThatIsAloneKeepsItsJump() {
+    Sender sender = new Sender(FAR_US).send(200 * KIB);
+    sender.bufferBytes = 32 * MIB;
+
+    sender.socket.setReading(false);
+
+    assertThat(sender.bufferBytes).isEqualTo(32 * MIB);
+    assertThat(memory.heldBytes()).isEqualTo(32 * MIB - BufferTuning.FIRST_BYTES);
+  }
+
+  @Test
+  void aBufferThatHasShrunkGrowsAgainWhenThereIsRoom() {
+    Sender sender = new Sender(FAR_US).send(200 * KIB);
+    account.hold(30 * MIB);
+    sender.bufferBytes = 11 * MIB;
+    assertThat(sender.send(64 * KIB).bufferBytes).isLessThan(2 * MIB);
+
+    account.hold(-30 * MIB);
+    assertThat(sender.send(2 * MIB).bufferBytes).isGreaterThan(2 * MIB);
+  }
+
   @Test
   void aPoolThatTricklesAfterATransferLeavesRoomForAnother() {
     List<Sender> pool =

@@ -155,10 +155,8 @@ final class BuffersTest {
     assertThat(peer.kernel.freeBytes()).isZero();
     assertThat(other.kernel.freeBytes()).isEqualTo(12 * MIB);
 
-    peer.hold(30 * MIB);
-    other.hold(30 * MIB);
-    assertThat(peer.isTight()).isTrue();
-    assertThat(other.isTight()).isFalse();
+    other.hold(70 * MIB);
+    assertThat(other.kernel.freeBytes()).as("the budget is nearly used").isLessThan(MIB);
   }
 
   private static final class HealthyTunnel implements SessionTunnel.Carrier {

@@ -1,9 +1,14 @@
 package org.beaconrelay.endpoint.simulation;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
 import io.netty.buffer.ByteBuf;
 import org.beaconrelay.endpoint.machine.ResetReason;
+import org.beaconrelay.endpoint.net.BufferTuning;
 import org.beaconrelay.endpoint.session.LocalSocket;
 import org.beaconrelay.endpoint.tunnel.FrameHeader;
+import org.jspecify.annotations.Nullable;
 
 /// The socket of an endpoint to a caller or service, as [LocalSocketHandler] drives it.
 final class ApplicationSocket extends SimSocket {
@@ -14,11 +19,37 @@ final class ApplicationSocket extends SimSocket {
   /// Whether a session has taken this socket.
   boolean hasSession;
 
+  /// Both are null unless [WorldSettings#tunesBuffers].
+  private @Nullable SimReceiveBuffer kernel;
+
+  private @Nullable BufferTuning tuning;
+
   ApplicationSocket(SimProcess process, SimLoop loop, TcpEnd tcp) {
     super(process, loop, tcp);
     this.local = new LocalSocket(this, process);
     whenClosed(local::onClosed);
+    if (process.settings.tunesBuffers) {
+      kernel = new SimReceiveBuffer(time, tcp);
+      tuning = new BufferTuning(kernel, this, process.memory.kernelAccount());
+    }
     tcp.onEvent.run();
+  }
+
+  @Override
+  public void setReading(boolean next) {
+    boolean changes = next != isReading();
+    super.setReading(next);
+    if (changes && tuning != null) {
+      tuning.onReading();
+    }
+  }
+
+  @Override
+  public void write(ByteBuf data) {
+    if (tuning != null) {
+      tuning.onWrite();
+    }
+    super.write(data);
   }
 
   @Override
@@ -43,6 +74,11 @@ final class ApplicationSocket extends SimSocket {
 
   @Override
   void onData(ByteBuf data) {
+    if (tuning != null) {
+      requireNonNull(kernel).onRead(data.readableBytes());
+      tuning.chargeTo(requireNonNullElse(local.kernelAccount(), process.memory.kernelAccount()));
+      tuning.onRead(data.readableBytes(), local.creditBytes());
+    }
     local.onData(data);
   }
 

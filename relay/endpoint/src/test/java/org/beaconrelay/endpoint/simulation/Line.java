@@ -2,6 +2,8 @@ package org.beaconrelay.endpoint.simulation;
 
 /// One direction of a network path, which several connections can share.
 final class Line {
+  static final long LOOPBACK_US = 20;
+
   long delayUs;
   long bytesPerS;
   private long busyUntilUs;
@@ -9,10 +11,6 @@ final class Line {
   Line(long delayUs, long bytesPerS) {
     this.delayUs = delayUs;
     this.bytesPerS = bytesPerS;
-  }
-
-  static Line loopback() {
-    return new Line(20, 2_000_000_000);
   }
 
   /// The congestion window of one connection.

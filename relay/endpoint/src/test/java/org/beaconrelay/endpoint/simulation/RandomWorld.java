@@ -22,6 +22,9 @@ final class RandomWorld {
   /// This, [#BUSY_MS] and the time to notice an outage add up to less than the resume timeout.
   private static final int MAX_OUTAGE_MS = 15_000;
 
+  /// Shorter than every timeout of a handshake or a tunnel.
+  private static final int MAX_STALL_MS = 1_500;
+
   /// The time to get a tunnel when relay and bridge work again: the longest backoff, the head start
   /// of a relay without a bridge, and a second for the round trips.
   private static final long RECONNECT_MS = 1_500 + Timeouts.PAIRING_HEAD_START_MS + 1_000;
@@ -143,6 +146,9 @@ final class RandomWorld {
     settings.bytesPerS = time.pick(250_000, 12_500_000, 125_000_000);
     settings.socketBytes = time.pick(1 << 14, 1 << 16, 1 << 20);
     settings.linkBytes = time.pick(1 << 15, 4 << 20);
+    settings.tunesBuffers = !time.oneIn(3);
+    settings.callerDelayUs = time.pick(20, 20, 1_000, 10_000);
+    settings.serviceDelayUs = time.pick(20, 20, 1_000, 10_000);
     settings.ready = time.pick(0, 1, 1);
     settings.pool = time.pick(1, 2, 4);
     settings.revokes = time.oneIn(3);
@@ -305,6 +311,10 @@ final class RandomWorld {
       (callerStalls ? caller : service).stallMs = World.LONG_STALL_MS;
       (callerStalls ? service : caller).abortMs = time.pick(0, 1_000);
     }
+    call(broker, caller, service);
+  }
+
+  private void call(SimBroker broker, Script caller, Script service) {
     if (broker.listens()) {
       if (hasShortWait) {
         excuseWait(broker); // first: it refuses at once if no dial can begin before the deadline
@@ -340,7 +350,7 @@ final class RandomWorld {
   // ---- faults
 
   private void fault() {
-    switch (random.nextInt(18)) {
+    switch (random.nextInt(22)) {
       case 0, 1, 2, 3 -> cutTunnel();
       case 4, 5, 6, 7 -> failRelay();
       case 8 -> stallPath();
@@ -350,6 +360,8 @@ final class RandomWorld {
       case 13 -> revoke();
       case 14 -> failAllocations();
       case 15, 16 -> loseService();
+      case 17, 18, 19 -> stall();
+      case 20 -> stallBesideStreams();
       default -> saturate();
     }
   }
@@ -449,6 +461,31 @@ final class RandomWorld {
     long endMs = untilUs / 1_000 + Timeouts.BRIDGE_HELLO_MS;
     interrupt(withPeers(broker), endMs);
     excuseOutage(broker::equals, endMs);
+  }
+
+  /// A short stall of a relay, a bridge or a broker resets nobody.
+  private void stall() {
+    int ms = 1 + random.nextInt(MAX_STALL_MS);
+    if (time.oneIn(3)) {
+      world.stallRelays(ms);
+    } else {
+      time.pick(world.living()).stall(ms);
+    }
+    excuses.addOutage(ALL, time.nowMs() + ms);
+    excuseOutage(BROKERS, time.nowMs() + ms);
+  }
+
+  /// The streams fill their buffers meanwhile, and the kernel enlarges all of them at once.
+  private void stallBesideStreams() {
+    SimBroker broker = time.pick(world.brokers);
+    boolean isUpload = random.nextBoolean();
+    for (int i = time.pick(2, 8); i > 0; i--) {
+      Script reader = Script.sending(1);
+      Script writer = Script.streaming(3);
+      call(broker, isUpload ? writer : reader, isUpload ? reader : writer);
+    }
+    time.afterMs(1_000, this::stall);
+    addCallers(3, 3_000);
   }
 
   private void excuseEndOf(SimProcess process) {

@@ -63,6 +63,14 @@ final class Script {
     return script;
   }
 
+  /// 500 kB/s.
+  static Script streaming(int seconds) {
+    Script script = new Script(seconds * 500_000);
+    script.writeBytes = 5_000;
+    script.writePauseMs = 10;
+    return script;
+  }
+
   Script idleFor(long ms) {
     idleMs = ms;
     return this;

@@ -178,7 +178,7 @@ final class SimBridge extends SimProcess implements BridgeCommands {
             result.accept(null);
             return;
           }
-          TcpEnd end = TcpEnd.connect(time, Line.loopback(), Line.loopback(), settings.socketBytes);
+          TcpEnd end = connectApplication(settings.serviceDelayUs);
           exchange.service.start(end);
           result.accept(new ApplicationSocket(this, loop, end.peer()).local);
         });
@@ -186,7 +186,7 @@ final class SimBridge extends SimProcess implements BridgeCommands {
 
   /// The callers of a [RawEnd] get a service that neither reads nor writes.
   private LocalSocket connectToSilentService(SimLoop loop) {
-    TcpEnd end = TcpEnd.connect(time, Line.loopback(), Line.loopback(), settings.socketBytes);
+    TcpEnd end = connectApplication(settings.serviceDelayUs);
     silentServices.add(end);
     return new ApplicationSocket(this, loop, end.peer()).local;
   }

@@ -61,7 +61,7 @@ final class SimBroker extends SimProcess implements BrokerCommands {
   /// Connects a caller.
   Exchange call(Script caller, Script service) {
     Exchange exchange = new Exchange(world, this, caller, service);
-    TcpEnd end = TcpEnd.connect(time, Line.loopback(), Line.loopback(), settings.socketBytes);
+    TcpEnd end = connectApplication(settings.callerDelayUs);
     SimLoop loop = loops.getFirst();
     loop.run(
         () -> {
@@ -75,6 +75,10 @@ final class SimBroker extends SimProcess implements BrokerCommands {
 
   /// Invariant 3.
   private void checkServed(ApplicationSocket socket) {
+    if (time.nowMs() < stalledUntilMs + DEADLINE_SLACK_MS) {
+      time.afterMs(DEADLINE_SLACK_MS, () -> checkServed(socket));
+      return;
+    }
     time.require(socket.hasSession || !socket.isOpen(), this, "lets a caller wait too long");
   }
 

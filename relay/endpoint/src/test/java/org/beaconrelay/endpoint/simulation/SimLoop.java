@@ -50,8 +50,16 @@ final class SimLoop implements Loop {
     return time.afterUs(delay.toNanos() / 1_000, () -> run(task));
   }
 
-  /// Runs a task at once, as an event of this loop.
+  /// Runs a task as an event of this loop: at once, unless the process stalls.
   void run(Runnable task) {
+    if (process.isStalled() || !process.stalledTasks.isEmpty()) {
+      process.stalledTasks.add(() -> runNow(task));
+    } else {
+      runNow(task);
+    }
+  }
+
+  private void runNow(Runnable task) {
     if (process.isAlive()) {
       SimLoop before = time.running;
       time.running = this;

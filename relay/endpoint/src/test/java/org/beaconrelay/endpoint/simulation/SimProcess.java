@@ -1,8 +1,10 @@
 package org.beaconrelay.endpoint.simulation;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -24,6 +26,8 @@ abstract class SimProcess implements Events {
 
   /// Allows for frames that have just been read.
   private static final long SLACK_BYTES = 192 << 10;
+
+  private static final long APPLICATION_BYTES_PER_S = 2_000_000_000;
 
   final World world;
   final Timeline time;
@@ -62,6 +66,11 @@ abstract class SimProcess implements Events {
 
   /// How far its wall clock is behind.
   long clockErrorMs;
+
+  /// The end of its latest stall, and the tasks of its loops that wait for that.
+  long stalledUntilMs;
+
+  final Queue<Runnable> stalledTasks = new ArrayDeque<>();
 
   private int busyPercent;
   private long busyBeforeMs;
@@ -145,6 +154,32 @@ abstract class SimProcess implements Events {
     }
   }
 
+  /// Connects a caller or service, and returns its end.
+  TcpEnd connectApplication(long delayUs) {
+    return TcpEnd.connect(
+        time,
+        new Line(delayUs, APPLICATION_BYTES_PER_S),
+        new Line(delayUs, APPLICATION_BYTES_PER_S),
+        settings.socketBytes);
+  }
+
+  /// Stops its event loops, as SIGSTOP or a CPU quota does. Its kernel goes on.
+  void stall(long ms) {
+    world.log(this, "stalls for %d ms".formatted(ms));
+    stalledUntilMs = Math.max(stalledUntilMs, time.nowMs() + ms);
+    time.atUs(
+        stalledUntilMs * 1_000,
+        () -> {
+          while (!isStalled() && !stalledTasks.isEmpty()) {
+            stalledTasks.remove().run();
+          }
+        });
+  }
+
+  boolean isStalled() {
+    return time.nowMs() < stalledUntilMs;
+  }
+
   long tunnels() {
     return sockets.stream().filter(TunnelSocket.class::isInstance).count();
   }
@@ -152,6 +187,13 @@ abstract class SimProcess implements Events {
   // ---- invariant 4
 
   void checkMemory() {
+    long kernelBytes = memory.heldBytes() - memory.bufferBytes();
+    time.require(
+        kernelBytes <= memory.kernelAccount().poolBytes(),
+        this,
+        "counts",
+        kernelBytes,
+        "kernel bytes");
     if (allocator.usedBytes() > settings.memoryBytes) {
       long most =
           settings.memoryBytes

@@ -17,6 +17,9 @@ final class TcpEnd {
   /// What each segment takes longer than its line needs.
   long detourUs;
 
+  /// How much may wait to be read. Unlike Linux, it never drops what a larger size has allowed.
+  private int receiveBufferBytes;
+
   /// Runs after each change that epoll would report.
   Runnable onEvent = () -> {};
 
@@ -39,6 +42,7 @@ final class TcpEnd {
     this.time = time;
     this.line = line;
     this.bufferBytes = bufferBytes;
+    this.receiveBufferBytes = bufferBytes;
   }
 
   /// Returns the end that sends through `out`.
@@ -53,6 +57,10 @@ final class TcpEnd {
 
   TcpEnd peer() {
     return peer;
+  }
+
+  long roundTripUs() {
+    return line.delayUs + peer.line.delayUs;
   }
 
   // ---- sending
@@ -87,7 +95,7 @@ final class TcpEnd {
   private void transmit() {
     while (!unsent.isEmpty()
         && inFlightBytes < line.windowBytes()
-        && inFlightBytes + peer.receivedBytes < bufferBytes) {
+        && inFlightBytes + peer.receivedBytes < peer.receiveBufferBytes) {
       byte[] segment = unsent.remove();
       unsentBytes -= segment.length;
       inFlightBytes += segment.length;
@@ -125,6 +133,15 @@ final class TcpEnd {
   }
 
   // ---- receiving
+
+  int receiveBufferBytes() {
+    return receiveBufferBytes;
+  }
+
+  void setReceiveBufferBytes(int bytes) {
+    receiveBufferBytes = bytes;
+    peer.transmit();
+  }
 
   /// Data that has arrived can be read even after a reset.
   int readableBytes() {

@@ -19,7 +19,7 @@ import org.beaconrelay.endpoint.tunnel.OpenRequest;
 /// | 1. A reader gets a prefix of what was written. A clean end means all of it. | [Application] |
 /// | 2. No connection is reset without a cause that the manual names. Nothing reaches a service twice. | [Excuses], [Exchange] |
 /// | 3. Every caller is served or refused by its deadline. Every reset is counted. | [SimBroker], [#finish] |
-/// | 4. Memory is within the budget, and all of it is back at the end. | [SimProcess] |
+/// | 4. Memory is within the budget, also that in the kernel, and all of it is back at the end. | [SimProcess] |
 /// | 5. No connection starts without a valid certificate, or continues after a revocation. | [Exchange], [#revoke] |
 /// | 6. A quiet world has no handshakes and no dead paths, and the fewest tunnels. | [#checkQuiet] |
 /// | 7. A transfer that is alone reaches 80 % of its path's bandwidth. | [FlowControlTest] |
@@ -90,6 +90,15 @@ final class World {
 
   List<SimProcess> living() {
     return Stream.concat(bridges.stream(), brokers.stream()).filter(SimProcess::isAlive).toList();
+  }
+
+  /// The relays forward nothing for this long, and lose nothing.
+  void stallRelays(long ms) {
+    log("each relay", "stalls for %d ms".formatted(ms));
+    for (SimBroker broker : brokers) {
+      broker.up.stallUntil(time.nowUs() + ms * 1_000);
+      broker.down.stallUntil(time.nowUs() + ms * 1_000);
+    }
   }
 
   Exchange exchangeOf(OpenRequest request) {

@@ -33,6 +33,14 @@ final class WorldSettings {
   /// The same for a tunnel.
   int linkBytes = 4 << 20;
 
+  /// Whether endpoints and their kernel choose the receive buffer for an application instead.
+  boolean tunesBuffers;
+
+  /// The one-way delay from a caller to its broker, and from a service to its bridge.
+  long callerDelayUs = Line.LOOPBACK_US;
+
+  long serviceDelayUs = Line.LOOPBACK_US;
+
   long waitTimeoutMs = 30_000;
   int ready = 1;
   int maxCallers = 10_000;
@@ -55,7 +63,8 @@ final class WorldSettings {
   @Override
   public String toString() {
     return ("processors=%d memory=%d %s late=%d us delay=%d us bytes/s=%d socket=%d wait=%d ms"
-            + " ready=%d callers=%d pool=%d connections=%d revokes=%s unseen=%d")
+            + " ready=%d callers=%d pool=%d connections=%d revokes=%s unseen=%d"
+            + " tunes=%s caller=%d us service=%d us")
         .formatted(
             processors,
             memoryBytes,
@@ -70,6 +79,9 @@ final class WorldSettings {
             pool,
             maxConnections,
             revokes,
-            unseenBrokers);
+            unseenBrokers,
+            tunesBuffers,
+            callerDelayUs,
+            serviceDelayUs);
   }
 }

@@ -39,7 +39,7 @@ final class Withdrawals {
 
   private void withdrawWaiting(SessionRow full, long nowMs) {
     // With a margin: a refused caller is reset if there is no memory for a copy of its data.
-    if (!full.notice().isFull() || nowMs >= full.mayWaitUntilMs || !budget.hasSpareMemory(true)) {
+    if (!full.notice().isFull() || nowMs >= full.mayWaitUntilMs || budget.isHalfUsed()) {
       return;
     }
     List<String> services =

@@ -1,0 +1,37 @@
+package org.beaconrelay.endpoint.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+/// Which bytes may refuse or reset a connection.
+final class PeerBudgetTest {
+  private static final long LIMIT_BYTES = 128 << 20;
+
+  private final PeerBudget peer = new PeerBudget(new MemoryBudget(LIMIT_BYTES), 10);
+
+  @Test
+  void anEstimateOnlyStopsGrowth() {
+    peer.kernel.hold(4 * LIMIT_BYTES);
+
+    assertThat(peer.kernel.freeBytes()).isNegative();
+    assertThat(peer.newSendHolding().maxBytes()).isNegative();
+    assertThat(peer.hasSpareMemory(false)).isFalse();
+
+    assertThat(peer.allowsConnection()).isTrue();
+    assertThat(peer.isExhausted()).isFalse();
+    assertThat(peer.isTight()).isFalse();
+    assertThat(peer.isHalfUsed()).isFalse();
+  }
+
+  @Test
+  void bytesThatAreHeldExhaustTheBudget() {
+    peer.hold(LIMIT_BYTES);
+    assertThat(peer.isTight()).isTrue();
+    assertThat(peer.allowsConnection()).isTrue();
+
+    peer.hold(1);
+    assertThat(peer.isExhausted()).isTrue();
+    assertThat(peer.allowsConnection()).isFalse();
+  }
+}
