@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""Runs relays, bridges and brokers over a path with delay, bandwidth and loss, while it kills, restarts and cuts them
-at random. Checks every byte, how each connection ends, and that nothing leaks. Needs root.
+"""Runs relays, bridges and brokers over a path with delay, bandwidth and loss, while it kills, restarts, stalls and
+cuts them at random. Checks every byte, how each connection ends, and that nothing leaks. Needs root.
 """
 
 from __future__ import annotations
@@ -8,18 +8,26 @@ from __future__ import annotations
 import argparse
 import collections
 import os
+import pathlib
 import random
+import socket
 import sys
 import time
 
-from lib.callers import EchoService, Load
-from lib.network import Network
-from lib.processes import LAUNCHER, RELAY_FAULTS, Part, build, kill_and_start, restart
+from lib.callers import BACKLOG, EchoService, Load
+from lib.network import DISTANT, NEAR, Network
+from lib.processes import LAUNCHER, RELAY_FAULTS, Part, build, kill_and_start, restart, stand_still
 from lib.report import table
 from lib.site import Site
-from lib.transfers import Transfer, Transfers
+from lib.transfers import Side, Transfer, Transfers
 
 CALLERS_PER_BROKER = 6
+# Beside a stall. Each fills its receive buffer meanwhile, and the kernel then enlarges all of them in one jump.
+STREAMS = 24
+STREAM_BYTES_PER_S = 250_000
+STREAM_S = 6
+# The default since Linux 6.16, which allows the largest jumps.
+TCP_RMEM = "4096 131072 33554432"
 # After a fault, endpoints need up to this long to notice it and to reconnect.
 AFTERMATH_S = 20
 # A bridge keeps the connections of a killed broker for a minute.
@@ -41,8 +49,9 @@ def current_endpoints(site: Site) -> list[Part]:
 class Soak:
     """The faults of a run, and the resets that they justify."""
 
-    def __init__(self, site: Site, network: Network, arguments: argparse.Namespace) -> None:
+    def __init__(self, site: Site, network: Network, transfers: Transfers, arguments: argparse.Namespace) -> None:
         self.site = site
+        self.transfers = transfers
         self.network = network
         self.arguments = arguments
         self.chance = random.Random(arguments.seed)
@@ -53,6 +62,8 @@ class Soak:
         self.excused: list[tuple[str, float, float]] = []
         self.pools: dict[str, tuple[Load, float]] = {}
         self.path = (0.0, 0.0, 0.0)
+        # Where distant callers reach the near service through each broker.
+        self.from_afar: dict[Part, tuple[str, int]] = {}
 
     def launcher(self, program: str) -> list[str]:
         processors = self.chance.choice((2, 2, 4, 16, 64))
@@ -72,7 +83,10 @@ class Soak:
             self.site.add_bridge(*common, *offered, f"--certificate-lifetime={arguments.lifetime}",
                                  launcher=self.launcher(program))  # fmt: skip
         for program in [LAUNCHER] * arguments.brokers + arguments.earlier:
-            self.site.add_broker(*common, services=list(services), launcher=self.launcher(program))
+            port = self.site.free_port()
+            broker = self.site.add_broker(*common, f"--listen={NEAR}:{port}=transfers", services=list(services),
+                                          launcher=self.launcher(program))  # fmt: skip
+            self.from_afar[broker] = (DISTANT, port)
 
     def log(self, text: str) -> None:
         print(f"{time.monotonic() - self.begun_s:7.1f} s  {text}", file=sys.stderr)
@@ -90,11 +104,31 @@ class Soak:
         self.network.set(*self.path)
         return f"for {seconds:.1f} s"
 
+    def stall(self) -> tuple[str, str]:
+        """Stops any process for a moment, while distant services or callers send steady streams."""
+        site = self.site
+        part = self.chance.choice(self.chance.choice([site.relays, site.bridges, site.brokers]))
+        broker = part if part in site.brokers else self.chance.choice(site.brokers)
+        is_upload = part in site.brokers or (part in site.relays and self.chance.random() < 0.5)
+        self.network.set(1, 1000, 0)  # so that the streams flow freely
+        for _ in range(STREAMS):
+            writer, reader = Side(STREAM_S * STREAM_BYTES_PER_S, 0, bytes_per_s=STREAM_BYTES_PER_S), Side(0, 0)
+            if is_upload:
+                self.transfers.begin(Transfer(broker.name, writer, reader), self.from_afar[broker])
+            else:
+                self.transfers.begin(Transfer(broker.name, reader, writer), site.address(broker, "distant"))
+        time.sleep(STREAM_S / 2)
+        seconds = self.chance.uniform(0.3, 1.5)
+        stand_still(part, seconds)
+        time.sleep(STREAM_S / 2)
+        self.network.set(*self.path)
+        return f"stall a {part.name.partition('-')[0]}", f"{part.name}, for {seconds:.1f} s"
+
     def fault(self) -> None:
         """Injects one fault. Endpoints of earlier versions are never stopped: they would end connections wrongly."""
         site = self.site
         begun_s = time.monotonic()
-        kind = self.chance.choice(["path", "cut", "relay", "relay", "relay", "endpoint"])
+        kind = self.chance.choice(["path", "cut", "relay", "relay", "relay", "endpoint", "stall", "stall"])
         # The loss of a tunnel can reset the connections of earlier versions, and of a broker that needs a certain
         # bridge at an earlier relay.
         is_fragile = not is_current(site.bridges[0]) or (len(site.bridges) > 1 and bool(self.arguments.earlier))
@@ -103,6 +137,9 @@ class Soak:
             what, detail = "change the path", self.change_path()
         elif kind == "cut":
             what, detail = "cut the path", self.cut_path()
+        elif kind == "stall":
+            losers = []
+            what, detail = self.stall()
         elif kind == "relay":
             how, relay = self.chance.choice(list(RELAY_FAULTS)), self.chance.choice(site.relays)
             relay.launcher = self.relay_launcher()
@@ -174,13 +211,14 @@ def left_over(site: Site, part: Part, at_start: dict[str, int]) -> list[str]:
     return [f"{part.name} has {name} {now[name]}, not at most {most[name]}" for name in most if now[name] > most[name]]
 
 
-def run(soak: Soak, transfers: Transfers) -> None:
-    site = soak.site
+def run(soak: Soak) -> None:
+    site, transfers = soak.site, soak.transfers
     at_start = {part.name: state(part) for part in current_endpoints(site)}
     for broker in site.brokers:
         soak.open_pool(broker)
-        for _ in range(CALLERS_PER_BROKER):
-            transfers.add_caller(broker.name, site.address(broker, "transfers"), soak.chance.getrandbits(64))
+        addresses = [site.address(broker, "transfers"), site.address(broker, "distant"), soak.from_afar[broker]]
+        for number in range(CALLERS_PER_BROKER):
+            transfers.add_caller(broker.name, addresses[number % len(addresses)], soak.chance.getrandbits(64))
 
     until_s = time.monotonic() + 60 * soak.arguments.minutes
     while time.monotonic() + (pause_s := soak.chance.uniform(4, 12)) < until_s:
@@ -235,13 +273,17 @@ def main() -> None:
     arguments = parser.parse_args()
     build()  # while there is a network
     network = Network(arguments.seed)
+    pathlib.Path("/proc/sys/net/ipv4/tcp_rmem").write_text(TCP_RMEM)  # of the new namespace
     replicas = arguments.relays if arguments.replicas else 0
     with Site(enrols=True, replicas=replicas, network=network) as site, EchoService() as echo:
         transfers = Transfers()
-        soak = Soak(site, network, arguments)
+        distant = socket.create_server((NEAR, 0), backlog=BACKLOG)
+        transfers.add_listener("distant", distant)
+        soak = Soak(site, network, transfers, arguments)
         soak.log(f"seed {arguments.seed}: {soak.change_path()}")
-        soak.start({"transfers": transfers.address, "pool": echo.address})
-        run(soak, transfers)
+        soak.start({"transfers": transfers.address, "distant": f"{DISTANT}:{distant.getsockname()[1]}",
+                    "pool": echo.address})  # fmt: skip
+        run(soak)
 
 
 if __name__ == "__main__":

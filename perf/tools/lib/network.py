@@ -21,6 +21,9 @@ NEAR = "192.0.2.1"
 FAR = "192.0.2.2"
 # A packet to this address crosses the path, and comes back to NEAR: the way through a relay, without the relay.
 MIRROR = "192.0.2.3"
+# The same over a line of its own that nothing disturbs: the way to a distant service or caller.
+DISTANT = "192.0.2.4"
+DISTANT_ROUND_TRIP_S = 0.02
 # Larger than on the internet, because Python carries about 5,000 packets a second.
 MTU = 9000
 # For a slow line, whose queue would hold only a few large packets.
@@ -44,7 +47,7 @@ def enter_new_namespace(address: str, peer: str, mtu: int) -> int:
     device = os.open("/dev/net/tun", os.O_RDWR | os.O_NONBLOCK)
     fcntl.ioctl(device, TUNSETIFF, struct.pack("16sH22x", b"path", IFF_TUN_WITHOUT_HEADER))
     commands = f"link set lo up\naddress add {address} peer {peer} dev path\nlink set path mtu {mtu} up\n"
-    commands += f"link set path txqueuelen 10000\nroute add {MIRROR} dev path\n"
+    commands += f"link set path txqueuelen 10000\nroute add {MIRROR} dev path\nroute add {DISTANT} dev path\n"
     subprocess.run(["ip", "-batch", "-"], input=commands, text=True, check=True)
     return device
 
@@ -93,19 +96,29 @@ class Direction:
         return max(0, self.packets[0][0] - time.monotonic()) if self.packets else 1
 
 
+def mirrored(packet: bytes) -> bytes:
+    """Swaps source and destination, which changes no checksum."""
+    return packet[:12] + packet[16:20] + packet[12:16] + packet[20:]
+
+
 def carry(near: int, far: int, conditions: Conditions, seed: int) -> None:
-    mirror = socket.inet_aton(MIRROR)
+    mirror, distant = socket.inet_aton(MIRROR), socket.inet_aton(DISTANT)
 
     def arrive_far(packet: bytes) -> None:
-        if packet[16:20] == mirror:  # swapping the two addresses changes no checksum
-            back.send(packet[:12] + mirror + packet[12:16] + packet[20:])
+        if packet[16:20] == mirror:
+            back.send(mirrored(packet))
         else:
             os.write(far, packet)
 
     chance = random.Random(seed)
     out = Direction(conditions, chance, arrive_far)
     back = Direction(conditions, chance, lambda packet: os.write(near, packet))
+    aside = Direction(Conditions(DISTANT_ROUND_TRIP_S / 2, 1e9, 0), chance, lambda packet: os.write(near, packet))
     while True:
-        timeout_s = min(out.deliver(), back.deliver())
+        timeout_s = min(out.deliver(), back.deliver(), aside.deliver())
         for device in select.select([near, far], [], [], timeout_s)[0]:
-            (out if device == near else back).send(os.read(device, MTU))
+            packet = os.read(device, MTU)
+            if packet[16:20] == distant:
+                aside.send(mirrored(packet))
+            else:
+                (out if device == near else back).send(packet)

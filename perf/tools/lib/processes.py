@@ -148,9 +148,9 @@ def restart(part: Part) -> None:
     part.start()
 
 
-def stand_still(part: Part) -> None:
+def stand_still(part: Part, seconds: float = 15) -> None:
     part.process.send_signal(signal.SIGSTOP)
-    time.sleep(15)
+    time.sleep(seconds)
     part.process.send_signal(signal.SIGCONT)
 
 

@@ -21,6 +21,7 @@ SIZES = (1, 100, 3_000, 3_000, 50_000, 50_000, 300_000, 3_000_000)
 # Longer than any pause that the manual allows.
 STALL_S = 120
 DRIP_S = 0.5
+STREAM_TICK_S = 0.02
 
 
 @dataclasses.dataclass
@@ -33,6 +34,7 @@ class Side:
     piece_pause_s: float = 0  # after each read
     resets: bool = False  # after its data, instead of a FIN
     drips_until_s: float = 0  # until then, it sends only one byte at a time, and pauses after each
+    bytes_per_s: int = 0  # it sends a steady stream, unless this is 0
     sent: int = 0
     received: int = 0
     has_sent_fin: bool = False
@@ -90,9 +92,10 @@ class Side:
         if self.sent < self.size:
             start = (self.offset + self.sent) % PERIOD
             drips = time.monotonic() < self.drips_until_s
-            self.sent += connection.send(TEXT[start : start + min(1 if drips else PIECE, self.size - self.sent)])
-            if drips:
-                time.sleep(DRIP_S)
+            piece = 1 if drips else int(self.bytes_per_s * STREAM_TICK_S) or PIECE
+            self.sent += connection.send(TEXT[start : start + min(piece, self.size - self.sent)])
+            if drips or self.bytes_per_s:
+                time.sleep(DRIP_S if drips else STREAM_TICK_S)
         elif self.resets:
             self.has_reset = True
         else:
