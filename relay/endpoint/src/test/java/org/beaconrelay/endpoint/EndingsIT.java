@@ -80,6 +80,32 @@ final class EndingsIT {
     }
   }
 
+  /// The caller can fill the buffers on the way, but nothing discards its data for long.
+  @Test
+  void aResetFollowsAnAnswerAndItsEnd() throws Exception {
+    byte[] answer = new byte[20_000];
+    try (RelayFixture relay = RelayFixture.withoutProof();
+        TestServer service = TestServer.handingOver(atService);
+        EndpointFixture rig = EndpointFixture.start(relay, service, 2, versions);
+        Socket caller = rig.call()) {
+      try (Socket callee = atService.take()) {
+        callee.getOutputStream().write(answer);
+      }
+      assertThat(caller.getInputStream().read()).isZero();
+
+      assertThatThrownBy(
+              () -> {
+                byte[] mebibyte = new byte[1 << 20];
+                for (int i = 0; i < 128; i++) {
+                  caller.getOutputStream().write(mebibyte);
+                }
+              })
+          .isInstanceOf(SocketException.class);
+
+      assertThat(caller.getInputStream().readNBytes(answer.length - 1)).hasSize(answer.length - 1);
+    }
+  }
+
   @Test
   void aDrainLeavesAQuietConnectionOpen() throws Exception {
     try (RelayFixture relay = RelayFixture.withoutProof();

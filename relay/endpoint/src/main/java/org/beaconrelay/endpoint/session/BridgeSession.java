@@ -136,11 +136,6 @@ public final class BridgeSession extends Session {
     }
   }
 
-  @Override
-  boolean mayForget(Connection connection) {
-    return true;
-  }
-
   /// Resets all connections, and starts no further one.
   @Override
   public void close(ResetReason reason) {

@@ -297,8 +297,28 @@ public final class BrokerSession extends Session {
     requireNonNull(connection.onHandedBack).accept(reason);
   }
 
+  // ---- the end
+
+  /// Keeps a connection until the last CONFIRM has arrived. Only a broker can repeat that in
+  /// another tunnel, and without it the bridge would wait until the connection's time is up.
   @Override
-  boolean mayForget(Connection connection) {
-    return connection.isAttached();
+  void end(Connection connection) {
+    if (connection.state == Connection.State.SETTLED
+        || (connection.isAttached() && connection.endsLast)) {
+      super.end(connection);
+    } else if (connection.isAttached() && connection.receiptAttempt != connection.attempt) {
+      SessionTunnel tunnel = requireNonNull(connection.tunnel);
+      connection.receiptAttempt = connection.attempt;
+      connection.sendConfirm(tunnel);
+      tunnel.output.askForReceipt(connection.number);
+    }
+  }
+
+  /// The answer to [TunnelOutput#askForReceipt].
+  public void receiveReceipt(SessionTunnel from, int number) {
+    Connection connection = find(from, number);
+    if (connection != null && connection.isOver()) {
+      forget(connection);
+    }
   }
 }

@@ -59,6 +59,12 @@ public final class Connection {
   /// The tunnel that the peer uses until it knows of the move to another one.
   @Nullable SessionTunnel previousTunnel;
 
+  /// Whether this end's last frame confirms the peer's, so that a last CONFIRM may get lost.
+  boolean endsLast;
+
+  /// At a broker: the attempt in which it has asked whether its last CONFIRM has arrived.
+  int receiptAttempt;
+
   private long movedBefore;
 
   private final CreditWaits creditWaits;
@@ -129,6 +135,7 @@ public final class Connection {
   }
 
   void finish(EndKind kind, int reason) {
+    endsLast |= receiving.hasEnd() && !sending.hasEnd();
     sending.finish(kind, reason, receiving.hasEnd());
     countWait(false);
   }

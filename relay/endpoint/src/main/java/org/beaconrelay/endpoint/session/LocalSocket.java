@@ -307,23 +307,22 @@ public final class LocalSocket {
   }
 
   private void closeIfEnded() {
-    if (inputEnded && output == Output.SHUT) {
+    if (inputEnded && output == Output.SHUT && !isCut) {
       socket.close();
     }
   }
 
   // ---- resets
 
-  /// The peer aborts the connection. If it had already sent everything, the socket gets time to
-  /// read that, because a reset would destroy it.
+  /// The peer aborts the connection. The reset follows as soon as all data in front of it has
+  /// arrived at the other end of the socket, or has stalled.
   public void abort() {
     isCut = true;
     inputEnded = true; // what the socket still sends is discarded
     if (output != Output.OPEN) {
-      setCredit(UNLIMITED);
-    } else {
-      socket.whenWritten(() -> resetWhenSent(1));
+      setCredit(UNLIMITED); // it may read the complete answer only when it has sent its request
     }
+    socket.whenWritten(() -> resetWhenSent(1));
     afterSilence(Timeouts.LAST_DATA_MS, this::outputProgress, () -> true, socket::close);
   }
 

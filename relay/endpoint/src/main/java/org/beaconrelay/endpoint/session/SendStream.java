@@ -236,6 +236,10 @@ sealed class SendStream permits PromisedSendStream {
     return buffer.holdsMemory();
   }
 
+  boolean hasEnd() {
+    return end != null;
+  }
+
   boolean isAborted() {
     return end != null && end.aborts();
   }

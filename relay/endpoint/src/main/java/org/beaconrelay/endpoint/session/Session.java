@@ -356,17 +356,18 @@ public abstract class Session {
   // ---- the end
 
   void endIfOver(Connection connection) {
-    if (connection.isOver()
-        && (connection.state == Connection.State.SETTLED || mayForget(connection))) {
-      if (connection.tunnel != null) {
-        connection.sendConfirm(connection.tunnel); // the last one
-      }
-      forget(connection);
+    if (connection.isOver()) {
+      end(connection);
     }
   }
 
-  /// Whether a connection that is over needs no further exchange with the peer.
-  abstract boolean mayForget(Connection connection);
+  /// Both directions of a connection are received, confirmed and taken. Idempotent.
+  void end(Connection connection) {
+    if (connection.tunnel != null) {
+      connection.sendConfirm(connection.tunnel); // the last one
+    }
+    forget(connection);
+  }
 
   /// Ends a connection that cannot continue. If all was sent and received, only the peer's last
   /// confirmation is missing, and the socket still gets what it has not taken.

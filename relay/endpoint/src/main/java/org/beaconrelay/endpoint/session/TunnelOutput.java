@@ -32,6 +32,9 @@ public interface TunnelOutput {
   /// Asks the peer to answer when everything in front of this has arrived.
   void mark();
 
+  /// Asks the bridge to answer when the last CONFIRM of a connection has arrived.
+  void askForReceipt(int number);
+
   /// @param totalBytes of DATA that have come through this tunnel
   void arrived(long totalBytes);
 

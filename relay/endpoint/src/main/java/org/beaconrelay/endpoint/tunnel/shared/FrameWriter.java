@@ -143,6 +143,12 @@ final class FrameWriter implements TunnelOutput {
     flush();
   }
 
+  @Override
+  public void askForReceipt(int number) {
+    tunnel.awaitAnswer();
+    send(SharedFrame.PING, -number);
+  }
+
   /// A flush begins, which ends the TLS record.
   ///
   /// @return whether data may have waited for that

@@ -152,7 +152,11 @@ public final class SharedBrokerTunnel extends SharedTunnel {
       case GONE -> requireNonNull(session).receiveGone(inSession, number, in.readInt());
       case REFUSED -> receiveEnd(number, in, EndKind.REFUSED);
       case STOP -> owner.onStop();
-      case PONG -> {}
+      case PONG -> {
+        if (number < 0 && session != null) {
+          session.receiveReceipt(inSession, -number);
+        }
+      }
       case QUIT -> {
         owner.onQuit(ResetReason.PEER_ENDED);
         close();

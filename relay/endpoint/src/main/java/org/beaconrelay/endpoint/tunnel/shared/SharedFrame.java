@@ -29,7 +29,7 @@ public enum SharedFrame {
   CONFIRM,
   /// How many bytes of DATA have come through this tunnel. Only in `beacon-tunnel/2`.
   ARRIVED,
-  /// Asks for a PONG.
+  /// Asks for a PONG. Behind the broker's last CONFIRM of connection n, its number is -n.
   PING,
   /// Answers a PING.
   PONG,

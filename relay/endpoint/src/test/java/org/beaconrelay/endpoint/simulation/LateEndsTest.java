@@ -1,0 +1,93 @@
+package org.beaconrelay.endpoint.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.beaconrelay.endpoint.machine.TunnelVersion;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The end of a connection arrives when it happens, and not after a timeout.
+@ParameterizedClass(name = "{0}")
+@EnumSource(names = {"V2", "V3"})
+final class LateEndsTest {
+  private final World world = new World(1);
+  private final SimRelay relay = world.addRelay();
+  @Parameter private TunnelVersion version = TunnelVersion.NEWEST;
+
+  private SimBroker start() {
+    world.settings.version = version;
+    world.addBridge();
+    SimBroker broker = world.addBroker();
+    world.time.run(3_000);
+    return broker;
+  }
+
+  /// Returns the application of the first script.
+  private Application connect(Script first, Script second, boolean isFirstTheCaller) {
+    return isFirstTheCaller
+        ? start().call(first, second).caller
+        : start().call(second, first).service;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aResetAfterAHalfCloseStopsTheWriter(boolean callerWrites) {
+    Script leaving = Script.sending(100);
+    leaving.abortMs = 200;
+    Application writer = connect(Script.streaming(20), leaving, callerWrites);
+
+    world.time.run(500);
+
+    assertThat(writer.read).isEqualTo(100);
+    assertThat(writer.gotFin).isTrue();
+    assertThat(writer.gotReset).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void thatResetWaitsUntilASlowReaderHasAllData(boolean callerWrites) {
+    world.settings.socketBytes = 1 << 14;
+    Script slow = Script.streaming(20);
+    slow.readBytes = 5_000;
+    slow.readPauseMs = 500;
+    Script leaving = Script.sending(60_000);
+    leaving.abortMs = 200;
+    Application writer = connect(slow, leaving, callerWrites);
+
+    world.time.run(8_000);
+
+    assertThat(writer.read).isEqualTo(60_000);
+    assertThat(writer.gotFin).isTrue();
+    assertThat(writer.gotReset).isTrue();
+  }
+
+  /// With `--ready 0`, the broker has no other reason to dial.
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aBridgeForgetsAConnectionWhoseLastConfirmationWasLost(int ready) {
+    world.settings.ready = ready;
+    SimBroker broker = start();
+    Exchange exchange = broker.call(Script.sending(1), Script.answering(1).idleFor(500));
+    assertThat(world.time.runUntil(exchange::isWhole, 3_000)).isTrue();
+
+    relay.pairs().forEach(end -> relay.cut(end, true, true));
+    world.time.run(2_000);
+
+    assertThat(world.living()).allMatch(process -> process.memory.connections() == 0);
+    assertThat(world.living()).allMatch(process -> process.problems.isEmpty());
+  }
+
+  @Test
+  void bothEndsForgetAFinishedConnectionWithinTwoRoundTrips() {
+    Exchange exchange = start().call(Script.sending(1), Script.answering(1).idleFor(500));
+    assertThat(world.time.runUntil(exchange::isWhole, 3_000)).isTrue();
+
+    world.time.run(40);
+
+    assertThat(world.living()).allMatch(process -> process.memory.connections() == 0);
+  }
+}
