@@ -53,6 +53,10 @@ public final class RecordingObserver implements EndpointObserver {
     return List.copyOf(changes);
   }
 
+  void forgetChanges() {
+    changes.clear();
+  }
+
   void awaitChange(String text) {
     Patience.until(
         PATIENCE,

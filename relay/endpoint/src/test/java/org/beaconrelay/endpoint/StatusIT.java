@@ -72,6 +72,7 @@ final class StatusIT {
       assertThat(rig.broker.status().fault()).isEmpty();
       // The relay counts a link before the bridge has read its WAITING.
       Patience.until(PATIENCE, "a full pool", () -> rig.bridge.status().waitingLinks() == POOL);
+      rig.brokerSaid.forgetChanges(); // a slow start is reported as "no connection" too
       first.close();
       rig.bridgeSaid.awaitChange("no connection to %s: ".formatted(relay));
       rig.brokerSaid.awaitChange("no connection to %s: ".formatted(relay));
