@@ -23,8 +23,11 @@ public final class BufferTuning {
   public interface Kernel {
     int receiveBytes();
 
-    /// Also locks the buffer. It gets at most twice `net.core.rmem_max`.
+    /// Also locks the buffer. It gets at most [#maxSettableBytes].
     void setReceiveBytes(int bytes);
+
+    /// Twice `net.core.rmem_max`. The kernel's own tuning can go far beyond that.
+    int maxSettableBytes();
 
     /// False before Linux 5.14. [#setLocked] then does nothing.
     boolean canUnlock();
@@ -159,7 +162,8 @@ public final class BufferTuning {
     boolean isLargeEnough = bytes >= ownLimitBytes;
     isTunedByKernel = hasRoom && (isLargeEnough || !kernel.canUnlock()) && !isNear();
     if (!isTunedByKernel) {
-      if (hasRoom && isTooSmall && !isLargeEnough && isWorthIt()) {
+      boolean canGrow = !isLargeEnough && bytes < kernel.maxSettableBytes();
+      if (hasRoom && isTooSmall && canGrow && isWorthIt()) {
         resize(Math.min(2 * bytes, ownLimitBytes));
       } else if (!kernel.canUnlock() || (bytes <= ownLimitBytes && kernel.receiveBytes() > bytes)) {
         resize(bytes); // locks it, or undoes what the kernel has added during a pause
@@ -174,20 +178,24 @@ public final class BufferTuning {
   }
 
   /// Accepts the size that the kernel has chosen up to the buffer's share, unless this class sets
-  /// the size. The window opens only as data arrives, so the rest of a new size is still unused.
+  /// the size.
   private void followKernel() {
     int chosenBytes = isTunedByKernel || bytes > ownLimitBytes ? kernel.receiveBytes() : 0;
     if (chosenBytes <= bytes) {
       return;
     }
-    long shareBytes = firstBytes + Math.max(countedBytes, account.shareBytes(countedBytes));
-    if (chosenBytes <= shareBytes) {
+    long reservedBytes = firstBytes + countedBytes;
+    long shareBytes = Math.max(reservedBytes, firstBytes + account.shareBytes(countedBytes));
+    int settableBytes = kernel.maxSettableBytes();
+    // A buffer that would end up smaller than before, and for good, shrinks only if it must.
+    if (chosenBytes <= shareBytes
+        || (settableBytes < bytes && chosenBytes <= reservedBytes + account.freeBytes())) {
       bytes = chosenBytes;
       isTunedByKernel = isTunedByKernel && hasRoom();
     } else {
       ownLimitBytes = Math.max(ownLimitBytes, chosenBytes);
       isTunedByKernel = false;
-      resize((int) shareBytes);
+      resize((int) Math.min(shareBytes, Math.max(settableBytes, reservedBytes)));
     }
   }
 

@@ -28,6 +28,11 @@ public final class KernelBuffers implements BufferTuning.Kernel {
   /// That of jumbo frames, so that only loopback is affected.
   private static final int MAX_SEGMENT_BYTES = 9_000;
 
+  /// Twice the default of `net.core.rmem_max`, until a socket has shown the real one.
+  private static volatile int maxSettableBytes = 2 * 212_992;
+
+  private static volatile boolean isMaxKnown;
+
   private final Channel channel;
   private final boolean canUnlock;
   private boolean isLocked;
@@ -45,6 +50,11 @@ public final class KernelBuffers implements BufferTuning.Kernel {
     if (channel instanceof EpollSocketChannel || channel instanceof EpollServerSocketChannel) {
       channel.config().setOption(TCP_MAXSEG, MAX_SEGMENT_BYTES);
       if (tryToUnlock(channel)) {
+        if (!isMaxKnown) { // a container may not see the sysctl
+          setReceiveBytes(channel, Integer.MAX_VALUE);
+          maxSettableBytes = channel.config().getOption(ChannelOption.SO_RCVBUF);
+          isMaxKnown = true;
+        }
         setReceiveBytes(channel, BufferTuning.FIRST_BYTES);
         tryToUnlock(channel); // a lock in the handshake would limit the window for good
       }
@@ -88,6 +98,11 @@ public final class KernelBuffers implements BufferTuning.Kernel {
     // The kernel has derived this limit from the former size, and would keep it.
     channel.config().setOption(TCP_WINDOW_CLAMP, bytes);
     isLocked = true;
+  }
+
+  @Override
+  public int maxSettableBytes() {
+    return maxSettableBytes;
   }
 
   @Override

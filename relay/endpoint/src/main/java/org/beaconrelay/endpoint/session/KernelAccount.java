@@ -25,8 +25,8 @@ public final class KernelAccount {
     return Math.min(process.freeBytes(process.kernelBytes.get()), peerBytes() - bytes.get());
   }
 
-  /// The most that one buffer may keep of a sudden growth. That is all that is left if it is alone,
-  /// half of that if others have half of the peer's part, and so on.
+  /// The most that one buffer may keep of a sudden growth. The less is left, the smaller a part of
+  /// that it gets: all of 36 MiB, half of 18 MiB, or a sixth of 6 MiB.
   ///
   /// @param ownBytes what that buffer counts now
   public long shareBytes(long ownBytes) {

@@ -23,6 +23,7 @@ final class BufferTuningTest {
 
   private final MemoryBudget memory = new MemoryBudget(128 * MIB);
   private final KernelAccount account = memory.kernelAccount();
+  private int maxSettableBytes = 64 * MIB;
 
   /// A socket whose kernel doubles a buffer that is not locked whenever it has been read once.
   private final class Sender implements BufferTuning.Kernel {
@@ -77,8 +78,13 @@ final class BufferTuningTest {
 
     @Override
     public void setReceiveBytes(int bytes) {
-      bufferBytes = bytes;
+      bufferBytes = Math.min(bytes, maxSettableBytes);
       isLocked = true;
+    }
+
+    @Override
+    public int maxSettableBytes() {
+      return maxSettableBytes;
     }
 
     @Override
@@ -183,7 +189,30 @@ final class BufferTuningTest {
     assertThat(new Sender(FAR_US).send(MIB).bufferBytes).isGreaterThanOrEqualTo(256 * KIB);
   }
 
-  /// A smaller size would be capped by `net.core.rmem_max`, which can be tiny.
+  @Test
+  void withASmallRmemMaxAFastTransferKeepsAJumpThatFits() {
+    maxSettableBytes = 416 * KIB;
+    Sender sender = new Sender(FAR_US).send(3 * MIB);
+    assertThat(sender.bufferBytes).isEqualTo(2 * MIB);
+    account.hold(18 * MIB);
+
+    sender.bufferBytes = 16 * MIB;
+
+    assertThat(sender.send(MIB).bufferBytes).isEqualTo(16 * MIB);
+  }
+
+  @Test
+  void withASmallRmemMaxABufferCountsNoShareThatItCannotGet() {
+    maxSettableBytes = 416 * KIB;
+    Sender sender = new Sender(FAR_US).send(200 * KIB);
+    account.hold(18 * MIB);
+
+    sender.bufferBytes = 16 * MIB;
+
+    assertThat(sender.send(10 * MIB).bufferBytes).isEqualTo(416 * KIB);
+    assertThat(memory.heldBytes()).isLessThanOrEqualTo(19 * MIB);
+  }
+
   @Test
   void aBufferThatIsAloneKeepsItsJump() {
     Sender sender = new Sender(FAR_US).send(200 * KIB);

@@ -60,6 +60,15 @@ final class KernelBuffersTest {
   }
 
   @Test
+  void theLargestSizeThatCanBeSetIsKnown() {
+    KernelBuffers kernel = new KernelBuffers(socket);
+
+    kernel.setReceiveBytes(1 << 30);
+
+    assertThat(kernel.receiveBytes()).isEqualTo(Math.min(kernel.maxSettableBytes(), 1 << 30));
+  }
+
+  @Test
   void theHandshakeGivesTheRoundTrip() throws IOException {
     KernelBuffers kernel = new KernelBuffers(socket);
     assertThat(kernel.roundTripUs()).as("unknown").isEqualTo(0xFFFF_FFFFL);

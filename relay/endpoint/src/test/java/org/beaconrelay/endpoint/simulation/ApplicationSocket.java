@@ -29,7 +29,7 @@ final class ApplicationSocket extends SimSocket {
     this.local = new LocalSocket(this, process);
     whenClosed(local::onClosed);
     if (process.settings.tunesBuffers) {
-      kernel = new SimReceiveBuffer(time, tcp);
+      kernel = new SimReceiveBuffer(time, tcp, 2 * process.settings.rmemMaxBytes);
       tuning = new BufferTuning(kernel, this, process.memory.kernelAccount());
     }
     tcp.onEvent.run();

@@ -147,6 +147,7 @@ final class RandomWorld {
     settings.socketBytes = time.pick(1 << 14, 1 << 16, 1 << 20);
     settings.linkBytes = time.pick(1 << 15, 4 << 20);
     settings.tunesBuffers = !time.oneIn(3);
+    settings.rmemMaxBytes = time.pick(212_992, 4 << 20);
     settings.callerDelayUs = time.pick(20, 20, 1_000, 10_000);
     settings.serviceDelayUs = time.pick(20, 20, 1_000, 10_000);
     settings.ready = time.pick(0, 1, 1);

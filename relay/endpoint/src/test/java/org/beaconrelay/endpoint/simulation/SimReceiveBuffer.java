@@ -10,9 +10,11 @@ final class SimReceiveBuffer implements BufferTuning.Kernel {
 
   private final Timeline time;
   private final TcpEnd tcp;
+  private final int maxSettableBytes;
   private boolean isLocked;
 
-  SimReceiveBuffer(Timeline time, TcpEnd tcp) {
+  SimReceiveBuffer(Timeline time, TcpEnd tcp, int maxSettableBytes) {
+    this.maxSettableBytes = maxSettableBytes;
     this.time = time;
     this.tcp = tcp;
     tcp.setReceiveBufferBytes(BufferTuning.FIRST_BYTES);
@@ -33,7 +35,12 @@ final class SimReceiveBuffer implements BufferTuning.Kernel {
   @Override
   public void setReceiveBytes(int bytes) {
     isLocked = true;
-    tcp.setReceiveBufferBytes(bytes);
+    tcp.setReceiveBufferBytes(Math.min(bytes, maxSettableBytes));
+  }
+
+  @Override
+  public int maxSettableBytes() {
+    return maxSettableBytes;
   }
 
   @Override

@@ -36,6 +36,9 @@ final class WorldSettings {
   /// Whether endpoints and their kernel choose the receive buffer for an application instead.
   boolean tunesBuffers;
 
+  /// `net.core.rmem_max`.
+  int rmemMaxBytes = 4 << 20;
+
   /// The one-way delay from a caller to its broker, and from a service to its bridge.
   long callerDelayUs = Line.LOOPBACK_US;
 
