@@ -56,6 +56,11 @@ public interface Socket {
   /// socket is writable again.
   int kernelBytes();
 
+  /// Whether [#reset] discards the kernel's send queue. A Unix socket has delivered that already.
+  default boolean resetDiscardsQueue() {
+    return true;
+  }
+
   /// Sends a FIN.
   void shutdownOutput();
 

@@ -203,6 +203,11 @@ public final class ChannelSocket implements Socket {
   // ---- its end
 
   @Override
+  public boolean resetDiscardsQueue() {
+    return !(channel instanceof DomainSocketChannel);
+  }
+
+  @Override
   public boolean isOpen() {
     return channel.isOpen();
   }

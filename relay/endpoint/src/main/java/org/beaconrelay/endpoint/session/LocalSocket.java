@@ -332,9 +332,8 @@ public final class LocalSocket {
     abort();
   }
 
-  /// A reset discards the kernel's send queue.
   private void resetWhenSent(long pauseMs) {
-    if (socket.kernelBytes() == 0) {
+    if (!socket.resetDiscardsQueue() || socket.kernelBytes() == 0) {
       socket.reset();
     } else {
       later(pauseMs, () -> resetWhenSent(Math.min(2 * pauseMs, Timeouts.MAX_FLUSH_POLL_MS)));
