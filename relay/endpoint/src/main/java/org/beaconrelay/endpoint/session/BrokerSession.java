@@ -303,6 +303,7 @@ public final class BrokerSession extends Session {
   /// another tunnel, and without it the bridge would wait until the connection's time is up.
   @Override
   void end(Connection connection) {
+    stopCounting(connection); // nothing is lost if this process stops now
     if (connection.state == Connection.State.SETTLED
         || (connection.isAttached() && connection.endsLast)) {
       super.end(connection);

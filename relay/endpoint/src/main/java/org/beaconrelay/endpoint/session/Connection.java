@@ -65,6 +65,9 @@ public final class Connection {
   /// At a broker: the attempt in which it has asked whether its last CONFIRM has arrived.
   int receiptAttempt;
 
+  /// Whether it counts in the budget, where a stop waits for it.
+  boolean isCounted = true;
+
   private long movedBefore;
 
   private final CreditWaits creditWaits;

@@ -166,7 +166,7 @@ public abstract class Session {
 
   /// A connection needs another tunnel.
   void beginMove(Connection connection) {
-    if (movingMs.putIfAbsent(connection, loop.nowMs()) == null) {
+    if (connection.isCounted && movingMs.putIfAbsent(connection, loop.nowMs()) == null) {
       events.moves().onBegin();
       events.onDecision(() -> "a connection waits for another tunnel");
     }
@@ -406,10 +406,17 @@ public abstract class Session {
     if (connections.remove(connection.number, connection)) {
       leave(connection, Connection.State.CLOSED);
       connection.receiving.close();
-      budget.countConnections(-1);
+      stopCounting(connection);
       if (connection.socket != null) {
         connection.socket.detach();
       }
+    }
+  }
+
+  void stopCounting(Connection connection) {
+    if (connection.isCounted) {
+      connection.isCounted = false;
+      budget.countConnections(-1);
     }
   }
 

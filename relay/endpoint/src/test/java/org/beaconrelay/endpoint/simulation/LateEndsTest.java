@@ -82,12 +82,31 @@ final class LateEndsTest {
   }
 
   @Test
+  void aBrokerThatStopsDoesNotWaitForThatConfirmation() {
+    SimBroker broker = start();
+    Exchange exchange = broker.call(Script.sending(1), Script.answering(1).idleFor(500));
+    assertThat(world.time.runUntil(exchange::isWhole, 3_000)).isTrue();
+
+    relay.kill();
+    world.time.run(100);
+    assertThat(broker.moves().isWaiting()).isFalse();
+
+    broker.stop(20_000);
+    world.time.run(2_000);
+    assertThat(broker.isAlive()).isFalse();
+  }
+
+  @Test
   void bothEndsForgetAFinishedConnectionWithinTwoRoundTrips() {
-    Exchange exchange = start().call(Script.sending(1), Script.answering(1).idleFor(500));
+    SimBroker broker = start();
+    Exchange exchange = broker.call(Script.sending(1), Script.answering(1).idleFor(500));
     assertThat(world.time.runUntil(exchange::isWhole, 3_000)).isTrue();
 
     world.time.run(40);
+    relay.pairs().forEach(end -> relay.cut(end, true, true));
+    world.time.run(10);
 
+    assertThat(broker.lostTunnels).as("tunnels that had connections").isEmpty();
     assertThat(world.living()).allMatch(process -> process.memory.connections() == 0);
   }
 }
