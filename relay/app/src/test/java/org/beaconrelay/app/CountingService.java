@@ -1,10 +1,12 @@
 package org.beaconrelay.app;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
@@ -56,13 +58,15 @@ final class CountingService implements AutoCloseable {
     return caller;
   }
 
-  /// Whether the service answers these bytes.
+  /// Whether the service answers these bytes, or the connection has ended. A timeout is thrown.
   static boolean answers(Socket caller, int bytes) {
     try {
       caller.getOutputStream().write(new byte[bytes]);
       return caller.getInputStream().readNBytes(2 * bytes).length == 2 * bytes;
-    } catch (IOException e) {
+    } catch (SocketException _) {
       return false;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

@@ -3,8 +3,10 @@ package org.beaconrelay.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -113,6 +115,7 @@ final class InvitationIT {
   }
 
   /// @param answer when the service answers
+  /// @return the answer, or the refusal or reset; a timeout is thrown
   private static String ask(InetSocketAddress broker, Duration answer) {
     try (Socket caller = new Socket(broker.getAddress(), broker.getPort())) {
       long answerMs = Math.min(answer.toMillis(), PATIENCE.toMillis());
@@ -121,8 +124,10 @@ final class InvitationIT {
       caller.getOutputStream().write(request.getBytes(java.nio.charset.StandardCharsets.US_ASCII));
       return new String(
           caller.getInputStream().readAllBytes(), java.nio.charset.StandardCharsets.US_ASCII);
-    } catch (IOException e) {
+    } catch (SocketException e) {
       return e.toString();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
@@ -215,7 +220,7 @@ final class InvitationIT {
     BeaconProcess broker = startBroker(invite("pods", "--reusable", "--valid=25s"));
     InetSocketAddress address = broker.awaitReady().address();
     assertThat(ask(address)).isEqualTo("done");
-    assertThat(ask(address, Duration.ofHours(1))).isNotEqualTo("done");
+    assertThat(ask(address, Duration.ofHours(1))).endsWith("Connection reset");
     bridge.awaitErr("the bridge denies access to broker pods: its certificate has expired");
     broker.awaitErr("the bridge denies access to this broker: its certificate has expired");
   }

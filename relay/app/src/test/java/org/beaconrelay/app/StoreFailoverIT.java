@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -200,7 +201,7 @@ final class StoreFailoverIT {
           calls.addAndGet(2);
         }
       }
-    } catch (IOException e) {
+    } catch (IOException | UncheckedIOException e) {
       failures.add(Instant.now() + " " + e);
     }
   }
@@ -240,8 +241,9 @@ final class StoreFailoverIT {
   @Test
   void aRevocationArrivesAndNobodyElseLosesAConnection() throws Exception {
     InetSocketAddress steady = startBroker("steady").awaitReady().address();
+    List<Thread> callers = new ArrayList<>();
     for (int i = 0; i < CALLERS; i++) {
-      Thread.ofVirtual().start(() -> call(steady));
+      callers.add(Thread.ofVirtual().start(() -> call(steady)));
     }
     revokeAfter(
         "the leader steps down",
@@ -293,6 +295,11 @@ final class StoreFailoverIT {
       vault.launch(node);
       vault.unseal(node);
     }
+    isOver = true;
+    for (Thread caller : callers) {
+      caller.join(); // a call that hangs fails only at its timeout
+    }
+    assertThat(failures).isEmpty();
     System.out.printf("%d calls of another broker, none failed%n", calls.get());
     assertThat(calls).hasPositiveValue();
   }

@@ -141,7 +141,7 @@ final class MemberConnectionTest {
   @Test
   void refusesAnUnknownAuthority() throws Exception {
     Issued foreign = TestCertificates.ca(_ -> {});
-    assertThat(problem(tls("replicas"), tls(foreign, ca, "replicas"), HELLO)).isNotNull();
+    assertThat(problem(tls("replicas"), tls(foreign, ca, "replicas"), HELLO)).contains("PKIX path");
   }
 
   /// The JDK resumes sessions with the same address, and would not look at the certificate then.

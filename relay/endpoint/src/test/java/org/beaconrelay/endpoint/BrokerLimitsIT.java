@@ -1,13 +1,12 @@
 package org.beaconrelay.endpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.beaconrelay.endpoint.EndpointFixture.IDENTITIES;
 import static org.beaconrelay.endpoint.EndpointFixture.WAIT;
 import static org.beaconrelay.endpoint.RawPeer.FIRST_LIMIT;
+import static org.beaconrelay.endpoint.RawPeer.assertIsCutOff;
 import static org.beaconrelay.endpoint.RawPeer.open;
 
-import java.io.IOException;
 import java.security.KeyPair;
 import java.time.Duration;
 import java.util.List;
@@ -50,7 +49,7 @@ final class BrokerLimitsIT {
     try (RawRig rig = new RawRig()) {
       rig.startBridge(TestServer.start(TestServer::echo), new ChangingRules());
 
-      assertThatThrownBy(() -> rig.rawSession(invitation())).isInstanceOf(IOException.class);
+      assertIsCutOff(() -> rig.rawSession(invitation()));
 
       rig.said.awaitProblem("a certificate that is only for enrolment");
     }
@@ -75,13 +74,12 @@ final class BrokerLimitsIT {
       rig.startBridge(TestServer.start(TestServer::echo), new ChangingRules());
       KeyedCertificate invitation = invitation();
       // Each tunnel ends after 10 s, so a slow machine needs more than 65 to exceed the limit.
-      assertThatThrownBy(
+      assertIsCutOff(
               () -> {
                 for (int i = 0; i < 1_000; i++) {
                   rig.connect(Role.BROKER, invitation, RawPeer.FIRST_VERSION).frames().receive();
                 }
-              })
-          .isInstanceOf(IOException.class);
+              });
       rig.said.awaitProblem("too many enrolments use its invitation");
     }
   }
@@ -107,7 +105,7 @@ final class BrokerLimitsIT {
         rig.connect(Role.BROKER, IDENTITIES.broker(), protocol).frames().receive();
       }
 
-      assertThatThrownBy(rig::rawSession).isInstanceOf(IOException.class);
+      assertIsCutOff(rig::rawSession);
 
       rig.said.awaitProblem("it has too many tunnels. Raise --max-tunnels-per-broker");
       assertThat(rig.rawSession(OTHER).reachesService(1)).isTrue();
@@ -126,8 +124,7 @@ final class BrokerLimitsIT {
 
       assertThat(renewed.greet(id)).isEqualTo(id);
       assertThat(renewed.reachesService(1)).isTrue();
-      assertThatThrownBy(() -> rig.rawSession(certificate(Identities.DAY)))
-          .isInstanceOf(IOException.class);
+      assertIsCutOff(() -> rig.rawSession(certificate(Identities.DAY)));
     }
   }
 
@@ -141,7 +138,7 @@ final class BrokerLimitsIT {
         Patience.until(WAIT, "no tunnel", () -> bridge.status().tunnels() == 0);
       }
 
-      assertThatThrownBy(rig::rawSession).isInstanceOf(IOException.class);
+      assertIsCutOff(rig::rawSession);
 
       rig.said.awaitProblem("it has too many sessions");
       assertThat(rig.rawSession(OTHER).reachesService(1)).isTrue();
@@ -190,7 +187,7 @@ final class BrokerLimitsIT {
         tunnel.await(isConnected ? RawTunnel.DATA : RawTunnel.REFUSED);
       }
 
-      assertThatThrownBy(rig::rawSession).isInstanceOf(IOException.class);
+      assertIsCutOff(rig::rawSession);
     }
   }
 }

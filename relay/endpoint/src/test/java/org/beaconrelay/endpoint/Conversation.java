@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Random;
@@ -101,13 +102,13 @@ record Conversation(
   }
 
   /// @return what the caller has heard
-  Heard speakAsCaller(Socket socket) {
+  Heard speakAsCaller(Socket socket) throws IOException {
     return speak(socket, question, ID_BYTES, first == First.SERVICE, resetter == Resetter.CALLER);
   }
 
   /// @param socket from which the number was read
   /// @return what the service has heard, with the number
-  Heard speakAsService(Socket socket) {
+  Heard speakAsService(Socket socket) throws IOException {
     Heard rest = speak(socket, answer, 0, first == First.CALLER, resetter == Resetter.SERVICE);
     byte[] number = Arrays.copyOf(question, ID_BYTES);
     return new Heard(
@@ -117,7 +118,8 @@ record Conversation(
 
   /// @param greeting number of bytes that the other end needs to begin
   private Heard speak(
-      Socket socket, byte[] own, int greeting, boolean listensFirst, boolean resets) {
+      Socket socket, byte[] own, int greeting, boolean listensFirst, boolean resets)
+      throws IOException {
     if (listensFirst && !resets) {
       send(socket, own, 0, greeting, Finish.NOT_YET);
       Heard heard = listen(socket);
@@ -161,7 +163,7 @@ record Conversation(
     }
   }
 
-  private static Heard listen(Socket socket) {
+  private static Heard listen(Socket socket) throws IOException {
     ByteArrayOutputStream heard = new ByteArrayOutputStream();
     byte[] buffer = new byte[1 << 14];
     try {
@@ -170,7 +172,7 @@ record Conversation(
         heard.write(buffer, 0, length);
       }
       return new Heard(heard.toByteArray(), true);
-    } catch (IOException e) {
+    } catch (SocketException _) { // a timeout is no reset
       return new Heard(heard.toByteArray(), false);
     }
   }

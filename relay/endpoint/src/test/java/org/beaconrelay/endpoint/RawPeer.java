@@ -19,6 +19,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.beaconrelay.client.RelayLink;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.endpoint.tls.CounterpartCheck;
@@ -167,7 +168,12 @@ public record RawPeer(Socket link, RawTunnel frames) implements AutoCloseable {
   }
 
   void assertIsClosed() {
-    assertThatThrownBy(this::await)
+    assertIsCutOff(this::await);
+  }
+
+  /// Checks that the endpoint ends the tunnel during these steps. A timeout is no end.
+  static void assertIsCutOff(ThrowingCallable steps) {
+    assertThatThrownBy(steps)
         .isInstanceOf(IOException.class)
         .isNotInstanceOf(SocketTimeoutException.class);
   }

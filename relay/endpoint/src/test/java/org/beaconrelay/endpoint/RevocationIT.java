@@ -3,7 +3,6 @@ package org.beaconrelay.endpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketException;
 import java.time.Duration;
@@ -46,7 +45,7 @@ final class RevocationIT {
       assertThat(caller.getInputStream().read()).isEqualTo('y');
 
       rules.revoke();
-      assertThatThrownBy(() -> caller.getInputStream().read()).isInstanceOf(IOException.class);
+      assertThatThrownBy(() -> caller.getInputStream().read()).isInstanceOf(SocketException.class);
       rig.bridgeSaid.awaitProblem("the bridge denies access to broker eu-1: it was revoked");
       drain.join();
     }

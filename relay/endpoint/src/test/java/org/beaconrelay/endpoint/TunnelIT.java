@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -62,8 +63,10 @@ final class TunnelIT {
       try (Socket socket = rig.call()) {
         Heard heard = conversation.speakAsCaller(socket);
         check(conversation, conversation.answer(), heard, Resetter.SERVICE);
-      } catch (IOException e) {
+      } catch (SocketException _) {
         broken.put(id, "a reset during connect(2)");
+      } catch (IOException e) {
+        errors.add(conversation.summary() + ": " + e);
       }
     }
     return true;

@@ -238,7 +238,7 @@ final class KvEngineTest {
   @Test
   void limitsTheSizeOfAnAnswer() {
     body = ENTRY + " ".repeat(3 << 20);
-    assertThatThrownBy(() -> withToken().read("x")).isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> withToken().read("x")).hasStackTraceContaining("body exceeds capacity");
   }
 
   @Test
