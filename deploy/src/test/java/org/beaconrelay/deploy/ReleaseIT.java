@@ -140,6 +140,7 @@ final class ReleaseIT {
             "beacon-%s/manual".formatted(release.version()),
             "root/usr/share/doc/beacon-relay/manual")) {
       Manual manual = new Manual(folder.resolve(path).toRealPath());
+      assertThat(manual.pagesForOperators()).contains(Path.of("docs/evidence.md"));
       assertThat(manual.brokenLinks(manual.pagesForOperators())).isEmpty();
     }
   }

@@ -236,7 +236,7 @@ final class AdminIT {
   @Test
   void statusSaysWhyLinksFail() throws Exception {
     try (RelayJar relay = relay("--deny-from", "127.0.0.0/8")) {
-      assertThat(statusText(relay)).doesNotContain("failed links");
+      assertThat(statusText(relay)).isNotEmpty().doesNotContain("failed links");
       TestLink.connectFrom(InetAddress.getLoopbackAddress(), relay.address()).close();
 
       Patience.until(

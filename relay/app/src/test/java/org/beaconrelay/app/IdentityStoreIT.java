@@ -293,7 +293,7 @@ final class IdentityStoreIT {
     try (Socket later = CountingService.connect(address)) {
       assertThat(CountingService.answers(later, 1)).isTrue();
     }
-    assertThat(status(admin)).doesNotContain("\nproblem");
+    assertThat(status(admin)).contains("waiting links").doesNotContain("\nproblem");
   }
 
   /// A relay pairs the newest link, which is that of the bridge that has started last.

@@ -139,6 +139,7 @@ final class NoTraceIT {
     try (Stream<Path> left = Files.list(home)) {
       assertThat(left).as("files").isEmpty();
     }
+    assertThat(calls).as("strace has seen the relay").content().contains("beacon.jar");
     assertThat(filesMade(calls)).isEmpty();
   }
 

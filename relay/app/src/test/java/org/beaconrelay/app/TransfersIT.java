@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class TransfersIT {
   private static final int TRANSFERS = Integer.getInteger("beacon.transfers", Seeded.cases(1_000));
   private static final int CALLERS = 100;
+  private static final int TRANSFERS_EACH = Math.ceilDiv(TRANSFERS, CALLERS);
   private static final int MAX_BYTES = 2 << 20;
   private static final int TIMEOUT_MS = 60_000;
 
@@ -78,7 +79,7 @@ final class TransfersIT {
               .toList();
 
       for (Future<Integer> caller : callers) {
-        assertThat(caller.get()).as("whole transfers").isEqualTo(TRANSFERS / CALLERS);
+        assertThat(caller.get()).as("whole transfers").isEqualTo(TRANSFERS_EACH);
       }
     }
   }
@@ -171,7 +172,7 @@ final class TransfersIT {
 
   private int countWhole(InetSocketAddress broker, Random random) throws IOException {
     int whole = 0;
-    for (int i = 0; i < TRANSFERS / CALLERS; i++) {
+    for (int i = 0; i < TRANSFERS_EACH; i++) {
       whole += call(broker, random) ? 1 : 0;
     }
     return whole;

@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.net.SocketException;
@@ -14,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.beaconrelay.client.RelayLink;
 import org.beaconrelay.endpoint.broker.Broker;
@@ -46,12 +49,12 @@ final class FalseBridgeIT {
       this.reason = reason;
     }
 
-    /// @return the bytes received from the broker
-    String with(Socket broker) throws IOException, GeneralSecurityException {
+    /// @param heard gets the bytes from the broker, also those in front of a reset
+    void with(Socket broker, OutputStream heard) throws IOException, GeneralSecurityException {
       switch (this) {
         case CLOSES -> {
           broker.shutdownOutput(); // a close would send a reset if the ClientHello is unread
-          return new String(broker.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
+          broker.getInputStream().transferTo(heard);
         }
         case RESETS -> {
           int _ =
@@ -59,11 +62,11 @@ final class FalseBridgeIT {
           TestSockets.reset(broker);
         }
         case STAYS_SILENT -> {
-          return new String(broker.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
+          broker.getInputStream().transferTo(heard);
         }
         case SPEAKS_NO_TLS -> {
           broker.getOutputStream().write("220 mail.example ESMTP\r\n".getBytes(US_ASCII));
-          return new String(broker.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
+          broker.getInputStream().transferTo(heard);
         }
         case SHOWS_ANOTHER_CERTIFICATE -> {
           SSLSocket tls =
@@ -74,10 +77,9 @@ final class FalseBridgeIT {
                       .getSocketFactory()
                       .createSocket(broker, null, broker.getPort(), false);
           tls.setUseClientMode(false);
-          return new String(tls.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
+          tls.getInputStream().transferTo(heard);
         }
       }
-      return "";
     }
   }
 
@@ -94,11 +96,13 @@ final class FalseBridgeIT {
                 new Announce(Role.BRIDGE, true, identity.infoHash(), 0),
                 (nonce, binding) -> identity.proofSigner().prove(Role.BRIDGE, nonce, binding),
                 onWaiting);
+            ByteArrayOutputStream heard = new ByteArrayOutputStream();
             try {
-              return conduct.with(link.socket());
-            } catch (IOException e) {
-              return ""; // the broker has closed the link
+              conduct.with(link.socket(), heard);
+            } catch (SocketException | SSLException _) {
+              // The broker has closed the link.
             }
+            return heard.toString(StandardCharsets.ISO_8859_1);
           }
         });
   }
@@ -136,6 +140,9 @@ final class FalseBridgeIT {
       }
       for (Future<String> one : heard) {
         assertThat(one.get()).doesNotContain(SECRET);
+      }
+      if (conduct == Conduct.STAYS_SILENT) {
+        assertThat(heard.getLast().get()).as("the ClientHello").contains("beacon-tunnel/");
       }
       assertThat(service.accepted()).isEqualTo(1);
       assertThat(rig.brokerSaid.awaitProblem("delayed a connection: relay "))

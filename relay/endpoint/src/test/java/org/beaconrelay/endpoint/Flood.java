@@ -31,6 +31,8 @@ final class Flood {
       }
       Thread.sleep(1);
     }
+    // The loop measures nothing if the connection ends at once.
+    assertThat(rig.usedBytes()).as("memory after %s bytes", sent).isLessThan(MAX_BYTES);
   }
 
   private static void send(Socket socket, byte[] piece, AtomicLong sent) {

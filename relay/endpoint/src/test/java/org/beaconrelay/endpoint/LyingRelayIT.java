@@ -136,6 +136,7 @@ final class LyingRelayIT {
           genuine.identity(new KeyedCertificate(keys.getPrivate(), List.of(invitation)));
       assertThatThrownBy(() -> rig.broker.certify(identity, PLAIN, _ -> new byte[1]))
           .hasMessageContaining("did not prove that it is the bridge");
+      assertThat(relay.seen()).isEmpty();
     }
   }
 

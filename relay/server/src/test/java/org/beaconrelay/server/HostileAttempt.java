@@ -55,21 +55,29 @@ final class HostileAttempt implements AutoCloseable {
           segments = new byte[][] {proofAfter(link, announce), disturbance.seal(link, random)};
       case ACCEPTED -> {
         enter(link, announce);
-        link.await(Answer.WAITING, Answer.CLOSE_NOTIFY);
+        expect(link, Answer.WAITING, Answer.CLOSE_NOTIFY);
         segments = new byte[][] {disturbance.seal(link, random)};
       }
       case PAIRED -> {
         enter(link, announce);
-        link.await(Answer.WAITING);
+        expect(link, Answer.WAITING);
         enter(
             counterpart,
             prover == null
                 ? Announce.of(Role.BROKER, announce.infoHash())
                 : prover.announce(Role.BROKER));
-        counterpart.await(Answer.PAIRED);
-        link.await(Answer.PAIRED);
+        expect(counterpart, Answer.PAIRED);
+        expect(link, Answer.PAIRED);
         segments = new byte[][] {disturbance.seal(link, random)};
       }
+    }
+  }
+
+  /// A link that the relay has closed before its moment would test nothing.
+  private void expect(HostileLink waiting, Answer... wanted)
+      throws IOException, GeneralSecurityException {
+    if (!waiting.await(wanted)) {
+      throw new AssertionError(disturbance + ": closed before " + Arrays.toString(wanted));
     }
   }
 

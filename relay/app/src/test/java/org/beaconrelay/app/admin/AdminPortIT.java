@@ -69,7 +69,7 @@ final class AdminPortIT {
       case "/half" ->
           stream(
               out -> {
-                out.write(LINE.getBytes(UTF_8));
+                out.write(LINE.repeat(10_000).getBytes(UTF_8)); // more than the port buffers
                 throw new IOException("the rest is not available");
               });
       case "/bug" -> throw new IllegalStateException("a defect");
@@ -107,8 +107,10 @@ final class AdminPortIT {
     HttpResponse<String> head = send("HEAD", "/small");
     assertThat(head.statusCode()).isEqualTo(200);
     assertThat(head.headers().firstValue("Content-Length")).hasValue("6");
-    assertThat(head.body()).isEmpty();
-    assertThat(send("HEAD", "/large").body()).isEmpty();
+    for (String path : List.of("/small", "/large")) { // HttpClient would not read a body
+      assertThat(exchange("HEAD " + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n"))
+          .matches("HTTP/1.1 200 OK\r\n(.+\r\n)+\r\n");
+    }
     assertThat(send("GET", "/none").statusCode()).isEqualTo(404);
   }
 
@@ -130,6 +132,8 @@ final class AdminPortIT {
   @Test
   void doesNotFinishAFailedResponse() throws Exception {
     assertThat(exchange("GET /half HTTP/1.1\r\nHost: localhost\r\n\r\n"))
+        .startsWith("HTTP/1.1 200 OK\r\n")
+        .contains("Transfer-Encoding: chunked\r\n", LINE)
         .doesNotContain("\r\n0\r\n");
   }
 

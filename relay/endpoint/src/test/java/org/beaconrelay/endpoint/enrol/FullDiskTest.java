@@ -66,7 +66,7 @@ final class FullDiskTest {
   void revokesOnAFullDisk() throws Exception {
     fill();
     assertThat(open().revoke("broker")).isTrue();
-    assertThat(open().all()).allSatisfy(broker -> assertThat(broker.denied()).isNotNull());
+    assertThat(open().all()).singleElement().extracting(InvitedBroker::denied).isNotNull();
   }
 
   @Test

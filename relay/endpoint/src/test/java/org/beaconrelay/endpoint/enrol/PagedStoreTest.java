@@ -123,7 +123,7 @@ final class PagedStoreTest {
       bridge.refresh();
     }
     assertThat(store.requests).doesNotContain("!brokers");
-    assertThat(open().all()).allMatch(broker -> broker.seen() != null);
+    assertThat(open().all()).hasSize(600).allMatch(broker -> broker.seen() != null);
   }
 
   @Test

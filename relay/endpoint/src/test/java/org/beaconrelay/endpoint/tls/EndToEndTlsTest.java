@@ -148,7 +148,7 @@ final class EndToEndTlsTest {
     LinkDialler dialler =
         new LinkDialler(loops, RelayFixture.pinned(), Role.BROKER, IDENTITIES.brokerIdentity());
     for (int i = 0; i < 3; i++) {
-      AtomicBoolean reused = new AtomicBoolean();
+      AtomicBoolean reused = new AtomicBoolean(true); // stays so if the listener fails
       SslHandler client =
           Objects.requireNonNull(
               dialler.newTlsHandler(new EmbeddedChannel(), new HostPort("peer", 1)));
