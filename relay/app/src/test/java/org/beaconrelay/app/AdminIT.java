@@ -292,15 +292,15 @@ final class AdminIT {
       waiting.awaitWaiting();
       List<String> secrets =
           List.of(
-              infoHash.toHex().substring(0, 8),
+              infoHash.toHex(),
+              infoHash.toHex().substring(0, 8), // as a log truncates it
               "127.",
               String.valueOf(relay.address().getPort()),
               String.valueOf(gone.source().getPort()),
               String.valueOf(waiting.source().getPort()));
       gone.close();
       Metrics metrics = metrics(relay);
-      assertThat(metrics.samples().keySet())
-          .allSatisfy(sample -> assertThat(sample).doesNotContain(secrets));
+      Secrets.assertHidden(String.join("\n", metrics.samples().keySet()), secrets);
       assertThat(labels(metrics))
           .containsOnly(
               "version",

@@ -134,10 +134,16 @@ class BeaconProcess implements AutoCloseable {
     assertThat(kill.waitFor()).isZero();
   }
 
-  /// Sends SIGKILL, and waits until it is gone.
+  /// Sends SIGKILL, and waits until it is gone. Its output stays readable.
   void kill() throws InterruptedException {
-    process.destroyForcibly();
+    process.toHandle().destroyForcibly();
     assertThat(process.waitFor(PATIENCE)).as("the process ends").isTrue();
+  }
+
+  /// Kills it, and returns all that it has written to standard output and standard error.
+  String killAndReadAll() throws InterruptedException {
+    kill();
+    return awaitEnd().out() + "\n" + allErr();
   }
 
   /// Waits for the next line on standard output, and checks that it begins with `word`.

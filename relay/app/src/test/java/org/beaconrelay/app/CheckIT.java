@@ -562,7 +562,8 @@ final class CheckIT {
   }
 
   private static Outcome hidingSecrets(Outcome outcome) {
-    assertThat(outcome.out() + outcome.err()).doesNotContain(SECRETS).doesNotContain(ESCAPE);
+    Secrets.assertHidden(outcome.out() + outcome.err(), SECRETS);
+    assertThat(outcome.out() + outcome.err()).doesNotContain(ESCAPE);
     return outcome;
   }
 
@@ -583,7 +584,7 @@ final class CheckIT {
   private static String invite(String... arguments) {
     Outcome outcome = Outcome.of(join(List.of("invite", identity("bridge")), arguments));
     assertThat(outcome.exitCode()).as(outcome.err()).isZero();
-    SECRETS.add(outcome.out().substring(100, 130));
+    SECRETS.add(outcome.out().strip());
     return "--invite=" + outcome.out().strip();
   }
 

@@ -94,13 +94,18 @@ final class IdentityStoreIT {
   }
 
   @AfterEach
-  void stop() throws IOException {
+  void stop() throws Exception {
+    try {
+      for (BeaconProcess process : started) {
+        said.add(process.killAndReadAll());
+      }
+    } finally {
     started.forEach(BeaconProcess::close);
     vault.destroyForcibly();
     relay.close();
     service.close();
-    started.forEach(process -> said.add(process.allErr()));
-    assertThat(String.join("", said)).doesNotContain(token, "PRIVATE KEY");
+    }
+    Secrets.assertHidden(String.join("", said), List.of(token, "PRIVATE KEY"));
   }
 
   private static String manual() throws IOException {

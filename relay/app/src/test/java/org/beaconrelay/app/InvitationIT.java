@@ -14,12 +14,14 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.beaconrelay.endpoint.enrol.BridgeFolder;
+import org.beaconrelay.endpoint.enrol.Invitation;
 import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.AfterEach;
@@ -44,6 +46,7 @@ final class InvitationIT {
   @TempDir private Path folder;
   private final List<BeaconProcess> started = new ArrayList<>();
   private final List<String> invitations = new ArrayList<>();
+  private final StringBuilder logs = new StringBuilder();
 
   private RelayJar relay;
   private SteadyRequests requests;
@@ -90,7 +93,11 @@ final class InvitationIT {
   private Outcome run(String... arguments) throws Exception {
     List<String> all = new ArrayList<>(List.of(arguments));
     all.add(identity("bridge"));
-    return start(all.toArray(String[]::new)).awaitEnd();
+    try (BeaconProcess command = BeaconProcess.start(List.of(), folder, all)) {
+      Outcome outcome = command.awaitEnd();
+      logs.append(outcome.err());
+      return outcome;
+    }
   }
 
   private String invite(String... arguments) throws Exception {
@@ -131,12 +138,19 @@ final class InvitationIT {
     }
   }
 
-  private void assertNoSecretIsLogged() {
+  /// Ends all processes.
+  private void assertNoSecretIsLogged() throws Exception {
     for (BeaconProcess process : started) {
-      for (String invitation : invitations) {
-        assertThat(process.allErr()).doesNotContain(invitation.substring(0, 100));
-      }
+      logs.append(process.killAndReadAll());
     }
+    logs.append(relay.killAndReadAll());
+    List<String> secrets = new ArrayList<>(invitations);
+    for (String invitation : invitations) {
+      byte[] key = Invitation.parse(invitation).key().getEncoded();
+      secrets.add(Base64.getEncoder().encodeToString(key));
+    }
+    Secrets.assertHidden(logs.toString(), secrets);
+    assertThat(logs).contains("has a certificate until").doesNotContain("PRIVATE KEY");
   }
 
   @Test

@@ -243,16 +243,20 @@ final class Traffic {
     for (InfoHash infoHash : infoHashes) {
       byte[] bytes = new byte[InfoHash.LENGTH];
       infoHash.write(bytes, 0);
-      // The first half is enough: it does not occur by chance.
-      if (lower.contains(infoHash.toHex().substring(0, 16))) {
-        return Optional.of("info_hash in hex");
+      // Each part on its own, because a message can cut a value. None occurs by chance.
+      for (int from = 0; from < bytes.length; from += Long.BYTES) {
+        if (lower.contains(HexFormat.of().formatHex(bytes, from, from + Long.BYTES))) {
+          return Optional.of("info_hash in hex");
+        }
+        if (text.contains(new String(bytes, from, Long.BYTES, ISO_8859_1))) {
+          return Optional.of("info_hash");
+        }
       }
-      if (text.contains(new String(bytes, 0, 16, ISO_8859_1))) {
-        return Optional.of("info_hash");
-      }
-      if (text.contains(Base64.getEncoder().encodeToString(bytes).substring(0, 20))
-          || text.contains(Base64.getUrlEncoder().encodeToString(bytes).substring(0, 20))) {
-        return Optional.of("info_hash in base 64");
+      for (Base64.Encoder encoder : List.of(Base64.getEncoder(), Base64.getUrlEncoder())) {
+        String encoded = encoder.encodeToString(bytes);
+        if (text.contains(encoded.substring(0, 20)) || text.contains(encoded.substring(20, 40))) {
+          return Optional.of("info_hash in base 64");
+        }
       }
       for (long word :
           new long[] {infoHash.word0(), infoHash.word1(), infoHash.word2(), infoHash.word3()}) {
