@@ -11,6 +11,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.beaconrelay.app.prove.Program;
 import org.beaconrelay.app.prove.ReadyLine;
@@ -29,6 +31,10 @@ class BeaconProcess implements AutoCloseable {
   /// The JVM option that limits the compiler, or empty: see `it.compiler` in pom.xml.
   private static final String COMPILER = System.getProperty("beacon.compiler", "");
 
+  private static final Set<String> SERVICES = Set.of("relay", "bridge", "broker");
+  private static final Pattern DEBUG_LINE = Pattern.compile("(?m)^beacon: debug: .*\n?");
+
+  private final @Nullable Stalls stalls;
   private final Process process;
   private final Path err;
   private final BufferedReader out;
@@ -37,9 +43,14 @@ class BeaconProcess implements AutoCloseable {
 
   /// See [#start].
   BeaconProcess(List<String> launcher, Path folder, List<String> arguments) throws IOException {
-    this.err = Files.createTempFile(folder, arguments.getFirst(), ".err");
-    this.process = command(launcher, arguments).redirectError(err.toFile()).start();
+    String name = arguments.getFirst();
+    this.stalls = SERVICES.contains(name) ? Stalls.current() : null;
+    this.err = Files.createTempFile(stalls == null ? folder : stalls.folder(), name, ".err");
+    this.process = command(launcher, arguments, stalls != null).redirectError(err.toFile()).start();
     this.out = process.inputReader();
+    if (stalls != null) {
+      stalls.add(process, err);
+    }
   }
 
   /// Starts the program with the JVM options that the `beacon` script uses.
@@ -69,12 +80,18 @@ class BeaconProcess implements AutoCloseable {
     return command;
   }
 
-  private static ProcessBuilder command(List<String> launcher, List<String> arguments) {
+  private static ProcessBuilder command(
+      List<String> launcher, List<String> arguments, boolean isWatched) {
     List<String> all = new ArrayList<>(arguments);
     if (arguments.getFirst().equals("relay") && !arguments.contains("--admin")) {
       all.addAll(List.of("--admin", "off")); // several relays cannot share the default port
     }
-    ProcessBuilder builder = new Program(program(arguments.getFirst())).builder(launcher, all);
+    List<String> program = program(arguments.getFirst());
+    if (isWatched) {
+      program.addAll(program.indexOf("-jar"), Stalls.JVM_OPTIONS);
+      all.add("--log-level=debug");
+    }
+    ProcessBuilder builder = new Program(program).builder(launcher, all);
     builder.environment().remove("JAVA_TOOL_OPTIONS");
     return builder;
   }
@@ -143,7 +160,7 @@ class BeaconProcess implements AutoCloseable {
   /// Kills it, and returns all that it has written to standard output and standard error.
   String killAndReadAll() throws InterruptedException {
     kill();
-    return awaitEnd().out() + "\n" + allErr();
+    return awaitEnd().out() + "\n" + errWithDebugLines();
   }
 
   /// Waits for the next line on standard output, and checks that it begins with `word`.
@@ -182,8 +199,14 @@ class BeaconProcess implements AutoCloseable {
         .collect(Collectors.joining());
   }
 
-  /// Everything on standard error.
+  /// Standard error without the debug lines that [Stalls] has turned on: they must not satisfy a
+  /// test that expects a message at the usual level.
   String allErr() {
+    String all = errWithDebugLines();
+    return stalls == null ? all : DEBUG_LINE.matcher(all).replaceAll("");
+  }
+
+  private String errWithDebugLines() {
     try {
       return Outcome.withoutTimes(Files.readString(err));
     } catch (IOException e) {

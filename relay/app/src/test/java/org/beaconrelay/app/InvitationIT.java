@@ -29,6 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Connects two sites with one line, as the README does.
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `-Dbeacon.seconds=600` renews certificates for ten minutes under load, and `-Dbeacon.rounds=100`
 /// kills the broker a hundred times.
 @Timeout(value = 1, unit = TimeUnit.HOURS)
+@ExtendWith(Stalls.class)
 @Tag("slow")
 final class InvitationIT {
   private static final Duration PATIENCE = Duration.ofSeconds(30);

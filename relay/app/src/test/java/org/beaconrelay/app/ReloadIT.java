@@ -17,9 +17,11 @@ import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// SIGHUP makes services reload their files, and never stops them.
+@ExtendWith(Stalls.class)
 @Tag("slow")
 final class ReloadIT {
   private static final Duration PATIENCE = Duration.ofMinutes(1);

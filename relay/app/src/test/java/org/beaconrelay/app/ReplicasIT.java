@@ -36,7 +36,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three relay processes that act as one. Each test leaves all three running.
-@ExtendWith(Seeded.class)
+@ExtendWith({Seeded.class, Stalls.class})
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 @Tag("slow")
 final class ReplicasIT {

@@ -11,16 +11,19 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// A service, and 100 requests a second to it through a broker. Each is a connection of its own,
-/// and some take seconds.
+/// and some take seconds. Give the test class the extension [Stalls].
 final class SteadyRequests implements AutoCloseable {
   private static final long INTERVAL_NS = 10_000_000;
 
@@ -125,11 +128,20 @@ final class SteadyRequests implements AutoCloseable {
     }
   }
 
+  private @Nullable Void fail(Throwable defect) {
+    failures.add(defect.toString());
+    return null;
+  }
+
   private void askOverAndOver() {
+    Stalls stalls = Stalls.current();
     try (ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
       for (int i = 1; !finished; i++) {
         int number = i;
-        callers.execute(() -> ask(number));
+        Future<?> request = CompletableFuture.runAsync(() -> ask(number), callers).exceptionally(this::fail);
+        if (stalls != null) {
+          Future<?> _ = stalls.watch(request, Stalls.AGE).exceptionally(this::fail);
+        }
         LockSupport.parkNanos(INTERVAL_NS);
       }
     }
