@@ -287,7 +287,9 @@ final class EndpointChartIT {
   @Test
   void aBrokerThatJoinsMountsNoSecret() throws IOException {
     Manifests manifests = Chart.ENDPOINT.renderWithTest(joiningBroker(), folder);
-    assertThat(manifests.all()).isNotEmpty().allSatisfy(one -> assertThat(ManifestCheck.fault(one)).isNull());
+    assertThat(manifests.all())
+        .isNotEmpty()
+        .allSatisfy(one -> assertThat(ManifestCheck.fault(one)).isNull());
     assertThat(manifests.all().toString()).doesNotContainIgnoringCase("secret");
     assertThat(Manifests.at(manifests.the("ConfigMap"), "data"))
         .hasToString("{\"invitation\":\"beaconjoin1_eJw\"}");
@@ -341,7 +343,9 @@ final class EndpointChartIT {
     JsonObject values = Yaml.read(Files.readString(EXAMPLES.resolve("openbao/bridge.yaml")));
     values.getAsJsonObject("bridge").add("beacon", Yaml.read("address: relay.example.com:443"));
     Manifests manifests = Chart.ENDPOINT.render(values);
-    assertThat(manifests.all()).isNotEmpty().allSatisfy(one -> assertThat(ManifestCheck.fault(one)).isNull());
+    assertThat(manifests.all())
+        .isNotEmpty()
+        .allSatisfy(one -> assertThat(ManifestCheck.fault(one)).isNull());
   }
 
   @ParameterizedTest

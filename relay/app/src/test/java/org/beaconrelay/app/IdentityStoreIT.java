@@ -100,10 +100,10 @@ final class IdentityStoreIT {
         said.add(process.killAndReadAll());
       }
     } finally {
-    started.forEach(BeaconProcess::close);
-    vault.destroyForcibly();
-    relay.close();
-    service.close();
+      started.forEach(BeaconProcess::close);
+      vault.destroyForcibly();
+      relay.close();
+      service.close();
     }
     Secrets.assertHidden(String.join("", said), List.of(token, "PRIVATE KEY"));
   }

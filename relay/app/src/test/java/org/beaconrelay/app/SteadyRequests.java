@@ -138,7 +138,8 @@ final class SteadyRequests implements AutoCloseable {
     try (ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
       for (int i = 1; !finished; i++) {
         int number = i;
-        Future<?> request = CompletableFuture.runAsync(() -> ask(number), callers).exceptionally(this::fail);
+        Future<?> request =
+            CompletableFuture.runAsync(() -> ask(number), callers).exceptionally(this::fail);
         if (stalls != null) {
           Future<?> _ = stalls.watch(request, Stalls.AGE).exceptionally(this::fail);
         }

@@ -75,11 +75,11 @@ final class BrokerLimitsIT {
       KeyedCertificate invitation = invitation();
       // Each tunnel ends after 10 s, so a slow machine needs more than 65 to exceed the limit.
       assertIsCutOff(
-              () -> {
-                for (int i = 0; i < 1_000; i++) {
-                  rig.connect(Role.BROKER, invitation, RawPeer.FIRST_VERSION).frames().receive();
-                }
-              });
+          () -> {
+            for (int i = 0; i < 1_000; i++) {
+              rig.connect(Role.BROKER, invitation, RawPeer.FIRST_VERSION).frames().receive();
+            }
+          });
       rig.said.awaitProblem("too many enrolments use its invitation");
     }
   }

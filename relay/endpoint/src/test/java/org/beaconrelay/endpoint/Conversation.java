@@ -117,8 +117,7 @@ record Conversation(
   }
 
   /// @param greeting number of bytes that the other end needs to begin
-  private Heard speak(
-      Socket socket, byte[] own, int greeting, boolean listensFirst, boolean resets)
+  private Heard speak(Socket socket, byte[] own, int greeting, boolean listensFirst, boolean resets)
       throws IOException {
     if (listensFirst && !resets) {
       send(socket, own, 0, greeting, Finish.NOT_YET);

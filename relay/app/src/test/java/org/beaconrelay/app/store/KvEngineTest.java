@@ -238,7 +238,8 @@ final class KvEngineTest {
   @Test
   void limitsTheSizeOfAnAnswer() {
     body = ENTRY + " ".repeat(3 << 20);
-    assertThatThrownBy(() -> withToken().read("x")).hasStackTraceContaining("body exceeds capacity");
+    assertThatThrownBy(() -> withToken().read("x"))
+        .hasStackTraceContaining("body exceeds capacity");
   }
 
   @Test

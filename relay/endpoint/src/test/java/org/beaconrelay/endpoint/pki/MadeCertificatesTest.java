@@ -97,7 +97,9 @@ final class MadeCertificatesTest {
     write("broker", ca.issueBroker(DAY));
     List<String> subjects = new ArrayList<>();
     for (String name : List.of("bridge", "broker")) {
-      assertThat(textOf(name)).contains("X509v3 extensions:").noneMatch(line -> line.contains("Alternative Name"));
+      assertThat(textOf(name))
+          .contains("X509v3 extensions:")
+          .noneMatch(line -> line.contains("Alternative Name"));
       subjects.add(openssl.line("x509 -noout -subject -in " + name + ".pem").strip());
     }
     assertThat(subjects)
@@ -154,7 +156,9 @@ final class MadeCertificatesTest {
   @Test
   void relayCertificatesNeedNoHost() throws Exception {
     write("relay", SelfSigned.make("relay", List.of(), CLOCK));
-    assertThat(textOf("relay")).contains("X509v3 extensions:").noneMatch(line -> line.contains("Alternative Name"));
+    assertThat(textOf("relay"))
+        .contains("X509v3 extensions:")
+        .noneMatch(line -> line.contains("Alternative Name"));
   }
 
   @Test
