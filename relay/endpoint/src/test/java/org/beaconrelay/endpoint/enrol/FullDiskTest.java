@@ -66,7 +66,7 @@ final class FullDiskTest {
   void revokesOnAFullDisk() throws Exception {
     fill();
     assertThat(open().revoke("broker")).isTrue();
-    assertThat(open().all()).singleElement().extracting(InvitedBroker::denied).isNotNull();
+    assertThat(open().all()).as("the record is deleted, which needs no space").isEmpty();
   }
 
   @Test
