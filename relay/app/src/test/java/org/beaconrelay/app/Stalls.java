@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /// Keeps the evidence of a request that stalls. In a test class with this extension, each relay,
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /// threads of these processes and of the test are dumped there.
 ///
 /// **Thread:** any. A JVM runs one test class at a time.
-final class Stalls implements BeforeAllCallback, AfterAllCallback {
+final class Stalls implements BeforeAllCallback, BeforeEachCallback, AfterAllCallback {
   static final Duration AGE = Duration.ofSeconds(5);
 
   /// They let a process load [ThreadDump], without a warning in its log.
@@ -44,7 +45,7 @@ final class Stalls implements BeforeAllCallback, AfterAllCallback {
   private static volatile @Nullable Stalls current;
 
   private final Map<Process, Path> logs = new ConcurrentHashMap<>();
-  private final AtomicInteger dumps = new AtomicInteger();
+  private final AtomicBoolean hasDumped = new AtomicBoolean();
   private Path folder = Path.of("");
 
   /// Null if the running test class does not have this extension.
@@ -66,6 +67,11 @@ final class Stalls implements BeforeAllCallback, AfterAllCallback {
   }
 
   @Override
+  public void beforeEach(ExtensionContext context) {
+    hasDumped.set(false);
+  }
+
+  @Override
   public void afterAll(ExtensionContext context) {
     current = null;
   }
@@ -79,14 +85,13 @@ final class Stalls implements BeforeAllCallback, AfterAllCallback {
     logs.put(process, log);
   }
 
-  /// Dumps all threads if a request is still open at this age. Requests that stall together share
-  /// one dump.
+  /// Dumps all threads if a request is still open at this age. Does so once in a test: on an
+  /// overloaded host, further dumps would prolong the stall.
   ///
   /// @return completes when the dump is written, or is not needed
   CompletableFuture<Void> watch(Future<?> request, Duration age) {
-    int before = dumps.get();
     return CompletableFuture.supplyAsync(
-            () -> !request.isDone() && dumps.compareAndSet(before, before + 1),
+            () -> !request.isDone() && !hasDumped.getAndSet(true),
             CompletableFuture.delayedExecutor(age.toNanos(), TimeUnit.NANOSECONDS, Runnable::run))
         .thenCompose(stalls -> stalls ? dumpAll() : CompletableFuture.completedFuture(null));
   }

@@ -55,8 +55,9 @@ final class StallsIT {
       Patience.until(
           Duration.ofSeconds(20), "the request waits", () -> answer.getNumberOfDependents() > 0);
       stalls.watch(request, Duration.ZERO).get();
+      stalls.watch(request, Duration.ZERO).get();
 
-      assertThat(content("test.threads")).containsPattern("VirtualThread.*(\n +at .*)+StallsIT");
+      assertThat(content("test.threads")).containsOnlyOnce("==== ").containsPattern("VirtualThread.*(\n +at .*)+StallsIT");
       assertThat(content("relay.*threads"))
           .containsPattern("VirtualThread.*beacon-admin-audit.*(\n +at .*)+RelayAdmin");
       assertThat(content("bridge.*threads")).contains("EpollIoHandler");
