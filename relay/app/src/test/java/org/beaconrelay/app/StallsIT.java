@@ -57,7 +57,9 @@ final class StallsIT {
       stalls.watch(request, Duration.ZERO).get();
       stalls.watch(request, Duration.ZERO).get();
 
-      assertThat(content("test.threads")).containsOnlyOnce("==== ").containsPattern("VirtualThread.*(\n +at .*)+StallsIT");
+      assertThat(content("test.threads"))
+          .containsOnlyOnce("==== ")
+          .containsPattern("VirtualThread.*(\n +at .*)+StallsIT");
       assertThat(content("relay.*threads"))
           .containsPattern("VirtualThread.*beacon-admin-audit.*(\n +at .*)+RelayAdmin");
       assertThat(content("bridge.*threads")).contains("EpollIoHandler");
