@@ -31,6 +31,9 @@ final class EarlierProcesses {
 
   private final Path directory;
 
+  /// Read once, because that takes a file descriptor.
+  private final Instant ownStart = ProcessHandle.current().info().startInstant().orElseThrow();
+
   /// For each process: when it had last renewed its file, and in how many checks that has not
   /// changed.
   private Map<Long, Silence> silences = Map.of();
@@ -116,15 +119,13 @@ final class EarlierProcesses {
         .toList();
   }
 
-  private static Optional<Earlier> read(long pid, Path file) {
+  private Optional<Earlier> read(long pid, Path file) {
     ProcessHandle self = ProcessHandle.current();
     try {
       ProcessHandle process = ProcessHandle.of(pid).orElse(null);
       Instant started = process == null ? null : process.info().startInstant().orElse(null);
       // A process that is not older than this one has got the number of one that has ended.
-      if (process == null
-          || started == null
-          || !started.isBefore(self.info().startInstant().orElseThrow())) {
+      if (process == null || started == null || !started.isBefore(ownStart)) {
         Files.deleteIfExists(file);
         return Optional.empty();
       }

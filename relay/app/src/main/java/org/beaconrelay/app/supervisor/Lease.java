@@ -3,6 +3,7 @@ package org.beaconrelay.app.supervisor;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.LongSupplier;
@@ -22,6 +23,9 @@ final class Lease {
 
   /// The service runs as another user now, whose processes this one cannot see.
   private static final long OTHER_USER = -2;
+
+  /// Such as for lack of a file descriptor, which says nothing about the service.
+  private static final long UNREADABLE = -3;
 
   private final Path directory;
   private final LongSupplier clockNs;
@@ -43,8 +47,10 @@ final class Lease {
       return Long.parseLong(Files.readString(directory.resolve("lease")).strip());
     } catch (AccessDeniedException _) {
       return OTHER_USER;
-    } catch (IOException | NumberFormatException _) {
+    } catch (NoSuchFileException | NumberFormatException _) {
       return NOBODY;
+    } catch (IOException _) {
+      return UNREADABLE;
     }
   }
 
@@ -60,7 +66,7 @@ final class Lease {
     }
     long before = holder;
     holder = readHolder();
-    if (holder != before || isAnother(holder) || hasSuccessor()) {
+    if (holder != before || holder == UNREADABLE || isAnother(holder) || hasSuccessor()) {
       renewedNs = clockNs.getAsLong();
     }
     return clockNs.getAsLong() - renewedNs > TIME.toNanos();

@@ -43,6 +43,21 @@ final class LeaseTest {
     assertThat(isOverLater(lease)).isTrue();
   }
 
+  /// A directory in its place stands for a lack of file descriptors.
+  @Test
+  void lastsWhileItsFileCannotBeRead() throws IOException {
+    hold(PARENT);
+    Lease lease = new Lease(directory, () -> nowNs);
+    Files.delete(directory.resolve("lease"));
+    Files.createDirectory(directory.resolve("lease"));
+    assertThat(isOverLater(lease)).isFalse();
+    assertThat(isOverLater(lease)).isFalse();
+
+    Files.delete(directory.resolve("lease"));
+    assertThat(isOverLater(lease)).as("a change").isFalse();
+    assertThat(isOverLater(lease)).isTrue();
+  }
+
   @Test
   void aProcessThatWasStartedInAnotherWayNeedsNone() throws IOException {
     hold(DEAD);
