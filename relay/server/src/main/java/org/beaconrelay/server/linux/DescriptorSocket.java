@@ -29,6 +29,7 @@ public final class DescriptorSocket implements AutoCloseable {
   private static final int SOL_SOCKET = 1;
   private static final int SO_PEERCRED = 17;
   private static final int SCM_RIGHTS = 1;
+  private static final int MSG_CTRUNC = 8;
   private static final int MSG_NOSIGNAL = 0x4000;
   private static final int MSG_CMSG_CLOEXEC = 0x40000000;
   private static final short POLLIN = 1;
@@ -42,6 +43,7 @@ public final class DescriptorSocket implements AutoCloseable {
   private static final int IOV_COUNT = 24;
   private static final int CONTROL = 32;
   private static final int CONTROL_LENGTH = 40;
+  private static final int FLAGS = 48;
   private static final int CONTROL_HEADER_BYTES = 16;
 
   /// What a message has brought.
@@ -143,7 +145,7 @@ public final class DescriptorSocket implements AutoCloseable {
 
   /// Waits for one message. An empty text without descriptors means that the other end has closed.
   ///
-  /// @throws ErrnoException also if nothing comes in time
+  /// @throws ErrnoException also if nothing comes in time, or if descriptors were lost
   public Message receive(Duration atMost) throws ErrnoException {
     if (!hasInput(atMost)) {
       throw new ErrnoException(Errno.ETIMEDOUT);
@@ -160,6 +162,10 @@ public final class DescriptorSocket implements AutoCloseable {
           descriptors.add(control.get(JAVA_INT, at));
         }
       }
+      if ((message.get(JAVA_INT, FLAGS) & MSG_CTRUNC) != 0) {
+        descriptors.forEach(this::discard);
+        throw new ErrnoException(Errno.EMFILE); // the kernel drops those that have no room
+      }
       byte[] text = data.asSlice(0, length).toArray(JAVA_BYTE);
       return new Message(new String(text, UTF_8), descriptors);
     }
@@ -173,7 +179,11 @@ public final class DescriptorSocket implements AutoCloseable {
       MemorySegment poll = arena.allocate(JAVA_INT, 2);
       poll.set(JAVA_INT, 0, fd);
       poll.set(JAVA_SHORT, Integer.BYTES, POLLIN);
-      return check(libc.poll(poll, 1, (int) Math.min(atMost.toMillis(), Integer.MAX_VALUE))) > 0;
+      int result;
+      do { // a signal that this thread handles ends the call
+        result = libc.poll(poll, 1, (int) Math.min(atMost.toMillis(), Integer.MAX_VALUE));
+      } while (result == -Errno.EINTR);
+      return check(result) > 0;
     }
   }
 

@@ -6,7 +6,7 @@ public final class ErrnoException extends Exception {
 
   private final int errno;
 
-  ErrnoException(int errno) {
+  public ErrnoException(int errno) {
     super(Errno.text(errno));
     this.errno = errno;
   }
