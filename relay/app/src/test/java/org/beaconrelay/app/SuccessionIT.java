@@ -30,84 +30,13 @@ import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.RotatedLog;
 import org.beaconrelay.testing.StablePorts;
 import org.beaconrelay.testing.TestPair;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// A second process of each service takes over from the first one, as systemd starts it at a
 /// restart.
 @Tag("slow")
-final class SuccessionIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
-  private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
-
-  @TempDir private Path folder;
-
-  private final List<BeaconProcess> started = new ArrayList<>();
-  private final int relayPort = StablePorts.next();
-  private final int brokerPort = StablePorts.next();
-  private String relay = "127.0.0.1:" + relayPort;
-  private SteadyRequests requests;
-
-  @BeforeEach
-  void prepare() throws Exception {
-    EndpointFiles.make(folder);
-    requests = SteadyRequests.open();
-  }
-
-  @AfterEach
-  void close() throws IOException {
-    started.forEach(BeaconProcess::close);
-    requests.close();
-  }
-
-  /// Starts a process of a service, the first one or a further one.
-  private BeaconProcess start(String role, String... more) throws IOException {
-    Path runtime = Files.createDirectories(folder.resolve("run-" + role));
-    List<String> arguments = new ArrayList<>(List.of(role));
-    switch (role) {
-      case "relay" -> {
-        arguments.addAll(List.of("--tls", "off", "--listen", relay, "--drain-timeout", "7s"));
-        if (!List.of(more).contains("--admin")) {
-          arguments.addAll(List.of("--admin", "off"));
-        }
-      }
-      case "bridge" -> {
-        if (!List.of(more).contains("--service")) {
-          arguments.addAll(List.of("--service", requests.service()));
-        }
-      }
-      default -> {
-        if (!List.of(more).contains("--listen")) {
-          arguments.addAll(List.of("--listen", "127.0.0.1:" + brokerPort));
-        }
-      }
-    }
-    if (!role.equals("relay")) {
-      arguments.addAll(List.of("--relay-tls", "off", "--relay", relay));
-      if (!List.of(more).contains("--identity") && !List.of(more).contains("--invite")) {
-        arguments.addAll(new EndpointFiles(folder).options(role));
-      }
-    }
-    arguments.addAll(List.of(more));
-    BeaconProcess process =
-        BeaconProcess.start(List.of("env", "RUNTIME_DIRECTORY=" + runtime), folder, arguments);
-    started.add(process);
-    return process;
-  }
-
-  private BeaconProcess startReady(String role, String... more) throws IOException {
-    BeaconProcess process = start(role, more);
-    process.awaitReady();
-    return process;
-  }
-
-  private static void assertEnds(BeaconProcess process) throws InterruptedException {
-    assertThat(process.awaitEnd().exitCode()).isEqualTo(ExitCode.OK);
-  }
-
+final class SuccessionIT extends TakeOverFixture {
   @Test
   void noCallerNoticesThatAllProcessesAreReplaced() throws Exception {
     String[] admin = {"--admin", "127.0.0.1:" + StablePorts.next()};
@@ -393,15 +322,20 @@ final class SuccessionIT {
   }
 
   @Test
-  void anEarlierProcessThatHangsIsKilled() throws Exception {
+  void onlyAnEarlierProcessThatHangsIsKilled() throws Exception {
     startReady("relay");
     startReady("bridge");
-    BeaconProcess first = startReady("broker");
-    try (Socket _ = new Socket(LOOPBACK, brokerPort)) {
-      BeaconProcess next = startReady("broker");
-      first.signal("STOP");
-      Patience.until(Duration.ofSeconds(60), "its end", () -> next.err().contains("which hangs"));
-      assertThat(first.awaitExitCode()).isNotEqualTo(ExitCode.OK);
+    startReady("broker");
+    try (Socket atHealthy = new Socket(LOOPBACK, brokerPort)) {
+      BeaconProcess hung = startReady("broker");
+      try (Socket _ = new Socket(LOOPBACK, brokerPort)) {
+        BeaconProcess next = startReady("broker");
+        hung.signal("STOP");
+        next.awaitErr("which hangs");
+        assertThat(hung.awaitExitCode()).isNotEqualTo(ExitCode.OK);
+      }
+      atHealthy.getOutputStream().write("1\n".getBytes(US_ASCII));
+      assertThat(atHealthy.getInputStream().readAllBytes()).isEqualTo("done".getBytes(US_ASCII));
     }
   }
 
