@@ -39,10 +39,14 @@ public interface Endpoint extends AutoCloseable {
   /// The descriptors of the sockets that it listens on.
   Map<SocketAddress, Integer> sockets();
 
-  /// Begins to take callers, if it was started to take over from another process. Idempotent.
+  /// Does all that can fail before [#startListening], if it was started to take over from another
+  /// process. It takes no caller yet, and does not change the sockets of that process.
   ///
   /// @throws IOException if it cannot listen at an address
-  void startListening() throws IOException;
+  default void bind() throws IOException {}
+
+  /// Begins to take callers, if it was started to take over from another process. Idempotent.
+  void startListening();
 
   /// Takes no more callers, because another process does. Open connections continue.
   void stopListening();

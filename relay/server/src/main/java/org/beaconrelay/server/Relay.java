@@ -96,27 +96,10 @@ public final class Relay implements AutoCloseable {
   /// @throws RelayStartException if it cannot listen on an address; then it listens on none
   public static Relay start(RelaySettings settings, @Nullable LinkObserver observer)
       throws RelayStartException {
-    return start(settings, observer, new HashMap<>());
-  }
-
-  /// Starts a relay.
-  ///
-  /// @param inherited descriptors of sockets that listen already, and [share][TcpSockets#share]
-  ///   their ports. Those that the relay uses are removed from the map.
-  public static Relay start(
-      RelaySettings settings,
-      @Nullable LinkObserver observer,
-      Map<SocketAddress, Integer> inherited)
-      throws RelayStartException {
-    Transport transport = settings.engine().transport();
-    String fault = transport.fault();
-    if (fault != null) {
-      throw new RelayStartException(
-          "cannot use %s: %s. Choose another --transport.".formatted(transport.label(), fault));
-    }
-    Relay relay = new Relay(settings, observer);
+    Relay relay = create(settings, observer);
     try {
-      relay.listen(inherited);
+      relay.bind(new HashMap<>());
+      relay.startListening();
     } catch (RelayStartException e) {
       relay.close();
       throw e;
@@ -124,7 +107,24 @@ public final class Relay implements AutoCloseable {
     return relay;
   }
 
-  private void listen(Map<SocketAddress, Integer> inherited) throws RelayStartException {
+  /// The first of the three steps of [#start]. [#bind] and [#startListening] follow.
+  public static Relay create(RelaySettings settings, @Nullable LinkObserver observer)
+      throws RelayStartException {
+    Transport transport = settings.engine().transport();
+    String fault = transport.fault();
+    if (fault != null) {
+      throw new RelayStartException(
+          "cannot use %s: %s. Choose another --transport.".formatted(transport.label(), fault));
+    }
+    return new Relay(settings, observer);
+  }
+
+  /// Binds all addresses. It accepts no link yet, and does not change the inherited sockets, so a
+  /// start that fails does not affect the process that has them too.
+  ///
+  /// @param inherited descriptors of sockets that listen already, and [share][TcpSockets#share]
+  ///   their ports. Those that the relay uses are removed from the map.
+  public void bind(Map<SocketAddress, Integer> inherited) throws RelayStartException {
     Set<SocketAddress> taken = Set.copyOf(inherited.keySet());
     for (InetSocketAddress address : settings.listen().addresses()) {
       Shard shard = shards.get(acceptors.size() % shards.size());
@@ -133,7 +133,7 @@ public final class Relay implements AutoCloseable {
       TcpSockets.TcpOptions options = settings.timeouts().tcpOptions();
       int fd;
       if (known != null) {
-        fd = socket.adopt(known, options);
+        fd = known;
       } else if (taken.stream()
           .anyMatch(
               other -> other instanceof InetSocketAddress ip && Addresses.overlap(address, ip))) {
@@ -146,10 +146,14 @@ public final class Relay implements AutoCloseable {
     if (settings.hops() != null && tools.offers() != null) {
       replicas = openHops(settings.hops(), tools.offers());
     }
-    // Start to accept only after all addresses are bound, so that a relay that fails to start has
-    // accepted no link.
+  }
+
+  /// Accepts links.
+  public void startListening() throws RelayStartException {
     for (int i = 0; i < acceptors.size(); i++) {
       Acceptor acceptor = acceptors.get(i);
+      int fd = new TcpSockets().adopt(acceptor.listenFd(), settings.timeouts().tcpOptions());
+      check(fd, acceptor.address(), "--listen");
       await(shards.get(i % shards.size()), acceptor::start);
     }
     if (replicas != null) {

@@ -51,6 +51,15 @@ public final class AdminPort implements Succession.Port {
     }
   }
 
+  /// Fails if a shared port could not be opened. It does not listen, so it takes no connection.
+  static void tryShared(InetSocketAddress address) throws IOException {
+    try (Socket trial = new Socket()) {
+      trial.setReuseAddress(true);
+      trial.setOption(StandardSocketOptions.SO_REUSEPORT, true);
+      trial.bind(address);
+    }
+  }
+
   @Override
   public void share(boolean isShared) throws IOException {
     listener.setOption(StandardSocketOptions.SO_REUSEPORT, isShared);

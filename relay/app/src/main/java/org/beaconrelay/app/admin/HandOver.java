@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import org.beaconrelay.app.supervisor.Predecessor;
+import org.beaconrelay.app.supervisor.Signals;
+import org.beaconrelay.app.supervisor.Succession;
 import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.server.Addresses;
@@ -18,10 +20,16 @@ import org.jspecify.annotations.Nullable;
 /// Gets the admin port for a process that starts, and lets it replace the earlier one, if there is
 /// one. Both listen at the admin port for a moment, so that it is never free.
 ///
+/// Call [#begin], [#prepare], [#takeOver] and [#complete] in this order. Do all that can fail
+/// before [#takeOver], and all that the earlier process or its callers could notice after it.
+///
 /// **Thread:** confined to one.
 public final class HandOver {
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
   private static final int ATTEMPTS = 50;
+
+  /// Enough for a signal to get from its sender to its handler, also on a busy host.
+  private static final Duration SIGNAL_DELAY = Duration.ofMillis(200);
 
   private final Optional<InetSocketAddress> address;
   private final @Nullable Predecessor earlier;
@@ -43,14 +51,19 @@ public final class HandOver {
       throws IOException {
     Predecessor earlier = Predecessor.find(role, terminal);
     HandOver handOver = new HandOver(address, earlier, terminal);
-    if (address.isPresent() && (earlier == null || !earlier.hasAdminAt(address.get()))) {
-      try {
+    if (earlier != null) {
+      Signals.onSecondStop(() -> {}); // so that Predecessor learns of the first one
+    }
+    try {
+      if (address.isPresent() && (earlier == null || !earlier.hasAdminAt(address.get()))) {
         handOver.port = AdminPort.open(address.get(), false);
-      } catch (IOException e) {
-        // An earlier version does not tell where its admin port is.
-        if (earlier == null || !earlier.isOfEarlierVersion() || !(e instanceof BindException)) {
-          throw handOver.explain(e);
-        }
+      } else if (address.isPresent() && earlier != null && earlier.canSharePorts()) {
+        AdminPort.tryShared(address.get()); // before a bridge takes brokers to test its relays
+      }
+    } catch (IOException e) {
+      // An earlier version does not tell where its admin port is.
+      if (earlier == null || !earlier.isOfEarlierVersion() || !(e instanceof BindException)) {
+        throw handOver.explain(e);
       }
     }
     return handOver;
@@ -75,13 +88,27 @@ public final class HandOver {
     }
   }
 
-  /// Relieves the earlier process.
+  /// Lets this process survive a further restart. The script `serve` sends no SIGTERM from now on,
+  /// but one can be on its way, and must arrive before the take-over.
   ///
-  /// @return the admin port of this one; null for none
-  /// @throws IOException if the address cannot be bound; then the earlier process goes on
-  public @Nullable AdminPort complete() throws IOException {
+  /// @param succession null if no process can take over from this one
+  /// @throws IOException if a signal has arrived
+  public void prepare(@Nullable Succession succession) throws IOException {
+    if (succession != null) {
+      succession.listen();
+    }
+    if (earlier != null && Signals.awaitStop(SIGNAL_DELAY)) {
+      throw new IOException("this process stops");
+    }
+  }
+
+  /// Relieves the earlier process. Begin to accept directly after it.
+  ///
+  /// @throws IOException if the earlier process goes on, such as when the admin port cannot be
+  ///   bound
+  public void takeOver() throws IOException {
     if (earlier == null) {
-      return port;
+      return;
     }
     if (isPortMissing() && earlier.canSharePorts()) {
       try {
@@ -91,6 +118,15 @@ public final class HandOver {
       }
     }
     earlier.relieve();
+  }
+
+  /// Waits until the earlier process has stopped to listen.
+  ///
+  /// @return the admin port of this one; null for none
+  public @Nullable AdminPort complete() {
+    if (earlier != null) {
+      earlier.awaitRelease();
+    }
     return isPortMissing() ? openWhenFree() : port;
   }
 

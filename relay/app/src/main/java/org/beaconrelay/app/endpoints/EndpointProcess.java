@@ -129,8 +129,15 @@ final class EndpointProcess implements EndpointObserver {
             ? List.of(CertificateRenewal.watch(config, endpoint, terminal))
             : keeper.watches(terminal));
     try {
-      takeCallers(endpoint, handOver);
+      Predecessor earlier = handOver.earlier();
+      if (earlier != null) {
+        TakeOver.await(endpoint, earlier, config.admin());
+      }
+      takeCallers(endpoint, keeper, handOver);
     } catch (IOException e) {
+      if (Signals.isStopping()) {
+        return ExitCode.OK;
+      }
       String problem =
           "this configuration is not applied, and the earlier process goes on: " + e.getMessage();
       terminal.complain(Quoted.plain(problem));
@@ -141,13 +148,9 @@ final class EndpointProcess implements EndpointObserver {
       log.setInCharge(true);
     }
     reloader.takeCharge();
-    succession = Succession.of(role, new Replaceable(endpoint, keeper), adminPort, terminal);
-    if (succession != null) {
-      succession.listen();
-    }
     serve(started, build);
     if (succession != null) {
-      succession.start();
+      succession.start(adminPort);
     }
     FullCollections.start(() -> 0);
     ExpiryWarnings.keepGiving(
@@ -159,19 +162,16 @@ final class EndpointProcess implements EndpointObserver {
     return ExitCode.OK;
   }
 
-  private void takeCallers(Endpoint endpoint, HandOver handOver) throws IOException {
-    Predecessor earlier = handOver.earlier();
-    if (earlier == null) {
+  private void takeCallers(Endpoint endpoint, @Nullable IdentityKeeper keeper, HandOver handOver)
+      throws IOException {
+    succession = Succession.of(role, new Replaceable(endpoint, keeper), terminal);
+    handOver.prepare(succession);
+    synchronized (this) { // a stop must not close the sockets half-way through
+      endpoint.bind();
+      handOver.takeOver();
       endpoint.startListening();
-    } else {
-      TakeOver.begin(endpoint, earlier, config.admin());
     }
-    try {
-      adminPort = handOver.complete();
-    } catch (IOException e) {
-      endpoint.stopListening(); // leaves the files of its sockets in place
-      throw e;
-    }
+    adminPort = handOver.complete();
   }
 
   /// Synchronized with [#onReady] and [#stop], because a signal can arrive directly after `ready`.

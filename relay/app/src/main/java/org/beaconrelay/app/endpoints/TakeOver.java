@@ -64,11 +64,11 @@ final class TakeOver {
     return faults;
   }
 
-  /// Lets the endpoint take callers as soon as it is no worse than the earlier process.
+  /// Waits until the endpoint is no worse than the earlier process.
   ///
   /// @param admin the address of this process's admin port
   /// @throws IOException if that does not happen in time; its message says why
-  static void begin(Endpoint endpoint, Predecessor earlier, Optional<InetSocketAddress> admin)
+  static void await(Endpoint endpoint, Predecessor earlier, Optional<InetSocketAddress> admin)
       throws IOException {
     long endNs = System.nanoTime() + TIMEOUT.toNanos();
     Predicate<String> needed =
@@ -81,7 +81,6 @@ final class TakeOver {
       endpoint.startListening();
     }
     await(endpoint, earlier, needed, endNs);
-    endpoint.startListening();
   }
 
   /// What has worked has to work. So has a new part if one that has worked is gone, because its

@@ -27,6 +27,7 @@ import org.beaconrelay.app.supervisor.FullCollections;
 import org.beaconrelay.app.supervisor.Notifier;
 import org.beaconrelay.app.supervisor.Predecessor;
 import org.beaconrelay.app.supervisor.Reloader;
+import org.beaconrelay.app.supervisor.Signals;
 import org.beaconrelay.app.supervisor.Succession;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.IoProblems;
@@ -88,9 +89,14 @@ public final class RelayProcess {
     try {
       checkDataPath();
       handOver = HandOver.begin("relay", config.admin(), terminal);
-      relay = start(handOver.sockets());
-      adminPort = handOver.complete();
+      relay = start(handOver);
     } catch (IOException | RelayStartException e) {
+      if (succession != null) {
+        succession.end();
+      }
+      if (Signals.isStopping()) {
+        return ExitCode.OK;
+      }
       terminal.complain(String.valueOf(e.getMessage()));
       return ExitCode.UNAVAILABLE;
     }
@@ -99,18 +105,13 @@ public final class RelayProcess {
       reloader.watchOptions(file.path(), () -> file.requireApplied(RelayCommand.NAME));
     }
     reloader.takeCharge();
-    succession = Succession.of("relay", new Replaceable(relay), adminPort, terminal);
-    // With replicas, the others serve during a restart.
-    if (succession != null && config.cluster() == null) {
-      succession.listen();
-    }
     if (log != null) {
       Predecessor earlier = handOver.earlier();
       log.startAfter(earlier == null ? CompletableFuture.completedStage(null) : earlier.end());
     }
     becomeReady(relay);
     if (succession != null) {
-      succession.start();
+      succession.start(adminPort);
     }
     // After `ready`, to not delay it.
     FullCollections.start(() -> HeapNeeds.usualBytesFor(relay.openLinks() + unwrittenRecords()));
@@ -155,8 +156,7 @@ public final class RelayProcess {
   }
 
   /// The message of its exception is shown to the user.
-  private Relay start(Map<SocketAddress, Integer> inherited)
-      throws IOException, RelayStartException {
+  private Relay start(HandOver handOver) throws IOException, RelayStartException {
     ServerSocket clusterPort = config.cluster() == null ? null : listen(config.cluster());
     config.tls().sha256(); // waits for the certificate, so that no event loop has to
     try {
@@ -165,7 +165,19 @@ public final class RelayProcess {
       throw new IOException(
           "cannot keep the certificate in the directory of --identity: " + IoProblems.text(e), e);
     }
-    Relay relay = Relay.start(settings, log, inherited);
+    Relay relay = Relay.create(settings, log);
+    try {
+      succession = Succession.of("relay", new Replaceable(relay), terminal);
+      // With replicas, the others serve during a restart.
+      handOver.prepare(config.cluster() == null ? succession : null);
+      relay.bind(handOver.sockets());
+      handOver.takeOver();
+      relay.startListening();
+    } catch (IOException | RelayStartException e) {
+      relay.close();
+      throw e;
+    }
+    adminPort = handOver.complete();
     if (config.cluster() != null && clusterPort != null) {
       cluster =
           Cluster.start(

@@ -8,6 +8,8 @@ import java.net.SocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,69 +32,103 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** confined to one at a time.
 ///
+/// @param file where it listens for the next process
 /// @param sockets the descriptors of its listening sockets. A caller that uses one has to remove it
 ///   from the map, because [#relieve] closes the others. Other addresses with their ports can be
 ///   bound too.
 /// @param facts the lines of its offer after the addresses
 public record Predecessor(
     DescriptorSocket connection,
+    Path file,
     long pid,
     Map<SocketAddress, Integer> sockets,
     List<String> facts,
     Terminal terminal) {
-  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
+  /// How long it may be silent. Counted in checks, so that a pause of the whole host kills nothing.
+  private static final int HUNG_AFTER_CHECKS = 10;
+
+  /// The kernel closes the sockets of a process that dies one by one, so two attempts can fail.
+  private static final int ATTEMPTS = 3;
 
   /// @return null if there is none, such as at the first start
-  public static @Nullable Predecessor find(String role, Terminal terminal) {
+  /// @throws IOException if there is one that makes no offer, but does not hang either
+  public static @Nullable Predecessor find(String role, Terminal terminal) throws IOException {
     Path directory = Succession.directory(terminal);
     if (directory == null) {
       return null;
     }
-    try {
-      String name = Succession.name(role);
-      for (Path file : Succession.filesOf(directory, Succession.PREFIX).values()) {
-        Predecessor found = connect(file, name, terminal);
-        if (found != null) {
-          return found;
-        }
+    // The newest first: during a take-over there are two, and the older one is about to leave.
+    List<Path> files = new ArrayList<>(Succession.filesOf(directory, Succession.PREFIX).values());
+    files.sort(Comparator.comparingLong(file -> -file.toFile().lastModified()));
+    for (Path file : files) {
+      Predecessor found = ask(file, Succession.name(role), terminal);
+      if (found != null) {
+        return found;
       }
-    } catch (IOException e) {
-      terminal.warn("cannot look for the earlier process: " + IoProblems.text(e));
     }
     return null;
   }
 
-  private static @Nullable Predecessor connect(Path file, String name, Terminal terminal)
+  private static @Nullable Predecessor ask(Path file, String name, Terminal terminal)
       throws IOException {
-    DescriptorSocket connection;
+    for (int attempt = 1; ; attempt++) {
+      DescriptorSocket connection = connect(file, terminal);
+      if (connection == null) {
+        return null;
+      }
+      Predecessor found = null;
+      try {
+        found = awaitAnswer(connection, terminal) ? offer(connection, file, name, terminal) : null;
+        return found;
+      } catch (ErrnoException e) {
+        boolean isClosed = e.errno() == Errno.ECONNRESET;
+        if (!isClosed || attempt == ATTEMPTS) {
+          throw failure("no offer: " + (isClosed ? "it closes the connection" : e.getMessage()));
+        }
+      } finally {
+        if (found == null) {
+          connection.close();
+        }
+      }
+    }
+  }
+
+  /// @return null if nothing listens there for this process
+  private static @Nullable DescriptorSocket connect(Path file, Terminal terminal) {
     try {
-      connection = DescriptorSocket.connect(file);
+      return DescriptorSocket.connect(file);
     } catch (ErrnoException e) {
       if (e.errno() == Errno.ECONNREFUSED) {
-        Files.deleteIfExists(file); // left by a process that was killed
+        remove(file, terminal); // left by a process that was killed
       } else if (!Files.notExists(file)) {
         terminal.warn(
             "cannot connect to the earlier process at %s: %s".formatted(file, e.getMessage()));
       }
       return null;
     }
-    try {
-      Message offer = connection.receive(ANSWER_TIMEOUT);
-      List<String> lines = offer.text().lines().toList();
-      if (!lines.isEmpty() && lines.getFirst().equals(name)) {
-        Map<SocketAddress, Integer> sockets = read(lines, offer.descriptors(), connection);
-        Succession.share(sockets, true, terminal);
-        List<String> facts = lines.stream().skip(1L + offer.descriptors().size()).toList();
-        return new Predecessor(connection, connection.peerPid(), sockets, facts, terminal);
-      }
+  }
+
+  /// @return null if it is of another service
+  private static @Nullable Predecessor offer(
+      DescriptorSocket connection, Path file, String name, Terminal terminal)
+      throws ErrnoException {
+    Message offer = connection.receive(Duration.ZERO);
+    List<String> lines = offer.text().lines().toList();
+    if (lines.isEmpty()) {
+      throw new ErrnoException(Errno.ECONNRESET);
+    }
+    if (!lines.getFirst().equals(name)) {
       offer.descriptors().forEach(connection::discard);
-      connection.close();
-      return null; // another service
-    } catch (ErrnoException e) {
-      kill(connection, e, terminal);
-      connection.close();
       return null;
     }
+    Map<SocketAddress, Integer> sockets = read(lines, offer.descriptors(), connection);
+    Succession.share(sockets, true, terminal);
+    List<String> facts = lines.stream().skip(1L + offer.descriptors().size()).toList();
+    return new Predecessor(connection, file, connection.peerPid(), sockets, facts, terminal);
+  }
+
+  private static IOException failure(String why) {
+    return new IOException("cannot take over from the earlier process: " + why);
   }
 
   /// @param lines the name of the service, and the address of each descriptor
@@ -109,18 +145,24 @@ public record Predecessor(
     return sockets;
   }
 
-  private static void kill(DescriptorSocket connection, ErrnoException why, Terminal terminal) {
-    try {
-      ProcessHandle process = ProcessHandle.of(connection.peerPid()).orElse(null);
-      if (process != null && process.destroyForcibly()) {
-        terminal.warn("ended the earlier process, which does not answer: " + why.getMessage());
-        process.onExit().join();
-      } else {
-        terminal.warn("the earlier process does not answer: " + why.getMessage());
+  /// Kills the process if it hangs. Only silence shows that: an error can be of this process.
+  ///
+  /// @return whether it has sent something, or closed the connection
+  private static boolean awaitAnswer(DescriptorSocket connection, Terminal terminal)
+      throws ErrnoException {
+    for (int i = 0; i < HUNG_AFTER_CHECKS; i++) {
+      if (connection.hasInput(Succession.CHECK_INTERVAL)) {
+        return true;
       }
-    } catch (ErrnoException _) {
-      // It has ended by itself.
     }
+    ProcessHandle process = ProcessHandle.of(connection.peerPid()).orElse(null);
+    if (process != null && process.destroyForcibly()) {
+      terminal.warn("ended the earlier process, which does not answer");
+      process.onExit().join();
+    } else {
+      terminal.warn("the earlier process does not answer");
+    }
+    return false;
   }
 
   /// Whether it tells nothing but its sockets.
@@ -172,35 +214,71 @@ public record Predecessor(
   }
 
   /// Waits a moment, and tells whether it has ended.
-  public boolean awaitEnd(Duration atMost) {
+  ///
+  /// @throws IOException if the connection has failed, and the process goes on
+  public boolean awaitEnd(Duration atMost) throws IOException {
     try {
-      return connection.hasInput(atMost);
-    } catch (ErrnoException _) {
-      return true;
-    }
-  }
-
-  /// Lets this process serve alone. Returns when the other one has stopped to listen.
-  public void relieve() {
-    sockets.values().forEach(connection::discard); // nobody wants to listen there any more
-    Path directory = requireNonNull(Succession.directory(terminal));
-    new EarlierProcesses(directory).add(pid, terminal);
-    try {
-      removeFile(directory);
-      connection.send(Succession.READY, List.of());
-      connection.receive(ANSWER_TIMEOUT);
+      if (!connection.hasInput(atMost)) {
+        return false;
+      }
+      if (stillAnswers()) {
+        throw failure("it has closed the connection");
+      }
     } catch (ErrnoException e) {
-      kill(connection, e, terminal);
-    } finally {
-      connection.close();
+      if (e.errno() != Errno.ECONNRESET) { // else its socket has closed with the process
+        throw failure(String.valueOf(e.getMessage()));
+      }
+    }
+    return true;
+  }
+
+  private boolean stillAnswers() throws ErrnoException {
+    try (DescriptorSocket again = connect(file, terminal)) {
+      if (again == null) {
+        return false;
+      }
+      Message offer = again.receive(Succession.CHECK_INTERVAL);
+      offer.descriptors().forEach(again::discard);
+      return !offer.text().isEmpty();
     }
   }
 
-  /// After a change of the service's user, the earlier process cannot do this. One of version
-  /// 1964f711 would then go on listening.
-  private void removeFile(Path directory) {
+  /// Takes over: tells the other process to stop listening.
+  ///
+  /// @throws IOException if this process has got SIGTERM, or cannot tell it; then it goes on
+  public void relieve() throws IOException {
+    sockets.values().forEach(connection::discard); // nobody wants to listen there any more
+    if (awaitEnd(Duration.ZERO)) {
+      return;
+    }
+    new EarlierProcesses(requireNonNull(Succession.directory(terminal))).add(pid, terminal);
+    if (Signals.isStopping()) {
+      throw failure("this process stops");
+    }
+    // After a change of the service's user, the earlier process cannot do this. One of version
+    // 1964f711 would then go on listening.
+    remove(file, terminal);
     try {
-      Files.deleteIfExists(directory.resolve(Succession.PREFIX + pid));
+      connection.send(Succession.READY, List.of());
+    } catch (ErrnoException e) {
+      if (e.errno() != Errno.EPIPE && e.errno() != Errno.ECONNRESET) { // else it has just ended
+        throw failure(String.valueOf(e.getMessage()));
+      }
+    }
+  }
+
+  /// Returns when it has stopped to listen. Call it after [#relieve].
+  public void awaitRelease() {
+    try (connection) {
+      awaitAnswer(connection, terminal);
+    } catch (ErrnoException e) {
+      terminal.warn("cannot wait for the earlier process: " + e.getMessage());
+    }
+  }
+
+  private static void remove(Path file, Terminal terminal) {
+    try {
+      Files.deleteIfExists(file);
     } catch (IOException e) {
       terminal.warn("cannot delete the socket of the earlier process: " + IoProblems.text(e));
     }

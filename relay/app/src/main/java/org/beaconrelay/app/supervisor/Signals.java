@@ -1,22 +1,25 @@
 package org.beaconrelay.app.supervisor;
 
 import java.lang.reflect.Proxy;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /// Handles signals. It uses reflection, because the compiler's warning about `sun.misc` cannot be
 /// suppressed.
 ///
 /// **Thread:** any.
 public final class Signals {
+  private static final CompletableFuture<Boolean> STOP = new CompletableFuture<>();
+
   private Signals() {}
 
   /// Lets the first SIGTERM or SIGINT run the shutdown hooks, as by default, and each further one
   /// run `action`.
   public static void onSecondStop(Runnable action) {
-    AtomicBoolean stops = new AtomicBoolean();
     Runnable handler =
         () -> {
-          if (stops.getAndSet(true)) {
+          if (!STOP.complete(true)) {
             action.run();
           } else {
             System.exit(0);
@@ -24,6 +27,17 @@ public final class Signals {
         };
     handle("TERM", handler);
     handle("INT", handler);
+  }
+
+  /// Whether SIGTERM or SIGINT has arrived since [#onSecondStop]. Shutdown hooks learn that much
+  /// later.
+  public static boolean isStopping() {
+    return STOP.isDone();
+  }
+
+  /// Waits for [#isStopping], and returns it.
+  public static boolean awaitStop(Duration atMost) {
+    return STOP.copy().completeOnTimeout(false, atMost.toNanos(), TimeUnit.NANOSECONDS).join();
   }
 
   /// Runs `action` on a new thread for each signal of this name.

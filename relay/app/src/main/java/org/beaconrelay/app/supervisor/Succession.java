@@ -69,41 +69,38 @@ public final class Succession {
   static final String FAILS = "fails ";
   static final String USER = "user " + System.getProperty("user.name");
   static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration ACCEPT_PAUSE = Duration.ofMillis(100);
   private static final Duration FOREVER = Duration.ofDays(20);
 
   private final Path directory;
   private final Path file;
   private final String role;
   private final Service service;
-  private final @Nullable Port admin;
   private final Terminal terminal;
   private final Lease lease;
   private final EarlierProcesses earlier;
   private @Nullable DescriptorSocket listener;
+  private @Nullable Port admin;
   private boolean hasWarned;
   private volatile boolean isReplaced;
 
   /// The next processes that are connected.
   private final AtomicInteger successors = new AtomicInteger();
 
-  private Succession(
-      Path directory, String role, Service service, @Nullable Port admin, Terminal terminal) {
+  private Succession(Path directory, String role, Service service, Terminal terminal) {
     this.directory = directory;
     this.file = directory.resolve(PREFIX + ProcessHandle.current().pid());
     this.role = role;
     this.service = service;
-    this.admin = admin;
     this.terminal = terminal;
     this.lease = new Lease(directory, System::nanoTime);
     this.earlier = new EarlierProcesses(directory);
   }
 
-  /// @param admin null for none
   /// @return null without a runtime directory
-  public static @Nullable Succession of(
-      String role, Service service, @Nullable Port admin, Terminal terminal) {
+  public static @Nullable Succession of(String role, Service service, Terminal terminal) {
     Path directory = directory(terminal);
-    return directory == null ? null : new Succession(directory, role, service, admin, terminal);
+    return directory == null ? null : new Succession(directory, role, service, terminal);
   }
 
   /// The runtime directory of this service, null without systemd.
@@ -138,8 +135,8 @@ public final class Succession {
     return found;
   }
 
-  /// Lets the next process connect. Call it before anybody learns that this one is ready, because
-  /// the next one can start directly after that.
+  /// Lets the next process connect. Call it before this one takes over: the script `serve` answers
+  /// a restart with SIGTERM until then, and nobody would be left to listen.
   public void listen() {
     Path first = directory.resolve("." + file.getFileName());
     try {
@@ -165,14 +162,17 @@ public final class Succession {
   }
 
   private void warn(@Nullable String why) {
-    if (!hasWarned) { // it tries again each second
+    if (!hasWarned) { // it tries again and again
       hasWarned = true;
       terminal.warn("no other process can take over at the next restart: " + why);
     }
   }
 
   /// Watches the earlier processes from now on. After [#listen], it also answers the next one.
-  public void start() {
+  ///
+  /// @param adminPort null for none
+  public void start(@Nullable Port adminPort) {
+    admin = adminPort;
     endSharing();
     earlier.endSurplus(terminal);
     Thread.ofPlatform().daemon().name("beacon-successor").start(this::run);
@@ -217,8 +217,6 @@ public final class Succession {
         Thread.sleep(CHECK_INTERVAL);
       }
       System.exit(0); // which ends the connections that are left
-    } catch (ErrnoException e) {
-      warn(e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -235,15 +233,22 @@ public final class Succession {
     }
   }
 
-  private void awaitSuccessor() throws ErrnoException, InterruptedException {
+  private void awaitSuccessor() throws InterruptedException {
     if (listener == null) {
       Thread.sleep(CHECK_INTERVAL);
       return;
     }
-    DescriptorSocket successor = listener.accept(CHECK_INTERVAL);
-    if (successor != null) {
-      successors.incrementAndGet();
-      Thread.ofPlatform().daemon().name("beacon-successor").start(() -> serve(successor));
+    try {
+      DescriptorSocket successor = listener.accept(CHECK_INTERVAL);
+      if (successor != null) {
+        hasWarned = false;
+        successors.incrementAndGet();
+        Thread.ofPlatform().daemon().name("beacon-successor").start(() -> serve(successor));
+      }
+    } catch (ErrnoException e) {
+      // Such as "too many open files". The next process stays in the queue.
+      warn(e.getMessage());
+      Thread.sleep(ACCEPT_PAUSE);
     }
   }
 
@@ -276,8 +281,10 @@ public final class Succession {
       if (successor.receive(FOREVER).text().equals(READY)) {
         release();
       }
-    } catch (ErrnoException | IOException e) {
+    } catch (ErrnoException e) {
       terminal.debug("the next process has ended: " + e.getMessage());
+    } catch (IOException e) {
+      terminal.warn("cannot hand over to the next process: " + IoProblems.text(e));
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } finally {

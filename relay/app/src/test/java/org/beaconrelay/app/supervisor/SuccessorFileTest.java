@@ -37,8 +37,7 @@ final class SuccessorFileTest {
     Class<?>[] types = {Succession.Service.class};
     Object unused = Proxy.newProxyInstance(getClass().getClassLoader(), types, (_, _, _) -> 0);
     Succession succession =
-        requireNonNull(
-            Succession.of("relay", (Succession.Service) unused, null, terminal(directory)));
+        requireNonNull(Succession.of("relay", (Succession.Service) unused, terminal(directory)));
     for (int outage = 1; outage <= 2; outage++) {
       succession.listen();
       succession.listen();

@@ -180,7 +180,7 @@ public final class Broker implements Endpoint {
     return start(settings, observer, new HashMap<>());
   }
 
-  /// Starts a broker that takes over from another process: it accepts callers after
+  /// Starts a broker that takes over from another process: it accepts callers after [#bind] and
   /// [#startListening].
   ///
   /// @param inherited descriptors of sockets that listen already. Those that the broker uses are
@@ -390,7 +390,12 @@ public final class Broker implements Endpoint {
   }
 
   @Override
-  public void startListening() throws IOException {
+  public void bind() throws IOException {
+    listeners.bind();
+  }
+
+  @Override
+  public void startListening() {
     listeners.start();
   }
 

@@ -12,6 +12,7 @@ import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.socket.SocketProtocolFamily;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.channel.unix.IntegerUnixChannelOption;
+import io.netty.channel.unix.UnixChannel;
 import io.netty.channel.unix.UnixChannelOption;
 import java.io.IOException;
 import java.net.Inet4Address;
@@ -54,14 +55,14 @@ final class CallerListener extends ChannelInboundHandlerAdapter {
     this.observer = observer;
   }
 
-  /// Starts to listen.
+  /// Listens, but accepts nothing until the channel gets auto-read.
   ///
   /// @param isShared whether another process of this user may listen at its port: SO_REUSEPORT
   /// @param access for a Unix domain socket
   /// @param onCaller gets channels that are not registered with an event loop yet
   /// @return the channel that listens
   /// @throws IOException if it cannot listen; its message says why
-  static Channel start(
+  static Channel bind(
       EventLoopGroup loops,
       SocketAddress address,
       boolean isShared,
@@ -76,6 +77,7 @@ final class CallerListener extends ChannelInboundHandlerAdapter {
       listener.config().setOption(UnixChannelOption.SO_REUSEPORT, true);
     }
     CallerListener handler = new CallerListener(onCaller, observer);
+    KernelBuffers.prepare(listener);
     handler.addTo(listener);
     Waits.await(loops.register(listener), BIND_TIMEOUT);
     try {
@@ -94,7 +96,7 @@ final class CallerListener extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// Takes over the socket of another process, but accepts nothing until [#begin].
+  /// Like [#bind], with the socket of another process. It changes nothing until [#claim].
   ///
   /// @param descriptor a socket that listens at `address`
   static Channel adopt(
@@ -109,29 +111,47 @@ final class CallerListener extends ChannelInboundHandlerAdapter {
         address instanceof UnixDomainSocketAddress
             ? new EpollServerDomainSocketChannel(descriptor)
             : new EpollServerSocketChannel(descriptor);
-    listener.config().setAutoRead(false);
     handler.addTo(listener);
     Waits.await(loops.register(listener), BIND_TIMEOUT);
     return listener;
   }
 
-  /// Accepts callers at a socket that was adopted, whose file then belongs to this process.
-  /// Idempotent.
-  static void begin(Channel listener, SocketAddress address, SocketAccess access)
+  /// Whether callers still reach a socket that was adopted.
+  ///
+  /// @throws IOException if they do, and [#claim] could not apply the access
+  static boolean canKeep(Channel listener, SocketAddress address, SocketAccess access)
       throws IOException {
-    CallerListener handler = listener.pipeline().get(CallerListener.class);
-    if (handler.file == null && address instanceof UnixDomainSocketAddress unix) {
-      handler.own(SocketFile.adopt(unix.getPath(), access), listener);
+    if (address instanceof UnixDomainSocketAddress unix) {
+      if (!SocketFile.leadsTo(unix.getPath(), ((UnixChannel) listener).fd().intValue())) {
+        return false;
+      }
+      SocketFile.tryAccess(unix.getPath(), access);
     }
-    listener.config().setAutoRead(true);
+    return true;
+  }
+
+  /// Makes a socket that was adopted, and its file, those of this process.
+  static void claim(Channel listener, SocketAddress address, SocketAccess access) {
+    KernelBuffers.prepare(listener);
+    if (address instanceof UnixDomainSocketAddress unix) {
+      CallerListener handler = listener.pipeline().get(CallerListener.class);
+      try {
+        handler.own(SocketFile.adopt(unix.getPath(), access), listener);
+      } catch (IOException e) {
+        // The other process has left, so this one has to go on.
+        handler.observer.onProblem(
+            "cannot take over the file of unix:%s: %s. Restart the broker"
+                .formatted(unix, ErrorText.of(e)));
+      }
+    }
   }
 
   /// By default Netty accepts one caller in each loop iteration. On a busy loop, the others would
   /// stay in the kernel's queue, where they have no deadline.
   private void addTo(Channel listener) {
-    KernelBuffers.prepare(listener);
     listener
         .config()
+        .setAutoRead(false)
         .setRecvByteBufAllocator(
             new ServerChannelRecvByteBufAllocator()
                 .respectMaybeMoreData(false)

@@ -1,19 +1,24 @@
 package org.beaconrelay.endpoint.broker;
 
+import static java.util.Objects.requireNonNull;
+
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.unix.UnixChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.beaconrelay.endpoint.net.ErrorText;
 import org.beaconrelay.endpoint.status.EndpointObserver;
 
 /// The sockets at which a broker listens, also those that it takes over from another process.
@@ -28,6 +33,9 @@ final class CallerListeners {
 
   /// By their indexes in [#wanted].
   private final Map<Integer, Channel> open = new ConcurrentSkipListMap<>();
+
+  /// The indexes of the sockets that another process has too, until [#start].
+  private final Set<Integer> adopted = new ConcurrentSkipListSet<>();
 
   /// The addresses at which only the other process listens.
   private volatile Set<SocketAddress> givenUp = Set.of();
@@ -56,11 +64,15 @@ final class CallerListeners {
       Integer descriptor = inherited.remove(address);
       if (descriptor != null) {
         open.put(i, CallerListener.adopt(loop, address, descriptor, callersOf(i), observer));
+        adopted.add(i);
       } else if (!isTakeOver) {
-        open.put(i, CallerListener.start(loop, address, false, access, callersOf(i), observer));
+        open.put(i, CallerListener.bind(loop, address, false, access, callersOf(i), observer));
       }
     }
     givenUp = Set.copyOf(inherited.keySet());
+    if (!isTakeOver) {
+      start();
+    }
   }
 
   /// Whether the kernel lets only one of them listen.
@@ -75,27 +87,49 @@ final class CallerListeners {
     return caller -> onCaller.accept(caller, wanted.get(index).service());
   }
 
-  /// Accepts callers at every address.
-  void start() throws IOException {
-    Map<Integer, Channel> earlier = Map.copyOf(open);
-    for (int i = 0; i < wanted.size(); i++) {
-      if (!open.containsKey(i)) {
-        open.put(i, listenBeside(i));
+  /// Binds the new addresses of a take-over, and those whose socket has lost its file.
+  void bind() throws IOException {
+    // Shared ports come last: they get callers of the other process, which a failure would reset.
+    Comparator<Integer> order = Comparator.comparing(this::isShared);
+    for (int i : IntStream.range(0, wanted.size()).boxed().sorted(order).toList()) {
+      SocketAddress address = wanted.get(i).address();
+      try {
+        if (adopted.contains(i) && !CallerListener.canKeep(channel(i), address, access)) {
+          adopted.remove(i);
+          requireNonNull(open.remove(i)).close();
+        }
+        if (!open.containsKey(i)) {
+          open.put(
+              i, CallerListener.bind(loop, address, isShared(i), access, callersOf(i), observer));
+        }
+      } catch (IOException e) {
+        throw new IOException(
+            "cannot listen on %s of --listen: %s".formatted(nameOf(address), ErrorText.of(e)), e);
       }
-    }
-    for (Map.Entry<Integer, Channel> each : earlier.entrySet()) {
-      CallerListener.begin(each.getValue(), wanted.get(each.getKey()).address(), access);
     }
   }
 
-  private Channel listenBeside(int index) throws IOException {
-    SocketAddress address = wanted.get(index).address();
-    boolean isShared = givenUp.stream().anyMatch(other -> overlap(address, other));
-    try {
-      return CallerListener.start(loop, address, isShared, access, callersOf(index), observer);
-    } catch (IOException e) {
-      throw new IOException("cannot listen on a new address of --listen: " + e.getMessage(), e);
-    }
+  private boolean isShared(int index) {
+    return givenUp.stream().anyMatch(other -> overlap(wanted.get(index).address(), other));
+  }
+
+  private Channel channel(int index) {
+    return requireNonNull(open.get(index));
+  }
+
+  private static String nameOf(SocketAddress address) {
+    return address instanceof InetSocketAddress ip ? "port " + ip.getPort() : "unix:" + address;
+  }
+
+  /// Accepts callers at every address.
+  void start() {
+    open.forEach(
+        (index, channel) -> {
+          if (adopted.remove(index)) {
+            CallerListener.claim(channel, wanted.get(index).address(), access);
+          }
+          channel.config().setAutoRead(true);
+        });
   }
 
   /// With the ports that were selected.

@@ -1,5 +1,9 @@
 package org.beaconrelay.endpoint.broker;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.channel.unix.DomainSocketAddress;
+import io.netty.channel.unix.Socket;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.StandardProtocolFamily;
@@ -12,6 +16,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +29,9 @@ import org.jspecify.annotations.Nullable;
 /// **Thread:** confined to one at a time.
 final class SocketFile {
   /// sun_path has room for 108 bytes, with a zero at the end (unix(7)).
-  private static final int MAX_PATH_LENGTH = 107;
+  private static final int MAX_PATH_BYTES = 107;
+
+  private static final int NAME_ATTEMPTS = 100;
 
   private final Path path;
   private final Path first;
@@ -42,9 +49,57 @@ final class SocketFile {
     if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
       requireUnused(path);
     }
-    String random = Long.toString(ThreadLocalRandom.current().nextLong(1L << 40), 36);
-    Path first = path.resolveSibling(".beacon-" + random);
-    return new SocketFile(path, first.toString().length() > MAX_PATH_LENGTH ? path : first);
+    return new SocketFile(path, unusedBeside(path));
+  }
+
+  /// A name that fits wherever `path` does. Netty deletes the name at which it has listened when it
+  /// closes the socket, even if another process listens there by then.
+  private static Path unusedBeside(Path path) throws IOException {
+    int room = MAX_PATH_BYTES - bytesOf(path) + bytesOf(path.getFileName());
+    for (int i = 0; i < NAME_ATTEMPTS && room > 0; i++) {
+      String name = ".beacon-" + Long.toString(ThreadLocalRandom.current().nextLong(1L << 40), 36);
+      Path other = path.resolveSibling(name.substring(Math.max(0, name.length() - room)));
+      if (!other.equals(path) && !Files.exists(other, LinkOption.NOFOLLOW_LINKS)) {
+        return other;
+      }
+    }
+    throw new IOException("the path is too long");
+  }
+
+  private static int bytesOf(@Nullable Path path) {
+    return String.valueOf(path).getBytes(UTF_8).length;
+  }
+
+  /// Whether callers of this path get to this socket. Only a connection shows that, by the name at
+  /// which its peer was bound.
+  static boolean leadsTo(Path path, int descriptor) throws IOException {
+    Socket caller = Socket.newSocketDomain();
+    try {
+      caller.connect(new DomainSocketAddress(path.toFile()));
+      return Objects.equals(
+          caller.remoteDomainSocketAddress(), new Socket(descriptor).localDomainSocketAddress());
+    } catch (IOException _) {
+      // With a full queue or without permission, the file most likely is still that of the socket.
+      return Files.exists(path) && !refuses(path);
+    } finally {
+      caller.close();
+    }
+  }
+
+  /// Fails if [#adopt] could not apply the access, but does not change the file.
+  static void tryAccess(Path path, SocketAccess access) throws IOException {
+    if (access.equals(SocketAccess.DEFAULT)) {
+      return;
+    }
+    Files.setPosixFilePermissions(path, Files.getPosixFilePermissions(path)); // only its owner may
+    if (access.group() != null) {
+      Path trial = Files.createFile(unusedBeside(path));
+      try {
+        new SocketFile(trial, trial).apply(access);
+      } finally {
+        Files.delete(trial);
+      }
+    }
   }
 
   /// The file of a socket that another process has published.
@@ -60,13 +115,29 @@ final class SocketFile {
         .isOther()) {
       throw new IOException("a file that is no socket has this name");
     }
-    try (SocketChannel caller = SocketChannel.open(StandardProtocolFamily.UNIX)) {
-      caller.configureBlocking(false); // a server with a long queue would block it
-      caller.connect(UnixDomainSocketAddress.of(path));
+    try {
+      call(path);
     } catch (ConnectException _) {
       return; // left by a process that was killed
     }
     throw new IOException("another program listens there");
+  }
+
+  /// Unlike Netty, the JDK tells a refusal from other errors.
+  private static boolean refuses(Path path) {
+    try {
+      call(path);
+      return false;
+    } catch (IOException e) {
+      return e instanceof ConnectException;
+    }
+  }
+
+  private static void call(Path path) throws IOException {
+    try (SocketChannel caller = SocketChannel.open(StandardProtocolFamily.UNIX)) {
+      caller.configureBlocking(false); // a server with a long queue would block it
+      caller.connect(UnixDomainSocketAddress.of(path));
+    }
   }
 
   /// Where to listen first.

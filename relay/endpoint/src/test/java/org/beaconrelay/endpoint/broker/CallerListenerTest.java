@@ -33,13 +33,14 @@ final class CallerListenerTest {
     try {
       InetAddress host = InetAddress.getLoopbackAddress();
       Channel listener =
-          CallerListener.start(
+          CallerListener.bind(
               loop,
               new InetSocketAddress(host, 0),
               false,
               SocketAccess.DEFAULT,
               onCaller,
               new RecordingObserver());
+      listener.config().setAutoRead(true);
       int port = ((InetSocketAddress) listener.localAddress()).getPort();
       loop.submit(
               () -> {

@@ -40,7 +40,7 @@ final class SocketFileTest {
   }
 
   private Channel listen(SocketAccess access) throws IOException {
-    return CallerListener.start(
+    return CallerListener.bind(
         loops,
         UnixDomainSocketAddress.of(path),
         false,
@@ -99,6 +99,17 @@ final class SocketFileTest {
     old.close().sync();
     assertAnswers();
     successor.close().sync();
+  }
+
+  @Test
+  void leavesASocketWithALongPathToItsSuccessor() throws Exception {
+    Path deep = folder.resolve("d".repeat(103 - folder.toString().length()));
+    path = Files.createDirectory(deep).resolve("s");
+    Channel old = listen(SocketAccess.DEFAULT);
+    assertAnswers();
+    CallerListener.leave(old);
+    old.closeFuture().sync();
+    assertThat(path).exists();
   }
 
   @Test
