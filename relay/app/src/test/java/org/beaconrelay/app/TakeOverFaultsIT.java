@@ -102,7 +102,7 @@ final class TakeOverFaultsIT extends TakeOverFixture {
   @Test
   @Needs("mkfifo")
   void aProcessThatHasGotSigtermDoesNotTakeOver() throws Exception {
-    BeaconProcess first = startReady("broker");
+    BeaconProcess first = startReady("broker", "--wait-timeout", "100ms");
     Path gate = closeGate("broker", first);
     int port = StablePorts.next();
     BeaconProcess next =
@@ -194,7 +194,8 @@ final class TakeOverFaultsIT extends TakeOverFixture {
     Path kept = folder.resolve("kept");
     Path deleted = folder.resolve("deleted");
     Path dead = folder.resolve("dead");
-    BeaconProcess first = startReady("broker", "--listen", unix(kept, deleted, dead));
+    BeaconProcess first =
+        startReady("broker", "--listen", unix(kept, deleted, dead), "--wait-timeout", "100ms");
     Object inode = Files.getAttribute(kept, "unix:ino");
     Files.delete(deleted);
     replaceWithSocket(dead).close();
