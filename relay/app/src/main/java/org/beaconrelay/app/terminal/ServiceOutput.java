@@ -31,6 +31,7 @@ final class ServiceOutput extends OutputStream {
   private int queuedBytes;
   private long dropped;
   private boolean writing;
+  private boolean hasThread;
 
   private ServiceOutput(FileDescriptor target, LongFunction<String> dropNotice) {
     this.target = new FileOutputStream(target);
@@ -91,30 +92,34 @@ final class ServiceOutput extends OutputStream {
   private void add(byte[] line) {
     queue.add(line);
     queuedBytes += line.length;
-    if (!writing) {
-      writing = true;
+    writing = true;
+    notifyAll();
+    if (!hasThread) { // it stays, because starting one blocks the event loop that logs
+      hasThread = true;
       Thread.ofPlatform().daemon().name("beacon-output").start(this::writeQueued);
     }
   }
 
   private void writeQueued() {
-    for (byte[] line = next(); line.length > 0; line = next()) {
+    while (true) {
       try {
-        target.write(line);
+        target.write(next());
       } catch (IOException _) {
         drop(); // the disk is full, or the reader has closed the pipe
+      } catch (InterruptedException _) {
+        return; // nothing interrupts this thread
       }
     }
   }
 
-  /// The next line, or an empty one if there is none.
-  private synchronized byte[] next() {
-    byte[] line = queue.poll();
-    if (line == null) {
+  /// Waits for the next line.
+  private synchronized byte[] next() throws InterruptedException {
+    while (queue.isEmpty()) {
       writing = false;
       notifyAll();
-      return new byte[0];
+      wait();
     }
+    byte[] line = queue.remove();
     queuedBytes -= line.length;
     return line;
   }
