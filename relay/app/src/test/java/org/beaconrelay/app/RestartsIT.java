@@ -78,6 +78,7 @@ final class RestartsIT {
         if (fault == Fault.RELAY_KILLED || fault == Fault.NETWORK_CUT) {
           request.awaitMore(request.received(), REQUEST_LIMIT); // it has survived
           request.close();
+          underWay.remove(request);
         }
       }
       for (LongRequest request : underWay) {

@@ -10,10 +10,12 @@ import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.testing.StablePorts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Replaces two relays, the bridge and the broker, one after the other, while 100 requests a second
 /// are on their way. Each is a connection of its own, and some take seconds. None may fail.
+@ExtendWith(Stalls.class)
 @Tag("slow")
 final class RollingRestartIT {
   private static final String DRAIN_TIMEOUT = "12s";

@@ -32,9 +32,11 @@ import org.beaconrelay.testing.StablePorts;
 import org.beaconrelay.testing.TestPair;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /// A second process of each service takes over from the first one, as systemd starts it at a
 /// restart.
+@ExtendWith(Stalls.class)
 @Tag("slow")
 final class SuccessionIT extends TakeOverFixture {
   @Test

@@ -9,10 +9,12 @@ import java.io.OutputStream;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.beaconrelay.testing.Patience;
@@ -51,6 +53,7 @@ final class EndingsIT {
     for (long before = -1; pieces.get() != before; Thread.sleep(500)) {
       before = pieces.get();
     }
+    assertThat(pieces).hasPositiveValue();
   }
 
   @Test
@@ -116,17 +119,20 @@ final class EndingsIT {
         Socket callee = atService.take()) {
       callee.getOutputStream().write(1);
       assertThat(caller.getInputStream().read()).isOne();
+      List<Future<?>> drains = new ArrayList<>();
       for (Endpoint endpoint : List.of(rig.bridge, rig.broker)) {
-        threads.submit(
-            () -> {
-              endpoint.drain(WAIT);
-              return true;
-            });
+        drains.add(
+            threads.submit(
+                () -> {
+                  endpoint.drain(WAIT);
+                  return true;
+                }));
       }
 
       caller.setSoTimeout(2_500);
       assertThatThrownBy(() -> caller.getInputStream().read())
           .isInstanceOf(SocketTimeoutException.class);
+      assertThat(drains).noneMatch(Future::isDone);
 
       caller.setSoTimeout(0);
       callee.getOutputStream().write(2);

@@ -144,8 +144,9 @@ final class ForeignDirectoryTest {
   void theTemporaryFileBecomesALink() throws Exception {
     BridgeFolder bridge = open();
     AtomicBoolean done = new AtomicBoolean();
-    Thread service = Thread.ofPlatform().start(() -> replaceNewFiles(done));
-    for (int i = 0; i < 300; i++) {
+    AtomicBoolean hasReplaced = new AtomicBoolean();
+    Thread service = Thread.ofPlatform().start(() -> replaceNewFiles(done, hasReplaced));
+    for (int i = 0; i < 300 || (!hasReplaced.get() && service.isAlive()); i++) {
       try {
         bridge.setRelay(Map.of("relay", "relay:" + i));
       } catch (IOException _) {
@@ -155,14 +156,16 @@ final class ForeignDirectoryTest {
     }
     done.set(true);
     service.join();
+    assertThat(hasReplaced).isTrue();
     assertVictimIsUntouched();
   }
 
-  private void replaceNewFiles(AtomicBoolean done) {
+  private void replaceNewFiles(AtomicBoolean done, AtomicBoolean hasReplaced) {
     while (!done.get()) {
       try (DirectoryStream<Path> files = Files.newDirectoryStream(identity, ".new*")) {
         for (Path file : files) {
           link(Objects.requireNonNull(file.getFileName()).toString(), victim);
+          hasReplaced.set(true);
         }
       } catch (IOException _) {
         // It was renamed meanwhile: try the next one.
