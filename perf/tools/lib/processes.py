@@ -11,7 +11,7 @@ import ssl
 import subprocess
 import time
 import urllib.request
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
 PERF = pathlib.Path(__file__).resolve().parents[2]
 LAUNCHER = str(PERF.parent / "beacon")
@@ -154,4 +154,4 @@ def stand_still(part: Part, seconds: float = 15) -> None:
     part.process.send_signal(signal.SIGCONT)
 
 
-RELAY_FAULTS = {"kill": kill_and_start, "restart": restart, "freeze": stand_still}
+RELAY_FAULTS: dict[str, Callable[[Part], None]] = {"kill": kill_and_start, "restart": restart, "freeze": stand_still}
