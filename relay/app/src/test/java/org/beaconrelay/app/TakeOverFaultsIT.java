@@ -42,6 +42,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 final class TakeOverFaultsIT extends TakeOverFixture {
   private static final String REPLACED = "another process takes";
+  private static final String SERVE =
+      Path.of("../../deploy/systemd/serve").toAbsolutePath().toString();
 
   // ---- the connection between the two
 
@@ -119,13 +121,67 @@ final class TakeOverFaultsIT extends TakeOverFixture {
     assertEnds(first);
   }
 
-  /// Without that socket, the script `serve` answers a restart with SIGTERM.
+  /// systemd does not run the `ExecStop=` of a unit that is starting, so there is no file
+  /// `restart`.
   @Test
   @Needs("mkfifo")
-  void aProcessCanBeReplacedBeforeItTakesOver() throws Exception {
-    closeGate("broker", startReady("broker"));
-    Path socket = folder.resolve("run-broker/successor." + start("broker").figures().pid());
+  void aSecondRestartSparesAProcessThatTakesOver() throws Exception {
+    BeaconProcess first = startReady("broker");
+    Path gate = closeGate("broker", first);
+    int port = StablePorts.next();
+    wrapper = List.of(SERVE);
+    BeaconProcess serve = start("broker", "--listen", loopback(brokerPort, port));
+    connectWhenBound(port).close();
+    ProcessHandle next = childOf(serve);
+    try {
+      serve.terminate();
+      assertThat(serve.awaitExitCode()).isEqualTo(ExitCode.OK);
+      try (RandomAccessFile _ = new RandomAccessFile(gate.toFile(), "rw")) {
+        assertEnds(first);
+      }
+      new Socket(LOOPBACK, brokerPort).close();
+    } finally {
+      next.destroyForcibly();
+    }
+  }
+
+  @Test
+  void aStopEndsAProcessThatHasTakenOver() throws Exception {
+    startReady("broker");
+    wrapper = List.of(SERVE);
+    BeaconProcess serve = startReady("broker");
+    ProcessHandle next = childOf(serve);
+    try {
+      Path starting = folder.resolve("run-broker/starting." + next.pid());
+      Patience.until(PATIENCE, "the end of its start", () -> Files.notExists(starting));
+      serve.terminate();
+      assertEnds(serve);
+      assertThat(next.isAlive()).isFalse();
+    } finally {
+      next.destroyForcibly();
+    }
+  }
+
+  @Test
+  @Needs("mkfifo")
+  void aBridgePublishesItsRelaysOnlyAfterTheTakeOver() throws Exception {
+    Path identity = folder.resolve("identity");
+    startReady("relay");
+    BeaconProcess first = startReady("bridge", "--identity", identity.toString());
+    String published = Files.readString(identity.resolve("relay"));
+    Path gate = closeGate("bridge", first);
+
+    relay = "localhost:" + relayPort;
+    BeaconProcess next = start("bridge", "--identity", identity.toString());
+    Path socket = folder.resolve("run-bridge/successor." + next.figures().pid());
     Patience.until(PATIENCE, "its socket", () -> Files.exists(socket));
+    Thread.sleep(200); // until it is at the gate
+    assertThat(identity.resolve("relay")).hasContent(published);
+
+    try (RandomAccessFile _ = new RandomAccessFile(gate.toFile(), "rw")) {
+      next.awaitReady();
+    }
+    assertThat(identity.resolve("relay")).content().contains(relay);
   }
 
   @ParameterizedTest
@@ -255,7 +311,22 @@ final class TakeOverFaultsIT extends TakeOverFixture {
     assertThat(mode(file)).isEqualTo("rw-------");
   }
 
+  /// Without a bridge, the first broker would keep such a caller for its `--wait-timeout`.
+  @Test
+  void aTakeOverIsNoCallerOfAUnixSocket() throws Exception {
+    String file = unix(folder.resolve("callers"));
+    BeaconProcess first = startReady("broker", "--listen", file);
+    BeaconProcess second = startReady("broker", "--listen", file);
+    startReady("broker", "--listen", file);
+    first.awaitErr("0 are open here");
+    second.awaitErr("0 are open here");
+  }
+
   // ---- helpers
+
+  private static ProcessHandle childOf(BeaconProcess serve) {
+    return ProcessHandle.of(serve.figures().pid()).orElseThrow().children().findAny().orElseThrow();
+  }
 
   private static void assertFails(BeaconProcess process, String why) throws InterruptedException {
     assertThat(process.awaitExitCode()).isEqualTo(ExitCode.UNAVAILABLE);

@@ -28,6 +28,9 @@ abstract class TakeOverFixture {
   String relay = "127.0.0.1:" + relayPort;
   SteadyRequests requests;
 
+  /// The command that runs the next process, if any.
+  List<String> wrapper = List.of();
+
   @BeforeEach
   void prepare() throws Exception {
     EndpointFiles.make(folder);
@@ -69,8 +72,9 @@ abstract class TakeOverFixture {
       }
     }
     arguments.addAll(List.of(more));
-    BeaconProcess process =
-        BeaconProcess.start(List.of("env", "RUNTIME_DIRECTORY=" + runtime), folder, arguments);
+    List<String> launcher = new ArrayList<>(List.of("env", "RUNTIME_DIRECTORY=" + runtime));
+    launcher.addAll(wrapper);
+    BeaconProcess process = BeaconProcess.start(launcher, folder, arguments);
     started.add(process);
     return process;
   }

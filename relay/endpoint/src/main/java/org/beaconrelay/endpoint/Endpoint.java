@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import org.beaconrelay.endpoint.status.EndpointStatus;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tls.RelayTrust;
@@ -39,11 +40,17 @@ public interface Endpoint extends AutoCloseable {
   /// The descriptors of the sockets that it listens on.
   Map<SocketAddress, Integer> sockets();
 
+  /// Identifies the files of the Unix sockets among them, each with one line of text.
+  default Set<String> socketFiles() {
+    return Set.of();
+  }
+
   /// Does all that can fail before [#startListening], if it was started to take over from another
   /// process. It takes no caller yet, and does not change the sockets of that process.
   ///
+  /// @param earlierFiles the [#socketFiles] of that process
   /// @throws IOException if it cannot listen at an address
-  default void bind() throws IOException {}
+  default void bind(Set<String> earlierFiles) throws IOException {}
 
   /// Begins to take callers, if it was started to take over from another process. Idempotent.
   void startListening();

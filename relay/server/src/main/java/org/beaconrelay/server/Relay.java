@@ -119,8 +119,7 @@ public final class Relay implements AutoCloseable {
     return new Relay(settings, observer);
   }
 
-  /// Binds all addresses. It accepts no link yet, and does not change the inherited sockets, so a
-  /// start that fails does not affect the process that has them too.
+  /// Binds all addresses. It accepts no link yet, and does not change the inherited sockets.
   ///
   /// @param inherited descriptors of sockets that listen already, and [share][TcpSockets#share]
   ///   their ports. Those that the relay uses are removed from the map.

@@ -5,7 +5,9 @@ import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
@@ -34,6 +36,7 @@ public final class HandOver {
   private final Optional<InetSocketAddress> address;
   private final @Nullable Predecessor earlier;
   private final Terminal terminal;
+  private final List<Runnable> afterTakeOver = new ArrayList<>();
   private @Nullable AdminPort port;
 
   private HandOver(
@@ -52,7 +55,7 @@ public final class HandOver {
     Predecessor earlier = Predecessor.find(role, terminal);
     HandOver handOver = new HandOver(address, earlier, terminal);
     if (earlier != null) {
-      Signals.onSecondStop(() -> {}); // so that Predecessor learns of the first one
+      Signals.onSecondStop(() -> {}); // installs the handler behind `isStopping`
     }
     try {
       if (address.isPresent() && (earlier == null || !earlier.hasAdminAt(address.get()))) {
@@ -79,6 +82,16 @@ public final class HandOver {
     return earlier == null ? new HashMap<>() : earlier.sockets();
   }
 
+  /// Runs a task that the earlier process could notice: at once if there is none, else in
+  /// [#complete]. It must not block.
+  public void afterTakeOver(Runnable task) {
+    if (earlier == null) {
+      task.run();
+    } else {
+      afterTakeOver.add(task);
+    }
+  }
+
   /// Lets the admin port say that the process is alive, but cannot start yet.
   public void tellWaiting(String why) {
     if (port != null) {
@@ -95,6 +108,9 @@ public final class HandOver {
   /// @throws IOException if a signal has arrived
   public void prepare(@Nullable Succession succession) throws IOException {
     if (succession != null) {
+      if (earlier != null) {
+        succession.markStarting();
+      }
       succession.listen();
     }
     if (earlier != null && Signals.awaitStop(SIGNAL_DELAY)) {
@@ -125,6 +141,7 @@ public final class HandOver {
   /// @return the admin port of this one; null for none
   public @Nullable AdminPort complete() {
     if (earlier != null) {
+      afterTakeOver.forEach(Runnable::run);
       earlier.awaitRelease();
     }
     return isPortMissing() ? openWhenFree() : port;

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.beaconrelay.app.admin.HandOver;
 import org.beaconrelay.app.log.AccessLog;
 import org.beaconrelay.app.log.LogSettings;
 import org.beaconrelay.app.options.BridgeOptions;
@@ -208,7 +209,7 @@ record BridgeConfig(
               return own == null
                   ? new EndpointProcess.Running(
                       () -> ready, start(settings, observer, accessLog), null)
-                  : start(own, observer, accessLog, ready, terminal);
+                  : start(own, observer, handOver, accessLog, ready, terminal);
             });
   }
 
@@ -231,6 +232,7 @@ record BridgeConfig(
   private EndpointProcess.Running start(
       BridgeIdentity own,
       EndpointObserver observer,
+      HandOver handOver,
       @Nullable AccessLog accessLog,
       KeyValueLine ready,
       Terminal terminal)
@@ -238,7 +240,9 @@ record BridgeConfig(
     Duration lifetime = endpoint.values().get(BridgeOptions.CERTIFICATE_LIFETIME);
     RelayPublisher publisher =
         new RelayPublisher(own, endpoint, e -> warnUnsaved(e, terminal), terminal::warn);
-    publisher.propose();
+    if (handOver.earlier() == null) {
+      publisher.propose();
+    }
     BrokerListWatch watch = new BrokerListWatch(own, place(), terminal);
     watch.start();
     EndpointIdentity identity = own.newBridgeIdentity(lifetime);
@@ -247,7 +251,8 @@ record BridgeConfig(
         new InvitedBrokers(own, logins, lifetime, InstantSource.system(), terminal::inform);
     Bridge bridge =
         start(settings.with(identity, brokers), publisher.observer(observer), accessLog);
-    publisher.follow(bridge, observer::onReady);
+    // The earlier bridge hands out what is saved, and goes on if this one fails.
+    handOver.afterTakeOver(() -> publisher.follow(bridge, observer::onReady));
     return new EndpointProcess.Running(
         () -> ready, bridge, new InvitingBridge(bridge, own, watch, lifetime, identity));
   }

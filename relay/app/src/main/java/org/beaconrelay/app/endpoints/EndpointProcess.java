@@ -5,6 +5,7 @@ import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.beaconrelay.app.admin.AdminPort;
 import org.beaconrelay.app.admin.EndpointAdmin;
@@ -166,8 +167,9 @@ final class EndpointProcess implements EndpointObserver {
       throws IOException {
     succession = Succession.of(role, new Replaceable(endpoint, keeper), terminal);
     handOver.prepare(succession);
+    Predecessor earlier = handOver.earlier();
     synchronized (this) { // a stop must not close the sockets half-way through
-      endpoint.bind();
+      endpoint.bind(earlier == null ? Set.of() : earlier.socketFiles());
       handOver.takeOver();
       endpoint.startListening();
     }
@@ -202,6 +204,11 @@ final class EndpointProcess implements EndpointObserver {
     @Override
     public Map<SocketAddress, Integer> sockets() {
       return endpoint.sockets();
+    }
+
+    @Override
+    public Set<String> socketFiles() {
+      return endpoint.socketFiles();
     }
 
     @Override

@@ -32,6 +32,8 @@ final class RelayPublisher {
   /// The relays to which this process has ever connected.
   private final Set<String> connected = new HashSet<>();
 
+  private boolean hasProposed;
+
   RelayPublisher(
       BridgeIdentity identity,
       EndpointConfig config,
@@ -45,6 +47,7 @@ final class RelayPublisher {
 
   /// See [BridgeIdentity#proposeRelay].
   void propose() {
+    hasProposed = true;
     try {
       identity.proposeRelay(RelayDefaults.of(config));
     } catch (IOException e) {
@@ -84,6 +87,9 @@ final class RelayPublisher {
   }
 
   private void run(Bridge bridge, Runnable onReady) {
+    if (!hasProposed) {
+      propose();
+    }
     while (connected.isEmpty()) {
       publish(awaitChange(bridge));
     }

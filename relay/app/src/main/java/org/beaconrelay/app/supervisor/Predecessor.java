@@ -189,6 +189,11 @@ public record Predecessor(
             });
   }
 
+  /// See [Succession.Service#socketFiles]. Empty for an earlier version.
+  public Set<String> socketFiles() {
+    return valuesOf(Succession.FILE);
+  }
+
   /// The parts that work: see [Succession.Service#parts].
   public Set<String> working() {
     return valuesOf(Succession.WORKS);

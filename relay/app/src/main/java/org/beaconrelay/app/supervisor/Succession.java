@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -41,6 +42,11 @@ public final class Succession {
     /// The descriptors of the listening sockets.
     Map<SocketAddress, Integer> sockets();
 
+    /// Identifies the files of its Unix sockets.
+    default Set<String> socketFiles() {
+      return Set.of();
+    }
+
     /// What it depends on, and whether that works at the moment. The next process takes over only
     /// if it is no worse.
     Map<String, Boolean> parts() throws InterruptedException;
@@ -65,6 +71,7 @@ public final class Succession {
   static final String PREFIX = "successor.";
   static final String READY = "ready";
   static final String ADMIN = "admin ";
+  static final String FILE = "file ";
   static final String WORKS = "works ";
   static final String FAILS = "fails ";
   static final String USER = "user " + System.getProperty("user.name");
@@ -74,6 +81,7 @@ public final class Succession {
 
   private final Path directory;
   private final Path file;
+  private final Path startingFile;
   private final String role;
   private final Service service;
   private final Terminal terminal;
@@ -90,6 +98,7 @@ public final class Succession {
   private Succession(Path directory, String role, Service service, Terminal terminal) {
     this.directory = directory;
     this.file = directory.resolve(PREFIX + ProcessHandle.current().pid());
+    this.startingFile = directory.resolve("starting." + ProcessHandle.current().pid());
     this.role = role;
     this.service = service;
     this.terminal = terminal;
@@ -135,8 +144,17 @@ public final class Succession {
     return found;
   }
 
-  /// Lets the next process connect. Call it before this one takes over: the script `serve` answers
-  /// a restart with SIGTERM until then, and nobody would be left to listen.
+  /// Keeps the script `serve` from passing on SIGTERM until the start is complete. Until then, it
+  /// cannot tell a restart from a stop, and after a take-over nobody would be left to listen.
+  public void markStarting() {
+    try {
+      Files.writeString(startingFile, "");
+    } catch (IOException e) {
+      terminal.warn("a second restart would now end this process: " + IoProblems.text(e));
+    }
+  }
+
+  /// Lets the next process connect.
   public void listen() {
     Path first = directory.resolve("." + file.getFileName());
     try {
@@ -190,12 +208,12 @@ public final class Succession {
   /// Lets no process take over any more, because this one ends.
   public void end() {
     isReplaced = true;
-    removeFile();
+    remove(file);
   }
 
-  private void removeFile() {
+  private static void remove(Path own) {
     try {
-      Files.deleteIfExists(file);
+      Files.deleteIfExists(own);
     } catch (IOException _) {
       // If the user of the service has changed, only the new process may delete it, and does.
     }
@@ -209,6 +227,7 @@ public final class Succession {
         earlier.endHung(terminal);
         restoreFile();
         awaitSuccessor();
+        remove(startingFile); // only now, because a signal to `serve` can have been on its way
       }
       if (listener != null) {
         listener.close();
@@ -228,7 +247,7 @@ public final class Succession {
     if (listener != null && successors.get() == 0 && Files.notExists(file) && !isReplaced) {
       listen();
       if (isReplaced) {
-        removeFile(); // a stop has begun meanwhile
+        remove(file); // a stop has begun meanwhile
       }
     }
   }
@@ -272,6 +291,7 @@ public final class Succession {
                 descriptors.add(descriptor);
               });
       lines.add(USER);
+      service.socketFiles().forEach(id -> lines.add(FILE + id));
       if (admin != null) {
         lines.add(ADMIN + ServiceAddresses.format(admin.address()));
         admin.share(true);
@@ -323,7 +343,7 @@ public final class Succession {
 
   private synchronized void release() throws IOException {
     if (!isReplaced) {
-      removeFile();
+      remove(file);
       service.stopListening();
       try {
         if (admin != null) {

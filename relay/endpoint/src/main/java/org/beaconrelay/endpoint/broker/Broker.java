@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.beaconrelay.endpoint.Endpoint;
@@ -390,8 +391,13 @@ public final class Broker implements Endpoint {
   }
 
   @Override
-  public void bind() throws IOException {
-    listeners.bind();
+  public Set<String> socketFiles() {
+    return listeners.socketFiles();
+  }
+
+  @Override
+  public void bind(Set<String> earlierFiles) throws IOException {
+    listeners.bind(earlierFiles);
   }
 
   @Override

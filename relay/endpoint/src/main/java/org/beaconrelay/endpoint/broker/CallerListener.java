@@ -20,6 +20,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.beaconrelay.endpoint.net.ErrorText;
@@ -48,7 +49,7 @@ final class CallerListener extends ChannelInboundHandlerAdapter {
 
   private final Consumer<Channel> onCaller;
   private final EndpointObserver observer;
-  private @Nullable SocketFile file;
+  private volatile @Nullable SocketFile file;
 
   private CallerListener(Consumer<Channel> onCaller, EndpointObserver observer) {
     this.onCaller = onCaller;
@@ -118,11 +119,14 @@ final class CallerListener extends ChannelInboundHandlerAdapter {
 
   /// Whether callers still reach a socket that was adopted.
   ///
+  /// @param earlierFiles what [#fileIdOf] gives in the other process
   /// @throws IOException if they do, and [#claim] could not apply the access
-  static boolean canKeep(Channel listener, SocketAddress address, SocketAccess access)
+  static boolean canKeep(
+      Channel listener, SocketAddress address, SocketAccess access, Set<String> earlierFiles)
       throws IOException {
     if (address instanceof UnixDomainSocketAddress unix) {
-      if (!SocketFile.leadsTo(unix.getPath(), ((UnixChannel) listener).fd().intValue())) {
+      if (!SocketFile.isAmong(unix.getPath(), earlierFiles)
+          && !SocketFile.leadsTo(unix.getPath(), ((UnixChannel) listener).fd().intValue())) {
         return false;
       }
       SocketFile.tryAccess(unix.getPath(), access);
@@ -162,6 +166,13 @@ final class CallerListener extends ChannelInboundHandlerAdapter {
   private void own(SocketFile socketFile, Channel listener) {
     file = socketFile;
     listener.closeFuture().addListener(_ -> socketFile.delete());
+  }
+
+  /// See [SocketFile#id]. Null for a TCP socket, and for one that has closed.
+  static @Nullable String fileIdOf(Channel listener) {
+    CallerListener handler = listener.pipeline().get(CallerListener.class);
+    SocketFile file = handler == null ? null : handler.file;
+    return file == null ? null : file.id();
   }
 
   /// Closes a socket on which another process listens, too.

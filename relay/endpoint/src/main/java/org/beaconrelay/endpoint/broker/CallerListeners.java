@@ -12,11 +12,13 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.beaconrelay.endpoint.net.ErrorText;
 import org.beaconrelay.endpoint.status.EndpointObserver;
@@ -88,13 +90,14 @@ final class CallerListeners {
   }
 
   /// Binds the new addresses of a take-over, and those whose socket has lost its file.
-  void bind() throws IOException {
+  void bind(Set<String> earlierFiles) throws IOException {
     // Shared ports come last: they get callers of the other process, which a failure would reset.
     Comparator<Integer> order = Comparator.comparing(this::isShared);
     for (int i : IntStream.range(0, wanted.size()).boxed().sorted(order).toList()) {
       SocketAddress address = wanted.get(i).address();
       try {
-        if (adopted.contains(i) && !CallerListener.canKeep(channel(i), address, access)) {
+        if (adopted.contains(i)
+            && !CallerListener.canKeep(channel(i), address, access, earlierFiles)) {
           adopted.remove(i);
           requireNonNull(open.remove(i)).close();
         }
@@ -107,6 +110,13 @@ final class CallerListeners {
             "cannot listen on %s of --listen: %s".formatted(nameOf(address), ErrorText.of(e)), e);
       }
     }
+  }
+
+  Set<String> socketFiles() {
+    return open.values().stream()
+        .map(CallerListener::fileIdOf)
+        .filter(Objects::nonNull)
+        .collect(Collectors.toSet());
   }
 
   private boolean isShared(int index) {

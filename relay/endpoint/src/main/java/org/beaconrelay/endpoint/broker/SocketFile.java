@@ -11,12 +11,14 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -70,8 +72,22 @@ final class SocketFile {
     return String.valueOf(path).getBytes(UTF_8).length;
   }
 
-  /// Whether callers of this path get to this socket. Only a connection shows that, by the name at
-  /// which its peer was bound.
+  /// Identifies the file. No other file gets its inode while the socket is open.
+  String id() {
+    return inode + " " + path;
+  }
+
+  /// Whether the file at this path has one of these ids.
+  static boolean isAmong(Path path, Set<String> ids) throws IOException {
+    try {
+      return ids.contains(inodeOf(path) + " " + path);
+    } catch (NoSuchFileException _) {
+      return false;
+    }
+  }
+
+  /// Whether callers of this path get to this socket, if the other process has not named the file.
+  /// A connection shows that by the name at which its peer was bound, but it counts as a caller.
   static boolean leadsTo(Path path, int descriptor) throws IOException {
     Socket caller = Socket.newSocketDomain();
     try {
