@@ -99,6 +99,18 @@ final class TakeOverFaultsIT extends TakeOverFixture {
     assertEnds(first);
   }
 
+  @Test
+  void aProcessThatIsStillStartingGetsMoreTime() throws Exception {
+    BeaconProcess first = startReady("broker");
+    first.signal("STOP");
+    Files.createFile(folder.resolve("run-broker/starting." + first.figures().pid()));
+    BeaconProcess next = startUntilItAsks(first);
+    Thread.sleep(10_500); // longer than it waits for another process
+    first.signal("CONT");
+    next.awaitReady();
+    assertEnds(first);
+  }
+
   // ---- the last moment
 
   @Test
@@ -129,8 +141,9 @@ final class TakeOverFaultsIT extends TakeOverFixture {
     BeaconProcess first = startReady("broker");
     Path gate = closeGate("broker", first);
     int port = StablePorts.next();
-    wrapper = List.of(SERVE);
-    BeaconProcess serve = start("broker", "--listen", loopback(brokerPort, port));
+    wrapper = List.of("NOTIFY_SOCKET=" + folder.resolve("systemd"), SERVE);
+    BeaconProcess serve =
+        start("broker", "--listen", loopback(brokerPort, port), "--log-level=debug");
     connectWhenBound(port).close();
     ProcessHandle next = childOf(serve);
     try {
@@ -140,6 +153,8 @@ final class TakeOverFaultsIT extends TakeOverFixture {
         assertEnds(first);
       }
       new Socket(LOOPBACK, brokerPort).close();
+      serve.awaitErr("STATUS=");
+      assertThat(serve.err()).as("systemd waits for the next process").doesNotContain("READY=1");
     } finally {
       next.destroyForcibly();
     }

@@ -29,7 +29,7 @@ final class Lease {
 
   private final Path directory;
   private final LongSupplier clockNs;
-  private final long parent = ProcessHandle.current().parent().map(ProcessHandle::pid).orElse(0L);
+  private final long parent = parentPid();
   private final boolean applies;
   private long holder;
   private long renewedNs;
@@ -40,6 +40,10 @@ final class Lease {
     this.holder = readHolder();
     this.applies = holder == parent;
     this.renewedNs = clockNs.getAsLong();
+  }
+
+  static long parentPid() {
+    return ProcessHandle.current().parent().map(ProcessHandle::pid).orElse(0L);
   }
 
   private long readHolder() {

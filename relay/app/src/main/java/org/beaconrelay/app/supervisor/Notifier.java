@@ -23,6 +23,7 @@ public final class Notifier {
 
   private final Terminal terminal;
   private final @Nullable String socket;
+  private final long parent = Lease.parentPid();
   private boolean ready;
   private volatile boolean left;
 
@@ -35,7 +36,8 @@ public final class Notifier {
   ///
   /// @param status shown by `systemctl status`
   public synchronized void ready(Object status, Liveness liveness) {
-    send("READY=1\nSTATUS=" + status);
+    // If a second restart has ended the script `serve`, systemd waits for the next process.
+    send((parent == Lease.parentPid() ? "READY=1\n" : "") + "STATUS=" + status);
     if (ready) {
       return;
     }

@@ -78,7 +78,10 @@ public record Predecessor(
       }
       Predecessor found = null;
       try {
-        found = awaitAnswer(connection, terminal) ? offer(connection, file, name, terminal) : null;
+        found =
+            awaitAnswer(connection, checksFor(connection, file), terminal)
+                ? offer(connection, file, name, terminal)
+                : null;
         return found;
       } catch (ErrnoException e) {
         boolean isClosed = e.errno() == Errno.ECONNRESET;
@@ -145,12 +148,19 @@ public record Predecessor(
     return sockets;
   }
 
+  /// A process that is still starting can itself be waiting for one that hangs.
+  private static int checksFor(DescriptorSocket connection, Path file) throws ErrnoException {
+    boolean isStarting =
+        Files.exists(file.resolveSibling(Succession.STARTING + connection.peerPid()));
+    return isStarting ? 3 * HUNG_AFTER_CHECKS : HUNG_AFTER_CHECKS;
+  }
+
   /// Kills the process if it hangs. Only silence shows that: an error can be of this process.
   ///
   /// @return whether it has sent something, or closed the connection
-  private static boolean awaitAnswer(DescriptorSocket connection, Terminal terminal)
+  private static boolean awaitAnswer(DescriptorSocket connection, int checks, Terminal terminal)
       throws ErrnoException {
-    for (int i = 0; i < HUNG_AFTER_CHECKS; i++) {
+    for (int i = 0; i < checks; i++) {
       if (connection.hasInput(Succession.CHECK_INTERVAL)) {
         return true;
       }
@@ -275,7 +285,7 @@ public record Predecessor(
   /// Returns when it has stopped to listen. Call it after [#relieve].
   public void awaitRelease() {
     try (connection) {
-      awaitAnswer(connection, terminal);
+      awaitAnswer(connection, HUNG_AFTER_CHECKS, terminal);
     } catch (ErrnoException e) {
       terminal.warn("cannot wait for the earlier process: " + e.getMessage());
     }

@@ -69,6 +69,7 @@ public final class Succession {
   }
 
   static final String PREFIX = "successor.";
+  static final String STARTING = "starting.";
   static final String READY = "ready";
   static final String ADMIN = "admin ";
   static final String FILE = "file ";
@@ -98,7 +99,7 @@ public final class Succession {
   private Succession(Path directory, String role, Service service, Terminal terminal) {
     this.directory = directory;
     this.file = directory.resolve(PREFIX + ProcessHandle.current().pid());
-    this.startingFile = directory.resolve("starting." + ProcessHandle.current().pid());
+    this.startingFile = directory.resolve(STARTING + ProcessHandle.current().pid());
     this.role = role;
     this.service = service;
     this.terminal = terminal;
@@ -144,8 +145,8 @@ public final class Succession {
     return found;
   }
 
-  /// Keeps the script `serve` from passing on SIGTERM until the start is complete. Until then, it
-  /// cannot tell a restart from a stop, and after a take-over nobody would be left to listen.
+  /// Keeps the script `serve` from passing on SIGTERM until the start is complete. Before that,
+  /// `serve` cannot tell a restart from a stop, and the signal could leave nobody listening.
   public void markStarting() {
     try {
       Files.writeString(startingFile, "");
