@@ -184,7 +184,9 @@ def as_load_generator(release: Release, site: Site, _: Service) -> None:
     (stored,) = (run["figures"] for run in runs if run["target"] != "direct")
     plan = site.run("plan", "load.json", "--gbit-per-second=1")
     cost = re.search(r"\| ([\d.]+) cores for each", plan)
-    expected = stored["CPU_PER_GIB"] * 1e9 / 8 / 2**30
+    # The plan leaves out the JIT compiler, if the result has its share.
+    compiler_share = stored["COMPILER_CORES"] / stored["BUSY_CORES"] if stored.get("COMPILER_CORES") else 0
+    expected = stored["CPU_PER_GIB"] * (1 - compiler_share) * 1e9 / 8 / 2**30
     require(cost is not None and abs(float(cost[1]) / expected - 1) < 0.01,  # it prints three digits
             f"the release measured {expected} cores for each Gbit/s, but the plan says:\n{plan}")  # fmt: skip
 
