@@ -14,6 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -262,6 +265,24 @@ public final class Bridge implements Endpoint {
           }
           return HEALTH_CHECK_INTERVAL;
         });
+  }
+
+  /// Asks the rules about every broker again, and waits until those that they deny have lost their
+  /// connections.
+  ///
+  /// @return false if that takes longer than `atMost`, or the thread is interrupted
+  public boolean applyRules(Duration atMost) {
+    CountDownLatch checked = new CountDownLatch(1);
+    planLoop.execute(() -> plan.checkAccess(checked::countDown));
+    try {
+      // Connections end on their own loops.
+      return checked.await(atMost.toNanos(), TimeUnit.NANOSECONDS) && responds(atMost);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return false;
+    } catch (RejectedExecutionException _) {
+      return true; // the bridge was closed
+    }
   }
 
   private Duration lookUp() {

@@ -273,6 +273,31 @@ final class BridgePlanTest {
   }
 
   @Test
+  void theCheckOfAllIsDoneOnlyWhenAccessHasEnded() {
+    world.settings.revokes = true;
+    SimBridge bridge = world.addBridge();
+    RawEnd revoked = RawEnd.session(world, "a");
+    RawEnd other = RawEnd.session(world, "b");
+    assertThat(reachesService(revoked)).isTrue();
+    world.time.run(5_000);
+    bridge.allowUs = 500_000;
+    List<String> done = new ArrayList<>();
+    bridge.loops.getFirst().execute(() -> bridge.plan.checkAccess(() -> done.add("replaced")));
+    world.time.run(100); // that check has read the rules, and will allow the broker
+    world.revoke("a");
+    bridge.loops.getFirst().execute(() -> bridge.plan.checkAccess(() -> done.add("second")));
+    for (int ms = 0; done.isEmpty() && ms < 5_000; ms++) {
+      world.time.run(1);
+    }
+    world.time.run(1);
+    assertThat(done).containsExactly("second");
+    assertThat(bridge.resets).containsExactly(ResetReason.DENIED);
+    world.time.run(1_000);
+    assertThat(revoked.isEnded()).isTrue();
+    assertThat(reachesService(other)).isTrue();
+  }
+
+  @Test
   void aRevocationHoldsThatComesDuringACheck() {
     world.settings.revokes = true;
     SimBridge bridge = world.addBridge();

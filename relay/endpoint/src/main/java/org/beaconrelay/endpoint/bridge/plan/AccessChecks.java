@@ -30,6 +30,11 @@ final class AccessChecks {
   /// The guests that are looked at every second, until their access [BrokerAccess#isSettled].
   private final Set<Guest> watched = new LinkedHashSet<>();
 
+  /// The guests for whose checks [#onAllChecked] waits.
+  private final Set<Guest> awaited = new LinkedHashSet<>();
+
+  private Runnable onAllChecked = () -> {};
+
   private OptionalLong revision = OptionalLong.empty();
   private boolean awaitsRevision;
   private long nextRoundWallMs = Alarm.LONG_AGO;
@@ -61,6 +66,36 @@ final class AccessChecks {
     }
   }
 
+  /// Checks all guests now.
+  ///
+  /// @param onDone runs when each has a result, or has left; not if a further call comes first
+  void checkAll(Runnable onDone) {
+    doubtAll();
+    watched.stream().filter(this::isPending).forEach(awaited::add);
+    onAllChecked = onDone;
+    check(watched);
+    finishIfAllChecked();
+  }
+
+  /// Call it after acting on the result of a check.
+  void onChecked(Guest guest) {
+    if (guest.access.isChecked() && awaited.remove(guest)) {
+      finishIfAllChecked();
+    }
+  }
+
+  private boolean isPending(Guest guest) {
+    return !guest.access.isChecked() && isInUse(guest);
+  }
+
+  private void finishIfAllChecked() {
+    if (awaited.isEmpty()) {
+      Runnable done = onAllChecked;
+      onAllChecked = () -> {};
+      done.run();
+    }
+  }
+
   private void check(Collection<Guest> guests) {
     List<Guest> due = new ArrayList<>();
     for (Guest guest : guests) {
@@ -75,6 +110,8 @@ final class AccessChecks {
 
   private void onSecond(long nowMs) {
     watched.removeIf(guest -> guest.access.isSettled() || !isInUse(guest));
+    awaited.removeIf(guest -> !isPending(guest));
+    finishIfAllChecked();
     // Certificates end by the wall clock, which can jump.
     if (awaitsRevision || nowMs >= nextRoundMs || loop.wallMs() >= nextRoundWallMs) {
       nextRoundWallMs = loop.wallMs() + Timeouts.ACCESS_ROUND_MS;

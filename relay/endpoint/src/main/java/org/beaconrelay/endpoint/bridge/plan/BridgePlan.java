@@ -141,6 +141,11 @@ public final class BridgePlan {
     loop.execute(() -> notices.onService(name, isReachable));
   }
 
+  /// See [AccessChecks#checkAll].
+  public void checkAccess(Runnable onDone) {
+    checks.checkAll(onDone);
+  }
+
   /// Takes no more callers. Open connections continue. Idempotent.
   public void stop() {
     if (phase == Phase.SERVING) {
@@ -221,7 +226,9 @@ public final class BridgePlan {
   private final class GuestEvents implements Guest.Owner {
     @Override
     public void onAllowed(Guest guest, String name, Set<String> services) {
-      if (!guest.access.onAllowed(name, services)) {
+      boolean isAdmittedNow = guest.access.onAllowed(name, services);
+      checks.onChecked(guest);
+      if (!isAdmittedNow) {
         return;
       }
       if (!guest.isShared() && !guest.credentials().enrols() && !tunnels.accommodate(guest, null)) {
@@ -234,6 +241,7 @@ public final class BridgePlan {
     @Override
     public void onDenied(Guest guest, DeniedException denial) {
       checks.onDenied(guest, denial);
+      checks.onChecked(guest);
     }
 
     @Override

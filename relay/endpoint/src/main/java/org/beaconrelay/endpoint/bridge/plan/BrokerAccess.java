@@ -145,7 +145,12 @@ final class BrokerAccess {
   /// Whether nothing has to be done until the rules change, or the next round of checks comes.
   boolean isSettled() {
     return state == State.DENIED
-        || (!isInDoubt && !isBeingChecked && !link.expiresWithin(2 * Timeouts.ACCESS_ROUND_MS));
+        || (isChecked() && !link.expiresWithin(2 * Timeouts.ACCESS_ROUND_MS));
+  }
+
+  /// Whether a check has ended that began after the last [#doubt], or none can change anything.
+  boolean isChecked() {
+    return state == State.DENIED || (!isInDoubt && !isBeingChecked);
   }
 
   /// @return false if a check is running, or none is needed
