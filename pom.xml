@@ -351,6 +351,8 @@
               <beacon.cases.percent>${test.casesPercent}</beacon.cases.percent>
               <!-- StoreConnection sets it too late if another test has used the HTTP client. -->
               <jdk.httpclient.allowRestrictedHeaders>host</jdk.httpclient.allowRestrictedHeaders>
+              <!-- Each answer of a stand-in would otherwise wait 40 ms for an ACK. -->
+              <sun.net.httpserver.nodelay>true</sun.net.httpserver.nodelay>
               <junit.jupiter.execution.timeout.default>2 m</junit.jupiter.execution.timeout.default>
             </systemPropertyVariables>
           </configuration>
@@ -373,6 +375,7 @@
               <beacon.cases.percent>${test.casesPercent}</beacon.cases.percent>
               <beacon.compiler>${it.compiler}</beacon.compiler>
               <jdk.httpclient.allowRestrictedHeaders>host</jdk.httpclient.allowRestrictedHeaders>
+              <sun.net.httpserver.nodelay>true</sun.net.httpserver.nodelay>
               <junit.jupiter.execution.timeout.default>5 m</junit.jupiter.execution.timeout.default>
             </systemPropertyVariables>
           </configuration>

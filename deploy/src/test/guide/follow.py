@@ -30,8 +30,6 @@ def reach_production(site: Deployment) -> None:
     site.relays[-1].wait_for("curl --silent http://127.0.0.1:9443/metrics | grep '^beacon_replicas 3'")
     site.follow(*GUIDE.under("3."), *GUIDE.under("4."))
     assert '"sealed":false' in site.follow(*GUIDE.under("5."))
-    for bridge in site.bridges:
-        bridge.run("run-parts --exit-on-error --regex beacon /etc/cron.daily")
     print("the guide leads to the store")
 
 

@@ -19,6 +19,7 @@ server:
     raft:
       enabled: true
       config: |
+        disable_standby_reads = true # else a standby that has lost its cluster serves old secrets
         listener "tcp" {
           address = "[::]:8200"
           cluster_address = "[::]:8201"

@@ -301,6 +301,24 @@ final class IdentityStoreIT {
     assertThat(status(admin)).contains("waiting links").doesNotContain("\nproblem");
   }
 
+  @Test
+  void aBridgeRenewsItsTokenAlsoWhileItWaits() throws Exception {
+    BeaconProcess bridge = startBridge(withStore("bridge"));
+    bridge.awaitErr("is renewed only up to its maximum age");
+    token = vault("token create -policy=beacon -period=15s -field=token").strip();
+    Files.writeString(folder.resolve("token"), token);
+    Patience.until(
+        PATIENCE,
+        "it is renewed",
+        () -> {
+          try {
+            return vault("token lookup " + token).contains("last_renewal");
+          } catch (Exception e) {
+            throw new AssertionError("the token has ended", e);
+          }
+        });
+  }
+
   /// A relay pairs the newest link, which is that of the bridge that has started last.
   @Test
   void aBrokerEnrolsAtAnotherBridgeIfOneIsCutOffFromTheStore() throws Exception {

@@ -202,6 +202,9 @@ record BridgeConfig(
         .run(
             configLine,
             (observer, handOver) -> {
+              if (store != null) { // also while the bridge waits for its identity
+                store.keepTokenValid(terminal::warn);
+              }
               BridgeIdentity own =
                   store != null
                       ? StoreStart.await(store, maxAge, handOver, terminal)
@@ -243,14 +246,14 @@ record BridgeConfig(
     if (handOver.earlier() == null) {
       publisher.propose();
     }
-    BrokerListWatch watch = new BrokerListWatch(own, place(), terminal);
-    watch.start();
     EndpointIdentity identity = own.newBridgeIdentity(lifetime);
     Logins logins = store == null ? Logins.NONE : store.newLogins();
     BrokerRules brokers =
         new InvitedBrokers(own, logins, lifetime, InstantSource.system(), terminal::inform);
     Bridge bridge =
         start(settings.with(identity, brokers), publisher.observer(observer), accessLog);
+    BrokerListWatch watch = new BrokerListWatch(own, place(), terminal);
+    watch.start(bridge);
     // The earlier bridge hands out what is saved, and goes on if this one fails.
     handOver.afterTakeOver(() -> publisher.follow(bridge, observer::onReady));
     return new EndpointProcess.Running(

@@ -14,6 +14,7 @@ import org.beaconrelay.app.admin.IdentityStatus.InvitationEnd;
 import org.beaconrelay.app.store.StoreOutageException;
 import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.Terminal;
+import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.enrol.BridgeIdentity;
 import org.beaconrelay.endpoint.enrol.InvitedBroker;
 import org.beaconrelay.endpoint.enrol.StoredIdentity;
@@ -32,6 +33,9 @@ final class BrokerListWatch {
   private static final Duration MAX_REFUSED_TIME = Duration.ofSeconds(10);
 
   private static final Duration MAX_LEAVE_TIME = Duration.ofSeconds(1);
+
+  /// Waiting for the bridge's checks must not delay the next read.
+  private static final Duration MAX_APPLY_TIME = Duration.ofSeconds(2);
 
   private final BridgeIdentity identity;
   private final Object place;
@@ -58,9 +62,13 @@ final class BrokerListWatch {
     this.log = new OutageLog(place, terminal);
   }
 
-  void start() {
+  void start(Bridge bridge) {
     if (identity instanceof StoredIdentity stored) {
-      stored.bridges().join(hostName() + "/" + ProcessHandle.current().pid());
+      stored
+          .bridges()
+          .join(
+              hostName() + "/" + ProcessHandle.current().pid(),
+              () -> bridge.applyRules(MAX_APPLY_TIME));
     }
     // A virtual thread would queue behind all handshakes after each answer of the store.
     Thread.ofPlatform().daemon().name("beacon-broker-list").start(this::run);

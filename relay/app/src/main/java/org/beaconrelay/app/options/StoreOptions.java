@@ -39,8 +39,8 @@ public final class StoreOptions {
   public static final Option<Path> TOKEN_FILE =
       ALL.add(STORE, "store-token-file", SECRET_FILE)
           .help(
-              "File with a token for the store. It is read for each request, so an agent can"
-                  + " replace it. A pipe is read once.");
+              "File with a token for the store. A bridge renews it. It is read for each request,"
+                  + " so an agent can replace it. A pipe is read once.");
 
   public static final Option<String> ROLE =
       ALL.add(STORE, "store-role", StoreAddresses.PATH.labelled("NAME"))

@@ -8,6 +8,7 @@ import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.endpoint.enrol.BridgeIdentity;
 import org.beaconrelay.endpoint.enrol.InvitedBroker;
+import org.beaconrelay.endpoint.enrol.StoredIdentity;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
@@ -23,6 +24,11 @@ public final class BrokersCommand extends IdentityCommand {
 
   @Override
   int run(BridgeIdentity identity, Terminal terminal) throws IOException {
+    if (identity instanceof StoredIdentity stored && stored.mayLag()) {
+      terminal.warn(
+          "a standby of the store has answered from its own copy, so this list may be old. Give the"
+              + " address of the active node");
+    }
     List<InvitedBroker> brokers = identity.all();
     if (brokers.isEmpty()) {
       terminal.inform("no broker was invited yet: beacon invite NAME");

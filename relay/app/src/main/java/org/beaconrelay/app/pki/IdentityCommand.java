@@ -75,7 +75,9 @@ abstract class IdentityCommand implements Subcommand {
   }
 
   StoredIdentity open(KvEngine store) throws IOException {
-    return StoredIdentity.open(store, InstantSource.system());
+    return changes()
+        ? StoredIdentity.open(store, InstantSource.system())
+        : StoredIdentity.openToRead(store, InstantSource.system());
   }
 
   private int runIn(Path folder, ParseResult arguments, Terminal terminal) {

@@ -56,7 +56,7 @@ record RevocationWait(StoredIdentity identity, String broker, Terminal terminal)
   private int tell(Confirmations bridges) {
     if (!bridges.confirmed().isEmpty()) {
       terminal.inform(
-          "these bridges have confirmed it, and end its connections: "
+          "these bridges have confirmed it, and have ended its connections: "
               + bridges.confirmed().stream().map(Bridge::name).collect(Collectors.joining(", ")));
     } else if (bridges.awaited().isEmpty()) {
       terminal.warn(
@@ -65,8 +65,8 @@ record RevocationWait(StoredIdentity identity, String broker, Terminal terminal)
     }
     if (!bridges.silent().isEmpty()) {
       terminal.warn(
-          "these bridges were killed, or are cut off from the store and still serve the broker: "
-              + describe(bridges.silent()));
+          "these bridges were killed, or are cut off from the store and still serve the broker: %s. To forget one that has ended, see \"Revocations\" in the manual's page on the store"
+              .formatted(describe(bridges.silent())));
     }
     if (!bridges.awaited().isEmpty()) {
       terminal.complain(

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Messages do not name the file: somebody may have given the token in its place.
 ///
-/// **Thread:** confined to one at a time; blocks.
+/// **Thread:** any; blocks.
 final class Credential {
   static final Pattern TOKEN = Pattern.compile("[!-~]+");
   private static final int MAX_FILE_BYTES = 64 << 10;
@@ -55,7 +55,7 @@ final class Credential {
     return new Credential(name, null, value);
   }
 
-  String read() throws UnusableException {
+  synchronized String read() throws UnusableException {
     String text = fixed != null ? fixed : file != null ? read(file) : "";
     String token = TypedText.clean(text.strip());
     if (!TOKEN.matcher(token).matches()) {

@@ -1,20 +1,39 @@
 package org.beaconrelay.app.store;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.beaconrelay.endpoint.enrol.Logins;
 import org.beaconrelay.endpoint.enrol.VersionedEntries;
+import org.beaconrelay.endpoint.net.Waits;
 import org.jspecify.annotations.Nullable;
 
 /// A folder in a KV engine of version 2, of OpenBao or Vault.
 ///
 /// **Thread:** any; blocks.
 public final class KvEngine implements VersionedEntries {
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
+  private static final Duration MAX_PAUSE = Duration.ofMillis(500);
+
+  /// After so many in a row, [#confirm] leaves a standby for one that may lag less.
+  private static final int MAX_CONFLICTS = 5;
+
   private final StoreLogin store;
   private final String mount;
   private final String folder;
+
+  /// The least version that a write has shown each entry to have. A read waits for a standby that
+  /// has an earlier one.
+  private final Map<String, Long> leastVersions = new ConcurrentHashMap<>();
+
+  private final AtomicInteger conflicts = new AtomicInteger();
 
   KvEngine(StoreLogin store, String mount, String folder) {
     this.store = store;
@@ -39,8 +58,55 @@ public final class KvEngine implements VersionedEntries {
 
   @Override
   public @Nullable Entry read(String name) throws IOException {
-    StoreAnswer answer = store.send(pathOf(name), null);
-    if (answer.status == StoreAnswer.NOT_FOUND) {
+    return entryOf(name, awaitOwnWrites(name, store.send(pathOf(name), null)));
+  }
+
+  @Override
+  public Copy readLatest(String name) throws IOException {
+    StoreAnswer answer = awaitOwnWrites(name, store.readLatest(pathOf(name)));
+    return new Copy(entryOf(name, answer), answer.isLatest);
+  }
+
+  private StoreAnswer awaitOwnWrites(String name, StoreAnswer first) throws IOException {
+    long endNs = System.nanoTime() + store.timeout().toNanos();
+    StoreAnswer answer = first;
+    for (Duration pause = FIRST_PAUSE; lacksOwnWrite(name, answer); pause = next(pause)) {
+      if (System.nanoTime() - endNs > 0) {
+        leastVersions.remove(name); // after a restore, that version never comes
+        store.disconnect();
+        throw new StoreOutageException(
+            "a standby of the store lags by more than %d s, and no active node answers"
+                .formatted(store.timeout().toSeconds()),
+            null);
+      }
+      if (!Waits.sleep(pause)) {
+        throw new InterruptedIOException();
+      }
+      answer = store.readLatest(pathOf(name));
+    }
+    return answer;
+  }
+
+  private static Duration next(Duration pause) {
+    return Collections.min(List.of(pause.multipliedBy(2), MAX_PAUSE));
+  }
+
+  private boolean lacksOwnWrite(String name, StoreAnswer answer) throws IOException {
+    Long least = leastVersions.get(name);
+    if (least == null || (answer.status != StoreAnswer.OK && !answer.isMissingEntry())) {
+      return false;
+    }
+    String version = "/data/metadata/version"; // an entry that was deleted has one too
+    boolean isEarlier = (answer.text(version).isEmpty() ? 0 : answer.number(version)) < least;
+    if (isEarlier && answer.isLatest) { // the store was restored
+      leastVersions.remove(name, least);
+      return false;
+    }
+    return isEarlier;
+  }
+
+  private @Nullable Entry entryOf(String name, StoreAnswer answer) throws IOException {
+    if (answer.isMissingEntry()) {
       return null;
     }
     long version = answer.requireOk(store.refusalAdvice()).number("/data/metadata/version");
@@ -51,7 +117,7 @@ public final class KvEngine implements VersionedEntries {
   @Override
   public @Nullable Entry read(String name, long version) throws IOException {
     StoreAnswer answer = store.send(pathOf(name) + "?version=" + version, null);
-    return answer.status == StoreAnswer.NOT_FOUND
+    return answer.isMissingEntry()
         ? null
         : new Entry(answer.requireOk(store.refusalAdvice()).fields("/data/data"), version);
   }
@@ -61,13 +127,34 @@ public final class KvEngine implements VersionedEntries {
     StoreAnswer answer =
         store.send(pathOf(name), Map.of("data", fields, "options", Map.of("cas", version)));
     if (answer.isConflict()) {
+      leastVersions.merge(name, version == 0 ? 1L : 0L, Math::max);
       return false;
     }
-    requireLasting(
-        name,
-        answer.requireOk(store.refusalAdvice()).number("/data/version"),
-        answer.text("/data/deletion_time"));
+    long written = answer.requireOk(store.refusalAdvice()).number("/data/version");
+    leastVersions.put(name, written);
+    requireLasting(name, written, answer.text("/data/deletion_time"));
     return true;
+  }
+
+  @Override
+  public boolean confirm(String name, Entry copy) throws IOException {
+    try {
+      boolean isLatest = write(name, copy.fields(), copy.version());
+      if (isLatest) {
+        conflicts.set(0);
+      } else if (conflicts.incrementAndGet() % MAX_CONFLICTS == 0) {
+        store.disconnect();
+      }
+      return isLatest;
+    } catch (InterruptedIOException e) {
+      throw e;
+    } catch (IOException e) {
+      throw new StoreOutageException(
+          "only a standby of the store answers, and it may have lost its cluster. A write to test"
+              + " that has failed: "
+              + e.getMessage(),
+          e);
+    }
   }
 
   private void requireLasting(String name, long version, String deletionTime) throws IOException {
@@ -76,6 +163,13 @@ public final class KvEngine implements VersionedEntries {
           "the store would delete the entry `%s` by itself. Set delete_version_after to 0, and run: bao kv undelete -mount=%s -versions=%d %s/%1$s"
               .formatted(name, mount, version, folder));
     }
+  }
+
+  /// Renews a given token for as long as the process runs.
+  ///
+  /// @param warnings is told if the token will end
+  public void keepTokenValid(Consumer<String> warnings) {
+    store.keepTokenValid(warnings);
   }
 
   /// For the tokens of brokers, at the same store and in the same namespace.

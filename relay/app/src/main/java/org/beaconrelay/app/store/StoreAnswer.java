@@ -14,6 +14,7 @@ import org.beaconrelay.endpoint.enrol.VersionedEntries.RefusedException;
 /// **Thread:** immutable.
 final class StoreAnswer {
   static final int OK = 200;
+  static final int REDIRECT = 307;
   static final int BAD_REQUEST = 400;
   static final int FORBIDDEN = 403;
   static final int NOT_FOUND = 404;
@@ -29,12 +30,28 @@ final class StoreAnswer {
 
   private final String error;
 
+  /// Whether the active node has answered this read. False if that is not known.
+  final boolean isLatest;
+
   /// @param secret the token or JWT of the request, which no message may repeat
   StoreAnswer(int status, byte[] body, String secret) {
     this.status = status;
     this.values = parse(body);
     String text = text("/errors/0").replace(secret, "(hidden)").replaceAll("\\s+", " ").strip();
     this.error = Quoted.plain(text.substring(0, Math.min(text.length(), MAX_ERROR_CHARS)));
+    this.isLatest = false;
+  }
+
+  private StoreAnswer(StoreAnswer other) {
+    this.status = other.status;
+    this.values = other.values;
+    this.error = other.error;
+    this.isLatest = true;
+  }
+
+  /// See [#isLatest].
+  StoreAnswer asLatest() {
+    return new StoreAnswer(this);
   }
 
   /// A proxy may answer with HTML. The message of the parser is dropped, because it can quote a
@@ -45,6 +62,8 @@ final class StoreAnswer {
       for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
         if (token.isScalarValue() && token != JsonToken.VALUE_NULL) {
           values.put(json.getParsingContext().pathAsPointer().toString(), json.getText());
+        } else if (token == JsonToken.END_ARRAY) { // tells `{"errors":[]}` from no JSON
+          values.put(json.getParsingContext().pathAsPointer().toString(), "");
         }
       }
       return values;
@@ -82,6 +101,18 @@ final class StoreAnswer {
     return status == BAD_REQUEST && error.contains("check-and-set");
   }
 
+  /// Whether the KV engine has no such entry. A 404 for a namespace or a mount names its cause.
+  boolean isMissingEntry() {
+    return status == NOT_FOUND && error.isEmpty() && !values.isEmpty();
+  }
+
+  /// For an answer of `sys/health`.
+  boolean isOfActiveNode() {
+    return status == OK
+        && text("/standby").equals("false")
+        && !text("/performance_standby").equals("true");
+  }
+
   /// Whether a working store has answered, and has accepted the token.
   boolean isExpected() {
     return (status == OK && !values.isEmpty()) || isConflict();
@@ -110,6 +141,9 @@ final class StoreAnswer {
     }
     if (status >= SERVER_ERROR) {
       throw new StoreOutageException(said, null);
+    }
+    if (status == NOT_FOUND) {
+      throw new IOException(said + ". Check --identity-store, --store-namespace and the mount");
     }
     if (status == FORBIDDEN) {
       throw new RefusedException(said + ". " + refusalAdvice);

@@ -6,6 +6,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.beaconrelay.app.store.StoreConnection.Request;
 import org.beaconrelay.app.terminal.JsonText;
 import org.beaconrelay.endpoint.net.Waits;
@@ -26,8 +28,27 @@ final class StoreHttp {
 
   private static final int MAX_PAUSE_MS = 250;
 
+  /// Needs no token, is not audited, and exists only in the root namespace.
+  private static final Request HEALTH =
+      new Request(
+          "/v1/sys/health?standbyok=true&perfstandbyok=true",
+          Map.of("X-Vault-Request", "true"),
+          null,
+          "(none)");
+
+  /// After it has found no active node, a connection to a standby is kept for this time.
+  private static final long SEARCH_PAUSE_NS = TimeUnit.SECONDS.toNanos(30);
+
+  /// For [#readLatest], which begins again if its requests have reached different nodes.
+  private static final int MAX_ATTEMPTS = 3;
+
   private final StoreNodes nodes;
   private final @Nullable String namespace;
+
+  /// The connection with which the last search for the active node has ended in vain, and when.
+  private @Nullable Object standby;
+
+  private long searchedNs;
 
   StoreHttp(StoreNodes nodes, @Nullable String namespace) {
     this.nodes = nodes;
@@ -42,6 +63,61 @@ final class StoreHttp {
   /// @param body null to read
   StoreAnswer send(String path, @Nullable Map<String, ?> body, String token) throws IOException {
     return exchange(request(path, Map.of("X-Vault-Token", token), body, token));
+  }
+
+  /// Reads from the active node if it can: see [StoreAnswer#isLatest].
+  ///
+  /// It asks for the node's state first. A node that was active then has all earlier writes, even
+  /// if it loses its cluster before the read.
+  StoreAnswer readLatest(String path, String token) throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      boolean isActive = findActiveNode();
+      Object node = nodes.answerer();
+      StoreAnswer answer = isActive ? send(path, null, token) : readLocally(path, token);
+      boolean forwards = !isActive && answer.status == StoreAnswer.REDIRECT;
+      if (forwards) {
+        node = nodes.answerer();
+        answer = send(path, null, token);
+      }
+      if (nodes.answerer() == null || !(isActive || forwards)) {
+        return answer;
+      }
+      if (nodes.answerer() == node) {
+        return answer.asLatest();
+      }
+      if (attempt == MAX_ATTEMPTS) {
+        return answer;
+      }
+    }
+  }
+
+  private boolean findActiveNode() throws IOException {
+    long nowNs = System.nanoTime();
+    if (standby != null && standby == nodes.answerer() && nowNs - searchedNs < SEARCH_PAUSE_NS) {
+      return nodes.send(HEALTH, READ_HEAD_START).isOfActiveNode();
+    }
+    boolean isFound =
+        nodes.seek(HEALTH, READ_HEAD_START, StoreAnswer::isOfActiveNode).isOfActiveNode();
+    standby = isFound ? null : nodes.answerer();
+    searchedNs = nowNs;
+    return isFound;
+  }
+
+  /// A standby that would forward this read to the active node redirects it instead.
+  private StoreAnswer readLocally(String path, String token) throws IOException {
+    Map<String, String> headers =
+        Map.of("X-Vault-Token", token, "X-Vault-No-Request-Forwarding", "true");
+    return exchange(
+        request(path, headers, null, token), answer -> answer.status == StoreAnswer.REDIRECT);
+  }
+
+  /// See [StoreNodes#disconnect].
+  void disconnect() {
+    nodes.disconnect();
+  }
+
+  Duration timeout() {
+    return nodes.timeout();
   }
 
   StoreAnswer logIn(String mount, String role, String jwt) throws IOException {
@@ -61,20 +137,27 @@ final class StoreHttp {
   }
 
   private StoreAnswer exchange(Request request) throws IOException {
+    return exchange(request, _ -> false);
+  }
+
+  /// @param isNormal for an answer that would otherwise be a reason to leave its node
+  private StoreAnswer exchange(Request request, Predicate<StoreAnswer> isNormal)
+      throws IOException {
+    Predicate<StoreAnswer> isWanted = isNormal.or(answer -> !answer.isOfUnfitNode());
     long endNs = System.nanoTime() + nodes.timeout().toNanos();
     Duration headStart =
         request.body() == null
             ? READ_HEAD_START
             : nodes.timeout().dividedBy(WRITE_HEAD_START_DIVISOR);
-    StoreAnswer answer = nodes.send(request, headStart);
+    StoreAnswer answer = nodes.seek(request, headStart, isWanted);
     while (answer.status == StoreAnswer.TOO_MANY_REQUESTS && System.nanoTime() - endNs < 0) {
       int pauseMs = ThreadLocalRandom.current().nextInt(MIN_PAUSE_MS, MAX_PAUSE_MS);
       if (!Waits.sleep(Duration.ofMillis(pauseMs))) {
         throw new InterruptedIOException();
       }
-      answer = nodes.send(request, headStart);
+      answer = nodes.seek(request, headStart, isWanted);
     }
-    if (!answer.isExpected()) {
+    if (!answer.isExpected() && !isNormal.test(answer)) {
       nodes.disconnect();
     }
     return answer;

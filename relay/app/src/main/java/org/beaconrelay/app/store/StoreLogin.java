@@ -1,16 +1,19 @@
 package org.beaconrelay.app.store;
 
 import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Gives each request to a secret store a token.
 ///
-/// It logs in again instead of renewing a token: near its maximum age, a renewal succeeds with less
-/// time than was asked for.
+/// With a JWT, it logs in again instead of renewing a token: near its maximum age, a renewal
+/// succeeds with less time than was asked for. A given token has a [TokenRenewal].
 ///
 /// A login is expensive for the store, and leaves a lease there. So the pause between two logins
 /// doubles until one has given a token that works. A new JWT is tried at once.
@@ -23,6 +26,10 @@ final class StoreLogin {
 
   /// Kubernetes login and JWT login take the same request.
   record JwtRole(String mount, String name, Credential jwt) implements Method {}
+
+  private interface Call {
+    StoreAnswer with(String token) throws IOException;
+  }
 
   private static final long FIRST_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
   private static final long MAX_PAUSE_NS = TimeUnit.SECONDS.toNanos(30);
@@ -59,11 +66,36 @@ final class StoreLogin {
     return new BrokerLogins(http::another);
   }
 
+  /// See [KvEngine#keepTokenValid].
+  void keepTokenValid(Consumer<String> warnings) {
+    if (method instanceof Token(Credential given)) {
+      new TokenRenewal(http.another(), given, InstantSource.system(), warnings).start();
+    }
+  }
+
   /// See [StoreHttp#send].
-  synchronized StoreAnswer send(String path, @Nullable Map<String, ?> body) throws IOException {
+  StoreAnswer send(String path, @Nullable Map<String, ?> body) throws IOException {
+    return send(own -> http.send(path, body, own));
+  }
+
+  /// See [StoreHttp#readLatest].
+  StoreAnswer readLatest(String path) throws IOException {
+    return send(own -> http.readLatest(path, own));
+  }
+
+  /// See [StoreNodes#disconnect].
+  synchronized void disconnect() {
+    http.disconnect();
+  }
+
+  Duration timeout() {
+    return http.timeout();
+  }
+
+  private synchronized StoreAnswer send(Call call) throws IOException {
     return switch (method) {
-      case Token(Credential given) -> http.send(path, body, given.read());
-      case JwtRole role -> send(path, body, role);
+      case Token(Credential given) -> call.with(given.read());
+      case JwtRole role -> send(call, role);
     };
   }
 
@@ -75,14 +107,13 @@ final class StoreLogin {
     };
   }
 
-  private StoreAnswer send(String path, @Nullable Map<String, ?> body, JwtRole role)
-      throws IOException {
-    StoreAnswer answer = http.send(path, body, tokenOf(role));
+  private StoreAnswer send(Call call, JwtRole role) throws IOException {
+    StoreAnswer answer = call.with(tokenOf(role));
     if (answer.status == StoreAnswer.FORBIDDEN) {
       isRefused = true;
       String next = logIn(role); // the token may have been revoked
       if (next != null) {
-        answer = http.send(path, body, next);
+        answer = call.with(next);
       }
     }
     isRefused = answer.status == StoreAnswer.FORBIDDEN;

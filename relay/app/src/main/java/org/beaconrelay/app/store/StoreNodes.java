@@ -14,6 +14,7 @@ import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
 import org.beaconrelay.app.store.StoreConnection.Answered;
 import org.beaconrelay.app.store.StoreConnection.Failed;
@@ -26,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// It keeps the connection that has worked last. If that fails or is silent, the request also goes
 /// to each address of the store in turn, on a new connection. Behind a load balancer, a new
 /// connection is the only way to another node.
+///
+/// [#seek] uses the same attempts to find a better node than the first that answers.
 ///
 /// A request can thus arrive twice. That does no harm, because each write has check-and-set.
 ///
@@ -45,6 +48,9 @@ final class StoreNodes {
   private final Trust trust;
   private final Duration timeout;
   private @Nullable StoreConnection kept;
+
+  /// The connection of the last answer, even if it was closed since.
+  private @Nullable StoreConnection answerer;
 
   /// The next new connection goes to the address after this one.
   private @Nullable InetAddress last;
@@ -69,7 +75,15 @@ final class StoreNodes {
   /// @param headStart how long an attempt runs alone
   /// @return the first answer of a node that works, or else that of another
   StoreAnswer send(Request request, Duration headStart) throws IOException {
-    Race race = new Race(request);
+    return seek(request, headStart, answer -> !answer.isOfUnfitNode());
+  }
+
+  /// @param isWanted after another answer, the request goes to the next address
+  /// @return the first such answer, or else what [#send] would return
+  StoreAnswer seek(Request request, Duration headStart, Predicate<StoreAnswer> isWanted)
+      throws IOException {
+    Race race = new Race(request, isWanted);
+    answerer = null;
     try {
       return race.run(headStart.toNanos());
     } catch (InterruptedException _) {
@@ -78,6 +92,11 @@ final class StoreNodes {
     } finally {
       race.started.stream().filter(each -> each != kept).forEach(StoreConnection::close);
     }
+  }
+
+  /// Stands for the connection that has brought the last answer; null if its node is unfit.
+  @Nullable Object answerer() {
+    return answerer;
   }
 
   /// Lets the next request begin with a new connection, to the next address.
@@ -91,6 +110,7 @@ final class StoreNodes {
   /// The attempts of one request.
   private final class Race {
     private final Request request;
+    private final Predicate<StoreAnswer> isWanted;
     private final List<StoreConnection> started = new ArrayList<>();
     private final BlockingQueue<Result> results = new LinkedBlockingQueue<>();
 
@@ -98,11 +118,13 @@ final class StoreNodes {
     private @Nullable Queue<InetAddress> untried;
 
     private int running;
+    private @Nullable Answered secondBest;
     private @Nullable StoreAnswer unfit;
     private @Nullable IOException problem;
 
-    Race(Request request) {
+    Race(Request request, Predicate<StoreAnswer> isWanted) {
       this.request = request;
+      this.isWanted = isWanted;
     }
 
     StoreAnswer run(long headStartNs) throws IOException, InterruptedException {
@@ -110,21 +132,30 @@ final class StoreNodes {
       long endNs = System.nanoTime() + timeout.toNanos();
       for (long leftNs; running > 0 && (leftNs = endNs - System.nanoTime()) > 0; startNext()) {
         switch (results.poll(Math.min(headStartNs, leftNs), TimeUnit.NANOSECONDS)) {
-          case null -> {}
-          case Answered(StoreConnection connection, StoreAnswer answer) -> {
-            if (!answer.isOfUnfitNode()) {
-              kept = connection;
-              last = connection.node;
-              return answer;
+          case null -> {
+            if (secondBest != null && untried != null && untried.isEmpty()) {
+              return keep(secondBest); // a silent node must not delay a revocation
+            }
+          }
+          case Answered answered -> {
+            if (isWanted.test(answered.answer())) {
+              return keep(answered);
             }
             running--;
-            unfit = answer;
+            if (answered.answer().isOfUnfitNode()) {
+              unfit = answered.answer();
+            } else if (secondBest == null) {
+              secondBest = answered;
+            }
           }
           case Failed(IOException why) -> {
             running--;
             note(why);
           }
         }
+      }
+      if (secondBest != null) {
+        return keep(secondBest);
       }
       if (unfit != null) {
         return unfit;
@@ -133,6 +164,13 @@ final class StoreNodes {
           ? problem
           : new StoreOutageException(
               "the store does not answer within %d s".formatted(timeout.toSeconds()), null);
+    }
+
+    private StoreAnswer keep(Answered answered) {
+      kept = answered.connection();
+      answerer = kept;
+      last = kept.node;
+      return answered.answer();
     }
 
     /// Prefers a problem that the operator has to mend here.

@@ -31,13 +31,17 @@ public final class StoreShell {
     if (variable != null) {
       return Credential.ofVariable(variable, environment.getOrDefault(variable, ""));
     }
+    String pathVariable = variable("TOKEN_PATH", environment);
     try {
-      Path file = Path.of(environment.getOrDefault("HOME", ""), TOKEN_FILE);
-      if (!file.isAbsolute() || !Files.exists(file)) {
+      Path file =
+          pathVariable == null
+              ? Path.of(environment.getOrDefault("HOME", ""), TOKEN_FILE)
+              : Path.of(environment.getOrDefault(pathVariable, ""));
+      if (pathVariable == null && (!file.isAbsolute() || !Files.exists(file))) {
         return null;
       }
       CertificateFiles.warnIfReadableByOthers(values::warn, "token", file);
-      return Credential.ofFile("~/" + TOKEN_FILE, file);
+      return Credential.ofFile(pathVariable == null ? "~/" + TOKEN_FILE : pathVariable, file);
     } catch (InvalidPathException _) {
       return null; // no file can be there
     }

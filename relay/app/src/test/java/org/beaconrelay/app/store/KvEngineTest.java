@@ -80,6 +80,10 @@ final class KvEngineTest {
   }
 
   private void answer(HttpExchange exchange) throws IOException {
+    if (exchange.getRequestURI().getPath().equals("/v1/sys/health")) {
+      exchange.sendResponseHeaders(404, -1); // as behind a proxy that hides it
+      return;
+    }
     paths.add(exchange.getRequestURI().getPath());
     boolean isLogin = exchange.getRequestURI().getPath().endsWith("/login");
     requests.add(isLogin ? "login" : exchange.getRequestHeaders().getFirst("X-Vault-Token"));
@@ -235,6 +239,16 @@ final class KvEngineTest {
     assertThatThrownBy(() -> withToken().read("x")).hasMessageContaining("not one of OpenBao");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"<html>", "{'errors':['no handler for route']}"})
+  void takesNoOther404ForAMissingEntry(String answer) throws Exception {
+    status = 404;
+    body = answer;
+    assertThatThrownBy(() -> withToken().read("x")).hasMessageContaining("404");
+    body = "{'errors':[]}";
+    assertThat(withToken().read("x")).isNull();
+  }
+
   @Test
   void limitsTheSizeOfAnAnswer() {
     body = ENTRY + " ".repeat(3 << 20);
@@ -312,6 +326,12 @@ final class KvEngineTest {
     Files.writeString(folder.resolve(".vault-token"), "of-login");
     assertThat(ca(shell, store).err()).contains("~/.vault-token");
     assertThat(requests).containsOnly("of-login");
+    shell.put("BAO_TOKEN_PATH", folder.resolve("elsewhere").toString());
+    assertThat(ca(shell, store).err()).contains("BAO_TOKEN_PATH");
+    assertThat(requests).isEmpty();
+    Files.writeString(folder.resolve("elsewhere"), "of-path");
+    ca(shell, store);
+    assertThat(requests).containsOnly("of-path");
     shell.put("VAULT_TOKEN", "of-vault");
     shell.put("VAULT_CACERT", "not for http");
     ca(shell, store);

@@ -82,7 +82,7 @@ final class StoreNodesTest {
               + exchange.getRequestHeaders().getFirst("Host");
       int status = failures.getAndDecrement() > 0 ? failure : 200;
       if (status != SILENT) {
-        byte[] body = "{\"data\":{\"version\":2,\"metadata\":{\"version\":1}}}".getBytes(UTF_8);
+        byte[] body = "{\"data\":{\"version\":2,\"metadata\":{\"version\":2}}}".getBytes(UTF_8);
         exchange.getRequestBody().readAllBytes();
         exchange.sendResponseHeaders(status, body.length);
         try (exchange) {

@@ -12,13 +12,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.beaconrelay.endpoint.enrol.VersionedEntries.Entry;
 import org.jspecify.annotations.Nullable;
 
 /// The entry `bridges` of the second format, with a field for each process of a bridge. There it
-/// confirms the revocations that it has read, so that `beacon revoke` can name those that have not.
+/// confirms the revocations that it has applied, so that `beacon revoke` can name those that have
+/// not.
+///
+/// A field stays until its process leaves. Time proves nothing: a bridge that is cut off goes on
+/// serving the certificates that other bridges renew.
 ///
 /// A bridge whose policy forbids that puts its field into the [ListHead], and confirms nothing.
 ///
@@ -39,11 +44,13 @@ public final class BridgeRegister {
   /// Bounds the entry, also if a bridge crashes in a loop.
   static final int MAX_BRIDGES = 200;
 
+  /// Stands for those that [#MAX_BRIDGES] has pushed out.
+  private static final String OVERFLOW_ID = new UUID(0, 0).toString();
+
+  private static final String OVERFLOW_NAME = "further-bridges-whose-names-are-lost";
+
   private static final Duration INTERVAL = Duration.ofHours(1);
   private static final Duration GRACE = Duration.ofMinutes(10);
-
-  /// A bridge that is cut off serves its brokers until their certificates end: a week by default.
-  private static final Duration KEPT = Duration.ofDays(7);
 
   private record Report(Instant time, long version, long revocations) {}
 
@@ -54,6 +61,7 @@ public final class BridgeRegister {
   /// Null unless this process is a bridge that serves.
   private volatile @Nullable String name;
 
+  private volatile BooleanSupplier apply = () -> true;
   private volatile @Nullable Report last;
   private volatile boolean isInHead;
 
@@ -63,7 +71,10 @@ public final class BridgeRegister {
   }
 
   /// Makes this process report as a bridge, from the next refresh on.
-  public void join(String hostAndProcess) {
+  ///
+  /// @param apply ends the access of brokers that are revoked by now; false if it is not done yet
+  public void join(String hostAndProcess, BooleanSupplier apply) {
+    this.apply = apply;
     name = hostAndProcess.replaceAll("[^!-~]", "_");
   }
 
@@ -87,16 +98,12 @@ public final class BridgeRegister {
     if (!head.content().hasPages()) {
       last = null;
     } else if (name != null && isDue(report)) {
-      write(ENTRY, report.time(), report.version());
-      last = report;
-      if (parse(head.entry().fields()).stream()
-          .anyMatch(each -> each.id().equals(id) || isForgotten(each, report.time()))) {
-        change(
-            StoreSetup.BROKERS,
-            fields -> {
-              fields.remove(id);
-              prune(fields, report.time());
-            });
+      // Without a confirmation, it still has to show that it runs. The next call tries again.
+      Report written = apply.getAsBoolean() ? report : new Report(report.time(), 0, -1);
+      write(ENTRY, written.time(), written.version());
+      last = written;
+      if (head.entry().fields().containsKey(id)) {
+        change(StoreSetup.BROKERS, fields -> fields.remove(id));
         isInHead = false;
       }
     }
@@ -117,13 +124,17 @@ public final class BridgeRegister {
   }
 
   private void write(String entry, Instant now, long version) throws IOException {
-    String time = now.truncatedTo(ChronoUnit.SECONDS).toString();
     change(
         entry,
         fields -> {
-          fields.compute(id, (_, _) -> name == null ? null : name + " " + time + " " + version);
-          prune(fields, now);
+          String own = name;
+          fields.compute(id, (_, _) -> own == null ? null : textOf(own, now, version));
+          limit(fields);
         });
+  }
+
+  private static String textOf(String name, Instant reported, long version) {
+    return name + " " + reported.truncatedTo(ChronoUnit.SECONDS) + " " + version;
   }
 
   private boolean isDue(Report report) {
@@ -138,16 +149,16 @@ public final class BridgeRegister {
     return Duration.between(reported, now).abs().compareTo(INTERVAL) < 0;
   }
 
-  private static boolean isForgotten(Bridge bridge, Instant now) {
-    return bridge.reported().plus(KEPT).isBefore(now);
-  }
-
-  private void prune(Map<String, String> fields, Instant now) {
-    List<Bridge> others = parse(fields).stream().filter(each -> !each.id().equals(id)).toList();
-    for (int i = 0; i < others.size(); i++) {
-      if (i + 1 >= MAX_BRIDGES || isForgotten(others.get(i), now)) {
-        fields.remove(others.get(i).id());
-      }
+  private void limit(Map<String, String> fields) {
+    List<Bridge> all = parse(fields);
+    if (all.size() > MAX_BRIDGES) {
+      List<Bridge> oldest =
+          all.stream()
+              .filter(each -> !each.id().equals(id) && !each.id().equals(OVERFLOW_ID))
+              .skip(MAX_BRIDGES - 2)
+              .toList();
+      oldest.forEach(each -> fields.remove(each.id()));
+      fields.put(OVERFLOW_ID, textOf(OVERFLOW_NAME, oldest.getFirst().reported(), 0));
     }
   }
 

@@ -169,7 +169,7 @@ public final class StoreSetup {
   }
 
   private static VersionedEntries.Entry requireKey(VersionedEntries store) throws IOException {
-    VersionedEntries.Entry key = store.read(KEY);
+    VersionedEntries.Entry key = store.readLatest(KEY).entry();
     if (key == null) {
       throw new IOException(
           "there is no bridge CA. Check --store-mount and --store-path, and restore the entry `key`"

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
+import org.beaconrelay.endpoint.enrol.VersionedEntries.Entry;
 import org.beaconrelay.endpoint.net.Waits;
 import org.jspecify.annotations.Nullable;
 
@@ -66,15 +67,29 @@ final class StoreTurns {
         turn.unlock();
       }
       if (System.nanoTime() - endNs > 0) {
-        throw new IOException("others keep changing the list of brokers. Try again");
+        throw new IOException(
+            "others keep changing the list of brokers, or a standby of the store lags. Try again");
       }
       pause(Duration.ofMillis(ThreadLocalRandom.current().nextInt(pauseMs)));
     }
   }
 
   /// @throws IOException if it is missing
-  VersionedEntries.Entry read(String name) throws IOException {
-    VersionedEntries.Entry entry = store.read(name);
+  Entry read(String name) throws IOException {
+    return require(name, store.read(name));
+  }
+
+  /// See [VersionedEntries#readLatest].
+  VersionedEntries.Copy readLatest(String name) throws IOException {
+    return store.readLatest(name);
+  }
+
+  /// See [VersionedEntries#confirm].
+  boolean confirm(String name, Entry copy) throws IOException {
+    return store.confirm(name, copy);
+  }
+
+  static Entry require(String name, @Nullable Entry entry) throws IOException {
     if (entry == null) {
       throw new IOException(
           "the entry `%s` is missing. Restore it if it was deleted, or repeat the `beacon store` command that has failed"
@@ -84,7 +99,7 @@ final class StoreTurns {
   }
 
   /// See [VersionedEntries#read(String, long)].
-  VersionedEntries.@Nullable Entry read(String name, long version) throws IOException {
+  @Nullable Entry read(String name, long version) throws IOException {
     return store.read(name, version);
   }
 

@@ -53,6 +53,8 @@ public final class StoredIdentity extends BridgeIdentity {
   private volatile long lookupNs = System.nanoTime() - LOOKUP_INTERVAL_NS;
   private volatile int upkeepPage;
 
+  private volatile boolean mayLag;
+
   /// The version of the head with the latest revocation by this process.
   private volatile long revokedVersion;
 
@@ -81,6 +83,19 @@ public final class StoredIdentity extends BridgeIdentity {
     return identity;
   }
 
+  /// For a command that only reads, and whose token may allow no more. See [#mayLag].
+  public static StoredIdentity openToRead(VersionedEntries store, InstantSource clock)
+      throws IOException {
+    StoredIdentity identity = openUnread(store, clock, Duration.ZERO);
+    identity.mayLag = !identity.list.readAnyCopy();
+    return identity;
+  }
+
+  /// Whether [#openToRead] has got the list from a standby's own copy.
+  public boolean mayLag() {
+    return mayLag;
+  }
+
   /// For [#revoke] and what follows it. That needs one page, and reading all can take seconds.
   public static StoredIdentity openToRevoke(VersionedEntries store, InstantSource clock)
       throws IOException {
@@ -98,12 +113,19 @@ public final class StoredIdentity extends BridgeIdentity {
     }
   }
 
-  /// Reads the list as a bridge does, but not the key, and writes nothing.
+  /// Reads the list as a bridge does, but not the key, and changes nothing.
   ///
   /// @return the number of brokers in it
   public static int countBrokers(VersionedEntries entries) throws IOException {
     StoreTurns store = new StoreTurns(entries);
-    ListHead head = ListHead.parse(store.read(StoreSetup.BROKERS));
+    ListHead head =
+        store.run(
+            _ -> {
+              VersionedEntries.Copy copy = store.readLatest(StoreSetup.BROKERS);
+              VersionedEntries.Entry entry = StoreTurns.require(StoreSetup.BROKERS, copy.entry());
+              ListHead content = ListHead.parse(entry);
+              return copy.isLatest() || store.confirm(StoreSetup.BROKERS, entry) ? content : null;
+            });
     Set<String> ids = new HashSet<>(head.list().brokers().keySet());
     for (int page = 0; page < head.stamps().size(); page++) {
       ids.addAll(

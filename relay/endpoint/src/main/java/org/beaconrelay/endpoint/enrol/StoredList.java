@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 /// or an invitation cannot wait for that, so its writer first spoils the stamp, which makes every
 /// bridge look.
 ///
+/// The list counts as read only if the store vouches for the head, or a write of it has succeeded.
+/// Otherwise a standby that has lost its cluster could hide revocations for ever.
+///
 /// **Thread:** any; blocks.
 final class StoredList {
   interface Change<T> {
@@ -42,6 +45,11 @@ final class StoredList {
       return content.list();
     }
   }
+
+  /// One read of the head.
+  ///
+  /// @param isLatest see [VersionedEntries.Copy]
+  private record Reading(Entry entry, boolean isLatest, long begunNs) {}
 
   /// @param stamp that the head had before the page was read
   /// @param ends of the certificates of its brokers
@@ -91,7 +99,9 @@ final class StoredList {
 
   private volatile Head head;
   private volatile boolean hasLaterFormat;
-  private long headNs;
+
+  /// When the last read of the head began that is known to have found the latest one.
+  private long latestNs;
 
   /// @param onRead see [BridgeIdentity#onRead]
   StoredList(
@@ -127,19 +137,27 @@ final class StoredList {
   Head read() throws IOException {
     return store.run(
         _ -> {
-          Head first = readHead();
-          long begunNs = headNs;
-          for (int page = 0; page < ListPage.COUNT; page++) {
-            if (isStale(page) && System.nanoTime() - headNs > HEAD_INTERVAL_NS) {
-              readHead();
-            }
-            if (isStale(page)) {
-              loadStalePage(page);
-            }
+          Reading reading = readHead();
+          if (!confirm(reading)) {
+            return null;
           }
+          Head first = head;
+          loadStalePages(reading);
           refused.onCurrent(first.content());
-          onRead.accept(isCurrent() ? headNs : begunNs);
+          onRead.accept(isCurrent() ? latestNs : reading.begunNs());
           return first;
+        });
+  }
+
+  /// Like [#read], but never writes.
+  ///
+  /// @return whether the store has vouched for it
+  boolean readAnyCopy() throws IOException {
+    return store.run(
+        _ -> {
+          Reading reading = readHead();
+          loadStalePages(reading);
+          return reading.isLatest();
         });
   }
 
@@ -147,20 +165,72 @@ final class StoredList {
     store.run(_ -> readHead());
   }
 
+  private void loadStalePages(Reading first) throws IOException {
+    Reading last = first;
+    for (int page = 0; page < ListPage.COUNT; page++) {
+      if (isStale(page) && System.nanoTime() - last.begunNs() > HEAD_INTERVAL_NS) {
+        last = readHead();
+      }
+      if (isStale(page)) {
+        loadStalePage(page);
+      }
+    }
+  }
+
   private void loadStalePage(int number) throws IOException {
     try {
       loadPage(number);
     } catch (RefusedException e) {
       // The head again, because a token that has just expired must cut nobody off.
-      refused.onRefused(readHead().content(), this::isStale, known.all());
+      readHead();
+      refused.onRefused(head.content(), this::isStale, known.all());
       throw new RefusedException(
           e.getMessage() + ": format 2 also needs `read` and `update` on `bridges` and `pages/*`");
     }
   }
 
-  private Head readHead() throws IOException {
+  /// Uses what it reads, unless that [#isBehind].
+  private Reading readHead() throws IOException {
     long begunNs = System.nanoTime();
-    Entry entry = store.read(StoreSetup.BROKERS);
+    VersionedEntries.Copy copy = store.readLatest(StoreSetup.BROKERS);
+    Entry entry = StoreTurns.require(StoreSetup.BROKERS, copy.entry());
+    Reading reading = new Reading(entry, copy.isLatest(), begunNs);
+    if (!isBehind(reading)) {
+      use(entry);
+    }
+    if (reading.isLatest()) {
+      onLatest(reading);
+    }
+    return reading;
+  }
+
+  /// Whether a standby has an earlier head than the known one. It lags, or the store was restored.
+  private boolean isBehind(Reading reading) {
+    return !reading.isLatest() && reading.entry().version() < head.entry().version();
+  }
+
+  /// @return whether it has found the latest head, which is then in use
+  private boolean confirm(Reading reading) throws IOException {
+    Entry entry = reading.entry();
+    if (reading.isLatest()) {
+      return true;
+    }
+    if (!store.confirm(StoreSetup.BROKERS, entry)) {
+      return false;
+    }
+    use(new Entry(entry.fields(), entry.version() + 1));
+    onLatest(reading);
+    return true;
+  }
+
+  private void onLatest(Reading reading) {
+    latestNs = reading.begunNs();
+    if (isCurrent()) {
+      onRead.accept(latestNs);
+    }
+  }
+
+  private void use(Entry entry) throws IOException {
     if (!entry.equals(head.entry())) {
       try {
         use(entry, ListHead.parse(entry));
@@ -170,11 +240,6 @@ final class StoredList {
       }
     }
     hasLaterFormat = false;
-    headNs = begunNs;
-    if (isCurrent()) {
-      onRead.accept(begunNs);
-    }
-    return head;
   }
 
   private boolean isCurrent() {
@@ -364,16 +429,23 @@ final class StoredList {
   Head changeHead(Change<ListHead> change) throws IOException {
     return store.run(
         writer -> {
-          Head before = readHead();
+          Reading reading = readHead();
+          if (isBehind(reading)) {
+            confirm(reading);
+            return null;
+          }
+          Head before = head;
           ListHead after =
               change.apply(before.content().with(before.list().map(revocations::applyTo)));
-          if (!after.equals(before.content())) {
-            Map<String, String> fields = after.toFields();
-            if (!writer.write(StoreSetup.BROKERS, fields, before.entry().version())) {
-              return null;
-            }
-            use(new Entry(fields, before.entry().version() + 1), after);
+          if (after.equals(before.content())) {
+            return confirm(reading) ? head : null;
           }
+          Map<String, String> fields = after.toFields();
+          if (!writer.write(StoreSetup.BROKERS, fields, before.entry().version())) {
+            return null;
+          }
+          use(new Entry(fields, before.entry().version() + 1), after);
+          onLatest(reading);
           return head;
         });
   }

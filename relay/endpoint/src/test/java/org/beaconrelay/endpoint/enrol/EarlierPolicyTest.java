@@ -60,7 +60,7 @@ final class EarlierPolicyTest {
     other = site.invite("other");
     assertThat(ListPage.of("lost")).isNotEqualTo(ListPage.of("other"));
     identity = StoredIdentity.open(new WithPolicy(), () -> site.now);
-    identity.bridges().join("bridge");
+    identity.bridges().join("bridge", () -> true);
     bridge = new InvitedBrokers(identity, Enrolments.LIFETIME, () -> site.now, site.log::add);
     firstFormat = site.backUp();
     StoreUpgrade.run(store, () -> site.now);
@@ -188,12 +188,12 @@ final class EarlierPolicyTest {
   }
 
   @Test
-  void othersForgetItAWeekAfterItWasKilled() throws Exception {
+  void othersDoNotForgetIt() throws Exception {
     refresh();
     site.pass(Duration.ofDays(8));
     StoredIdentity next = StoredIdentity.open(store, () -> site.now);
-    next.bridges().join("next");
+    next.bridges().join("next", () -> true);
     next.refresh();
-    assertThat(next.bridges().read()).extracting(Bridge::name).containsExactly("next");
+    assertThat(next.bridges().read()).extracting(Bridge::name).containsExactly("next", "bridge");
   }
 }

@@ -47,7 +47,9 @@ final class Enrolments implements BeforeEachCallback, AfterEachCallback {
   enum Form {
     DIRECTORY,
     STORE,
-    PAGES
+    PAGES,
+    /// With pages, at a node that vouches for no read.
+    STANDBY
   }
 
   Enrolments() {
@@ -62,7 +64,8 @@ final class Enrolments implements BeforeEachCallback, AfterEachCallback {
   public void beforeEach(ExtensionContext context) throws Exception {
     directory = Files.createTempDirectory("bridge");
     if (form != Form.DIRECTORY) {
-      StoreSetup.create(store, () -> now, form == Form.PAGES);
+      store.isStandby = form == Form.STANDBY;
+      StoreSetup.create(store, () -> now, form != Form.STORE);
       folder = StoredIdentity.open(store, () -> now);
     } else {
       folder = BridgeFolder.openOrCreate(directory, () -> now);

@@ -19,6 +19,10 @@ final class MemoryEntries implements VersionedEntries {
   final Map<String, Entry> history = new HashMap<>();
 
   volatile boolean isSealed;
+
+  /// Whether it never vouches for a read.
+  volatile boolean isStandby;
+
   volatile int reads;
   volatile int writes;
 
@@ -64,6 +68,11 @@ final class MemoryEntries implements VersionedEntries {
     reads++;
     requests.add(name);
     return entries.get(name);
+  }
+
+  @Override
+  public Copy readLatest(String name) throws IOException {
+    return new Copy(read(name), !isStandby);
   }
 
   @Override

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import org.beaconrelay.endpoint.enrol.BridgeRegister.Bridge;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
@@ -42,7 +43,7 @@ final class PagedStoreTest {
 
   private StoredIdentity startBridge(String name) throws IOException {
     StoredIdentity bridge = open();
-    bridge.bridges().join(name);
+    bridge.bridges().join(name, () -> true);
     bridge.refresh();
     return bridge;
   }
@@ -441,12 +442,41 @@ final class PagedStoreTest {
     for (int i = 0; i < BridgeRegister.MAX_BRIDGES + 5; i++) {
       BridgeRegister register = new BridgeRegister(new StoreTurns(store), () -> site.now);
       VersionedEntries.Entry head = store.entry("brokers");
-      register.join("crashes");
+      register.join("crashes", () -> true);
       register.report(new StoredList.Head(head, ListHead.parse(head), false));
     }
-    assertThat(open().bridges().read()).hasSize(BridgeRegister.MAX_BRIDGES);
-    site.pass(Duration.ofDays(8));
-    assertThat(startBridge("a").bridges().read()).hasSize(1);
+    assertThat(open().bridges().read())
+        .hasSize(BridgeRegister.MAX_BRIDGES)
+        .extracting(Bridge::name)
+        .containsOnlyOnce("further-bridges-whose-names-are-lost");
+  }
+
+  @Test
+  void aRevocationNamesABridgeThatHasBeenSilentForAYear() throws Exception {
+    addOne();
+    startBridge("cut-off");
+    site.pass(Duration.ofDays(365));
+    startBridge("other");
+    StoredIdentity command = open();
+    command.revoke(NAME);
+    assertThat(command.readConfirmations().silent())
+        .extracting(Bridge::name)
+        .containsExactly("cut-off");
+  }
+
+  @Test
+  void aBridgeConfirmsOnlyWhatItHasApplied() throws Exception {
+    addOne();
+    AtomicBoolean isApplied = new AtomicBoolean();
+    StoredIdentity bridge = open();
+    bridge.bridges().join("slow", isApplied::get);
+    StoredIdentity command = open();
+    command.revoke(NAME);
+    bridge.refresh();
+    assertThat(command.readConfirmations().awaited()).hasSize(1);
+    isApplied.set(true);
+    bridge.refresh();
+    assertThat(command.readConfirmations().confirmed()).hasSize(1);
   }
 
   // ---- other versions, and damage

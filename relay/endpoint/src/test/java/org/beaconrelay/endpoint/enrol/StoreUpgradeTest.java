@@ -170,7 +170,7 @@ final class StoreUpgradeTest {
   @Test
   void aBridgeUsesOnlyTheOldEntryUntilThenAndLosesNoBrokerByIt() throws Exception {
     StoredIdentity bridge = open();
-    bridge.bridges().join("bridge");
+    bridge.bridges().join("bridge", () -> true);
     store.requests.clear();
     List<InvitedBroker> brokers = Records.add(bridge, 50, site.now);
     bridge.refresh();
