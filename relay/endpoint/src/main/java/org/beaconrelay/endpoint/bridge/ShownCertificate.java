@@ -17,4 +17,10 @@ record ShownCertificate(X509Certificate certificate, Channel tunnel) implements 
   public boolean enrols() {
     return EnrolmentMark.isOn(certificate);
   }
+
+  @Override
+  public boolean hasKeyOf(Credentials other) {
+    return other instanceof ShownCertificate shown
+        && certificate.getPublicKey().equals(shown.certificate.getPublicKey());
+  }
 }

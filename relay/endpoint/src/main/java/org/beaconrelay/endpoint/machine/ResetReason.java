@@ -6,7 +6,7 @@ public enum ResetReason {
   PEER_ENDED("the other endpoint has ended it or its session, or was replaced by another process"),
   DENIED("the broker's access has ended"),
   OUT_OF_MEMORY("there is no memory for its data"),
-  DISPLACED("its broker exceeds its share of --max-connections while another broker waits"),
+  DISPLACED("its broker or process has too much of --max-connections while another one waits"),
   STOPPED("this process stops");
 
   private final String text;

@@ -243,8 +243,12 @@ public final class Timeouts {
   /// How long a connection waits while `--max-connections` are open.
   public static final long ROOM_MS = 30_000;
 
-  /// How long a connection waits before it displaces one of a broker that exceeds its share.
+  /// How long a connection waits before it displaces one of a broker that exceeds its share, or of
+  /// a process of its own broker that has more.
   public static final long DISPLACE_MS = 5_000;
+
+  /// After such a wait, the small processes of that broker need not wait for this long.
+  public static final long DISPLACE_AT_ONCE_MS = 60_000;
 
   /// A relay that has accepted a link of the bridge within this time is not taken to be at its
   /// limit.

@@ -11,4 +11,11 @@ record SimCertificate(String subject, boolean enrols, long expiresMs) implements
   static SimCertificate lasting(String subject) {
     return new SimCertificate(subject, false, FOREVER_MS);
   }
+
+  /// Each instance stands for a key of its own.
+  @Override
+  @SuppressWarnings("ReferenceEquality")
+  public boolean hasKeyOf(Credentials other) {
+    return this == other;
+  }
 }

@@ -3,19 +3,16 @@ package org.beaconrelay.endpoint.bridge.plan;
 import static java.util.Comparator.comparingLong;
 import static java.util.Objects.requireNonNull;
 
-import java.util.ArrayDeque;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Queue;
-import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import org.beaconrelay.endpoint.bridge.plan.ConnectionLane.Entry;
 import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Loop;
@@ -26,40 +23,14 @@ import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.jspecify.annotations.Nullable;
 
 /// Limits the connections to services to `--max-connections`. A connection within the limit *has
-/// room*; further ones queue in the order of their arrival. While several brokers are connected,
-/// each may use at most 90 % of the limit.
+/// room*; further ones queue. While several brokers are connected, each may use at most 90 % of the
+/// limit. Within a broker, the process with the fewest connections gets room first. If none becomes
+/// free, the process with the most gives way.
 ///
 /// **Thread:** the loop of the plan, except where a method says otherwise.
 final class ConnectionQueue {
   private static final String ADVICE = "Raise --max-connections if you need more";
   private static final int RESERVE_DIVISOR = 10;
-
-  /// A connection that queues, or has room.
-  private static final class Entry {
-    final Guest.Request request;
-    final Lane lane;
-    long number;
-    long deadlineMs;
-    long displacesMs;
-
-    /// Null until the service is connected, and after the connection was displaced.
-    @Nullable LocalSocket socket;
-
-    Entry(Guest.Request request, Lane lane) {
-      this.request = request;
-      this.lane = lane;
-    }
-  }
-
-  /// The connections of one broker, the oldest first.
-  private static final class Lane {
-    final SequencedSet<Entry> open = new LinkedHashSet<>();
-    final Queue<Entry> waiting = new ArrayDeque<>();
-
-    boolean isEmpty() {
-      return open.isEmpty() && waiting.isEmpty();
-    }
-  }
 
   private final Loop loop;
   private final Events events;
@@ -71,10 +42,10 @@ final class ConnectionQueue {
   private final Alarm alarm;
 
   /// [#sweep] drops the empty ones.
-  private final Map<BrokerQuota, Lane> lanes = new LinkedHashMap<>();
+  private final Map<BrokerQuota, ConnectionLane> lanes = new LinkedHashMap<>();
 
   /// The lanes in which connections wait.
-  private final Set<Lane> queued = new LinkedHashSet<>();
+  private final Set<ConnectionLane> queued = new LinkedHashSet<>();
 
   private long count;
   private boolean isClosed;
@@ -106,30 +77,30 @@ final class ConnectionQueue {
 
   List<LocalSocket> sockets() {
     return lanes.values().stream()
-        .flatMap(lane -> lane.open.stream())
+        .flatMap(ConnectionLane::open)
         .map(entry -> entry.socket)
         .filter(Objects::nonNull)
         .toList();
   }
 
   boolean hasConnectionsOf(BrokerQuota broker) {
-    Lane lane = lanes.get(broker);
+    ConnectionLane lane = lanes.get(broker);
     return lane != null && !lane.isEmpty();
   }
 
   boolean hasRoomFor(BrokerQuota broker) {
-    Lane lane = lanes.get(broker);
-    return open.get() < limit && (lane == null || (lane.waiting.isEmpty() && isBelowShare(lane)));
+    ConnectionLane lane = lanes.get(broker);
+    return open.get() < limit && (lane == null || (!queued.contains(lane) && isBelowShare(lane)));
   }
 
-  private boolean isBelowShare(Lane lane) {
-    return lane.open.size() < share || brokers.getAsInt() <= 1;
+  private boolean isBelowShare(ConnectionLane lane) {
+    return lane.openCount() < share || brokers.getAsInt() <= 1;
   }
 
   /// @param request its broker has access
   void add(Guest.Request request, long nowMs) {
     BrokerQuota broker = request.guest().quota();
-    Lane lane = lanes.computeIfAbsent(broker, _ -> new Lane());
+    ConnectionLane lane = lanes.computeIfAbsent(broker, _ -> new ConnectionLane());
     Entry entry = new Entry(request, lane);
     if (hasRoomFor(broker)) {
       enter(entry);
@@ -137,97 +108,165 @@ final class ConnectionQueue {
     } else if (!request.answer().mayWait()) {
       reportFull("brokers use other bridges");
       calls.refuse(request, Refusal.TOO_MANY);
-    } else if (lane.waiting.size() >= BrokerQuota.MAX_QUEUED) {
-      refuse(entry);
     } else {
+      enqueue(entry, nowMs);
+    }
+  }
+
+  private void enqueue(Entry entry, long nowMs) {
+    ConnectionLane lane = entry.lane;
+    entry.number = count++;
+    entry.queuedMs = nowMs;
+    entry.displacesMs = nowMs + Timeouts.DISPLACE_MS;
+    lane.addWaiting(entry);
+    queued.add(lane);
+    if (lane.waitingCount() > BrokerQuota.MAX_QUEUED) {
+      refuse(take(lane.surplus(entry)));
+    }
+    if (lane.isWaiting(entry)) {
       reportFull("others wait");
       events.onDecision(
-          () -> "queues a connection of %s: %d are open".formatted(request.guest(), open.get()));
-      entry.number = count++;
-      entry.deadlineMs = nowMs + Timeouts.ROOM_MS;
-      entry.displacesMs = nowMs + Timeouts.DISPLACE_MS;
-      lane.waiting.add(entry);
-      queued.add(lane);
+          () ->
+              "queues a connection of %s: %d are open"
+                  .formatted(entry.request.guest(), open.get()));
       alarm.addDeadline(entry.displacesMs);
+      displaceWithinIfDue(lane, nowMs);
     }
   }
 
   /// Brokers can have left, and the last one may use all connections.
   void sweep(long nowMs) {
-    lanes.values().removeIf(Lane::isEmpty);
+    lanes.values().removeIf(ConnectionLane::isEmpty);
     reconcile(nowMs);
   }
 
   private void reconcile(long nowMs) {
     while (open.get() < limit && !queued.isEmpty()) {
-      Lane next =
+      ConnectionLane next =
           queued.stream()
               .filter(this::isBelowShare)
-              .min(comparingLong(lane -> lane.waiting.element().number))
+              .min(comparingLong(lane -> lane.oldestWaiting().number))
               .orElse(null);
       if (next == null) {
         break;
       }
-      Entry entry = take(next);
+      Entry entry = take(next.next());
       if (calls.checkAccess(entry.request)) { // access can have ended while the connection waited
         enter(entry);
         connectIfAwaited(entry);
       }
     }
-    for (Lane lane : List.copyOf(queued)) {
-      while (!lane.waiting.isEmpty() && lane.waiting.element().deadlineMs <= nowMs) {
-        refuse(take(lane));
+    for (ConnectionLane lane : List.copyOf(queued)) {
+      while (queued.contains(lane) && deadlineMs(lane.oldestWaiting()) <= nowMs) {
+        refuse(take(lane.oldestWaiting()));
       }
-      if (!lane.waiting.isEmpty()) {
+      if (queued.contains(lane)) {
         displaceIfDue(lane, nowMs);
+        displaceWithinIfDue(lane, nowMs);
       }
     }
   }
 
-  private Entry take(Lane lane) {
-    Entry first = lane.waiting.remove();
-    if (lane.waiting.isEmpty()) {
-      queued.remove(lane);
+  private static long deadlineMs(Entry waiter) {
+    return waiter.queuedMs + Timeouts.ROOM_MS;
+  }
+
+  private Entry take(Entry waiter) {
+    waiter.lane.removeWaiting(waiter);
+    if (waiter.lane.waitingCount() == 0) {
+      queued.remove(waiter.lane);
     }
-    return first;
+    return waiter;
   }
 
   /// Resets a connection of another broker that exceeds its share. A broker can exceed its share
   /// while it is the only one.
-  private void displaceIfDue(Lane lane, long nowMs) {
-    Entry first = lane.waiting.element();
+  private void displaceIfDue(ConnectionLane lane, long nowMs) {
+    Entry first = lane.oldestWaiting();
     if (first.displacesMs <= nowMs) {
       first.displacesMs = nowMs + Timeouts.DISPLACE_MS;
       askIfAwaited(
           first.request,
           isAwaited -> {
-            if (lane.waiting.peek() != first) {
+            if (!lane.isWaiting(first)) {
               return;
             }
             if (isAwaited) {
               displaceFor(lane);
             } else {
-              take(lane);
+              take(first);
               reconcile(loop.nowMs());
             }
           });
     }
-    alarm.addDeadline(Math.min(first.deadlineMs, first.displacesMs));
+    alarm.addDeadline(Math.min(deadlineMs(first), first.displacesMs));
   }
 
-  private void displaceFor(Lane lane) {
+  private void displaceFor(ConnectionLane lane) {
     lanes.values().stream()
-        .filter(other -> isBelowShare(lane) && other != lane && other.open.size() > share)
-        .flatMap(other -> other.open.reversed().stream())
-        .filter(entry -> entry.socket != null)
+        .filter(other -> isBelowShare(lane) && other != lane && other.openCount() > share)
+        .map(ConnectionLane::victim)
+        .filter(Objects::nonNull)
         .findFirst()
-        .ifPresent(this::displace);
+        .ifPresent(victim -> displace(victim, "its broker has left no room for others"));
   }
 
-  private void displace(Entry entry) {
+  /// Resets a connection of the broker's largest process for one of its smallest. The wait spares a
+  /// load whose connections end by themselves. A leak that goes on takes back all room that becomes
+  /// free, so one wait counts for the connections that follow it.
+  private void displaceWithinIfDue(ConnectionLane lane, long nowMs) {
+    if (lane.isAsking) {
+      return;
+    }
+    Entry waiter = lane.next();
+    boolean isAtOnce = nowMs < lane.atOnceUntilMs && lane.isOfSmallProcess(waiter);
+    long dueMs = isAtOnce ? nowMs : waiter.queuedMs + Timeouts.DISPLACE_MS;
+    if (nowMs < dueMs) {
+      alarm.addDeadline(dueMs);
+    } else if (victimFor(waiter) != null) {
+      lane.isAsking = true;
+      askIfAwaited(
+          waiter.request,
+          isAwaited -> {
+            lane.isAsking = false;
+            if (lane.isWaiting(waiter)) {
+              Entry victim = victimFor(waiter);
+              if (!isAwaited) {
+                take(waiter);
+              } else if (victim != null && calls.checkAccess(take(waiter).request)) {
+                if (!isAtOnce) {
+                  lane.atOnceUntilMs = loop.nowMs() + Timeouts.DISPLACE_AT_ONCE_MS;
+                }
+                replace(victim, waiter);
+              }
+            }
+            reconcile(loop.nowMs());
+          });
+    }
+  }
+
+  /// A busy process has several sessions, which must not displace each other.
+  private static @Nullable Entry victimFor(Entry waiter) {
+    Entry victim = waiter.lane.victimFor(waiter);
+    return victim == null || victim.request.guest().isSameProcessAs(waiter.request.guest())
+        ? null
+        : victim;
+  }
+
+  /// The room passes on directly, because a broker that has waited longer would take free room.
+  private void replace(Entry victim, Entry waiter) {
+    victim.lane.removeOpen(victim);
+    victim.lane.addOpen(waiter);
+    victim.successor = waiter;
+    displace(
+        victim,
+        "a process of %s has left no room for the others".formatted(victim.request.guest()));
+  }
+
+  private void displace(Entry entry, String why) {
     LocalSocket socket = requireNonNull(entry.socket);
     entry.socket = null;
-    events.onProblem("closed a connection: its broker has left no room for others. " + ADVICE);
+    events.onProblem("closed a connection: %s. %s".formatted(why, ADVICE));
     socket.socket().execute(() -> socket.reset(ResetReason.DISPLACED));
   }
 
@@ -247,31 +286,29 @@ final class ConnectionQueue {
   /// Refuses the connections of a guest's session that wait for one of these services, because its
   /// broker has another bridge with room.
   void withdraw(Guest guest, ServiceOffer services) {
-    Lane lane = lanes.get(guest.quota());
+    ConnectionLane lane = lanes.get(guest.quota());
     if (lane == null) {
       return;
     }
-    for (Iterator<Entry> all = lane.waiting.iterator(); all.hasNext(); ) {
-      Guest.Request request = all.next().request;
+    for (Entry waiter : lane.waitingOf(guest.session)) {
+      Guest.Request request = waiter.request;
       // An earlier broker calls the default service by the empty name.
       boolean isMeant =
           services.names().contains(request.service())
               || services.names().contains(request.open().service());
-      if (request.guest().session == guest.session && isMeant) {
-        all.remove();
+      if (isMeant) {
+        take(waiter);
         calls.refuse(request, Refusal.TOO_MANY);
       }
-    }
-    if (lane.waiting.isEmpty()) {
-      queued.remove(lane);
     }
   }
 
   /// Drops the queued connections, so that none of them starts when the open ones are closed.
   void close() {
     isClosed = true;
-    queued.forEach(lane -> lane.waiting.clear());
-    queued.clear();
+    while (!queued.isEmpty()) {
+      take(queued.iterator().next().oldestWaiting());
+    }
   }
 
   // ---- a connection that has room
@@ -280,7 +317,7 @@ final class ConnectionQueue {
     if (open.incrementAndGet() >= share) {
       onRoomChanged.run();
     }
-    entry.lane.open.add(entry);
+    entry.lane.addOpen(entry);
   }
 
   /// Only the loop of a connection knows whether its caller has gone meanwhile.
@@ -311,10 +348,14 @@ final class ConnectionQueue {
   }
 
   private void leave(Entry entry) {
+    if (entry.successor != null) {
+      connectIfAwaited(entry.successor);
+      return;
+    }
     if (open.getAndDecrement() >= share) {
       onRoomChanged.run();
     }
-    entry.lane.open.remove(entry);
+    entry.lane.removeOpen(entry);
     reconcile(loop.nowMs());
   }
 }

@@ -7,4 +7,7 @@ public interface Credentials {
 
   /// Whether the certificate is only for enrolment.
   boolean enrols();
+
+  /// Whether both certificates are for the same key.
+  boolean hasKeyOf(Credentials other);
 }

@@ -57,6 +57,11 @@ public final class Guest {
   final int authority;
   final BrokerAccess access;
   private final Credentials credentials;
+
+  /// Whether the bridge issues the certificates. Then each process creates its key, whereas pods
+  /// can share certificate files.
+  private final boolean hasOwnKey;
+
   private final Loop planLoop;
   private final Owner owner;
 
@@ -97,6 +102,7 @@ public final class Guest {
     this.credentials = credentials;
     this.access = new BrokerAccess(link, authority, credentials, offer, limits.revokes());
     this.maxUndecided = BrokerQuota.maxConnections(limits);
+    this.hasOwnKey = limits.revokes();
     this.planLoop = planLoop;
     this.owner = owner;
   }
@@ -124,6 +130,16 @@ public final class Guest {
 
   boolean isShared() {
     return link.version().isShared();
+  }
+
+  /// Whether the keys show that two guests are one process, even if their sessions differ.
+  boolean isSameProcessAs(Guest other) {
+    return hasOwnKey && newest().credentials.hasKeyOf(other.newest().credentials);
+  }
+
+  /// A renewal changes the key, and the session's newest tunnel has the current one.
+  private Guest newest() {
+    return session == null ? this : session.guest;
   }
 
   /// Closes the link after what was written.
