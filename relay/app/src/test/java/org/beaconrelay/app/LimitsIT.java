@@ -76,7 +76,13 @@ final class LimitsIT {
       relay.awaitErr("allow-hash-file: the list has changed: info_hashes=2");
       Files.writeString(list, unlisted.toHex() + "\nno info_hash\n");
       relay.awaitErr("the old list stays in use: " + list + " line 2 is not an info_hash");
-      assertThat(mayAnnounce(relay, listed)).isTrue();
+      try (TestLink bridge = TestLink.announce(relay.address(), Role.BRIDGE, listed);
+          TestLink allowed = TestLink.announce(relay.address(), Role.BRIDGE, unlisted)) {
+        bridge.awaitWaiting();
+        allowed.awaitWaiting();
+        Files.writeString(list, unlisted.toHex() + "\n");
+        relay.awaitErr("links of removed info_hashes stay open: links=1. ");
+      }
       relay.terminate();
       assertThat(relay.awaitEnd().err())
           .doesNotContain(listed.toHex())

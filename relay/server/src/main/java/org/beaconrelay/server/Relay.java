@@ -15,11 +15,14 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.logging.LogManager;
 import java.util.stream.Collectors;
+import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.server.link.CloseReason;
 import org.beaconrelay.server.link.LinkObserver;
 import org.beaconrelay.server.link.LinkRecord;
@@ -331,6 +334,21 @@ public final class Relay implements AutoCloseable {
       }
       survey.takeMoved(consumer);
     }
+  }
+
+  /// The number of waiting and paired links whose info_hash matches. See [#forEachLink].
+  public int countLinks(Duration atMost, Predicate<InfoHash> filter)
+      throws TimeoutException, InterruptedException {
+    AtomicInteger count = new AtomicInteger();
+    forEachLink(
+        atMost,
+        link -> {
+          InfoHash infoHash = link.infoHash();
+          if (infoHash != null && filter.test(infoHash)) {
+            count.incrementAndGet();
+          }
+        });
+    return count.get();
   }
 
   private static void walk(

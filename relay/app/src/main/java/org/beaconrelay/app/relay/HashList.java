@@ -49,20 +49,26 @@ final class HashList implements AllowedHashes {
   }
 
   /// Reloads the list when the file changes.
-  FileWatch watch(Terminal terminal) {
+  ///
+  /// @param onRemoval runs when a list is in use that lacks an info_hash of the one before
+  FileWatch watch(Terminal terminal, Runnable onRemoval) {
     return new FileWatch(
         List.of(file),
-        () -> readAgain(terminal),
+        () -> readAgain(terminal, onRemoval),
         problem ->
             terminal.warn(
                 "allow-hash-file: the old list stays in use: %s %s".formatted(file, problem)));
   }
 
-  private void readAgain(Terminal terminal) throws BadValueException {
+  private void readAgain(Terminal terminal, Runnable onRemoval) throws BadValueException {
     Set<InfoHash> read = read();
     if (!read.equals(hashes)) {
+      boolean hasRemoved = !read.containsAll(hashes);
       hashes = read;
       terminal.inform("allow-hash-file: the list has changed: info_hashes=" + read.size());
+      if (hasRemoved) {
+        onRemoval.run();
+      }
     }
   }
 

@@ -269,16 +269,19 @@ public final class RelayProcess {
       admin = new RelayAdmin(relay, facts());
       admin.start(adminPort, succession, reloader);
     }
-    reloader.start(files());
+    reloader.start(files(relay));
   }
 
-  private List<FileWatch> files() {
+  private List<FileWatch> files(Relay relay) {
     List<FileWatch> watches = new ArrayList<>();
     if (config.tls() instanceof RelayTls.FromFiles(RelayIdentity own, CertificateFiles files)) {
       watches.add(own.watch(files, terminal));
     }
-    if (config.hashes() != null) {
-      watches.add(config.hashes().watch(terminal));
+    HashList hashes = config.hashes();
+    if (hashes != null) {
+      watches.add(
+          hashes.watch(
+              terminal, () -> ForbiddenLinks.report(relay::countLinks, hashes, terminal::warn)));
     }
     if (config.cluster() != null) {
       watches.add(config.cluster().identity().watch(terminal));

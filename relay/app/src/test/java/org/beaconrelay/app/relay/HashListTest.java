@@ -36,6 +36,7 @@ final class HashListTest {
   @TempDir private Path folder;
 
   private Path path;
+  private int removals;
 
   @BeforeEach
   void name() {
@@ -57,7 +58,8 @@ final class HashListTest {
             InputStream.nullInputStream(),
             new PrintStream(new ByteArrayOutputStream()),
             new PrintStream(err, true, UTF_8),
-            false));
+            false),
+        () -> removals++);
   }
 
   private static void lookTwice(FileWatch watch) {
@@ -149,6 +151,18 @@ final class HashListTest {
     write("# only the words have changed", second.toHex());
     lookTwice(watch);
     assertThat(said()).hasLineCount(1);
+  }
+
+  @Test
+  void reportsARemovalButNoAddition() throws Exception {
+    write(first.toHex());
+    FileWatch watch = watch(read());
+    write(first.toHex(), second.toHex());
+    watch.read();
+    assertThat(removals).isZero();
+    write(second.toHex(), InfoHashes.random().toHex());
+    watch.read();
+    assertThat(removals).isOne();
   }
 
   @Test
