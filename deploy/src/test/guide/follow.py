@@ -213,10 +213,11 @@ def replace_the_ca(site: Deployment, place: str, has_leaked: bool = False) -> No
 
     if has_leaked:
         with site.under_load(f"replace a leaked CA in a {place}", may_fail=("open", "new")):
+            for bridge in site.bridges:
+                bridge.run("systemctl kill --signal=KILL beacon-bridge; systemctl stop beacon-bridge")
+            site.app.run("systemctl kill --signal=KILL beacon-broker; systemctl stop beacon-broker")
             site.follow(note, *forbid_old)
             assert "NOT_ALLOWED" in site.app.attempt("beacon check").stdout
-            for host in *site.bridges, site.app:
-                host.run("systemctl stop beacon-bridge beacon-broker")
             if place == "store":
                 site.follow(*PROCEDURES.under("Replace the bridges' tokens"))
             move_brokers()
