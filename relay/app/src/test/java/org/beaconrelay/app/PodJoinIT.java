@@ -394,7 +394,8 @@ final class PodJoinIT {
                 line -> line.contains("auth/shop/login") && line.contains("\"type\":\"response\""))
             .count();
     System.out.printf("%d wrong tokens, %d logins%n", denials.get(), logins);
-    assertThat(logins).isBetween(60L, 61 + Duration.between(begun, Instant.now()).toSeconds());
+    // The burst, the first request of each thief, and little more than one a second.
+    assertThat(logins).isBetween(60L, 80 + 2 * Duration.between(begun, Instant.now()).toSeconds());
     startServingPod(write("token", token()));
   }
 }

@@ -29,4 +29,18 @@ final class Allowance {
   synchronized void take(Instant now) {
     fullAt = (fullAt.isAfter(now) ? fullAt : now).plus(interval);
   }
+
+  /// @return false if there is no token
+  synchronized boolean tryTake(Instant now) {
+    boolean hasToken = delay(now).isZero();
+    if (hasToken) {
+      take(now);
+    }
+    return hasToken;
+  }
+
+  /// Undoes a [#take].
+  synchronized void giveBack() {
+    fullAt = fullAt.minus(interval);
+  }
 }

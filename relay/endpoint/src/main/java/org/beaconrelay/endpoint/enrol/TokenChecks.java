@@ -1,15 +1,17 @@
 package org.beaconrelay.endpoint.enrol;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.beaconrelay.endpoint.enrol.FailedTokens.Failure;
 import org.beaconrelay.endpoint.enrol.VersionedEntries.RefusedException;
-import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.jspecify.annotations.Nullable;
@@ -17,29 +19,40 @@ import org.jspecify.annotations.Nullable;
 /// Lets the store check the tokens of brokers, and limits the failures of each invitation, because
 /// the store audits every attempt.
 ///
-/// An invitation has one login at a time. So its limit is exact, and it cannot take all connections
-/// to the store.
+/// A refused pod repeats its token. Such a *retry* has other turns and allowances than a new token,
+/// so refused pods use up nothing that valid ones need. A retry over its limit gets the last answer
+/// again. A login that succeeds counts against no allowance.
 ///
 /// **Thread:** any; blocks.
 final class TokenChecks {
-  static final int FAILURE_BURST = 60;
-  static final Duration FAILURE_INTERVAL = Duration.ofSeconds(1);
+  /// More than one, because a token can make the store wait for its issuer.
+  private static final int TURNS = 4;
 
   /// Leaves the store about half of the time that a tunnel for enrolment has.
   private static final Duration TURN_TIMEOUT = Duration.ofSeconds(4);
 
   /// The logins of one invitation.
   private static final class Attempts {
-    final Lock turn = new ReentrantLock(true);
-    final Allowance failures = new Allowance(FAILURE_BURST, FAILURE_INTERVAL);
+    final Semaphore newTurns = new Semaphore(TURNS, true);
+    final Semaphore retryTurns = new Semaphore(TURNS);
+
+    /// A changed role refuses a whole fleet at once, and its tokens rotate.
+    final Allowance newTokens = new Allowance(1_000, Duration.ofMillis(200));
+
+    /// Gives each of 600 refused pods its retry in every minute.
+    final Allowance dueRetries = new Allowance(600, Duration.ofMillis(100));
+
+    /// Lets a mended role take effect at once, unless many other pods are still refused.
+    final Allowance earlyRetries = new Allowance(60, Duration.ofSeconds(1));
 
     /// Why the store could not answer the last one that has failed; null if it has said no.
-    @Nullable String outage;
+    volatile @Nullable String outage;
   }
 
   private final Logins logins;
   private final InstantSource clock;
   private final Map<String, Attempts> byInvitation = new ConcurrentHashMap<>();
+  private final FailedTokens failed = new FailedTokens();
 
   TokenChecks(Logins logins, InstantSource clock) {
     this.logins = logins;
@@ -58,29 +71,90 @@ final class TokenChecks {
     if (token.isEmpty()) {
       throw denial(broker, "it has sent no token");
     }
-    Attempts attempts = byInvitation.computeIfAbsent(broker.id(), _ -> new Attempts());
-    Waits.lock(attempts.turn, TURN_TIMEOUT, "the store answers logins too slowly");
-    try {
-      if (!attempts.failures.delay(clock.instant()).isZero()) {
-        throw attempts.outage == null
-            ? DeniedException.of(broker.name(), DenyReason.TOO_MANY_LOGINS)
-            : new IOException(attempts.outage);
-      }
-      return logIn(broker, login, token, attempts);
-    } finally {
-      attempts.turn.unlock();
-    }
+    Check check =
+        new Check(
+            broker, login, token, byInvitation.computeIfAbsent(broker.id(), _ -> new Attempts()));
+    Failure last = failed.find(broker.id(), token);
+    return last == null ? check.tryNew() : check.retry(last);
   }
 
-  private SortedMap<String, String> logIn(
-      InvitedBroker broker, Login login, String token, Attempts attempts) throws IOException {
-    try {
-      return logins.logIn(login, token);
-    } catch (IOException e) {
-      attempts.failures.take(clock.instant()); // also for an error, which a token could cause
-      String why = "login %s: %s".formatted(login, e.getMessage());
-      attempts.outage = e instanceof RefusedException ? null : why;
-      throw attempts.outage == null ? denial(broker, why) : new IOException(why, e);
+  /// One request of a broker.
+  private final class Check {
+    private final InvitedBroker broker;
+    private final Login login;
+    private final String token;
+    private final Attempts attempts;
+
+    Check(InvitedBroker broker, Login login, String token, Attempts attempts) {
+      this.broker = broker;
+      this.login = login;
+      this.token = token;
+      this.attempts = attempts;
+    }
+
+    SortedMap<String, String> tryNew() throws IOException {
+      awaitTurn();
+      try {
+        if (attempts.newTokens.tryTake(clock.instant())) {
+          return logIn(attempts.newTokens);
+        }
+        String outage = attempts.outage;
+        throw outage == null
+            ? DeniedException.of(broker.name(), DenyReason.TOO_MANY_LOGINS)
+            : new IOException(outage);
+      } finally {
+        attempts.newTurns.release();
+      }
+    }
+
+    private void awaitTurn() throws IOException {
+      try {
+        if (!attempts.newTurns.tryAcquire(TURN_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
+          throw new IOException("login %s: the store answers too slowly".formatted(login));
+        }
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException();
+      }
+    }
+
+    /// Waits for no turn, because it would hold one of the invitation's tunnels for enrolment.
+    SortedMap<String, String> retry(Failure last) throws IOException {
+      if (!attempts.retryTurns.tryAcquire()) {
+        throw answerTo(last);
+      }
+      try {
+        Instant now = clock.instant();
+        if (last.isDue(now) && attempts.dueRetries.tryTake(now)) {
+          return logIn(attempts.dueRetries);
+        }
+        if (attempts.earlyRetries.tryTake(now)) {
+          return logIn(attempts.earlyRetries);
+        }
+        throw answerTo(last);
+      } finally {
+        attempts.retryTurns.release();
+      }
+    }
+
+    /// @param charged has paid in advance, so that concurrent logins cannot exceed it
+    private SortedMap<String, String> logIn(Allowance charged) throws IOException {
+      try {
+        SortedMap<String, String> metadata = logins.logIn(login, token);
+        charged.giveBack();
+        failed.remove(broker.id(), token);
+        return metadata;
+      } catch (IOException e) { // an error counts too, because a token could cause it
+        String why = "login %s: %s".formatted(login, e.getMessage());
+        Failure failure = new Failure(clock.instant(), why, e instanceof RefusedException);
+        failed.add(broker.id(), token, failure);
+        attempts.outage = failure.isRefusal() ? null : why;
+        throw answerTo(failure);
+      }
+    }
+
+    private IOException answerTo(Failure failure) {
+      return failure.isRefusal() ? denial(broker, failure.why()) : new IOException(failure.why());
     }
   }
 

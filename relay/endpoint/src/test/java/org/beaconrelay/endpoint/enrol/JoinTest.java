@@ -172,21 +172,6 @@ final class JoinTest {
     return site.another().all().getFirst().state(site.now);
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"wrong", "error"})
-  void failuresAreLimitedForEachInvitation(String token) throws Exception {
-    for (int i = 0; i < TokenChecks.FAILURE_BURST + 5; i++) {
-      assertThatThrownBy(() -> join(invitation, token)).isInstanceOf(IOException.class);
-    }
-    assertThatThrownBy(() -> join(invitation, "right"))
-        .hasMessageContaining(token.equals("error") ? "500" : "too many logins");
-    assertThat(logins).hasSize(TokenChecks.FAILURE_BURST);
-    join(invite(site.folder(), "other"), "right");
-    site.pass(TokenChecks.FAILURE_INTERVAL);
-    join(invitation, "right");
-    join(invitation, "right");
-  }
-
   @Test
   void aLoginThatHangsDelaysNoRevocationAndLosesToIt() throws Exception {
     FutureTask<Issued> slow = new FutureTask<>(() -> join(invitation, "slow"));
