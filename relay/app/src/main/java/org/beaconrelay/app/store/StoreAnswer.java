@@ -14,6 +14,7 @@ import org.beaconrelay.endpoint.enrol.VersionedEntries.RefusedException;
 /// **Thread:** immutable.
 final class StoreAnswer {
   static final int OK = 200;
+  static final int NO_CONTENT = 204;
   static final int REDIRECT = 307;
   static final int BAD_REQUEST = 400;
   static final int FORBIDDEN = 403;
@@ -115,7 +116,7 @@ final class StoreAnswer {
 
   /// Whether a working store has answered, and has accepted the token.
   boolean isExpected() {
-    return (status == OK && !values.isEmpty()) || isConflict();
+    return (status == OK && !values.isEmpty()) || status == NO_CONTENT || isConflict();
   }
 
   /// Whether another node may do better: this one is sealed, has no leader, or redirects to it.
