@@ -247,7 +247,7 @@ record BridgeConfig(
       publisher.propose();
     }
     EndpointIdentity identity = own.newBridgeIdentity(lifetime);
-    Logins logins = store == null ? Logins.NONE : store.newLogins();
+    Logins logins = store == null ? Logins.NONE : store.newLogins(terminal::warn);
     BrokerRules brokers =
         new InvitedBrokers(own, logins, lifetime, InstantSource.system(), terminal::inform);
     Bridge bridge =

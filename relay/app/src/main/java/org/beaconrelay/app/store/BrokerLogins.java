@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.beaconrelay.endpoint.enrol.Login;
 import org.beaconrelay.endpoint.enrol.Logins;
@@ -23,7 +24,7 @@ final class BrokerLogins implements Logins {
   /// The one that was used last comes first, so that the others never connect on a quiet bridge.
   private final BlockingDeque<StoreHttp> idle = new LinkedBlockingDeque<>();
 
-  BrokerLogins(Supplier<StoreHttp> connections) {
+  BrokerLogins(Supplier<StoreHttp> connections, Consumer<String> warnings) {
     while (idle.size() < CONNECTIONS) {
       idle.add(connections.get());
     }

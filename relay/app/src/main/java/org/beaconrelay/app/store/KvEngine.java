@@ -173,8 +173,8 @@ public final class KvEngine implements VersionedEntries {
   }
 
   /// For the tokens of brokers, at the same store and in the same namespace.
-  public Logins newLogins() {
-    return store.newLogins();
+  public Logins newLogins(Consumer<String> warnings) {
+    return store.newLogins(warnings);
   }
 
   /// The least rights of a bridge in the second format, as lines of a policy.

@@ -62,8 +62,8 @@ final class StoreLogin {
   }
 
   /// See [KvEngine#newLogins].
-  BrokerLogins newLogins() {
-    return new BrokerLogins(http::another);
+  BrokerLogins newLogins(Consumer<String> warnings) {
+    return new BrokerLogins(http::another, warnings);
   }
 
   /// See [KvEngine#keepTokenValid].

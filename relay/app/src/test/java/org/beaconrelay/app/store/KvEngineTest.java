@@ -129,7 +129,7 @@ final class KvEngineTest {
   }
 
   private Map<String, String> logInAsBroker() throws Exception {
-    return withToken().newLogins().logIn(new Login("jwt/shop", "broker"), "eyJ.secret");
+    return withToken().newLogins(_ -> {}).logIn(new Login("jwt/shop", "broker"), "eyJ.secret");
   }
 
   @Test
@@ -162,7 +162,7 @@ final class KvEngineTest {
   @Test
   void loginsOfBrokersThatHangDelayNoRead() throws Exception {
     KvEngine engine = withJwt();
-    Logins logins = engine.newLogins();
+    Logins logins = engine.newLogins(_ -> {});
     try (ExecutorService brokers = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Future<?>> results = new ArrayList<>();
       try {
