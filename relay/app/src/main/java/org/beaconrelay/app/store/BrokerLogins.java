@@ -1,61 +1,80 @@
 package org.beaconrelay.app.store;
 
 import java.io.IOException;
-import java.io.InterruptedIOException;
+import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.BlockingDeque;
-import java.util.concurrent.LinkedBlockingDeque;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.beaconrelay.endpoint.enrol.Login;
 import org.beaconrelay.endpoint.enrol.Logins;
 import org.beaconrelay.endpoint.enrol.VersionedEntries.RefusedException;
 
-/// Logs in with the tokens of brokers, and discards the store's tokens. It has connections of its
-/// own, so that no login delays the reads that bring revocations.
+/// Logs in with the tokens of brokers, and keeps none of the store's tokens. It has connections of
+/// its own, so that no login delays the reads that bring revocations.
 ///
 /// **Thread:** any; blocks.
 final class BrokerLogins implements Logins {
-  static final int CONNECTIONS = 4;
-  private static final long WAIT_S = 4;
+  /// Several times what one invitation can use.
+  static final int CONNECTIONS = 32;
 
-  /// The one that was used last comes first, so that the others never connect on a quiet bridge.
-  private final BlockingDeque<StoreHttp> idle = new LinkedBlockingDeque<>();
+  private static final Duration CONNECTION_WAIT = Duration.ofSeconds(4);
+
+  /// After this time, the join goes on while its token is still being revoked.
+  private static final Duration REVOCATION_WAIT = Duration.ofSeconds(1);
+
+  private final LoginConnections connections;
+  private final LoginLeftovers leftovers;
 
   BrokerLogins(Supplier<StoreHttp> connections, Consumer<String> warnings) {
-    while (idle.size() < CONNECTIONS) {
-      idle.add(connections.get());
-    }
+    this.connections = new LoginConnections(connections, CONNECTIONS, CONNECTION_WAIT);
+    this.leftovers = new LoginLeftovers(warnings);
   }
 
   @Override
   public SortedMap<String, String> logIn(Login login, String token) throws IOException {
-    StoreHttp http = take();
+    StoreHttp http = connections.borrow(login.mount());
+    boolean isHandedOver = false;
     try {
-      return metadataOf(http.logIn(login.mount(), login.role(), token), token);
+      StoreAnswer answer = http.logIn(login.mount(), login.role(), token);
+      SortedMap<String, String> metadata = metadataOf(answer, token);
+      leftovers.checkRole(login, answer);
+      if (LoginLeftovers.hasLease(answer)) {
+        isHandedOver = true;
+        revokeAndGiveBack(login, answer, http);
+      }
+      return metadata;
     } finally {
-      idle.addFirst(http);
+      if (!isHandedOver) {
+        connections.giveBack(login.mount(), http);
+      }
     }
   }
 
-  private StoreHttp take() throws IOException {
+  /// Uses the connection of the login, whose node knows the token already.
+  private void revokeAndGiveBack(Login login, StoreAnswer issued, StoreHttp http) {
+    Runnable revocation =
+        () -> {
+          try {
+            leftovers.revoke(login, issued, http);
+          } finally {
+            connections.giveBack(login.mount(), http);
+          }
+        };
     try {
-      StoreHttp http = idle.pollFirst(WAIT_S, TimeUnit.SECONDS);
-      if (http == null) {
-        throw new IOException("the store answers logins too slowly");
-      }
-      return http;
+      Thread.ofVirtual().name("beacon-bridge-logout").start(revocation).join(REVOCATION_WAIT);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException();
     }
   }
 
   private static SortedMap<String, String> metadataOf(StoreAnswer answer, String token)
       throws IOException {
-    if (answer.isOfUnfitNode() || answer.status == StoreAnswer.TOO_MANY_REQUESTS) {
+    if (answer.status == StoreAnswer.TOO_MANY_REQUESTS) {
+      throw new IOException(
+          answer.summary() + ". Give the mount of the login a rate limit quota of its own");
+    }
+    if (answer.isOfUnfitNode()) {
       throw new IOException(answer.summary());
     }
     if (answer.status != StoreAnswer.OK) {
