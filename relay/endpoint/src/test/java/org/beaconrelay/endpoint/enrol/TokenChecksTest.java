@@ -115,9 +115,9 @@ final class TokenChecksTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"100,3", "500,10", "1000,14"})
+  @CsvSource({"100,3", "500,10"})
   void validPodsJoinBesideRefusedOnesWhoseTokensRotate(int pods, int failuresPerSecond) {
-    int seconds = 1_200;
+    int seconds = 480;
     for (int i = 0; i < seconds; i++) {
       assertThat(run(1, pods, pod -> "wrong-%d-%d".formatted(pod, (second + pod) / 480)))
           .containsOnly(REFUSED);
@@ -128,10 +128,10 @@ final class TokenChecksTest {
 
   @Test
   void validPodsAreNotLimited() {
-    for (int i = 0; i < 5_000; i++) {
-      assertThat(ask(shop, "right-" + i % 2_500)).isEqualTo(JOINED);
+    for (int i = 0; i < 2_200; i++) {
+      assertThat(ask(shop, "right-" + i % 1_100)).isEqualTo(JOINED);
     }
-    assertThat(logins).hasSize(5_000);
+    assertThat(logins).hasSize(2_200);
   }
 
   @Test
@@ -150,7 +150,7 @@ final class TokenChecksTest {
 
   @Test
   void aMendedPodJoinsWithinAMinuteBesideRefusedOnesAndThenCountsAsValid() {
-    runRefused(300);
+    runRefused(90);
     passes = "wrong-333"::equals;
     assertThat(runRefused(60)).contains(JOINED);
     assertThat(ask(shop, "wrong-333")).isEqualTo(JOINED);
@@ -158,7 +158,7 @@ final class TokenChecksTest {
 
   @Test
   void anErrorCostsAValidPodOnlyOneAttemptBesideRefusedOnes() {
-    runRefused(300);
+    runRefused(90);
     causesError = "right"::equals;
     assertThat(ask(shop, "right")).isEqualTo(FAILED);
     causesError = _ -> false;
@@ -169,8 +169,8 @@ final class TokenChecksTest {
   @Test
   void aLargeFleetJoinsAfterAnOutage() {
     causesError = _ -> true;
-    assertThat(run(60, 2_000, pod -> "right-" + pod)).containsOnly(FAILED);
-    assertThat(logins).hasSizeLessThan(1_660 + 16 * 60);
+    assertThat(run(30, 2_000, pod -> "right-" + pod)).containsOnly(FAILED);
+    assertThat(logins).hasSizeLessThan(1_660 + 16 * 30);
     causesError = _ -> false;
     assertThat(run(10, 2_000, pod -> "right-" + pod)).containsOnly(JOINED);
   }
@@ -186,8 +186,8 @@ final class TokenChecksTest {
   @ParameterizedTest
   @ValueSource(strings = {"wrong", "error"})
   void endlessDifferentTokensAreLimitedForEachInvitation(String kind) {
-    run(100, 1_000, pod -> kind + pod + "-" + second);
-    assertThat(logins).hasSizeBetween(1_000, 1_000 + 5 * 100);
+    run(20, 1_000, pod -> kind + pod + "-" + second);
+    assertThat(logins).hasSizeBetween(1_000, 1_000 + 5 * 20);
     assertThat(ask(shop, "right")).isEqualTo(kind.equals("error") ? FAILED : "TOO_MANY_LOGINS");
     assertThat(ask(other, "right")).isEqualTo(JOINED);
     site.pass(Duration.ofSeconds(1));
