@@ -185,7 +185,7 @@ final class PodsAtTheLimitTest {
   /// A busy process has a session on each of its event loops.
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void sessionsWithOneKeyAreOneProcessIfTheBridgeIssuesTheCertificates(boolean issues) {
+  void sessionsWithOneKeyAreOneProcess(boolean issues) {
     World own = new World(1);
     own.excuses.allowAll();
     own.settings.maxConnections = LIMIT;
@@ -199,7 +199,7 @@ final class PodsAtTheLimitTest {
       openMany(session, count);
     }
     own.time.run(Timeouts.ROOM_MS);
-    assertThat(full.resets).hasSize(issues ? 0 : 1);
+    assertThat(full.resets).isEmpty();
   }
 
   @Test

@@ -57,11 +57,6 @@ public final class Guest {
   final int authority;
   final BrokerAccess access;
   private final Credentials credentials;
-
-  /// Whether the bridge issues the certificates. Then each process creates its key, whereas pods
-  /// can share certificate files.
-  private final boolean hasOwnKey;
-
   private final Loop planLoop;
   private final Owner owner;
 
@@ -102,7 +97,6 @@ public final class Guest {
     this.credentials = credentials;
     this.access = new BrokerAccess(link, authority, credentials, offer, limits.revokes());
     this.maxUndecided = BrokerQuota.maxConnections(limits);
-    this.hasOwnKey = limits.revokes();
     this.planLoop = planLoop;
     this.owner = owner;
   }
@@ -132,9 +126,10 @@ public final class Guest {
     return link.version().isShared();
   }
 
-  /// Whether the keys show that two guests are one process, even if their sessions differ.
+  /// Whether two guests may be one process, even if their sessions differ. Pods that share
+  /// certificate files look like that too.
   boolean isSameProcessAs(Guest other) {
-    return hasOwnKey && newest().credentials.hasKeyOf(other.newest().credentials);
+    return newest().credentials.hasKeyOf(other.newest().credentials);
   }
 
   /// A renewal changes the key, and the session's newest tunnel has the current one.
