@@ -78,8 +78,8 @@ final class StandbyIT {
     String infoHash = BridgeFolder.openOrCreate(directory, InstantSource.system()).infoHash();
     assertThat(succeed(STANDBY, "store", "import", directory.toString(), "--format=2").out())
         .contains(infoHash);
-    assertThat(succeed(STANDBY, "brokers").err()).contains("this list may be old");
-    assertThat(succeed(ACTIVE, "brokers").err()).doesNotContain("may be old");
+    assertThat(succeed(STANDBY, "brokers").err()).contains("may be a standby's old copy");
+    assertThat(succeed(ACTIVE, "brokers").err()).doesNotContain("old copy");
   }
 
   @Test
@@ -99,7 +99,9 @@ final class StandbyIT {
           BeaconProcess.start(List.of(), folder, at(STANDBY, List.of("bridge"), more))) {
         bridge.awaitReady();
         revokeTwice();
-        assertThat(status()).containsPattern("\nproblem +the list of brokers .* only a standby");
+        bridge.awaitErr("tests its copy of the list with a write");
+        assertThat(status())
+            .containsPattern("\nproblem +the list of brokers .* may have lost its cluster");
         Outcome check =
             Outcome.of(at(STANDBY, List.of("check", "--json"), more).toArray(String[]::new));
         assertThat(CheckResult.of(check).hops("fail")).contains("store", "list-age");

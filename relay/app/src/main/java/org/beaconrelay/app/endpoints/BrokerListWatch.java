@@ -37,6 +37,9 @@ final class BrokerListWatch {
   /// Waiting for the bridge's checks must not delay the next read.
   private static final Duration MAX_APPLY_TIME = Duration.ofSeconds(2);
 
+  /// So many reads in a row that need a write are no longer those of a failover.
+  private static final int LASTING_WRITES = 2;
+
   private final BridgeIdentity identity;
   private final Object place;
   private final Terminal terminal;
@@ -48,6 +51,7 @@ final class BrokerListWatch {
   private volatile Duration ageAtRefusal = Duration.ofNanos(-1);
 
   private List<String> undone = List.of();
+  private int provenByWrites;
 
   /// From which [#invitations] was made.
   private List<InvitedBroker> brokers = List.of();
@@ -163,6 +167,7 @@ final class BrokerListWatch {
       ageAtRefusal = identity.age();
     }
     warnOfUndone();
+    tellOfWrites(isRead);
     report(failure, isRead);
     return isRead;
   }
@@ -212,6 +217,18 @@ final class BrokerListWatch {
                   : "It goes on with the list of brokers that it has read last"));
     } else {
       log.onFailure(why);
+    }
+  }
+
+  /// Says it once, because these writes fill the store's audit log.
+  private void tellOfWrites(boolean isRead) {
+    if (isRead && identity instanceof StoredIdentity stored && provenByWrites < LASTING_WRITES) {
+      provenByWrites = stored.isVouchedFor() ? 0 : provenByWrites + 1;
+      if (provenByWrites == LASTING_WRITES) {
+        terminal.inform(
+            "%s: no node of the store says in sys/health that it is active, so this bridge tests its copy of the list with a write every %d s. See \"Standbys\" in the manual's page on the store"
+                .formatted(place, BridgeIdentity.REFRESH_INTERVAL.toSeconds()));
+      }
     }
   }
 

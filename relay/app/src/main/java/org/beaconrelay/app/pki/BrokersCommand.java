@@ -24,10 +24,10 @@ public final class BrokersCommand extends IdentityCommand {
 
   @Override
   int run(BridgeIdentity identity, Terminal terminal) throws IOException {
-    if (identity instanceof StoredIdentity stored && stored.mayLag()) {
+    if (identity instanceof StoredIdentity stored && !stored.isVouchedFor()) {
       terminal.warn(
-          "a standby of the store has answered from its own copy, so this list may be old. Give the"
-              + " address of the active node");
+          "no node of the store has said in sys/health that it is active, so this list may be a"
+              + " standby's old copy");
     }
     List<InvitedBroker> brokers = identity.all();
     if (brokers.isEmpty()) {

@@ -99,7 +99,7 @@ final class StoreAnswer {
   }
 
   boolean isConflict() {
-    return status == BAD_REQUEST && error.contains("check-and-set");
+    return status == BAD_REQUEST && text("/errors/0").contains("check-and-set");
   }
 
   /// Whether the KV engine has no such entry. A 404 for a namespace or a mount names its cause.
@@ -112,6 +112,12 @@ final class StoreAnswer {
     return status == OK
         && text("/standby").equals("false")
         && !text("/performance_standby").equals("true");
+  }
+
+  /// For an answer of `sys/health`: whether this is the free edition of Vault, whose standbys
+  /// answer no read themselves. OpenBao has never had this field.
+  boolean isOfStoreThatAlwaysForwards() {
+    return status == OK && text("/enterprise").equals("false");
   }
 
   /// Whether a working store has answered, and has accepted the token.

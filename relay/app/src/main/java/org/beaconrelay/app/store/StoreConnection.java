@@ -10,6 +10,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.security.GeneralSecurityException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -87,13 +88,16 @@ final class StoreConnection {
                 failure == null
                     ? new Answered(
                         this,
-                        new StoreAnswer(response.statusCode(), response.body(), request.secret()))
+                        new StoreAnswer(response.statusCode(), response.body(), request.secret()),
+                        response.headers().allValues("Connection").stream()
+                            .noneMatch(value -> value.toLowerCase(Locale.ROOT).contains("close")))
                     : new Failed(explain(failure, request.secret())));
   }
 
   sealed interface Result {}
 
-  record Answered(StoreConnection connection, StoreAnswer answer) implements Result {}
+  record Answered(StoreConnection connection, StoreAnswer answer, boolean isKeptAlive)
+      implements Result {}
 
   record Failed(IOException problem) implements Result {}
 

@@ -46,7 +46,7 @@ final class StoreHttp {
   private final @Nullable String namespace;
 
   /// The connection with which the last search for the active node has ended in vain, and when.
-  private @Nullable Object standby;
+  private long standbyConnection = -1;
 
   private long searchedNs;
 
@@ -71,36 +71,39 @@ final class StoreHttp {
   /// if it loses its cluster before the read.
   StoreAnswer readLatest(String path, String token) throws IOException {
     for (int attempt = 1; ; attempt++) {
-      boolean isActive = findActiveNode();
-      Object node = nodes.answerer();
-      StoreAnswer answer = isActive ? send(path, null, token) : readLocally(path, token);
-      boolean forwards = !isActive && answer.status == StoreAnswer.REDIRECT;
-      if (forwards) {
-        node = nodes.answerer();
-        answer = send(path, null, token);
+      StoreAnswer health = findActiveNode();
+      if (health.isOfStoreThatAlwaysForwards()) {
+        return send(path, null, token).asLatest();
       }
-      if (nodes.answerer() == null || !(isActive || forwards)) {
-        return answer;
+      if (!health.isOfActiveNode()) {
+        StoreAnswer local = readLocally(path, token);
+        if (local.status != StoreAnswer.REDIRECT) {
+          return local;
+        }
       }
-      if (nodes.answerer() == node) {
+      // The node of the last answer is active, or forwards. That says nothing of another one.
+      long connection = nodes.connectionNumber();
+      boolean couldStay = nodes.isKeptAlive();
+      StoreAnswer answer = send(path, null, token);
+      if (nodes.connectionNumber() == connection) {
         return answer.asLatest();
       }
-      if (attempt == MAX_ATTEMPTS) {
+      if (!couldStay || answer.isOfUnfitNode() || attempt == MAX_ATTEMPTS) {
         return answer;
       }
     }
   }
 
-  private boolean findActiveNode() throws IOException {
+  /// @return the health of the node that it has chosen
+  private StoreAnswer findActiveNode() throws IOException {
     long nowNs = System.nanoTime();
-    if (standby != null && standby == nodes.answerer() && nowNs - searchedNs < SEARCH_PAUSE_NS) {
-      return nodes.send(HEALTH, READ_HEAD_START).isOfActiveNode();
+    if (standbyConnection == nodes.connectionNumber() && nowNs - searchedNs < SEARCH_PAUSE_NS) {
+      return nodes.send(HEALTH, READ_HEAD_START);
     }
-    boolean isFound =
-        nodes.seek(HEALTH, READ_HEAD_START, StoreAnswer::isOfActiveNode).isOfActiveNode();
-    standby = isFound ? null : nodes.answerer();
+    StoreAnswer health = nodes.seek(HEALTH, READ_HEAD_START, StoreAnswer::isOfActiveNode);
+    standbyConnection = health.isOfActiveNode() ? -1 : nodes.connectionNumber();
     searchedNs = nowNs;
-    return isFound;
+    return health;
   }
 
   /// A standby that would forward this read to the active node redirects it instead.

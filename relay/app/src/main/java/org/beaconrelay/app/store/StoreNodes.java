@@ -49,8 +49,11 @@ final class StoreNodes {
   private final Duration timeout;
   private @Nullable StoreConnection kept;
 
-  /// The connection of the last answer, even if it was closed since.
-  private @Nullable StoreConnection answerer;
+  /// The connection of the last answer, if the node has left it open. After `Connection: close`,
+  /// the HTTP client dials again by itself, which can lead to another node.
+  private @Nullable StoreConnection keptAlive;
+
+  private long connectionNumber;
 
   /// The next new connection goes to the address after this one.
   private @Nullable InetAddress last;
@@ -83,20 +86,26 @@ final class StoreNodes {
   StoreAnswer seek(Request request, Duration headStart, Predicate<StoreAnswer> isWanted)
       throws IOException {
     Race race = new Race(request, isWanted);
-    answerer = null;
     try {
       return race.run(headStart.toNanos());
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException();
     } finally {
+      race.count();
       race.started.stream().filter(each -> each != kept).forEach(StoreConnection::close);
     }
   }
 
-  /// Stands for the connection that has brought the last answer; null if its node is unfit.
-  @Nullable Object answerer() {
-    return answerer;
+  /// Changes with each request, unless a fit node has answered it on the same TCP connection as the
+  /// one before.
+  long connectionNumber() {
+    return connectionNumber;
+  }
+
+  /// Whether the next request can have the same [#connectionNumber].
+  boolean isKeptAlive() {
+    return keptAlive != null;
   }
 
   /// Lets the next request begin with a new connection, to the next address.
@@ -118,6 +127,7 @@ final class StoreNodes {
     private @Nullable Queue<InetAddress> untried;
 
     private int running;
+    private @Nullable Answered winner;
     private @Nullable Answered secondBest;
     private @Nullable StoreAnswer unfit;
     private @Nullable IOException problem;
@@ -168,9 +178,16 @@ final class StoreNodes {
 
     private StoreAnswer keep(Answered answered) {
       kept = answered.connection();
-      answerer = kept;
+      winner = answered;
       last = kept.node;
       return answered.answer();
+    }
+
+    void count() {
+      if (winner == null || winner.connection() != keptAlive) {
+        connectionNumber++;
+      }
+      keptAlive = winner != null && winner.isKeptAlive() ? winner.connection() : null;
     }
 
     /// Prefers a problem that the operator has to mend here.

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.beaconrelay.app.terminal.IoProblems;
+import org.beaconrelay.endpoint.enrol.VersionedEntries.RefusedException;
 import org.beaconrelay.endpoint.net.Waits;
 import org.jspecify.annotations.Nullable;
 
@@ -120,7 +121,12 @@ final class TokenRenewal {
   }
 
   private Lease lookUp(Instant now) throws IOException {
-    StoreAnswer answer = send("lookup-self", null);
+    StoreAnswer answer;
+    try {
+      answer = send("lookup-self", null);
+    } catch (RefusedException _) { // a policy can allow only the renewal
+      return renew(new Lease(now, Duration.ZERO, true), now);
+    }
     if (answer.text("/data/expire_time").isEmpty()) {
       return Lease.ENDLESS;
     }
@@ -143,9 +149,12 @@ final class TokenRenewal {
   private Lease renew(Lease before, Instant now) throws IOException {
     Duration left = seconds(send("renew-self", Map.of()), "/auth/lease_duration");
     Instant end = now.plus(left);
+    boolean isShorter = left.compareTo(before.lifetime()) < 0;
+    if (isShorter) {
+      tellOfLimit("was renewed only until %s, which can be its maximum age".formatted(textOf(end)));
+    }
     boolean isAtMaxAge =
-        left.compareTo(before.lifetime()) < 0
-            && Duration.between(before.end(), end).abs().compareTo(INTERVAL) <= 0;
+        isShorter && Duration.between(before.end(), end).abs().compareTo(INTERVAL) <= 0;
     return new Lease(end, isAtMaxAge ? before.lifetime() : left, !isAtMaxAge);
   }
 

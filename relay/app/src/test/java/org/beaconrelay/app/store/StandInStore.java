@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLContext;
 import org.beaconrelay.app.terminal.JsonText;
@@ -48,6 +49,12 @@ public final class StandInStore implements AutoCloseable {
 
   /// The requests that a real store would audit, as method and path.
   public final List<String> audit = new CopyOnWriteArrayList<>();
+
+  /// Like a proxy without keep-alive.
+  volatile boolean closesConnections;
+
+  /// Further fields for `sys/health`.
+  final Map<String, Object> health = new ConcurrentHashMap<>();
 
   private final @Nullable SSLContext tls;
   private final List<HttpServer> servers = new ArrayList<>();
@@ -110,14 +117,16 @@ public final class StandInStore implements AutoCloseable {
       String path = request.getRequestURI().getPath();
       String namespace = request.getRequestHeaders().getFirst("X-Vault-Namespace");
       if (path.equals("/v1/sys/health")) {
-        Reply health =
+        Map<String, Object> state = new HashMap<>(health);
+        state.put("standby", role != Role.ACTIVE);
+        Reply reply =
             namespace == null
-                ? new Reply(200, Map.of("standby", role != Role.ACTIVE))
+                ? new Reply(200, state)
                 : Reply.error(400, "operation unavailable in namespaces");
         Runnable next = afterHealth;
         afterHealth = () -> {};
         next.run();
-        return health;
+        return reply;
       }
       boolean canForward =
           canReachActive
@@ -212,6 +221,9 @@ public final class StandInStore implements AutoCloseable {
       reply = node.answer(exchange, body);
     }
     byte[] json = JsonText.compact(reply.body()).getBytes(UTF_8);
+    if (closesConnections) {
+      exchange.getResponseHeaders().add("Connection", "close");
+    }
     exchange.sendResponseHeaders(reply.status(), json.length);
     try (exchange) {
       exchange.getResponseBody().write(json);

@@ -69,7 +69,7 @@ final class StandbyTest {
             _ -> Stream.of(addresses).<InetAddress>map(InetAddress::ofLiteral).toList(),
             () -> trust,
             timeout);
-    StoreLogin.Method token = new StoreLogin.Token(Credential.ofVariable("TOKEN", "token"));
+    StoreLogin.Method token = new StoreLogin.Token(Credential.ofVariable("TOKEN", "-"));
     return new KvEngine(new StoreLogin(new StoreHttp(nodes, namespace), token, () -> 0), "m", "p");
   }
 
@@ -209,6 +209,26 @@ final class StandbyTest {
     standby.cut();
     active.afterHealth = () -> active.role = Role.SILENT;
     assertThat(engine.readLatest("brokers").isLatest()).isFalse();
+  }
+
+  @Test
+  void norDoesThatOfAConnectionThatWasClosed() throws Exception {
+    create(false);
+    store.balance(THIRD, active, standby);
+    store.closesConnections = true;
+    standby.cut();
+    assertThat(at(THIRD).readLatest("brokers").isLatest()).isFalse();
+  }
+
+  /// OpenBao 2.5.0 says `performance_standby: false` of a standby that answers reads.
+  @Test
+  void onlyVaultsFreeEditionNeedsNoProof() throws Exception {
+    create(false);
+    store.health.put("performance_standby", false);
+    assertThat(at(STANDBY).readLatest("brokers").isLatest()).isFalse();
+    store.health.put("enterprise", false);
+    store.closesConnections = true;
+    assertOnlyReads(open(STANDBY));
   }
 
   @Test

@@ -38,6 +38,7 @@ final class TokenRenewalTest {
   private volatile long maxAgeS = Long.MAX_VALUE;
   private volatile String properties = "";
   private volatile int status = 200;
+  private volatile boolean mayLookUp = true;
 
   @BeforeEach
   void start() throws IOException {
@@ -69,7 +70,7 @@ final class TokenRenewalTest {
   private void answer(HttpExchange exchange) throws IOException {
     boolean isRenewal = exchange.getRequestURI().getPath().equals("/v1/auth/token/renew-self");
     requests.add("%s at %d".formatted(isRenewal ? "renew" : "look", nowS));
-    int code = nowS < endS ? status : 403;
+    int code = nowS < endS && (isRenewal || mayLookUp) ? status : 403;
     if (isRenewal && code == 200) {
       endS = Math.min(nowS + ttlS, maxAgeS);
     }
@@ -122,6 +123,25 @@ final class TokenRenewalTest {
   }
 
   @Test
+  void itNeedsOnlyTheRightToRenew() {
+    issuePeriodic(60);
+    mayLookUp = false;
+    pass(130, 2);
+    assertThat(endS).isGreaterThan(nowS);
+    assertThat(warnings).isEmpty();
+  }
+
+  @Test
+  void aTokenOfARoleShowsItsMaximumAgeInAShortRenewal() {
+    issue(3 * HOUR_S, ",'renewable':true,'role':'bridge'");
+    maxAgeS = 4 * HOUR_S + 1_800;
+    pass(2 * HOUR_S, 600);
+    assertThat(warnings).isEmpty();
+    pass(600, 600);
+    assertThat(warnings).singleElement().asString().contains("only until 1970-01-01T04:30:00Z");
+  }
+
+  @Test
   void aTokenWithoutAnEndIsLeftAlone() {
     endS = Long.MAX_VALUE;
     pass(100 * DAY_S, DAY_S);
@@ -171,6 +191,6 @@ final class TokenRenewalTest {
     status = 403;
     pass(2 * HOUR_S, 2);
     assertThat(warnings).singleElement().asString().contains("policy `default`");
-    assertThat(distinctRequests()).hasSizeLessThan(15);
+    assertThat(distinctRequests()).hasSizeLessThan(30);
   }
 }

@@ -53,8 +53,6 @@ public final class StoredIdentity extends BridgeIdentity {
   private volatile long lookupNs = System.nanoTime() - LOOKUP_INTERVAL_NS;
   private volatile int upkeepPage;
 
-  private volatile boolean mayLag;
-
   /// The version of the head with the latest revocation by this process.
   private volatile long revokedVersion;
 
@@ -83,17 +81,17 @@ public final class StoredIdentity extends BridgeIdentity {
     return identity;
   }
 
-  /// For a command that only reads, and whose token may allow no more. See [#mayLag].
+  /// For a command that only reads, and whose token may allow no more. See [#isVouchedFor].
   public static StoredIdentity openToRead(VersionedEntries store, InstantSource clock)
       throws IOException {
     StoredIdentity identity = openUnread(store, clock, Duration.ZERO);
-    identity.mayLag = !identity.list.readAnyCopy();
+    identity.list.readAnyCopy();
     return identity;
   }
 
-  /// Whether [#openToRead] has got the list from a standby's own copy.
-  public boolean mayLag() {
-    return mayLag;
+  /// Whether the store has vouched for the last read. If not, only a write can test the list.
+  public boolean isVouchedFor() {
+    return list.isVouchedFor();
   }
 
   /// For [#revoke] and what follows it. That needs one page, and reading all can take seconds.
@@ -113,7 +111,7 @@ public final class StoredIdentity extends BridgeIdentity {
     }
   }
 
-  /// Reads the list as a bridge does, but not the key, and changes nothing.
+  /// Reads the list as a bridge does, but not the key. It may write the head again, unchanged.
   ///
   /// @return the number of brokers in it
   public static int countBrokers(VersionedEntries entries) throws IOException {

@@ -99,6 +99,7 @@ final class StoredList {
 
   private volatile Head head;
   private volatile boolean hasLaterFormat;
+  private volatile boolean isVouchedFor;
 
   /// When the last read of the head began that is known to have found the latest one.
   private long latestNs;
@@ -129,6 +130,10 @@ final class StoredList {
     return hasLaterFormat;
   }
 
+  boolean isVouchedFor() {
+    return isVouchedFor;
+  }
+
   // ---- reading
 
   /// Reads the head, and the pages whose stamps have changed.
@@ -150,14 +155,12 @@ final class StoredList {
   }
 
   /// Like [#read], but never writes.
-  ///
-  /// @return whether the store has vouched for it
-  boolean readAnyCopy() throws IOException {
-    return store.run(
+  void readAnyCopy() throws IOException {
+    store.run(
         _ -> {
           Reading reading = readHead();
           loadStalePages(reading);
-          return reading.isLatest();
+          return reading;
         });
   }
 
@@ -195,6 +198,7 @@ final class StoredList {
     VersionedEntries.Copy copy = store.readLatest(StoreSetup.BROKERS);
     Entry entry = StoreTurns.require(StoreSetup.BROKERS, copy.entry());
     Reading reading = new Reading(entry, copy.isLatest(), begunNs);
+    isVouchedFor = copy.isLatest();
     if (!isBehind(reading)) {
       use(entry);
     }
