@@ -15,8 +15,8 @@ import org.beaconrelay.endpoint.enrol.VersionedEntries.RefusedException;
 ///
 /// **Thread:** any; blocks.
 final class BrokerLogins implements Logins {
-  /// Several times what one invitation can use.
-  static final int CONNECTIONS = 32;
+  /// More than twice what one invitation can use.
+  static final int CONNECTIONS = 48;
 
   private static final Duration CONNECTION_WAIT = Duration.ofSeconds(4);
 

@@ -33,10 +33,10 @@ final class LoginLeftovers {
     boolean hasPolicies = !issued.fields("/auth/token_policies").isEmpty();
     if ((hasPolicies || hasLease(issued)) && reportedRoles.add(login)) {
       warnings.accept(
-          "login %s: each join gets a token%s that %s. %s"
+          "login %s: the token of each join %s%s. %s"
               .formatted(
                   login,
-                  hasPolicies ? " with policies" : "",
+                  hasPolicies ? "has policies, and " : "",
                   hasLease(issued) ? "has a lease" : "cannot be revoked",
                   ADVICE));
     }

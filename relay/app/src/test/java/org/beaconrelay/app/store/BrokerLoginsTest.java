@@ -157,7 +157,7 @@ final class BrokerLoginsTest {
     Patience.until(PATIENCE, "it warns", () -> warnings.size() >= 2);
     assertThat(warnings)
         .satisfiesExactly(
-            role -> assertThat(role).contains("lease").doesNotContain("with policies"),
+            role -> assertThat(role).contains("lease").doesNotContain("has policies"),
             failure -> assertThat(failure).contains("cannot revoke", "answers " + status));
   }
 

@@ -19,8 +19,7 @@ record ShownCertificate(X509Certificate certificate, Channel tunnel) implements 
   }
 
   @Override
-  public boolean hasKeyOf(Credentials other) {
-    return other instanceof ShownCertificate shown
-        && certificate.getPublicKey().equals(shown.certificate.getPublicKey());
+  public Object key() {
+    return certificate.getPublicKey();
   }
 }

@@ -25,16 +25,19 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** any; blocks.
 final class TokenChecks {
-  /// More than one, because a token can make the store wait for its issuer.
-  private static final int TURNS = 4;
+  /// Many, because tokens with an unknown key make the store wait for their issuer. Each does so
+  /// once, and is then a retry.
+  private static final int NEW_TURNS = 16;
+
+  private static final int RETRY_TURNS = 4;
 
   /// Leaves the store about half of the time that a tunnel for enrolment has.
   private static final Duration TURN_TIMEOUT = Duration.ofSeconds(4);
 
   /// The logins of one invitation.
   private static final class Attempts {
-    final Semaphore newTurns = new Semaphore(TURNS, true);
-    final Semaphore retryTurns = new Semaphore(TURNS);
+    final Semaphore newTurns = new Semaphore(NEW_TURNS, true);
+    final Semaphore retryTurns = new Semaphore(RETRY_TURNS);
 
     /// A changed role refuses a whole fleet at once, and its tokens rotate.
     final Allowance newTokens = new Allowance(1_000, Duration.ofMillis(200));

@@ -226,11 +226,14 @@ final class TokenChecksTest {
   }
 
   @Test
-  void aTokenAtWhichTheStoreHangsHoldsUpNoOther() {
-    hangs = "error"::equals;
-    FutureTask<String> hanging = askInBackground("error");
+  void tokensAtWhichTheStoreHangsHoldUpNoOther() {
+    hangs = causesError;
+    List<FutureTask<String>> hanging = new ArrayList<>();
+    while (hanging.size() < 15) {
+      hanging.add(askInBackground("error-" + hanging.size()));
+    }
     assertThat(ask(shop, "right")).isEqualTo(JOINED);
-    assertThat(hanging).isNotDone();
+    assertThat(hanging).noneMatch(FutureTask::isDone);
   }
 
   @Test
@@ -252,10 +255,10 @@ final class TokenChecksTest {
   void anInvitationHasFewLoginsAtATimeAndFurtherOnesWait() throws Exception {
     hangs = token -> token.startsWith("right-");
     List<FutureTask<String>> pods = new ArrayList<>();
-    for (int pod = 0; pod < 6; pod++) {
+    for (int pod = 0; pod < 18; pod++) {
       pods.add(askInBackground("right-" + pod));
     }
-    assertThat(logins).hasSizeLessThanOrEqualTo(4);
+    assertThat(logins).hasSizeLessThanOrEqualTo(16);
     assertThat(ask(other, "right")).isEqualTo(JOINED);
     endHang();
     for (FutureTask<String> pod : pods) {

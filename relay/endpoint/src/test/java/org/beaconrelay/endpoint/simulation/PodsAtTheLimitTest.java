@@ -141,7 +141,60 @@ final class PodsAtTheLimitTest {
     assertThat(bridge.resets).hasSize(1);
   }
 
+  /// A busy process has a session on each of its event loops.
+  @Test
+  void theSessionsOfAProcessCountTogether() {
+    SimBroker sibling = pod("a");
+    List<Exchange> pool = call(sibling, 8, LEAK_MS);
+    SimCertificate leaky = SimCertificate.lasting("a");
+    for (int count : new int[] {6, 5, 3}) {
+      RawEnd session = RawEnd.broker(world, leaky);
+      session.greet();
+      openMany(session, count);
+    }
+    List<Exchange> served = call(sibling, 1, 0);
+    world.time.run(Timeouts.DISPLACE_MS);
+    assertThat(served).allMatch(Exchange::isWhole);
+    assertThat(bridge.resets).hasSize(1);
+    assertThat(pool).noneMatch(each -> each.caller.wasReset());
+  }
+
   // ---- what displaces nothing
+
+  @Test
+  void aLargeProcessIsServedBesideManyShortConnections() {
+    SimBroker large = pod("a");
+    SimBroker busy = pod("a");
+    call(large, 12, LEAK_MS);
+    List<Exchange> late = List.of();
+    for (int second = 0; second < 12; second++) {
+      for (int i = 0; i < (second == 0 ? 30 : 16); i++) {
+        busy.call(Script.sending(1), Script.answering(1).idleFor(SOON_MS / 2));
+      }
+      List<Exchange> calls = call(large, second == 1 ? 1 : 0, 0);
+      late = calls.isEmpty() ? late : calls;
+    }
+    assertThat(late).singleElement().matches(Exchange::isWhole);
+    assertThat(bridge.resets).isEmpty();
+  }
+
+  @Test
+  void aBrokerBeyondItsShareGivesWayBeforeAnySibling() {
+    World own = new World(1);
+    own.excuses.allowAll();
+    own.settings.maxConnections = 2 * LIMIT; // so that the reserve has four places
+    own.addRelay();
+    SimBridge full = own.addBridge();
+    openMany(RawEnd.session(own, "b"), 2 * LIMIT);
+    RawEnd first = RawEnd.session(own, "a");
+    openMany(first, 2);
+    own.time.run(2 * Timeouts.DISPLACE_MS);
+    openMany(RawEnd.session(own, "a"), 1);
+    own.time.run(2 * Timeouts.DISPLACE_MS);
+    assertThat(full.connects).isEqualTo(2 * LIMIT + 3);
+    assertThat(full.resets).hasSize(3);
+    assertThat(full.problems).noneMatch(problem -> problem.contains("a process of"));
+  }
 
   @Test
   void freeRoomGoesToTheProcessWithTheFewestConnections() {

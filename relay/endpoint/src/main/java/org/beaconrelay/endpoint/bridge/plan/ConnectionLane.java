@@ -13,14 +13,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.beaconrelay.endpoint.machine.Alarm;
+import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.session.LocalSocket;
 import org.jspecify.annotations.Nullable;
 
 /// The connections of one broker in the [ConnectionQueue], counted for each of its processes. It
 /// says which connection is next, and which one gives way.
 ///
-/// A bridge knows a process by its session. Tunnels of version 1 have none, so all of them count as
-/// one process.
+/// A bridge knows a process by two *marks*: its key, which all its sessions have in common, and its
+/// session, which outlasts a renewal of the key.
 ///
 /// **Thread:** the loop of the plan.
 final class ConnectionLane {
@@ -28,6 +29,8 @@ final class ConnectionLane {
   static final class Entry {
     final Guest.Request request;
     final ConnectionLane lane;
+    private final List<Object> marks;
+    private final Member member;
     long number;
     long queuedMs;
 
@@ -43,6 +46,10 @@ final class ConnectionLane {
     Entry(Guest.Request request, ConnectionLane lane) {
       this.request = request;
       this.lane = lane;
+      Guest guest = request.guest();
+      this.marks =
+          guest.session == null ? List.of(guest.key()) : List.of(guest.session, guest.key());
+      this.member = lane.memberWith(marks);
     }
   }
 
@@ -57,13 +64,23 @@ final class ConnectionLane {
     }
   }
 
+  /// A mark that open or waiting connections have.
+  private static final class Mark {
+    final Member member;
+    int connections;
+
+    Mark(Member member) {
+      this.member = member;
+    }
+  }
+
   /// Whether the loop of a waiting connection is being asked if its caller is still there.
   boolean isAsking;
 
   /// Until then, a process with few connections displaces one of the largest without a wait.
   long atOnceUntilMs = Alarm.LONG_AGO;
 
-  private final Map<Sessions.@Nullable Row, Member> members = new HashMap<>();
+  private final Map<Object, Mark> marks = new HashMap<>();
 
   /// The members with open connections. Sorted, because there can be thousands.
   private final NavigableSet<Member> bySize =
@@ -77,18 +94,31 @@ final class ConnectionLane {
   private final SequencedSet<Entry> waiting = new LinkedHashSet<>();
   private int openCount;
   private long memberCount;
+  private boolean hasChosenOldest;
 
   boolean isEmpty() {
-    return members.isEmpty();
+    return marks.isEmpty();
   }
 
-  private Member memberOf(Entry entry) {
-    return members.computeIfAbsent(entry.request.guest().session, _ -> new Member(memberCount++));
+  private Member memberWith(List<Object> wanted) {
+    for (Object each : wanted) {
+      Mark mark = marks.get(each);
+      if (mark != null) {
+        return mark.member;
+      }
+    }
+    return new Member(memberCount++);
   }
 
-  private void dropIfEmpty(Member member, Entry last) {
-    if (member.open.isEmpty() && member.waiting.isEmpty()) {
-      members.remove(last.request.guest().session);
+  private void addMarks(Entry entry) {
+    for (Object each : entry.marks) {
+      marks.computeIfAbsent(each, _ -> new Mark(entry.member)).connections++;
+    }
+  }
+
+  private void removeMarks(Entry entry) {
+    for (Object each : entry.marks) {
+      marks.computeIfPresent(each, (_, mark) -> --mark.connections == 0 ? null : mark);
     }
   }
 
@@ -103,22 +133,23 @@ final class ConnectionLane {
   }
 
   void addOpen(Entry entry) {
-    Member member = memberOf(entry);
+    Member member = entry.member;
     bySize.remove(member);
     member.open.add(entry);
     bySize.add(member);
     openCount++;
+    addMarks(entry);
   }
 
   void removeOpen(Entry entry) {
-    Member member = memberOf(entry);
+    Member member = entry.member;
     bySize.remove(member);
     member.open.remove(entry);
     if (!member.open.isEmpty()) {
       bySize.add(member);
     }
     openCount--;
-    dropIfEmpty(member, entry);
+    removeMarks(entry);
   }
 
   /// The newest connection of the largest process that has one with a socket.
@@ -135,7 +166,7 @@ final class ConnectionLane {
   /// The connection that gives way to a waiting one; null if none has to.
   @Nullable Entry victimFor(Entry waiter) {
     // With a lead of only one, two processes would displace each other in turn.
-    if (bySize.isEmpty() || bySize.last().open.size() <= memberOf(waiter).open.size() + 1) {
+    if (bySize.isEmpty() || bySize.last().open.size() <= waiter.member.open.size() + 1) {
       return null;
     }
     return newestWithSocket(bySize.last());
@@ -152,7 +183,7 @@ final class ConnectionLane {
 
   /// Whether the process of a waiting connection has less than half of what the largest one has.
   boolean isOfSmallProcess(Entry waiter) {
-    return !bySize.isEmpty() && 2 * memberOf(waiter).open.size() < bySize.last().open.size();
+    return !bySize.isEmpty() && 2 * waiter.member.open.size() < bySize.last().open.size();
   }
 
   // ---- connections that wait
@@ -171,12 +202,18 @@ final class ConnectionLane {
 
   /// A copy, the oldest first.
   List<Entry> waitingOf(Sessions.@Nullable Row session) {
-    Member member = members.get(session);
-    return member == null ? List.of() : List.copyOf(member.waiting);
+    return waiting.stream().filter(entry -> entry.request.guest().session == session).toList();
+  }
+
+  /// Chooses the connection that gets free room. One that has waited long gets every second place,
+  /// or short connections of small processes would keep a large process out.
+  Entry chooseForRoom(long nowMs) {
+    hasChosenOldest = !hasChosenOldest && oldestWaiting().queuedMs + Timeouts.DISPLACE_MS <= nowMs;
+    return hasChosenOldest ? oldestWaiting() : neediest();
   }
 
   /// The oldest waiting connection of the process with the fewest open ones.
-  Entry next() {
+  Entry neediest() {
     return Collections.min(
             queued,
             comparingInt((Member member) -> member.open.size())
@@ -190,25 +227,26 @@ final class ConnectionLane {
   /// @param newest has just been added, and loses a tie
   Entry surplus(Entry newest) {
     Member longest = Collections.max(queued, comparingInt(member -> member.waiting.size()));
-    return longest.waiting.size() > memberOf(newest).waiting.size()
+    return longest.waiting.size() > newest.member.waiting.size()
         ? longest.waiting.getLast()
         : newest;
   }
 
   void addWaiting(Entry entry) {
-    Member member = memberOf(entry);
+    Member member = entry.member;
     member.waiting.add(entry);
     queued.add(member);
     waiting.add(entry);
+    addMarks(entry);
   }
 
   void removeWaiting(Entry entry) {
-    Member member = memberOf(entry);
+    Member member = entry.member;
     waiting.remove(entry);
     member.waiting.remove(entry);
     if (member.waiting.isEmpty()) {
       queued.remove(member);
     }
-    dropIfEmpty(member, entry);
+    removeMarks(entry);
   }
 }

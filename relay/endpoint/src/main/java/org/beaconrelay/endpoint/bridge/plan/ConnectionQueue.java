@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 import org.beaconrelay.endpoint.bridge.plan.ConnectionLane.Entry;
 import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.Events;
@@ -150,7 +151,7 @@ final class ConnectionQueue {
       if (next == null) {
         break;
       }
-      Entry entry = take(next.next());
+      Entry entry = take(next.chooseForRoom(nowMs));
       if (calls.checkAccess(entry.request)) { // access can have ended while the connection waited
         enter(entry);
         connectIfAwaited(entry);
@@ -202,9 +203,13 @@ final class ConnectionQueue {
     alarm.addDeadline(Math.min(deadlineMs(first), first.displacesMs));
   }
 
+  private Stream<ConnectionLane> lanesThatYieldTo(ConnectionLane lane) {
+    return lanes.values().stream()
+        .filter(other -> isBelowShare(lane) && other != lane && other.openCount() > share);
+  }
+
   private void displaceFor(ConnectionLane lane) {
-    lanes.values().stream()
-        .filter(other -> isBelowShare(lane) && other != lane && other.openCount() > share)
+    lanesThatYieldTo(lane)
         .map(ConnectionLane::victim)
         .filter(Objects::nonNull)
         .findFirst()
@@ -218,7 +223,7 @@ final class ConnectionQueue {
     if (lane.isAsking) {
       return;
     }
-    Entry waiter = lane.next();
+    Entry waiter = lane.neediest();
     boolean isAtOnce = nowMs < lane.atOnceUntilMs && lane.isOfSmallProcess(waiter);
     long dueMs = isAtOnce ? nowMs : waiter.queuedMs + Timeouts.DISPLACE_MS;
     if (nowMs < dueMs) {
@@ -245,10 +250,13 @@ final class ConnectionQueue {
     }
   }
 
-  /// A busy process has several sessions, which must not displace each other.
-  private static @Nullable Entry victimFor(Entry waiter) {
+  /// @return null also if another broker has to give way first
+  private @Nullable Entry victimFor(Entry waiter) {
     Entry victim = waiter.lane.victimFor(waiter);
-    return victim == null || victim.request.guest().isSameProcessAs(waiter.request.guest())
+    // After a renewal, the lane can take a new session of a process for another process.
+    return victim == null
+            || victim.request.guest().key().equals(waiter.request.guest().key())
+            || lanesThatYieldTo(waiter.lane).findAny().isPresent()
         ? null
         : victim;
   }

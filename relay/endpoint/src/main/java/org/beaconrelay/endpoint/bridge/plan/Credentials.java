@@ -8,6 +8,6 @@ public interface Credentials {
   /// Whether the certificate is only for enrolment.
   boolean enrols();
 
-  /// Whether both certificates are for the same key.
-  boolean hasKeyOf(Credentials other);
+  /// Equal for certificates of the same key.
+  Object key();
 }

@@ -126,15 +126,9 @@ public final class Guest {
     return link.version().isShared();
   }
 
-  /// Whether two guests may be one process, even if their sessions differ. Pods that share
-  /// certificate files look like that too.
-  boolean isSameProcessAs(Guest other) {
-    return newest().credentials.hasKeyOf(other.newest().credentials);
-  }
-
-  /// A renewal changes the key, and the session's newest tunnel has the current one.
-  private Guest newest() {
-    return session == null ? this : session.guest;
+  /// The present key of its process. A renewal changes it, and the session's newest tunnel has it.
+  Object key() {
+    return (session == null ? this : session.guest).credentials.key();
   }
 
   /// Closes the link after what was written.
