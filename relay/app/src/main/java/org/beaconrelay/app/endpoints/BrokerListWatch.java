@@ -226,7 +226,7 @@ final class BrokerListWatch {
       provenByWrites = stored.isVouchedFor() ? 0 : provenByWrites + 1;
       if (provenByWrites == LASTING_WRITES) {
         terminal.inform(
-            "%s: no node of the store says in sys/health that it is active, so this bridge tests its copy of the list with a write every %d s. See \"Standbys\" in the manual's page on the store"
+            "%s: no node of the store says in sys/health that it is active, on a connection that stays open. So this bridge tests its copy of the list with a write every %d s. See \"Standbys\" in the manual's page on the store"
                 .formatted(place, BridgeIdentity.REFRESH_INTERVAL.toSeconds()));
       }
     }

@@ -26,8 +26,8 @@ public final class BrokersCommand extends IdentityCommand {
   int run(BridgeIdentity identity, Terminal terminal) throws IOException {
     if (identity instanceof StoredIdentity stored && !stored.isVouchedFor()) {
       terminal.warn(
-          "no node of the store has said in sys/health that it is active, so this list may be a"
-              + " standby's old copy");
+          "no node of the store has said in sys/health that it is active, on a connection that"
+              + " stays open. So this list may be a standby's old copy");
     }
     List<InvitedBroker> brokers = identity.all();
     if (brokers.isEmpty()) {

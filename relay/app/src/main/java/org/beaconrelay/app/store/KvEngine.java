@@ -150,8 +150,8 @@ public final class KvEngine implements VersionedEntries {
       throw e;
     } catch (IOException e) {
       throw new StoreOutageException(
-          "no node of the store says that it is active, and this one may have lost its cluster. A"
-              + " write to test that has failed: "
+          "no active node of the store has vouched for the list, and this one may have lost its"
+              + " cluster. A write to test that has failed: "
               + e.getMessage(),
           e);
     }

@@ -10,7 +10,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.security.GeneralSecurityException;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -89,15 +88,20 @@ final class StoreConnection {
                     ? new Answered(
                         this,
                         new StoreAnswer(response.statusCode(), response.body(), request.secret()),
-                        response.headers().allValues("Connection").stream()
-                            .noneMatch(value -> value.toLowerCase(Locale.ROOT).contains("close")))
+                        response.connectionLabel().orElse(null))
                     : new Failed(explain(failure, request.secret())));
   }
 
   sealed interface Result {}
 
-  record Answered(StoreConnection connection, StoreAnswer answer, boolean isKeptAlive)
-      implements Result {}
+  /// @param label of the TCP connection. If a node closes that, the HTTP client dials again by
+  ///   itself, which can lead to another node.
+  record Answered(StoreConnection connection, StoreAnswer answer, @Nullable String label)
+      implements Result {
+    boolean sharesConnectionWith(Answered other) {
+      return connection == other.connection && label != null && label.equals(other.label);
+    }
+  }
 
   record Failed(IOException problem) implements Result {}
 

@@ -40,7 +40,7 @@ final class StoreHttp {
   private static final long SEARCH_PAUSE_NS = TimeUnit.SECONDS.toNanos(30);
 
   /// For [#readLatest], which begins again if its requests have reached different nodes.
-  private static final int MAX_ATTEMPTS = 3;
+  private static final int MAX_ATTEMPTS = 2;
 
   private final StoreNodes nodes;
   private final @Nullable String namespace;
@@ -83,12 +83,11 @@ final class StoreHttp {
       }
       // The node of the last answer is active, or forwards. That says nothing of another one.
       long connection = nodes.connectionNumber();
-      boolean couldStay = nodes.isKeptAlive();
       StoreAnswer answer = send(path, null, token);
       if (nodes.connectionNumber() == connection) {
         return answer.asLatest();
       }
-      if (!couldStay || answer.isOfUnfitNode() || attempt == MAX_ATTEMPTS) {
+      if (answer.isOfUnfitNode() || attempt == MAX_ATTEMPTS) {
         return answer;
       }
     }

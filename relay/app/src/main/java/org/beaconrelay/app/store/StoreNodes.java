@@ -49,9 +49,8 @@ final class StoreNodes {
   private final Duration timeout;
   private @Nullable StoreConnection kept;
 
-  /// The connection of the last answer, if the node has left it open. After `Connection: close`,
-  /// the HTTP client dials again by itself, which can lead to another node.
-  private @Nullable StoreConnection keptAlive;
+  /// Null if no fit node has answered the last request.
+  private @Nullable Answered lastAnswer;
 
   private long connectionNumber;
 
@@ -101,11 +100,6 @@ final class StoreNodes {
   /// one before.
   long connectionNumber() {
     return connectionNumber;
-  }
-
-  /// Whether the next request can have the same [#connectionNumber].
-  boolean isKeptAlive() {
-    return keptAlive != null;
   }
 
   /// Lets the next request begin with a new connection, to the next address.
@@ -184,10 +178,10 @@ final class StoreNodes {
     }
 
     void count() {
-      if (winner == null || winner.connection() != keptAlive) {
+      if (winner == null || lastAnswer == null || !winner.sharesConnectionWith(lastAnswer)) {
         connectionNumber++;
       }
-      keptAlive = winner != null && winner.isKeptAlive() ? winner.connection() : null;
+      lastAnswer = winner;
     }
 
     /// Prefers a problem that the operator has to mend here.

@@ -179,6 +179,37 @@ final class PodsAtTheLimitTest {
   }
 
   @Test
+  void noConnectionStartsThatWouldBeDisplacedAtOnce() {
+    SimBroker large = pod("a");
+    SimBroker busy = pod("a");
+    call(large, LIMIT, LEAK_MS);
+    call(busy, 1, 0);
+    world.time.run(Timeouts.DISPLACE_MS);
+    for (int second = 0; second < 12; second++) {
+      for (int i = 0; i < 20; i++) {
+        busy.call(Script.sending(1), Script.answering(1).idleFor(SOON_MS / 2));
+      }
+      call(large, second == 1 ? 3 : 0, LEAK_MS);
+    }
+    assertThat(bridge.resets).hasSize(7); // until it has no more than twice as many
+  }
+
+  @Test
+  void aBrokerBeyondItsShareGivesWayToABurstOfSeveralPods() {
+    World own = new World(1);
+    own.excuses.allowAll();
+    own.settings.maxConnections = 200;
+    own.addRelay();
+    SimBridge full = own.addBridge();
+    openMany(RawEnd.session(own, "b"), 200);
+    openMany(RawEnd.session(own, "a"), 10);
+    openMany(RawEnd.session(own, "a"), 10);
+    own.time.run(Timeouts.DISPLACE_MS + SOON_MS);
+    assertThat(full.connects).isEqualTo(220);
+    assertThat(full.resets).hasSize(20);
+  }
+
+  @Test
   void aBrokerBeyondItsShareGivesWayBeforeAnySibling() {
     World own = new World(1);
     own.excuses.allowAll();

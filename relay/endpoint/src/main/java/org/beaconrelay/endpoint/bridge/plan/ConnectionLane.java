@@ -206,10 +206,14 @@ final class ConnectionLane {
   }
 
   /// Chooses the connection that gets free room. One that has waited long gets every second place,
-  /// or short connections of small processes would keep a large process out.
+  /// or short connections of small processes would keep a large process out. But not while they
+  /// could displace it at once: a refusal does less harm than a reset.
   Entry chooseForRoom(long nowMs) {
-    hasChosenOldest = !hasChosenOldest && oldestWaiting().queuedMs + Timeouts.DISPLACE_MS <= nowMs;
-    return hasChosenOldest ? oldestWaiting() : neediest();
+    Entry oldest = oldestWaiting();
+    long dueMs = oldest.queuedMs + Timeouts.DISPLACE_MS;
+    oldest.displacesMs = dueMs; // another one may get the room that it has taken from a broker
+    hasChosenOldest = !hasChosenOldest && dueMs <= nowMs && atOnceUntilMs <= nowMs;
+    return hasChosenOldest ? oldest : neediest();
   }
 
   /// The oldest waiting connection of the process with the fewest open ones.
