@@ -7,36 +7,29 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.beaconrelay.endpoint.pki.Sha256;
 import org.beaconrelay.protocol.Role;
-import org.jspecify.annotations.Nullable;
 
 /// Trusts a counterpart only if the bridge CA has issued its certificate for the expected role. A
 /// relay has no such certificate, so it cannot intercept the connection (docs/evidence.md, rule 9).
 ///
 /// **Thread:** any.
 public final class CounterpartCheck extends X509ExtendedTrustManager {
-  /// More brokers than usually open tunnels at the same time.
-  private static final int MAX_REMEMBERED = 64;
+  /// More brokers than a store holds: some megabytes at most.
+  private static final int MAX_REMEMBERED = 50_000;
 
   private final X509Certificate bridgeCa;
   private final Role expected;
   private final InstantSource clock;
   private final boolean mayEnrol;
 
-  /// The last accepted certificates, so that the signature of each is checked once.
-  private final Map<X509Certificate, X509Certificate> accepted =
-      new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<X509Certificate, X509Certificate> eldest) {
-          return size() > MAX_REMEMBERED;
-        }
-      };
+  /// The hashes of the last accepted certificates, so that a fleet that returns to its bridge costs
+  /// no signature check. Access is decided elsewhere, for each tunnel.
+  private final SequencedSet<String> accepted = new LinkedHashSet<>();
 
   /// @param expected the role of the counterpart
   /// @param mayEnrol see [CertificateRule]
@@ -50,30 +43,30 @@ public final class CounterpartCheck extends X509ExtendedTrustManager {
 
   private void check(X509Certificate[] chain) throws CertificateException {
     Instant now = clock.instant();
-    X509Certificate known = find(chain[0]);
+    String hash = Sha256.of(chain[0]);
     String fault =
-        known == null
-            ? CertificateRule.fault(chain[0], bridgeCa, expected, now, mayEnrol)
-            : CertificateRule.timeFault(known, bridgeCa, now);
+        isKnown(hash)
+            ? CertificateRule.timeFault(chain[0], bridgeCa, now)
+            : CertificateRule.fault(chain[0], bridgeCa, expected, now, mayEnrol);
     if (fault != null) {
       throw new OpenSslCertificateException(
           "the peer's certificate " + fault, CertificateVerifier.X509_V_ERR_CERT_REJECTED);
     }
-    if (known == null) {
-      remember(chain[0]);
+    remember(hash);
+  }
+
+  private boolean isKnown(String hash) {
+    synchronized (accepted) {
+      return accepted.contains(hash);
     }
   }
 
-  /// @return the same certificate, with its parsed content
-  private @Nullable X509Certificate find(X509Certificate shown) {
+  private void remember(String hash) {
     synchronized (accepted) {
-      return accepted.get(shown);
-    }
-  }
-
-  private void remember(X509Certificate shown) {
-    synchronized (accepted) {
-      accepted.put(shown, shown);
+      accepted.addLast(hash);
+      if (accepted.size() > MAX_REMEMBERED) {
+        accepted.removeFirst();
+      }
     }
   }
 
