@@ -31,6 +31,7 @@
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <corretto-crypto.version>2.5.0</corretto-crypto.version>
     <errorprone.version>2.52.0</errorprone.version>
     <google-java-format.version>1.37.0</google-java-format.version>
     <gson.version>2.13.2</gson.version>

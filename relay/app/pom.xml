@@ -46,6 +46,18 @@
       <artifactId>uplot</artifactId>
     </dependency>
     <dependency>
+      <groupId>software.amazon.cryptools</groupId>
+      <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+      <version>${corretto-crypto.version}</version>
+      <classifier>linux-x86_64</classifier>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.cryptools</groupId>
+      <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+      <version>${corretto-crypto.version}</version>
+      <classifier>linux-aarch_64</classifier>
+    </dependency>
+    <dependency>
       <groupId>com.github.siom79.japicmp</groupId>
       <artifactId>japicmp</artifactId>
       <scope>test</scope>
@@ -140,6 +152,7 @@
           JVM checks 6,000 digests before it gives the first class, and cannot put a class into an archive.
           Unpacks Netty's native libraries: found where -Djava.library.path points to, they are not looked for in
           all jars, nor unpacked at each start, for which the relay would have to write a file.
+          Does both for Corretto's provider. Its library has the same name on each architecture, so each has a folder.
         -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
@@ -187,6 +200,31 @@
                 <unsign artifact="bcprov-jdk18on"/>
                 <unsign artifact="bcutil-jdk18on"/>
                 <unsign artifact="bcpkix-jdk18on"/>
+                <macrodef name="split">
+                  <attribute name="architecture"/>
+                  <sequential>
+                    <local name="jar"/>
+                    <property name="jar" location="${project.build.directory}/lib/AmazonCorrettoCryptoProvider-${corretto-crypto.version}-linux-@{architecture}.jar"/>
+                    <move file="${jar}" tofile="${project.build.directory}/whole.jar"/>
+                    <unzip src="${project.build.directory}/whole.jar" dest="${project.build.directory}/native-@{architecture}">
+                      <patternset includes="**/*.so"/>
+                      <flattenmapper/>
+                    </unzip>
+                    <zip destfile="${jar}" modificationtime="${project.build.outputTimestamp}">
+                      <zipfileset file="${manifest}" fullpath="META-INF/MANIFEST.MF"/>
+                      <zipfileset src="${project.build.directory}/whole.jar" includes="com/**" excludes="**/*.so"/>
+                    </zip>
+                    <delete file="${project.build.directory}/whole.jar"/>
+                  </sequential>
+                </macrodef>
+                <split architecture="x86_64"/>
+                <split architecture="aarch_64"/>
+                <condition property="host" value="aarch_64" else="x86_64">
+                  <os arch="aarch64"/>
+                </condition>
+                <copy todir="${project.build.directory}/native.new">
+                  <fileset dir="${project.build.directory}/native-${host}"/>
+                </copy>
                 <!-- New files in place of the old ones: what runs from here has the old ones mapped, and would crash. -->
                 <unzip dest="${project.build.directory}/native.new">
                   <fileset dir="${project.build.directory}/lib" includes="netty-t*native-*-linux-*.jar"/>

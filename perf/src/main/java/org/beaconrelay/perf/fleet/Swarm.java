@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.beaconrelay.app.curves.NativeCurves;
 import org.beaconrelay.app.endpoints.SwarmBroker;
 import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.EndpointOptions;
@@ -44,6 +45,7 @@ public final class Swarm implements EndpointObserver {
   private Swarm() {}
 
   public static void main(String[] args) throws IOException, PkiException {
+    NativeCurves.install(System.err::println); // as `beacon broker` does
     Inviter inviter = new Inviter(Path.of(args[0]), Duration.ofSeconds(Long.parseLong(args[1])));
     Swarm swarm = new Swarm();
     for (String line : Files.readAllLines(Path.of(args[3]))) {

@@ -4,6 +4,7 @@ import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import org.beaconrelay.app.curves.NativeCurves;
 import org.beaconrelay.app.relay.RelayCommand;
 import org.beaconrelay.app.supervisor.Hangup;
 import org.beaconrelay.app.terminal.ExitCode;
@@ -35,7 +36,9 @@ public final class Main {
     if (SERVICES.contains(command)) {
       Hangup.receive();
     }
-    int exitCode = run(Terminal.ofProcess(), arguments);
+    Terminal terminal = Terminal.ofProcess();
+    NativeCurves.install(terminal::warn);
+    int exitCode = run(terminal, arguments);
     Terminal.awaitWritten();
     System.exit(exitCode);
   }

@@ -58,6 +58,7 @@ final class ArchitectureTest {
   private static final String ENROL = ENDPOINT + ".enrol";
   private static final String CHECK = ENDPOINT + ".check";
   private static final String APP = ROOT + "app";
+  private static final String CURVES = APP + ".curves";
   private static final String DEMO = APP + ".demo";
   private static final String LOG = APP + ".log";
   private static final String PROVE = APP + ".prove";
@@ -169,6 +170,7 @@ final class ArchitectureTest {
                   PROMETHEUS,
                   JACKSON)),
           entry(TERMINAL, List.of(PICOCLI, JACKSON)),
+          entry(CURVES, List.of(TERMINAL, "com.amazon.corretto.crypto.provider")),
           entry(VERSION, List.of(TERMINAL, TRANSPORT, NETTY, PICOCLI)),
           entry(VALUES, List.of(TERMINAL, CLUSTER, SERVER, SETTINGS, ENDPOINT)),
           entry(OPTIONS, List.of(VALUES, TERMINAL, LOG, CLUSTER, SETTINGS, ENDPOINT, PKI, PICOCLI)),
@@ -231,6 +233,7 @@ final class ArchitectureTest {
                   RELAY,
                   ENDPOINTS,
                   APP_PKI,
+                  CURVES,
                   DEMO,
                   PROVE,
                   REPORT,

@@ -1,0 +1,131 @@
+package org.beaconrelay.app.curves;
+
+import com.amazon.corretto.crypto.provider.AmazonCorrettoCryptoProvider;
+import java.security.AlgorithmParameters;
+import java.security.GeneralSecurityException;
+import java.security.NoSuchAlgorithmException;
+import java.security.Provider;
+import java.security.Security;
+import java.security.interfaces.ECKey;
+import java.security.spec.ECGenParameterSpec;
+import java.security.spec.ECParameterSpec;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.beaconrelay.app.terminal.Quoted;
+import org.jspecify.annotations.Nullable;
+
+/// A security provider that lets AWS-LC sign and verify with ECDSA, and create keys. All else stays
+/// with the JDK, also the parsing and validation of certificates (docs/decisions/0045).
+///
+/// It loads the library at the first use. If that fails, the JDK's provider takes over.
+///
+/// **Thread:** any.
+public final class NativeCurves extends Provider {
+  private static final long serialVersionUID = 1L;
+
+  private final transient Supplier<Provider> loader;
+  private final transient Consumer<String> warnings;
+  private transient @Nullable Provider library;
+  private transient boolean hasFailed;
+
+  /// @param loader throws if the library does not work
+  NativeCurves(Supplier<Provider> loader, Consumer<String> warnings) {
+    super("BeaconCurves", "1", "ECDSA by AWS-LC");
+    this.loader = loader;
+    this.warnings = warnings;
+    // With their object identifiers from RFC 5758, by which BouncyCastle can ask.
+    putService(new Ecdsa("SHA256withECDSA", "1.2.840.10045.4.3.2"));
+    putService(new Ecdsa("SHA384withECDSA", "1.2.840.10045.4.3.3"));
+    putService(new Ecdsa("SHA512withECDSA", "1.2.840.10045.4.3.4"));
+    putService(
+        new Service(this, "KeyPairGenerator", "EC", NativeKeys.class.getName(), null, null) {
+          @Override
+          public Object newInstance(@Nullable Object parameter) throws NoSuchAlgorithmException {
+            return new NativeKeys(library());
+          }
+        });
+  }
+
+  /// Puts it in front of the providers of this process.
+  ///
+  /// @param warnings is told once if the library cannot be loaded
+  public static void install(Consumer<String> warnings) {
+    Security.insertProviderAt(new NativeCurves(NativeCurves::load, warnings), 1);
+  }
+
+  static Provider load() {
+    AmazonCorrettoCryptoProvider loaded = AmazonCorrettoCryptoProvider.INSTANCE;
+    if (loaded.getLoadingError() != null) {
+      throw new IllegalStateException(loaded.getLoadingError());
+    }
+    return loaded;
+  }
+
+  private synchronized Provider library() throws NoSuchAlgorithmException {
+    if (library == null && !hasFailed) {
+      try {
+        library = loader.get();
+      } catch (RuntimeException | LinkageError e) {
+        hasFailed = true;
+        warnings.accept(
+            "AWS-LC cannot be loaded, so Java checks certificates, and new links cost more: "
+                + Quoted.plain(String.valueOf(causeOf(e).getMessage())));
+      }
+    }
+    if (library == null) {
+      throw new NoSuchAlgorithmException("AWS-LC cannot be loaded");
+    }
+    return library;
+  }
+
+  /// The library hides the linker's message as a suppressed exception.
+  private static Throwable causeOf(Throwable failure) {
+    Throwable next =
+        failure.getSuppressed().length > 0 ? failure.getSuppressed()[0] : failure.getCause();
+    return next == null ? failure : causeOf(next);
+  }
+
+  private final class Ecdsa extends Service {
+    Ecdsa(String algorithm, String identifier) {
+      super(
+          NativeCurves.this,
+          "Signature",
+          algorithm,
+          Ecdsa.class.getName(),
+          List.of(identifier),
+          null);
+    }
+
+    /// AWS-LC also knows curves that the JDK refuses, and the checks of certificates rely on that.
+    @Override
+    public boolean supportsParameter(Object key) {
+      return key instanceof ECKey ec && Strong.has(ec.getParams());
+    }
+
+    @Override
+    public Object newInstance(@Nullable Object parameter) throws NoSuchAlgorithmException {
+      return library().getService(getType(), getAlgorithm()).newInstance(null);
+    }
+  }
+
+  /// The curves of the JDK, whose keys have these very objects as their parameters.
+  private static final class Strong {
+    private static final List<ECParameterSpec> CURVES =
+        List.of(named("secp256r1"), named("secp384r1"), named("secp521r1"));
+
+    static boolean has(@Nullable ECParameterSpec curve) {
+      return curve != null && CURVES.contains(curve);
+    }
+
+    private static ECParameterSpec named(String name) {
+      try {
+        AlgorithmParameters parameters = AlgorithmParameters.getInstance("EC");
+        parameters.init(new ECGenParameterSpec(name));
+        return parameters.getParameterSpec(ECParameterSpec.class);
+      } catch (GeneralSecurityException e) {
+        throw new AssertionError("every JDK has " + name, e);
+      }
+    }
+  }
+}
