@@ -1,14 +1,9 @@
 package org.beaconrelay.app.curves;
 
 import com.amazon.corretto.crypto.provider.AmazonCorrettoCryptoProvider;
-import java.security.AlgorithmParameters;
-import java.security.GeneralSecurityException;
 import java.security.NoSuchAlgorithmException;
 import java.security.Provider;
 import java.security.Security;
-import java.security.interfaces.ECKey;
-import java.security.spec.ECGenParameterSpec;
-import java.security.spec.ECParameterSpec;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -38,6 +33,7 @@ public final class NativeCurves extends Provider {
     putService(new Ecdsa("SHA256withECDSA", "1.2.840.10045.4.3.2"));
     putService(new Ecdsa("SHA384withECDSA", "1.2.840.10045.4.3.3"));
     putService(new Ecdsa("SHA512withECDSA", "1.2.840.10045.4.3.4"));
+    putService(new Ecdsa("NONEwithECDSA")); // BouncyCastle runs it beside each verification
     putService(
         new Service(this, "KeyPairGenerator", "EC", NativeKeys.class.getName(), null, null) {
           @Override
@@ -59,6 +55,7 @@ public final class NativeCurves extends Provider {
     if (loaded.getLoadingError() != null) {
       throw new IllegalStateException(loaded.getLoadingError());
     }
+    loaded.assertHealthy(); // waits for its self-tests
     return loaded;
   }
 
@@ -87,45 +84,19 @@ public final class NativeCurves extends Provider {
   }
 
   private final class Ecdsa extends Service {
-    Ecdsa(String algorithm, String identifier) {
+    Ecdsa(String algorithm, String... aliases) {
       super(
           NativeCurves.this,
           "Signature",
           algorithm,
-          Ecdsa.class.getName(),
-          List.of(identifier),
+          NativeSignature.class.getName(),
+          List.of(aliases),
           null);
-    }
-
-    /// AWS-LC also knows curves that the JDK refuses, and the checks of certificates rely on that.
-    @Override
-    public boolean supportsParameter(Object key) {
-      return key instanceof ECKey ec && Strong.has(ec.getParams());
     }
 
     @Override
     public Object newInstance(@Nullable Object parameter) throws NoSuchAlgorithmException {
-      return library().getService(getType(), getAlgorithm()).newInstance(null);
-    }
-  }
-
-  /// The curves of the JDK, whose keys have these very objects as their parameters.
-  private static final class Strong {
-    private static final List<ECParameterSpec> CURVES =
-        List.of(named("secp256r1"), named("secp384r1"), named("secp521r1"));
-
-    static boolean has(@Nullable ECParameterSpec curve) {
-      return curve != null && CURVES.contains(curve);
-    }
-
-    private static ECParameterSpec named(String name) {
-      try {
-        AlgorithmParameters parameters = AlgorithmParameters.getInstance("EC");
-        parameters.init(new ECGenParameterSpec(name));
-        return parameters.getParameterSpec(ECParameterSpec.class);
-      } catch (GeneralSecurityException e) {
-        throw new AssertionError("every JDK has " + name, e);
-      }
+      return new NativeSignature(getAlgorithm(), library());
     }
   }
 }

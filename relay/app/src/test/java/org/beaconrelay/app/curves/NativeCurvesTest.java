@@ -94,6 +94,9 @@ final class NativeCurvesTest {
             .generatePublic(new X509EncodedKeySpec(weak.getPublic().getEncoded()));
     assertThatThrownBy(() -> verify(Signature.getInstance("SHA256withECDSA"), shown, signature))
         .isInstanceOf(GeneralSecurityException.class);
+    Signature chosen = Signature.getInstance("SHA256withECDSA", OURS);
+    assertThatThrownBy(() -> verify(chosen, shown, signature))
+        .isInstanceOf(GeneralSecurityException.class);
   }
 
   @Test
