@@ -94,8 +94,10 @@ final class TokenRenewalTest {
   }
 
   private void pass(long seconds, long stepS) {
-    for (long untilS = nowS + seconds; nowS < untilS; nowS += stepS) {
+    long beginS = nowS;
+    for (long passedS = stepS; passedS <= seconds; passedS += stepS) {
       renewal.run();
+      nowS = beginS + passedS;
     }
   }
 
