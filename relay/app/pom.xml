@@ -152,7 +152,8 @@
           JVM checks 6,000 digests before it gives the first class, and cannot put a class into an archive.
           Unpacks Netty's native libraries: found where -Djava.library.path points to, they are not looked for in
           all jars, nor unpacked at each start, for which the relay would have to write a file.
-          Does both for Corretto's provider. Its library has the same name on each architecture, so each has a folder.
+          Corretto's provider loses its signature too, and its library is unpacked. That has the same name on each
+          architecture, so each has a folder.
         -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>

@@ -127,7 +127,9 @@ public final class KvEngine implements VersionedEntries {
     StoreAnswer answer =
         store.send(pathOf(name), Map.of("data", fields, "options", Map.of("cas", version)));
     if (answer.isConflict()) {
-      leastVersions.merge(name, version == 0 ? 1L : 0L, Math::max);
+      if (version == 0) { // the entry exists, although a standby may not have it yet
+        leastVersions.merge(name, 1L, Math::max);
+      }
       return false;
     }
     long written = answer.requireOk(store.refusalAdvice()).number("/data/version");
@@ -151,7 +153,7 @@ public final class KvEngine implements VersionedEntries {
     } catch (IOException e) {
       throw new StoreOutageException(
           "no active node of the store has vouched for the list, and this one may have lost its"
-              + " cluster. A write to test that has failed: "
+              + " cluster. A test write has failed too: "
               + e.getMessage(),
           e);
     }

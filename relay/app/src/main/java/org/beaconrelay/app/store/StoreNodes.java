@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// [#seek] uses the same attempts to find a better node than the first that answers.
 ///
-/// A request can thus arrive twice. That does no harm, because each write has check-and-set.
+/// A request can arrive twice. That does no harm: each write of an entry has check-and-set, and a
+/// second login or renewal of a token changes no entry.
 ///
 /// **Thread:** confined to one at a time; blocks.
 final class StoreNodes {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// A field stays until its process leaves. Time proves nothing: a bridge that is cut off goes on
 /// serving the certificates that other bridges renew.
 ///
-/// A bridge whose policy forbids that puts its field into the [ListHead], and confirms nothing.
+/// A bridge that may not write this entry puts its field into the [ListHead], and confirms nothing.
 ///
 /// **Thread:** any; blocks.
 public final class BridgeRegister {
@@ -52,7 +52,12 @@ public final class BridgeRegister {
   private static final Duration INTERVAL = Duration.ofHours(1);
   private static final Duration GRACE = Duration.ofMinutes(10);
 
-  private record Report(Instant time, long version, long revocations) {}
+  private record Report(Instant time, long version, long revocations) {
+    /// Shows only that the bridge runs. No head has these numbers, so the next report is due.
+    Report unconfirmed() {
+      return new Report(time, 0, -1);
+    }
+  }
 
   private final StoreTurns store;
   private final InstantSource clock;
@@ -98,8 +103,7 @@ public final class BridgeRegister {
     if (!head.content().hasPages()) {
       last = null;
     } else if (name != null && isDue(report)) {
-      // Without a confirmation, it still has to show that it runs. The next call tries again.
-      Report written = apply.getAsBoolean() ? report : new Report(report.time(), 0, -1);
+      Report written = apply.getAsBoolean() ? report : report.unconfirmed();
       write(ENTRY, written.time(), written.version());
       last = written;
       if (head.entry().fields().containsKey(id)) {

@@ -247,7 +247,7 @@ public final class Timeouts {
   /// a process of its own broker that has more.
   public static final long DISPLACE_MS = 5_000;
 
-  /// After such a wait, the small processes of that broker need not wait for this long.
+  /// For this long after such a wait, the small processes of that broker displace without waiting.
   public static final long DISPLACE_AT_ONCE_MS = 60_000;
 
   /// A relay that has accepted a link of the bridge within this time is not taken to be at its

@@ -235,18 +235,22 @@ final class ConnectionQueue {
           isAwaited -> {
             lane.isAsking = false;
             if (lane.isWaiting(waiter)) {
-              Entry victim = victimFor(waiter);
-              if (!isAwaited) {
-                take(waiter);
-              } else if (victim != null && calls.checkAccess(take(waiter).request)) {
-                if (!isAtOnce) {
-                  lane.atOnceUntilMs = loop.nowMs() + Timeouts.DISPLACE_AT_ONCE_MS;
-                }
-                replace(victim, waiter);
-              }
+              displaceWithin(waiter, isAwaited, isAtOnce);
             }
             reconcile(loop.nowMs());
           });
+    }
+  }
+
+  private void displaceWithin(Entry waiter, boolean isAwaited, boolean isAtOnce) {
+    Entry victim = victimFor(waiter);
+    if (!isAwaited) {
+      take(waiter);
+    } else if (victim != null && calls.checkAccess(take(waiter).request)) {
+      if (!isAtOnce) {
+        waiter.lane.atOnceUntilMs = loop.nowMs() + Timeouts.DISPLACE_AT_ONCE_MS;
+      }
+      replace(victim, waiter);
     }
   }
 
