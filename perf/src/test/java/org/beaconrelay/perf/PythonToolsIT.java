@@ -1,6 +1,7 @@
 package org.beaconrelay.perf;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,6 +29,7 @@ final class PythonToolsIT {
     "./outages", "--relays=1", "--connections=20", "--busy=5", "--bulk=1", "kill"
   };
   private static final String[] BURST = {"./burst", "--callers=20", "--rounds=1", "chain-beacon"};
+  private static final String[] STORM = {"./storm", "--runs=1", "--rounds=3", "--pairs=50"};
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path folder;
@@ -95,6 +97,51 @@ final class PythonToolsIT {
         .singleElement()
         .asString()
         .matches("\\| 300 +\\| [1-9].*");
+  }
+
+  @Test
+  @Needs({"go", "haproxy", "openssl"})
+  @Tag("system")
+  @Timeout(value = 5, unit = TimeUnit.MINUTES)
+  void comparesNewPairsUnlessALinkIsRejected() throws Exception {
+    Run run = run(Map.of(), STORM);
+    assertThat(run.exitCode()).as("%s", run).isZero();
+    List<String> contenders = List.of("beacon", "haproxy", "go");
+    List<List<String>> rows =
+        run.report()
+            .lines()
+            .filter(line -> line.startsWith("| "))
+            .map(line -> List.of(line.substring(2).split(" +\\| ?", -1)))
+            .filter(cells -> contenders.contains(cells.getFirst()))
+            .toList();
+    assertThat(rows).map(List::getFirst).containsSequence(contenders).hasSize(6);
+
+    List<String> go = rows.get(2);
+    for (List<String> figures : rows.subList(0, 3)) {
+      for (int column : List.of(1, 2)) { // cold and warm; their ratios follow
+        double millis = median(figures.get(column));
+        assertThat(millis).as("%s", run).isBetween(0.1, 1000.0);
+        assertThat(median(figures.get(column + 2)))
+            .isCloseTo(millis / median(go.get(column)), withinPercentage(5));
+      }
+      assertThat(median(figures.get(5))).as("peak memory, MiB").isBetween(2.0, 1000.0);
+    }
+
+    assertThat(List.of(rows.get(3).get(1), rows.get(5).get(1))).containsOnly("X25519MLKEM768");
+    String ofHaproxy = rows.get(4).get(1); // depends on its OpenSSL
+    assertThat(ofHaproxy).isIn("X25519", "X25519MLKEM768");
+    assertThat(run.report().contains("Not the same work: haproxy has negotiated X25519,"))
+        .isEqualTo(ofHaproxy.equals("X25519"));
+
+    Run rejected = run(Map.of("BEACON_ALLOW_FROM", "127.0.0.1/32"), STORM);
+    assertThat(rejected.exitCode()).as("%s", rejected).isOne();
+    assertThat(rejected.errors()).contains("beacon has failed: ").doesNotContain("Traceback");
+    assertThat(rejected.report()).isEmpty();
+  }
+
+  /// @param cell a median, and its range behind it
+  private static double median(String cell) {
+    return Double.parseDouble(cell.substring(0, cell.indexOf(' ')));
   }
 
   @Test
