@@ -65,6 +65,7 @@ COMMANDS = {
     ],
     "ceilings": [f"perf/ceilings --calibration {CALIBRATION}"],
     "startup": ["perf/startup"],
+    "storm": ["perf/storm", "perf/storm --classic"],
     "keepalive": ["perf/keepalive"],
     "restart": ["perf/restart"],
     "fleet": [
