@@ -182,8 +182,8 @@ public final class BridgeFolder extends BridgeIdentity {
     return index.withdrawals();
   }
 
-  /// A bridge reads a record whenever it needs it. This finds the revocations of brokers that are
-  /// not connected.
+  /// A bridge looks at a record whenever it needs it. This finds the revocations of brokers that
+  /// are not connected.
   @Override
   public Collection<InvitedBroker> refresh() throws IOException {
     long begunNs = System.nanoTime();
@@ -211,13 +211,7 @@ public final class BridgeFolder extends BridgeIdentity {
 
   @Override
   @Nullable InvitedBroker find(String id) throws IOException {
-    InvitedBroker saved = read(id);
-    if (saved == null) {
-      return null;
-    }
-    InvitedBroker broker = revocations.applyTo(saved);
-    index.onFound(broker);
-    return broker;
+    return index.find(id);
   }
 
   /// @return what the file has, which can lack a revocation

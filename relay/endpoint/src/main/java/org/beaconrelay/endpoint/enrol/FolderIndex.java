@@ -36,7 +36,9 @@ final class FolderIndex {
   /// The ids of the brokers that were found to have access, and have not lost it since.
   private final Set<String> allowed = ConcurrentHashMap.newKeySet();
 
-  private Map<String, Saved> files = Map.of();
+  /// Replaced as a whole, so that [#find] does not wait for a scan.
+  private volatile Map<String, Saved> files = Map.of();
+
   private Listing listing = new Listing(List.of(), List.of());
   private long withdrawals;
   private @Nullable Object directoryStamp;
@@ -53,10 +55,27 @@ final class FolderIndex {
     this.revocations = revocations;
   }
 
-  /// A broker may have been admitted by this record. Its file can be gone before the next scan.
-  void onFound(InvitedBroker broker) {
-    if (broker.denied() == null && allowed.add(broker.id())) {
+  /// The record of a broker as it is now, with all revocations that this process knows. It reads
+  /// the file only if that has changed since the last scan.
+  @Nullable InvitedBroker find(String id) throws IOException {
+    Saved known = files.get(id);
+    InvitedBroker saved = known != null && isUnchanged(known) ? known.broker() : reader.read(id);
+    if (saved == null) {
+      return null;
+    }
+    InvitedBroker broker = revocations.applyTo(saved);
+    // The broker may be admitted by this record, and its file can be gone before the next scan.
+    if (broker.denied() == null && allowed.add(id)) {
       hasNewlyAllowed = true;
+    }
+    return broker;
+  }
+
+  private boolean isUnchanged(Saved known) {
+    try {
+      return known.stamp().equals(SecretFile.stampOfFile(directory.resolve(known.broker().id())));
+    } catch (IOException _) {
+      return false; // the reader finds out why
     }
   }
 

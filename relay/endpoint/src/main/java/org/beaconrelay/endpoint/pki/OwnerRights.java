@@ -27,6 +27,9 @@ final class OwnerRights {
   /// A path without symbolic links, or the user who has made a link in it.
   private record Way(Path path, int linkOwner) {}
 
+  /// Belongs to the effective user of the calling thread, which is quicker to ask than its status.
+  private static final Path THIS_THREAD = Path.of("/proc/thread-self");
+
   private OwnerRights() {}
 
   /// Works in a directory with the rights of its owner.
@@ -43,7 +46,7 @@ final class OwnerRights {
   }
 
   private static <T> T use(Path directory, boolean ownerCounts, Task<T> task) throws IOException {
-    if (ThreadIds.current().uid() != ThreadIds.ROOT) {
+    if (ownerOf(THIS_THREAD) != ThreadIds.ROOT) {
       return task.run(directory);
     }
     Way way = follow(directory.toAbsolutePath());

@@ -105,6 +105,11 @@ public final class SecretFile {
         });
   }
 
+  /// The value of [#stampsIn] for one file.
+  public static Object stampOfFile(Path file) throws IOException {
+    return OwnerRights.use(directoryOf(file), held -> stamp(held.resolve(file.getFileName())));
+  }
+
   /// Unlike the time of modification, the ctime cannot be set back by a restore.
   private static Object stamp(Path path) throws IOException {
     Map<String, Object> all = Files.readAttributes(path, "unix:ino,ctime,size");
