@@ -72,7 +72,9 @@ public final class OuterTls {
   /// @param isLast whether the handshake has failed, and `bytes` are an alert
   private record Answer(ByteBuffer bytes, boolean isLast) {}
 
+  /// Direct, or Netty would allocate native memory for each call.
   private static final class HandshakeBuffers {
+    private final ByteBuffer inbound = ByteBuffer.allocateDirect(TlsRecords.MAX_LENGTH);
     private final ByteBuffer outbound = ByteBuffer.allocateDirect(TlsBuffers.OUTBOUND_BYTES);
     private final ByteBuffer plaintext = ByteBuffer.allocateDirect(TlsRecords.MAX_LENGTH);
   }
@@ -177,8 +179,9 @@ public final class OuterTls {
     return -Errno.EAGAIN;
   }
 
-  private Answer answer(ByteBuffer message) {
+  private Answer answer(ByteBuffer copy) {
     HandshakeBuffers buffers = HANDSHAKE_BUFFERS.get();
+    ByteBuffer message = buffers.inbound.clear().put(copy).flip();
     ByteBuffer out = buffers.outbound.clear();
     boolean isLast;
     try {
