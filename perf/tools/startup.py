@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures how long a relay takes from the start of its process until it is ready, and a broker with a new invitation
 until its first caller has an answer. Reports the CPU time and the memory that they have used by then. To measure
-another option of Java, set JAVA_TOOL_OPTIONS.
+another option of Java, set JAVA_OPTS_BEACON.
 """
 from __future__ import annotations
 

@@ -93,6 +93,27 @@ final class ReleaseIT {
         .contains(hashLineOf(root));
   }
 
+  /// The image has a launcher of its own, because it has no shell.
+  @Test
+  @Needs(value = "unshare", root = true)
+  void imageGivesOnlyARelayItsOptions() throws Exception {
+    String unpack = "tar -xf \"$0\" && tar -xf \"$(ls -S blobs/sha256/* | head -1)\" && mkdir proc";
+    run("sh", "-c", unpack, release.image().toString());
+    String start =
+        """
+        JAVA_TOOL_OPTIONS='-Xshare:on -XX:+UnlockDiagnosticVMOptions -XX:+PrintFlagsFinal' \\
+          unshare --mount --mount-proc --root=. /usr/lib/beacon/bin/beacon "$0" --help
+        """;
+    assertThat(run("sh", "-c", start, "relay"))
+        .containsPattern("SharedArchiveFile += .*/relay.jsa")
+        .containsPattern("C1ProfileCalls += false")
+        .contains("beacon relay");
+    assertThat(run("sh", "-c", start, "broker"))
+        .containsPattern("SharedArchiveFile += .*/beacon.jsa")
+        .containsPattern("C1ProfileCalls += true")
+        .contains("beacon broker");
+  }
+
   /// The demo runs relay, bridge and broker.
   @Test
   @Needs(value = "unshare", root = true)
@@ -176,14 +197,20 @@ final class ReleaseIT {
   }
 
   @Test
-  void classDataArchiveIsReproducible() throws Exception {
+  void classDataArchivesAreReproducible() throws Exception {
     Path copy = folder.resolve("copy");
     run("cp", "-a", release.tree().toString(), copy.toString());
-    Path archive = copy.resolve("lib/beacon.jsa");
-    Files.delete(archive);
+    List<String> archives = List.of("lib/relay.jsa", "lib/beacon.jsa");
+    for (String archive : archives) {
+      Files.delete(copy.resolve(archive));
+    }
 
     run(Release.PROJECT.resolve("deploy/class-data").toString(), copy.toString());
-    assertThat(Files.mismatch(archive, release.tree().resolve("lib/beacon.jsa"))).isEqualTo(-1);
+    for (String archive : archives) {
+      assertThat(Files.mismatch(copy.resolve(archive), release.tree().resolve(archive)))
+          .as(archive)
+          .isEqualTo(-1);
+    }
   }
 
   /// Other tests read the packages while this one assembles them again.

@@ -83,10 +83,11 @@ final class PythonToolsIT {
   }
 
   @Test
+  @Needs("openssl")
   void measuresStarts() throws Exception {
     assertThat(rows("./startup", "--rounds=1"))
-        .hasSize(2)
-        .allMatch(row -> row.matches("\\| (off|self-signed) +\\| [1-9].*"));
+        .hasSize(3)
+        .allMatch(row -> row.matches("\\| (relay --tls (off|self-signed)|broker) +\\| [1-9].*"));
   }
 
   @Test

@@ -70,12 +70,17 @@ class BeaconProcess implements AutoCloseable {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("@" + config.resolve("jvm.options"));
+    boolean isRelay = name.equals("relay");
+    if (isRelay) {
+      command.add("@" + config.resolve("relay.options"));
+    }
     // `prove` searches gigabytes of memory, so it needs the optimizing compiler.
     if (!COMPILER.isEmpty() && !name.equals("prove")) {
       command.add(COMPILER);
     }
     command.add("-Djava.library.path=" + JAR.resolveSibling("native"));
-    command.add("-XX:SharedArchiveFile=" + JAR.resolveSibling("beacon.jsa"));
+    command.add(
+        "-XX:SharedArchiveFile=" + JAR.resolveSibling(isRelay ? "relay.jsa" : "beacon.jsa"));
     command.addAll(List.of("-jar", JAR.toString()));
     return command;
   }

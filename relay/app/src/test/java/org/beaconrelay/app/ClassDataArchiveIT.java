@@ -12,13 +12,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// The class-data archive that the launcher makes for the packaged program.
+/// The class-data archives that the launcher makes for the packaged program.
 @Tag("slow")
 final class ClassDataArchiveIT {
   private static final Path CONFIG = Path.of("../../native-config").toAbsolutePath().normalize();
   private static final Path JAR = Path.of("target/beacon.jar").toAbsolutePath().normalize();
-  private static final Path ARCHIVE = Path.of("target/beacon.jsa").toAbsolutePath();
 
   @TempDir static Path folder;
 
@@ -28,9 +29,10 @@ final class ClassDataArchiveIT {
     Programs.run(folder, CONFIG.resolve("archive-classes").toString());
   }
 
-  @Test
-  void fitsTheProgram() throws IOException, InterruptedException {
-    String said = Programs.run(folder, version(ARCHIVE, "-Xshare:on"));
+  @ParameterizedTest
+  @ValueSource(strings = {"relay.jsa", "beacon.jsa"})
+  void fitsTheProgram(String archive) throws IOException, InterruptedException {
+    String said = Programs.run(folder, version(JAR.resolveSibling(archive), "-Xshare:on"));
 
     assertThat(said).startsWith("version ");
   }

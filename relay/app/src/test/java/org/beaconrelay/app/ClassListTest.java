@@ -6,17 +6,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// The stored list of the classes in the class-data archive.
+/// The stored lists of the classes in the class-data archives.
 final class ClassListTest {
-  private static final Path LIST = Path.of("../../native-config/classes.list");
-
   /// A class that was renamed is loaded from its jar instead, which slows down the start unnoticed.
-  @Test
-  void listsOnlyExistingClasses() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"relay.classes", "beacon.classes"})
+  void listsOnlyExistingClasses(String list) throws IOException {
     List<String> own =
-        Files.readAllLines(LIST).stream()
+        Files.readAllLines(Path.of("../../native-config", list)).stream()
             .filter(line -> line.startsWith("org/beaconrelay/"))
             .toList();
     assertThat(own).hasSizeGreaterThan(100);

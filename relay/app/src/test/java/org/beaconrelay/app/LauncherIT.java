@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// `beacon` of a checkout whose folder has a space, a colon and an umlaut in its name.
@@ -45,7 +46,20 @@ final class LauncherIT {
     assertThat(run("\"$folder/beacon\" version"))
         .startsWith("version ")
         .containsPattern("\nbuild-sha256 +[0-9a-f]{64}\n");
-    assertThat(run("ls \"$folder/relay/app/target\"")).contains("beacon.jsa");
+    assertThat(run("ls \"$folder/relay/app/target\"")).contains("beacon.jsa", "relay.jsa");
+  }
+
+  /// Without a profile, bridge and broker would need two thirds more CPU time for a request.
+  @ParameterizedTest
+  @CsvSource({"relay, relay.jsa, false", "broker, beacon.jsa, true"})
+  void givesOnlyARelayItsOptions(String command, String archive, boolean profiles)
+      throws Exception {
+    assertThat(
+            run(
+                "JAVA_OPTS_BEACON='-Xshare:on -XX:+UnlockDiagnosticVMOptions -XX:+PrintFlagsFinal' \"$folder/beacon\" %s --help"
+                    .formatted(command)))
+        .containsPattern("SharedArchiveFile += .*/" + archive)
+        .containsPattern("C1ProfileCalls += " + profiles);
   }
 
   /// docker compose writes them for variables that are not set.

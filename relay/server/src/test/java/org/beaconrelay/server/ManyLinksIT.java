@@ -27,6 +27,7 @@ final class ManyLinksIT {
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "@" + Path.of("..", "..", "native-config", "jvm.options"),
+                "@" + Path.of("..", "..", "native-config", "relay.options"),
                 "--enable-native-access=ALL-UNNAMED",
                 "-D%s=%d".formatted(LINKS, Integer.getInteger(LINKS, 20_000)),
                 "-cp",

@@ -40,6 +40,7 @@ final class MeasuredRelay implements AutoCloseable {
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "@" + Path.of("..", "..", "native-config", "jvm.options"),
+                "@" + Path.of("..", "..", "native-config", "relay.options"),
                 // Otherwise three of four collections leave up to 5 % of garbage, which counts as
                 // used.
                 "-XX:MarkSweepDeadRatio=0",
