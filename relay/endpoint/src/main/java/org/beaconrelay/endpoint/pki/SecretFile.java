@@ -107,7 +107,15 @@ public final class SecretFile {
 
   /// The value of [#stampsIn] for one file.
   public static Object stampOfFile(Path file) throws IOException {
-    return OwnerRights.use(directoryOf(file), held -> stamp(held.resolve(file.getFileName())));
+    return OwnerRights.use(
+        directoryOf(file),
+        directory -> {
+          Path held = directory.resolve(file.getFileName());
+          // NFS may answer from its cache until the file is opened: nfs(5), close-to-open.
+          try (FileChannel _ = FileChannel.open(held)) {
+            return stamp(held);
+          }
+        });
   }
 
   /// Unlike the time of modification, the ctime cannot be set back by a restore.
