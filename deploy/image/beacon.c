@@ -14,7 +14,8 @@ int main(int count, char **given) {
   // Also for the file of options, the null pointer at the end, and a name if `count` is 0.
   char **command = calloc(count + 3, sizeof *command);
   if (command != NULL) {
-    int is_relay = count > 1 && strcmp(given[1], "relay") == 0;
+    // `prove` passes its options on to its relays.
+    int is_relay = count > 1 && (strcmp(given[1], "relay") == 0 || strcmp(given[1], "prove") == 0);
     command[0] = JAVA;
     command[1] = is_relay ? "@" ROOT "/lib/image-relay.options" : "@" ROOT "/lib/image.options";
     for (int i = 1; i < count; i++) {

@@ -70,7 +70,7 @@ class BeaconProcess implements AutoCloseable {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("@" + config.resolve("jvm.options"));
-    boolean isRelay = name.equals("relay");
+    boolean isRelay = name.equals("relay") || name.equals("prove");
     if (isRelay) {
       command.add("@" + config.resolve("relay.options"));
     }

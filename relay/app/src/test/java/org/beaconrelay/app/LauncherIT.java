@@ -51,7 +51,7 @@ final class LauncherIT {
 
   /// Without a profile, bridge and broker would need two thirds more CPU time for a request.
   @ParameterizedTest
-  @CsvSource({"relay, relay.jsa, false", "broker, beacon.jsa, true"})
+  @CsvSource({"relay, relay.jsa, false", "prove, relay.jsa, false", "broker, beacon.jsa, true"})
   void givesOnlyARelayItsOptions(String command, String archive, boolean profiles)
       throws Exception {
     assertThat(
