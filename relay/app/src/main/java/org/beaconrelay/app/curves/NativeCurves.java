@@ -1,10 +1,13 @@
 package org.beaconrelay.app.curves;
 
 import com.amazon.corretto.crypto.provider.AmazonCorrettoCryptoProvider;
+import com.amazon.corretto.crypto.provider.SelfTestStatus;
 import java.security.NoSuchAlgorithmException;
 import java.security.Provider;
 import java.security.Security;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.beaconrelay.app.terminal.Quoted;
@@ -18,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// **Thread:** any.
 public final class NativeCurves extends Provider {
   private static final long serialVersionUID = 1L;
+  private static final int SELF_TEST_MS = 500;
 
   private final transient Supplier<Provider> loader;
   private final transient Consumer<String> warnings;
@@ -55,7 +59,13 @@ public final class NativeCurves extends Provider {
     if (loaded.getLoadingError() != null) {
       throw new IllegalStateException(loaded.getLoadingError());
     }
-    loaded.assertHealthy(); // waits for its self-tests
+    // It runs its self-tests in the background. Asked before they end, it would run them again.
+    for (int ms = 0;
+        ms < SELF_TEST_MS && loaded.getSelfTestStatus() == SelfTestStatus.NOT_RUN;
+        ms++) {
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+    }
+    loaded.assertHealthy();
     return loaded;
   }
 

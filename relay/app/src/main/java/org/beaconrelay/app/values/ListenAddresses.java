@@ -1,5 +1,6 @@
 package org.beaconrelay.app.values;
 
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -22,7 +23,9 @@ public final class ListenAddresses {
   private ListenAddresses() {}
 
   static List<InetSocketAddress> all(String text) throws BadValueException {
-    return all(text, HostLimits.hasIpv6());
+    // Asking the kernel would make a broker link the C library, which delays its start.
+    boolean isPlainIpv4 = parse(text).getAddress() instanceof Inet4Address && !isLocalhost(text);
+    return all(text, !isPlainIpv4 && HostLimits.hasIpv6());
   }
 
   /// `[::]` stands for all IPv6 addresses of this host, which can be none. So the same
@@ -32,9 +35,13 @@ public final class ListenAddresses {
     if (!ipv6 && address.equals(at("::", address.getPort()))) {
       return List.of();
     }
-    return ipv6 && text.toLowerCase(Locale.ROOT).startsWith("localhost:")
+    return ipv6 && isLocalhost(text)
         ? List.of(at("127.0.0.1", address.getPort()), at("::1", address.getPort()))
         : List.of(address);
+  }
+
+  private static boolean isLocalhost(String text) {
+    return text.toLowerCase(Locale.ROOT).startsWith("localhost:");
   }
 
   private static InetSocketAddress at(String host, int port) {
