@@ -44,7 +44,7 @@
     <junit.version>6.1.3</junit.version>
     <kubernetes.version>25.0.0</kubernetes.version>
     <!-- 4.2.19 and 4.2.20 were published without their native files. -->
-    <netty.version>4.2.21.Final</netty.version>
+    <netty.version>4.2.18.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
