@@ -399,7 +399,7 @@ final class RandomWorld {
               .filter(TunnelSocket.class::isInstance)
               .map(socket -> socket.tcp)
               .toList();
-      for (TcpEnd end : older.subList(0, older.size() - 1)) {
+      for (TcpEnd end : older.subList(0, Math.max(0, older.size() - 1))) {
         world.log(broker, "loses a tunnel during a HELLO");
         end.cut();
         end.onReset();
