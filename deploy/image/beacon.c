@@ -11,7 +11,7 @@
 #define JAVA ROOT "/runtime/bin/java"
 
 int main(int count, char **given) {
-  // Also for the file of options, the null pointer at the end, and a name if `count` is 0.
+  // Three more: the file of options, the closing null pointer, and Java's name if `count` is 0.
   char **command = calloc(count + 3, sizeof *command);
   if (command != NULL) {
     // `prove` passes its options on to its relays.

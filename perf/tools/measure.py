@@ -65,7 +65,7 @@ COMMANDS = {
     ],
     "ceilings": [f"perf/ceilings --calibration {CALIBRATION}"],
     "startup": ["perf/startup"],
-    "storm": ["perf/storm", "perf/storm --classic"],
+    "storm": ["perf/storm --runs 3", "perf/storm --runs 3 --classic"],
     "keepalive": ["perf/keepalive"],
     "restart": ["perf/restart"],
     "fleet": [

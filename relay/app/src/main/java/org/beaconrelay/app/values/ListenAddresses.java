@@ -1,11 +1,11 @@
 package org.beaconrelay.app.values;
 
-import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BooleanSupplier;
 import org.beaconrelay.endpoint.net.HostPort;
 import org.beaconrelay.server.Addresses;
 import org.beaconrelay.server.HostLimits;
@@ -23,25 +23,22 @@ public final class ListenAddresses {
   private ListenAddresses() {}
 
   static List<InetSocketAddress> all(String text) throws BadValueException {
-    // Asking the kernel would make a broker link the C library, which delays its start.
-    boolean isPlainIpv4 = parse(text).getAddress() instanceof Inet4Address && !isLocalhost(text);
-    return all(text, !isPlainIpv4 && HostLimits.hasIpv6());
+    return all(text, HostLimits::hasIpv6);
   }
 
   /// `[::]` stands for all IPv6 addresses of this host, which can be none. So the same
   /// configuration with `0.0.0.0` and `[::]` works on every host.
-  static List<InetSocketAddress> all(String text, boolean ipv6) throws BadValueException {
+  ///
+  /// @param hasIpv6 is asked only if it matters, because its first answer delays a broker's start
+  static List<InetSocketAddress> all(String text, BooleanSupplier hasIpv6)
+      throws BadValueException {
     InetSocketAddress address = parse(text);
-    if (!ipv6 && address.equals(at("::", address.getPort()))) {
+    if (address.equals(at("::", address.getPort())) && !hasIpv6.getAsBoolean()) {
       return List.of();
     }
-    return ipv6 && isLocalhost(text)
+    return text.toLowerCase(Locale.ROOT).startsWith("localhost:") && hasIpv6.getAsBoolean()
         ? List.of(at("127.0.0.1", address.getPort()), at("::1", address.getPort()))
         : List.of(address);
-  }
-
-  private static boolean isLocalhost(String text) {
-    return text.toLowerCase(Locale.ROOT).startsWith("localhost:");
   }
 
   private static InetSocketAddress at(String host, int port) {

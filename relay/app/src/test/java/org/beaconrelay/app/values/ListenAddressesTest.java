@@ -61,11 +61,11 @@ final class ListenAddressesTest {
   /// So that the Helm charts can have the same configuration in every cluster.
   @Test
   void allAddressesOfIpv6CanBeNone() throws BadValueException {
-    assertThat(ListenAddresses.all("[::]:443", true)).containsExactly(address("::", 443));
-    assertThat(ListenAddresses.all("[::]:443", false)).isEmpty();
-    assertThat(ListenAddresses.all("[::1]:443", false)).containsExactly(address("::1", 443));
+    assertThat(ListenAddresses.all("[::]:443", () -> true)).containsExactly(address("::", 443));
+    assertThat(ListenAddresses.all("[::]:443", () -> false)).isEmpty();
+    assertThat(ListenAddresses.all("[::1]:443", () -> false)).containsExactly(address("::1", 443));
     ValueType<List<InetSocketAddress>> onlyIpv4 =
-        ListenAddresses.TYPE.list(text -> ListenAddresses.all(text, false));
+        ListenAddresses.TYPE.list(text -> ListenAddresses.all(text, () -> false));
     assertThat(onlyIpv4.parse("0.0.0.0:443,[::]:443")).containsExactly(address("0.0.0.0", 443));
     assertThatExceptionOfType(BadValueException.class)
         .isThrownBy(() -> onlyIpv4.parse("[::]:443"))

@@ -27,7 +27,7 @@ final class OwnerRights {
   /// A path without symbolic links, or the user who has made a link in it.
   private record Way(Path path, int linkOwner) {}
 
-  /// Belongs to the effective user of the calling thread, which is quicker to ask than its status.
+  /// Its owner is the effective user of the calling thread. That costs one stat(2), and no parsing.
   private static final Path THIS_THREAD = Path.of("/proc/thread-self");
 
   private OwnerRights() {}
