@@ -29,6 +29,7 @@ final class RelayPlan {
           RelayOptions.MAX_PENDING_PER_ADDRESS,
           RelayOptions.MAX_WAITING_PER_HASH,
           RelayOptions.ANNOUNCE_RATE_PER_ADDRESS,
+          RelayOptions.DELAY_BURSTS,
           RelayOptions.BYTE_RATE_PER_PAIR,
           RelayOptions.BYTE_RATE);
 
@@ -85,6 +86,12 @@ final class RelayPlan {
     settings.raise(RelayOptions.ANNOUNCE_RATE_PER_ADDRESS, perSecond);
     settings.raise(RelayOptions.MAX_PENDING_PER_ADDRESS, pending);
     settings.raise(RelayOptions.MAX_PENDING, 2 * pending);
+    // A raised limit must not reject a burst that its default would delay.
+    if (!config.isGiven(RelayOptions.DELAY_BURSTS)
+        && (settings.isRaised(RelayOptions.ANNOUNCE_RATE_PER_ADDRESS)
+            || settings.isRaised(RelayOptions.MAX_PENDING_PER_ADDRESS))) {
+      settings.print(RelayOptions.DELAY_BURSTS, true);
+    }
   }
 
   /// A relay uses no more cores than it has event loops.

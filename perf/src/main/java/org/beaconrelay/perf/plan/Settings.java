@@ -52,6 +52,10 @@ final class Settings {
     raise(option, config.get(option), needed, Integer.MAX_VALUE);
   }
 
+  boolean isRaised(Option<Integer> option) {
+    return raised.containsKey(option);
+  }
+
   /// The limit that holds.
   int of(Option<Integer> option, int byDefault) {
     return raised.getOrDefault(option, config.get(option, byDefault));

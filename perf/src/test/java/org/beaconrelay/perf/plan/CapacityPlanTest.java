@@ -296,7 +296,7 @@ final class CapacityPlanTest {
     }
     assertThat(report)
         .contains("max-links-per-address=30000\n", "    max-links-per-address: \"30000\"\n")
-        .contains("announce-rate-per-address=334/s\n")
+        .contains("announce-rate-per-address=334/s\n", "delay-bursts=on\n")
         .contains("max-tunnels-per-broker=15000\n", "net.ipv4.tcp_tw_reuse");
   }
 

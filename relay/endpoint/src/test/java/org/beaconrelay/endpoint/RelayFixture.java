@@ -20,6 +20,7 @@ import org.beaconrelay.server.link.LinkRecord;
 import org.beaconrelay.server.metrics.Counter;
 import org.beaconrelay.server.settings.AccessSettings;
 import org.beaconrelay.server.settings.DataPath;
+import org.beaconrelay.server.settings.DelaySettings;
 import org.beaconrelay.server.settings.EngineSettings;
 import org.beaconrelay.server.settings.Keepalive;
 import org.beaconrelay.server.settings.LimitSettings;
@@ -105,7 +106,7 @@ public final class RelayFixture implements AutoCloseable {
                 LimitSettings.OFF,
                 LimitSettings.OFF,
                 LimitSettings.OFF,
-                0,
+                DelaySettings.NONE,
                 LimitSettings.DEFAULT_MAX_WAITING_PER_HASH,
                 LimitSettings.OFF,
                 LimitSettings.OFF,

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.beaconrelay.protocol.Announce;
 import org.beaconrelay.protocol.BridgeList;
@@ -55,7 +56,10 @@ final class RejectionTest {
     Counters<Counter> counters = new Counters<>(Counter.class);
     AccessRules access =
         new AccessRules(
-            settings.access(), new Admission(9, 9, 9, 9, 0), KeyedHash.random(), counters);
+            settings.access(),
+            new Admission(9, 9, 9, 9, 0, Set.of()),
+            KeyedHash.random(),
+            counters);
     try (Loopback loopback = new Loopback();
         CryptoThreads crypto = new CryptoThreads(1)) {
       Loopback.Connection connection = loopback.connect();

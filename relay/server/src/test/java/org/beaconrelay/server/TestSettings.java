@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import org.beaconrelay.server.settings.AccessSettings;
 import org.beaconrelay.server.settings.DataPath;
+import org.beaconrelay.server.settings.DelaySettings;
 import org.beaconrelay.server.settings.EngineSettings;
 import org.beaconrelay.server.settings.Keepalive;
 import org.beaconrelay.server.settings.LimitSettings;
@@ -61,7 +62,7 @@ final class TestSettings {
             maxLinksPerAddress,
             maxPending,
             maxPendingPerAddress,
-            maxDelayed,
+            new DelaySettings(maxDelayed, true, true),
             maxWaitingPerHash,
             LimitSettings.OFF,
             announceRatePerAddress,

@@ -195,8 +195,8 @@ public final class RelayOptions {
               LimitSettings.DEFAULT_MAX_PENDING_PER_ADDRESS)
           .help(
               "The same for one source address. Further links are rejected with ADDRESS_LIMIT, or"
-                  + " reset. They are delayed first, unless you set this or"
-                  + " `--announce-rate-per-address`.");
+                  + " reset. They are delayed first, unless you set this without"
+                  + " `--delay-bursts`.");
 
   public static final Option<Integer> MAX_WAITING_PER_HASH =
       ALL.add(LIMITS, "max-waiting-per-hash", LIMIT, LimitSettings.DEFAULT_MAX_WAITING_PER_HASH)
@@ -212,8 +212,14 @@ public final class RelayOptions {
               LimitSettings.DEFAULT_ANNOUNCE_RATE_PER_ADDRESS)
           .help(
               "New links per second of one source address. Further links are rejected with"
-                  + " RATE_LIMITED, or reset. They are delayed first, unless you set this or"
-                  + " `--max-pending-per-address`.");
+                  + " RATE_LIMITED, or reset. They are delayed first, unless you set this without"
+                  + " `--delay-bursts`.");
+
+  public static final Option<Boolean> DELAY_BURSTS =
+      ALL.add(LIMITS, "delay-bursts", ValueType.ON_OFF.labelled("[on|off]"), false)
+          .help(
+              "With `on`, a `--max-pending-per-address` or `--announce-rate-per-address` that you"
+                  + " set delays links for up to 8 s before it rejects them, as its default does.");
 
   public static final Option<Long> BYTE_RATE_PER_PAIR =
       ALL.add(LIMITS, "byte-rate-per-pair", BYTE_RATE_LIMIT, 0L)

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.beaconrelay.app.doctor.Host;
 import org.beaconrelay.app.options.LogOptions;
+import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.RelayOptions;
 import org.beaconrelay.app.values.ListenAddresses;
@@ -14,6 +15,7 @@ import org.beaconrelay.server.Addresses;
 import org.beaconrelay.server.DescriptorPlan;
 import org.beaconrelay.server.HeapNeeds;
 import org.beaconrelay.server.settings.AccessSettings;
+import org.beaconrelay.server.settings.DelaySettings;
 import org.beaconrelay.server.settings.EngineSettings;
 import org.beaconrelay.server.settings.LimitSettings;
 import org.beaconrelay.server.settings.ListenSettings;
@@ -183,22 +185,26 @@ final class RelayConfigReader {
   private LimitSettings limits(DescriptorPlan plan, int eventLoops) {
     int maxWaiting = values.get(RelayOptions.MAX_WAITING_PER_HASH);
     int maxLinks = maxLinks(plan, eventLoops);
-    // An operator who sets one of these limits expects refusals beyond it.
-    boolean delays =
-        !values.isGiven(RelayOptions.MAX_PENDING_PER_ADDRESS)
-            && !values.isGiven(RelayOptions.ANNOUNCE_RATE_PER_ADDRESS);
     return new LimitSettings(
         maxLinks,
         values.get(RelayOptions.MAX_LINKS_PER_ADDRESS),
         values.get(RelayOptions.MAX_PENDING),
         values.get(RelayOptions.MAX_PENDING_PER_ADDRESS),
-        delays ? LimitSettings.defaultMaxDelayed(maxLinks) : 0,
+        DelaySettings.of(
+            maxLinks,
+            delays(RelayOptions.MAX_PENDING_PER_ADDRESS),
+            delays(RelayOptions.ANNOUNCE_RATE_PER_ADDRESS)),
         maxWaiting,
         // A broker that is displaced comes back with a new handshake, which slows down all others.
         values.isGiven(RelayOptions.MAX_WAITING_PER_HASH) ? maxWaiting : LimitSettings.OFF,
         values.get(RelayOptions.ANNOUNCE_RATE_PER_ADDRESS),
         values.get(RelayOptions.BYTE_RATE_PER_PAIR),
         values.get(RelayOptions.BYTE_RATE));
+  }
+
+  /// An operator who sets a limit expects rejections beyond it.
+  private boolean delays(Option<Integer> limit) {
+    return !values.isGiven(limit) || values.get(RelayOptions.DELAY_BURSTS);
   }
 
   private DescriptorPlan descriptorPlan(int eventLoops) {

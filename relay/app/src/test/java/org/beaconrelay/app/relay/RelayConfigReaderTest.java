@@ -27,6 +27,7 @@ import org.beaconrelay.server.HostLimits;
 import org.beaconrelay.server.settings.AccessSettings;
 import org.beaconrelay.server.settings.AddressRange;
 import org.beaconrelay.server.settings.DataPath;
+import org.beaconrelay.server.settings.DelaySettings;
 import org.beaconrelay.server.settings.EngineSettings;
 import org.beaconrelay.server.settings.Keepalive;
 import org.beaconrelay.server.settings.LimitSettings;
@@ -115,7 +116,7 @@ final class RelayConfigReaderTest {
                     4096,
                     1024,
                     128,
-                    Math.min(4096, plan.maxLinks() / 4),
+                    new DelaySettings(Math.min(4096, plan.maxLinks() / 4), true, true),
                     256,
                     LimitSettings.OFF,
                     200,
@@ -192,7 +193,8 @@ final class RelayConfigReaderTest {
                     64 << 10,
                     8L << 20,
                     DescriptorPlan.of(20_000, 2).maxPipes()),
-                new LimitSettings(1000, 400, 30, 20, 0, 16, 16, 5, 64 << 10, 1 << 20),
+                new LimitSettings(
+                    1000, 400, 30, 20, DelaySettings.NONE, 16, 16, 5, 64 << 10, 1 << 20),
                 new TimeoutSettings(
                     Duration.ofSeconds(5),
                     Duration.ofHours(1),
@@ -391,7 +393,32 @@ final class RelayConfigReaderTest {
     int off = LimitSettings.OFF;
     assertThat(settings.limits())
         .isEqualTo(
-            new LimitSettings(settings.limits().maxLinks(), off, off, off, 0, off, off, off, 0, 0));
+            new LimitSettings(
+                settings.limits().maxLinks(),
+                off,
+                off,
+                off,
+                DelaySettings.NONE,
+                off,
+                off,
+                off,
+                0,
+                0));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--announce-rate-per-address=334/s, true, false",
+    "--max-pending-per-address=200, false, true",
+    "--max-pending-per-address=200 --announce-rate-per-address=334/s, false, false",
+    "--max-pending-per-address=200 --announce-rate-per-address=334/s --delay-bursts, true, true",
+    "--delay-bursts=off, true, true"
+  })
+  void aLimitThatIsSetChangesOnlyItself(String flags, boolean overPending, boolean overRate)
+      throws Exception {
+    DelaySettings delays = parse(flags.split(" ")).settings().limits().delays();
+    assertThat(delays.overPending()).isEqualTo(overPending);
+    assertThat(delays.overRate()).isEqualTo(overRate);
   }
 
   @Test

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The limits on links that have not announced yet, and on the links of one source address. A
@@ -34,6 +35,7 @@ public final class Admission {
   private final int maxPendingPerSource;
   private final int maxLinksPerSource;
   private final int maxDelayed;
+  private final Set<Refusal> delaying;
   private final TokenBucket announces;
   private final TokenBucket notices = new TokenBucket(NOTICES_PER_SECOND);
   private final SourceTable accounts = new SourceTable();
@@ -49,12 +51,15 @@ public final class Admission {
   /// @param maxLinksPerSource open links of one source
   /// @param announcesPerSecond new links per second of one source, with a burst of the same number
   /// @param maxDelayed see [#delay]; can be 0
+  /// @param delaying the limits over which a link is delayed
   public Admission(
       int maxPending,
       int maxPendingPerSource,
       int maxLinksPerSource,
       int announcesPerSecond,
-      int maxDelayed) {
+      int maxDelayed,
+      Set<Refusal> delaying) {
+    this.delaying = delaying;
     this.maxDelayed = maxDelayed;
     this.maxPending = maxPending;
     this.maxPendingPerSource = maxPendingPerSource;
@@ -103,8 +108,7 @@ public final class Admission {
   /// @return false if the link has to be refused
   public synchronized boolean delay(
       LimitedLink link, Refusal refusal, long sourceHash, long nowNs) {
-    boolean isTooFast =
-        refusal == Refusal.MAX_PENDING_PER_ADDRESS || refusal == Refusal.ANNOUNCE_RATE_PER_ADDRESS;
+    boolean isTooFast = delaying.contains(refusal);
     if (link.delayed) {
       // It cannot wait in the kernel while the relay is busy, as a new link does.
       return isTooFast || refusal == Refusal.MAX_PENDING;

@@ -1,11 +1,15 @@
 package org.beaconrelay.server.link;
 
 import java.time.InstantSource;
+import java.util.EnumSet;
+import java.util.Set;
 import org.beaconrelay.server.admission.Admission;
 import org.beaconrelay.server.admission.LinkBudget;
+import org.beaconrelay.server.admission.Refusal;
 import org.beaconrelay.server.proof.ProofVerifier;
 import org.beaconrelay.server.rendezvous.KeyedHash;
 import org.beaconrelay.server.replicas.Offers;
+import org.beaconrelay.server.settings.DelaySettings;
 import org.beaconrelay.server.settings.LimitSettings;
 import org.beaconrelay.server.settings.RelaySettings;
 import org.beaconrelay.server.splice.TotalRates;
@@ -43,12 +47,24 @@ public record RelayTools(
             limits.maxPendingPerAddress(),
             limits.maxLinksPerAddress(),
             limits.announceRatePerAddress(),
-            limits.maxDelayed()),
+            limits.delays().maxLinks(),
+            delayedRefusals(limits.delays())),
         KeyedHash.random(),
         settings.listen().requireProof() ? new ProofVerifier(InstantSource.system()) : null,
         new CryptoThreads(settings.engine().eventLoops()),
         TotalRates.of(limits),
         new Surveys(),
         settings.hops() == null ? null : new Offers());
+  }
+
+  private static Set<Refusal> delayedRefusals(DelaySettings delays) {
+    Set<Refusal> refusals = EnumSet.noneOf(Refusal.class);
+    if (delays.overPending()) {
+      refusals.add(Refusal.MAX_PENDING_PER_ADDRESS);
+    }
+    if (delays.overRate()) {
+      refusals.add(Refusal.ANNOUNCE_RATE_PER_ADDRESS);
+    }
+    return refusals;
   }
 }

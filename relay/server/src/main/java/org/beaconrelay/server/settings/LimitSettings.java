@@ -10,9 +10,7 @@ import static org.beaconrelay.server.settings.RelaySettings.require;
 /// @param maxLinksPerAddress open links of one source address, without paired bridge links
 /// @param maxPending links that have not announced yet
 /// @param maxPendingPerAddress links of one source address that have not announced yet
-/// @param maxDelayed links that wait before their handshake, because their source has reached
-///   `maxPendingPerAddress` or `announceRatePerAddress`. One source gets half of them. 0 = they are
-///   refused at once
+/// @param delays which links over a limit wait, instead of being rejected
 /// @param maxWaitingBridges waiting bridge links of one info_hash
 /// @param maxWaitingBrokers waiting broker links of one info_hash
 /// @param announceRatePerAddress new links per second of one source address, with a burst of the
@@ -24,7 +22,7 @@ public record LimitSettings(
     int maxLinksPerAddress,
     int maxPending,
     int maxPendingPerAddress,
-    int maxDelayed,
+    DelaySettings delays,
     int maxWaitingBridges,
     int maxWaitingBrokers,
     int announceRatePerAddress,
@@ -44,17 +42,11 @@ public record LimitSettings(
     require(maxLinksPerAddress >= 1, "maxLinksPerAddress is at least 1");
     require(maxPending >= 1, "maxPending is at least 1");
     require(maxPendingPerAddress >= 1, "maxPendingPerAddress is at least 1");
-    require(maxDelayed >= 0, "maxDelayed is not negative");
     require(maxWaitingBridges >= 1, "maxWaitingBridges is at least 1");
     require(maxWaitingBrokers >= 1, "maxWaitingBrokers is at least 1");
     require(announceRatePerAddress >= 1, "announceRatePerAddress is at least 1");
     require(bytesPerSecondPerPair >= 0, "bytesPerSecondPerPair is not negative");
     require(bytesPerSecond >= 0, "bytesPerSecond is not negative");
-  }
-
-  /// Delayed links have proved nothing, so they get only a part of the relay.
-  public static int defaultMaxDelayed(int maxLinks) {
-    return Math.min(DEFAULT_MAX_LINKS_PER_ADDRESS, maxLinks / 4);
   }
 
   /// The default limits with the given number of links.
@@ -64,7 +56,7 @@ public record LimitSettings(
         DEFAULT_MAX_LINKS_PER_ADDRESS,
         DEFAULT_MAX_PENDING,
         DEFAULT_MAX_PENDING_PER_ADDRESS,
-        defaultMaxDelayed(maxLinks),
+        DelaySettings.of(maxLinks, true, true),
         DEFAULT_MAX_WAITING_PER_HASH,
         OFF,
         DEFAULT_ANNOUNCE_RATE_PER_ADDRESS,

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.beaconrelay.testing.Seeded;
 import org.jspecify.annotations.Nullable;
@@ -17,10 +18,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 final class AdmissionTest {
   private static final int OFF = Integer.MAX_VALUE;
   private static final long SECOND_NS = 1_000_000_000L;
+  private static final Set<Refusal> TOO_FAST =
+      Set.of(Refusal.MAX_PENDING_PER_ADDRESS, Refusal.ANNOUNCE_RATE_PER_ADDRESS);
   private static final long ONE = 17;
   private static final long OTHER = 4711;
 
-  private Admission admission = new Admission(OFF, OFF, OFF, OFF, 0);
+  private Admission admission = new Admission(OFF, OFF, OFF, OFF, 0, TOO_FAST);
   private long nowNs = Long.MAX_VALUE - 3;
 
   private @Nullable Refusal enter(LimitedLink link, long source) {
@@ -46,7 +49,7 @@ final class AdmissionTest {
 
   @Test
   void delaysBoundedNumbersOfLinksInAllAndOfOneSource() {
-    admission = new Admission(OFF, OFF, OFF, OFF, 4);
+    admission = new Admission(OFF, OFF, OFF, OFF, 4, TOO_FAST);
     Refusal tooFast = Refusal.ANNOUNCE_RATE_PER_ADDRESS;
     LimitedLink first = new LimitedLink();
     assertThat(admission.delay(first, tooFast, 1, 0)).isTrue();
@@ -62,8 +65,18 @@ final class AdmissionTest {
   }
 
   @Test
+  void oneLimitCanDelayWhileTheOtherRejects() {
+    admission = new Admission(OFF, 1, OFF, 1, 4, Set.of(Refusal.MAX_PENDING_PER_ADDRESS));
+    Refusal overRate = Refusal.ANNOUNCE_RATE_PER_ADDRESS;
+    LimitedLink delayed = new LimitedLink();
+    assertThat(admission.delay(new LimitedLink(), overRate, ONE, nowNs)).isFalse();
+    assertThat(admission.delay(delayed, Refusal.MAX_PENDING_PER_ADDRESS, ONE, nowNs)).isTrue();
+    assertThat(admission.delay(delayed, overRate, ONE, nowNs)).isFalse();
+  }
+
+  @Test
   void aDelayedLinkKeepsItsPlaceWhileItTriesAgain() {
-    admission = new Admission(OFF, 1, 2, OFF, 1);
+    admission = new Admission(OFF, 1, 2, OFF, 1, TOO_FAST);
     Refusal tooFast = Refusal.MAX_PENDING_PER_ADDRESS;
     LimitedLink slow = enters(ONE);
     LimitedLink delayed = new LimitedLink();
@@ -83,7 +96,7 @@ final class AdmissionTest {
 
   @Test
   void aDelayedLinkThatIsRejectedLeavesTheAccountOfItsSource() {
-    admission = new Admission(OFF, 1, OFF, OFF, 1);
+    admission = new Admission(OFF, 1, OFF, OFF, 1, TOO_FAST);
     Refusal tooFast = Refusal.MAX_PENDING_PER_ADDRESS;
     enters(ONE);
     LimitedLink delayed = new LimitedLink();
@@ -115,7 +128,7 @@ final class AdmissionTest {
 
   @Test
   void aPairedBridgeLinkGivesBackItsPlaceAndOneToken() {
-    admission = new Admission(OFF, OFF, 3, 2, 0);
+    admission = new Admission(OFF, OFF, 3, 2, 0, TOO_FAST);
     for (int i = 0; i < 10; i++) {
       LimitedLink bridge = enters(ONE);
       boolean _ = admission.release(bridge, 0, nowNs);
@@ -136,7 +149,7 @@ final class AdmissionTest {
 
   @Test
   void waitingLinksDoNotHoardTokens() {
-    admission = new Admission(OFF, OFF, OFF, 1, 0);
+    admission = new Admission(OFF, OFF, OFF, 1, 0, TOO_FAST);
     LimitedLink bridge = enters(ONE);
     nowNs += SECOND_NS;
     enters(ONE);
@@ -146,7 +159,7 @@ final class AdmissionTest {
 
   @Test
   void limitsPendingLinksOfASource() {
-    admission = new Admission(OFF, 2, OFF, OFF, 0);
+    admission = new Admission(OFF, 2, OFF, OFF, 0, TOO_FAST);
     LimitedLink first = enters(ONE);
     LimitedLink second = enters(ONE);
     assertThat(refusal(ONE)).isEqualTo(Refusal.MAX_PENDING_PER_ADDRESS);
@@ -166,7 +179,7 @@ final class AdmissionTest {
 
   @Test
   void limitsPendingLinksOfAllSources() {
-    admission = new Admission(2, OFF, OFF, OFF, 0);
+    admission = new Admission(2, OFF, OFF, OFF, 0, TOO_FAST);
     LimitedLink first = enters(ONE);
     enters(OTHER);
     assertThat(refusal(3)).isEqualTo(Refusal.MAX_PENDING);
@@ -176,7 +189,7 @@ final class AdmissionTest {
 
   @Test
   void limitsLinksOfASource() {
-    admission = new Admission(OFF, OFF, 2, OFF, 0);
+    admission = new Admission(OFF, OFF, 2, OFF, 0, TOO_FAST);
     LimitedLink first = enters(ONE);
     LimitedLink second = enters(ONE);
     admission.endPending(first);
@@ -189,7 +202,7 @@ final class AdmissionTest {
 
   @Test
   void limitsTheRateOfASource() {
-    admission = new Admission(OFF, OFF, OFF, 10, 0);
+    admission = new Admission(OFF, OFF, OFF, 10, 0, TOO_FAST);
     for (int i = 0; i < 10; i++) {
       assertThat(refusal(ONE)).isNull(); // closed links count, too
     }
@@ -202,7 +215,7 @@ final class AdmissionTest {
 
   @Test
   void usesNoTokenForARefusedLink() {
-    admission = new Admission(OFF, OFF, 1, 10, 0);
+    admission = new Admission(OFF, OFF, 1, 10, 0, TOO_FAST);
     LimitedLink only = enters(ONE);
     for (int i = 0; i < 100; i++) {
       assertThat(refusal(ONE)).isEqualTo(Refusal.MAX_LINKS_PER_ADDRESS);
@@ -230,7 +243,7 @@ final class AdmissionTest {
 
   @Test
   void admitsNoRefusedLinkAtThePendingLimit() {
-    admission = new Admission(1, OFF, OFF, OFF, 0);
+    admission = new Admission(1, OFF, OFF, OFF, 0, TOO_FAST);
     enters(ONE);
     assertThat(admission.admitForRejection(new LimitedLink(), OTHER, nowNs)).isFalse();
   }
@@ -260,7 +273,7 @@ final class AdmissionTest {
 
   @Test
   void keepsTokenBucketsForASecond() {
-    admission = new Admission(OFF, OFF, OFF, 10, 0);
+    admission = new Admission(OFF, OFF, OFF, 10, 0, TOO_FAST);
     for (int i = 0; i < 9; i++) {
       leave(enters(ONE));
     }
@@ -275,7 +288,7 @@ final class AdmissionTest {
 
   @Test
   void keepsTheAccountOfAReturningSource() {
-    admission = new Admission(OFF, OFF, 1, 10, 0);
+    admission = new Admission(OFF, OFF, 1, 10, 0, TOO_FAST);
     leave(enters(ONE));
     LimitedLink again = enters(ONE);
     nowNs += SECOND_NS;
@@ -287,7 +300,7 @@ final class AdmissionTest {
 
   @Test
   void limitsAccountsDuringAFlood() {
-    admission = new Admission(OFF, OFF, OFF, 1, 0); // each is remembered for a second
+    admission = new Admission(OFF, OFF, OFF, 1, 0, TOO_FAST); // each is remembered for a second
     for (long source = 0; source < 10L * Admission.MAX_IDLE_ACCOUNTS; source++) {
       leave(enters(source));
       assertThat(admission.sourceCount()).isLessThanOrEqualTo(Admission.MAX_IDLE_ACCOUNTS);
@@ -300,7 +313,7 @@ final class AdmissionTest {
   /// Works during a flood without a timer.
   @Test
   void removesAccountsAsFastAsItCreatesThem() {
-    admission = new Admission(OFF, OFF, OFF, 100, 0);
+    admission = new Admission(OFF, OFF, OFF, 100, 0, TOO_FAST);
     for (long source = 0; source < 100_000; source++) {
       nowNs += SECOND_NS / 100_000;
       leave(enters(source));
@@ -322,7 +335,8 @@ final class AdmissionTest {
       int maxPending = 1 + random.nextInt(20);
       int maxPendingPerSource = 1 + random.nextInt(10);
       int maxLinksPerSource = 1 + random.nextInt(10);
-      admission = new Admission(maxPending, maxPendingPerSource, maxLinksPerSource, OFF, 0);
+      admission =
+          new Admission(maxPending, maxPendingPerSource, maxLinksPerSource, OFF, 0, TOO_FAST);
       Map<Long, Counted> model = new HashMap<>();
       List<Open> open = new ArrayList<>();
       for (int step = 0; step < 1_000; step++) {

@@ -12,6 +12,7 @@ import org.beaconrelay.server.linux.Syscalls;
 import org.beaconrelay.server.metrics.Counter;
 import org.beaconrelay.server.metrics.Counters;
 import org.beaconrelay.server.settings.DataPath;
+import org.beaconrelay.server.settings.DelaySettings;
 import org.beaconrelay.server.settings.EngineSettings;
 import org.beaconrelay.server.settings.LimitSettings;
 import org.beaconrelay.server.time.Deadlines;
@@ -38,7 +39,8 @@ final class ShardSplicesTest {
     try (EventLoops loops = transport.start(1)) {
       EventLoop loop = loops.loops().getFirst();
       Deadlines deadlines = new Deadlines(loop, onBug);
-      LimitSettings limits = new LimitSettings(10, 10, 10, 10, 0, 10, 10, 10, 0, 0);
+      LimitSettings limits =
+          new LimitSettings(10, 10, 10, 10, DelaySettings.NONE, 10, 10, 10, 0, 0);
       ShardSplices splices =
           new ShardSplices(
               loop,

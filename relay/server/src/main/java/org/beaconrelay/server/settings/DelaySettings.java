@@ -1,0 +1,16 @@
+package org.beaconrelay.server.settings;
+
+/// Which links of a source that comes too fast wait before their handshake. Others are rejected.
+///
+/// @param maxLinks delayed links at a time. One source gets half of them.
+/// @param overPending whether a link over [LimitSettings#maxPendingPerAddress] waits
+/// @param overRate whether a link over [LimitSettings#announceRatePerAddress] waits
+public record DelaySettings(int maxLinks, boolean overPending, boolean overRate) {
+  public static final DelaySettings NONE = new DelaySettings(0, false, false);
+
+  /// Delayed links have proved nothing, so they get only a part of the relay.
+  public static DelaySettings of(int linksOfRelay, boolean overPending, boolean overRate) {
+    int maxLinks = Math.min(LimitSettings.DEFAULT_MAX_LINKS_PER_ADDRESS, linksOfRelay / 4);
+    return overPending || overRate ? new DelaySettings(maxLinks, overPending, overRate) : NONE;
+  }
+}
