@@ -197,6 +197,35 @@ final class FullBridgeTest {
   }
 
   @Test
+  void aKilledBrokerGetsItsPlaceBackAtOnce() {
+    SimBroker killed = addBrokers(WITHOUT_RESERVE).getFirst();
+    killed.call(Script.sending(1).idleFor(100_000), Script.answering(1));
+    world.time.run(1_000);
+    killed.kill();
+
+    SimBroker restarted = world.addBroker(killed.certificate);
+    world.time.run(1_000);
+
+    assertThat(restarted.tunnels()).isOne();
+  }
+
+  @Test
+  void aProcessWithTheSameKeyGetsNoPlaceWhileOthersReturnToARelay() {
+    SimBroker first = addBrokers(WITHOUT_RESERVE).getFirst();
+    Exchange open = first.call(Script.sending(1).idleFor(100_000), Script.answering(1));
+    world.time.run(1_000);
+    relay.kill();
+    first.stall(3_000);
+    relay.start();
+
+    SimBroker twin = world.addBroker(first.certificate);
+    world.time.run(120_000);
+
+    assertThat(open.isWhole()).isTrue();
+    assertThat(twin.tunnels()).isZero();
+  }
+
+  @Test
   void thePlaceOfAKilledBrokerIsFreeWhenItsSessionEnds() {
     addBrokers(WITHOUT_RESERVE).getFirst().kill();
     world.time.run(Timeouts.RESUME_MS + 1_000);

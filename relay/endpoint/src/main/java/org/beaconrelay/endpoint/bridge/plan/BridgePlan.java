@@ -213,6 +213,11 @@ public final class BridgePlan {
     }
 
     @Override
+    public void onLinkLost() {
+      tunnels.onRelayLost();
+    }
+
+    @Override
     public void onDraining(Route relay) {
       tunnels.onDraining(relay);
     }

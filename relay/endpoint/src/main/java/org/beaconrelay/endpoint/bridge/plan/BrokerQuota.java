@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.SequencedSet;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.beaconrelay.endpoint.session.PeerBudget;
 import org.beaconrelay.endpoint.tunnel.AcceptedTunnel;
@@ -121,16 +122,11 @@ final class BrokerQuota {
     return wasKept;
   }
 
-  /// Releases the place of a session without connections. An idle broker forgets its session with
-  /// its last tunnel, and returns with a new one.
+  /// Releases the place of the first such session.
   ///
   /// @return false if there is none
-  boolean releaseUnusedPlace() {
-    return away.stream()
-        .filter(session -> session.state == ServedSession.State.UNUSED)
-        .findFirst()
-        .map(this::releasePlace)
-        .orElse(false);
+  boolean releaseFirstPlace(Predicate<Sessions.Row> which) {
+    return away.stream().filter(which).findFirst().map(this::releasePlace).orElse(false);
   }
 
   /// Counts a tunnel for enrolment.

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.Route;
@@ -46,6 +47,8 @@ final class BrokerTunnels {
 
   /// The places that are kept for sessions without a tunnel.
   private int kept;
+
+  private long relayLostMs = Alarm.LONG_AGO;
 
   /// @param onClosed runs when a tunnel no longer counts
   BrokerTunnels(
@@ -95,13 +98,33 @@ final class BrokerTunnels {
         && session.tunnels.stream().allMatch(BrokerTunnels::isAboutToEnd);
   }
 
-  private static boolean takeKeptPlace(Guest guest, Sessions.@Nullable Row session) {
+  private boolean takeKeptPlace(Guest guest, Sessions.@Nullable Row session) {
+    BrokerQuota quota = guest.quota();
     if (session == null) {
-      return guest.isShared() && guest.quota().releaseUnusedPlace();
+      return guest.isShared()
+          && (quota.releaseFirstPlace(BrokerTunnels::isUnused)
+              || (areFull() && quota.releaseFirstPlace(old -> hasRestarted(old.guest, guest))));
     }
     // Another pod may have taken its place, and left its own.
     return session.quota.releasePlace(session)
-        || (session.tunnels.isEmpty() && guest.quota().releaseUnusedPlace());
+        || (session.tunnels.isEmpty() && quota.releaseFirstPlace(BrokerTunnels::isUnused));
+  }
+
+  /// An idle broker forgets its session with its last tunnel, and returns with a new one.
+  private static boolean isUnused(Sessions.Row session) {
+    return session.state == ServedSession.State.UNUSED;
+  }
+
+  /// A broker that begins a session with the key of one that has no tunnel has lost that session.
+  /// But processes can share a key, so this does not hold while they return after a relay's
+  /// failure.
+  private boolean hasRestarted(Guest old, Guest next) {
+    return loop.nowMs() - relayLostMs > Timeouts.RESUME_MS && old.key().equals(next.key());
+  }
+
+  /// A relay has ended a waiting link, and may have ended tunnels.
+  void onRelayLost() {
+    relayLostMs = loop.nowMs();
   }
 
   private static boolean isAboutToEnd(Guest guest) {

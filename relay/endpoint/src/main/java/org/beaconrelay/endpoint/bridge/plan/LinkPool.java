@@ -52,6 +52,9 @@ public final class LinkPool {
     /// A link was paired, but gets no tunnel.
     void onRejected(String why);
 
+    /// A link has ended while it waited.
+    void onLinkLost();
+
     void onDraining(Route relay);
 
     /// The relay allows this bridge no further link.
@@ -273,6 +276,9 @@ public final class LinkPool {
     events.onDecision(
         () -> "a link to %s has failed: %s".formatted(route.name(), problem.getMessage()));
     size.shrink();
+    if (wasWaiting) {
+      owner.onLinkLost();
+    }
     Backoff backoff = link.slot.backoff;
     if (RejectedException.isOfTag(problem, link.tag())) {
       untaggedUntilMs = loop.nowMs() + Timeouts.UNTAGGED_MS;
