@@ -55,9 +55,9 @@ public final class Timeouts {
   /// A tunnel is dead if nothing arrives for this long after a PING.
   public static final long DEAD_PATH_MS = 5_000;
 
-  /// The same in a large fleet. A busy process answers late, and thousands of new handshakes would
-  /// make it answer later still.
-  public static final long FLEET_DEAD_PATH_MS = 10_000;
+  /// The longest wait for an answer from a peer that was measured to be slow: to a PING, or in a
+  /// handshake.
+  public static final long MAX_ANSWER_MS = 10_000;
 
   /// A tunnel remembers the highest bandwidth of its path for one to two such intervals.
   public static final long BANDWIDTH_MS = 1_000;

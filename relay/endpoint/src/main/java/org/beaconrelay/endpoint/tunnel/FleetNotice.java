@@ -15,23 +15,11 @@ public record FleetNotice(long spreadMs, boolean forbidsSpare) {
   public static final FleetNotice NONE = new FleetNotice(0, false);
 
   private static final int LENGTH = 5;
-
-  /// What a bridge asks of more than 256 brokers.
   private static final long LARGE_SPREAD_MS = 16_000;
 
-  /// Whether the bridge has many brokers.
-  public boolean isOfFleet() {
-    return spreadMs > 0;
-  }
-
-  /// After this time without input, an idle tunnel sends a PING.
-  public long keepaliveMs() {
-    return spreadMs < LARGE_SPREAD_MS ? Timeouts.KEEPALIVE_MS : Timeouts.FLEET_KEEPALIVE_MS;
-  }
-
-  /// How long a tunnel waits for the answer to a PING.
-  public long deadPathMs() {
-    return spreadMs < LARGE_SPREAD_MS ? Timeouts.DEAD_PATH_MS : Timeouts.FLEET_DEAD_PATH_MS;
+  /// Whether a tunnel without connections sends fewer PINGs, and waits longer for their answers.
+  public boolean slowsIdleTunnels() {
+    return spreadMs >= LARGE_SPREAD_MS;
   }
 
   /// How long a connection can be without a tunnel. After a restart of the relay, its broker can be

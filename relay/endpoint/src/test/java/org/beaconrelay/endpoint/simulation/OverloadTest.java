@@ -127,7 +127,7 @@ final class OverloadTest {
     world.handshakes = 0;
 
     world.relays.forEach(relay -> relay.pairs().forEach(end -> relay.cut(end, false, false)));
-    world.time.run(Timeouts.FLEET_KEEPALIVE_MS + Timeouts.FLEET_DEAD_PATH_MS + 1_000);
+    world.time.run(Timeouts.FLEET_KEEPALIVE_MS + Timeouts.MAX_ANSWER_MS + 1_000);
 
     assertThat(world.handshakes).isPositive();
   }
@@ -140,7 +140,7 @@ final class OverloadTest {
     world.handshakes = 0;
 
     world.relays.forEach(relay -> relay.pairs().forEach(end -> relay.cut(end, false, true)));
-    world.time.run(Timeouts.KEEPALIVE_MS + Timeouts.FLEET_DEAD_PATH_MS + 1_000);
+    world.time.run(Timeouts.KEEPALIVE_MS + Timeouts.MAX_ANSWER_MS + 1_000);
 
     assertThat(world.handshakes).isPositive();
   }

@@ -178,7 +178,7 @@ final class RandomWorld {
   /// The time to notice that a path is dead.
   private long noticeMs() {
     return settings.unseenBrokers > 256
-        ? Timeouts.FLEET_KEEPALIVE_MS + Timeouts.FLEET_DEAD_PATH_MS
+        ? Timeouts.FLEET_KEEPALIVE_MS + Timeouts.MAX_ANSWER_MS
         : Timeouts.KEEPALIVE_MS + Timeouts.DEAD_PATH_MS;
   }
 

@@ -12,10 +12,16 @@ final class PathProbe {
   /// An end that leads lets the peer send one of this many PINGs, to measure its round trip.
   private static final int PINGS_PER_ROUND = 16;
 
+  /// An answer may take this many times as long as the slowest recent one.
+  private static final int LATE_FACTOR = 4;
+
   private FleetNotice fleet = FleetNotice.NONE;
   private boolean leads;
   private int pings;
   private long receivedMs;
+
+  /// The longest wait for the answer to a PING. It halves with each answer.
+  private long slowestMs;
 
   /// When the oldest unanswered frame was sent.
   private long askedMs = Alarm.NEVER;
@@ -30,7 +36,7 @@ final class PathProbe {
   /// up for each one costs more than sending it.
   void onNoticeSent(FleetNotice notice) {
     fleet = notice;
-    leads = notice.isOfFleet();
+    leads = notice.spreadMs() > 0;
   }
 
   void onNoticeReceived(FleetNotice notice) {
@@ -43,6 +49,9 @@ final class PathProbe {
   }
 
   void onReceived(long nowMs) {
+    if (hasPinged()) {
+      slowestMs = Math.max(nowMs - pingedMs, slowestMs / 2);
+    }
     receivedMs = nowMs;
     askedMs = Alarm.NEVER;
     pingedMs = Alarm.NEVER;
@@ -68,6 +77,14 @@ final class PathProbe {
     return pingedMs != Alarm.NEVER;
   }
 
+  /// How long a PING may be unanswered. A busy peer answers late, and new handshakes would make it
+  /// answer later still.
+  long timeoutMs(boolean isIdle) {
+    return isIdle && fleet.slowsIdleTunnels()
+        ? Timeouts.MAX_ANSWER_MS
+        : Math.clamp(LATE_FACTOR * slowestMs, Timeouts.DEAD_PATH_MS, Timeouts.MAX_ANSWER_MS);
+  }
+
   /// When the next PING is due or, if a PING is unanswered, when the path counts as dead.
   ///
   /// @param doubtMs the earliest [#askedMs] of all tunnels of the session, which may share the path
@@ -75,9 +92,13 @@ final class PathProbe {
   ///   when the first end notices the loss.
   long deadlineMs(long doubtMs, boolean isIdle) {
     if (hasPinged()) {
-      return pingedMs + fleet.deadPathMs();
+      return pingedMs + timeoutMs(isIdle);
     }
-    long keepaliveMs = receivedMs + (isIdle ? fleet.keepaliveMs() : Timeouts.KEEPALIVE_MS);
+    long keepaliveMs =
+        receivedMs
+            + (isIdle && fleet.slowsIdleTunnels()
+                ? Timeouts.FLEET_KEEPALIVE_MS
+                : Timeouts.KEEPALIVE_MS);
     if (leads && pings % PINGS_PER_ROUND != PINGS_PER_ROUND - 1) {
       keepaliveMs -=
           Timeouts.KEEPALIVE_TICK_MS + Math.floorMod(keepaliveMs, Timeouts.KEEPALIVE_TICK_MS);

@@ -368,7 +368,7 @@ public abstract class SharedTunnel implements SessionTunnel.Carrier {
     if (path.hasPinged()) {
       fail(
           new EOFException(
-              "the path is dead: no answer for %d s".formatted(path.fleet().deadPathMs() / 1_000)));
+              "the path is dead: no answer for %d s".formatted(path.timeoutMs(isIdle()) / 1_000)));
     } else {
       path.onPinged(nowMs);
       if (!measureRoundTrip()) {

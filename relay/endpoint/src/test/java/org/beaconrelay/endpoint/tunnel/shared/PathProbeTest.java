@@ -34,15 +34,31 @@ final class PathProbeTest {
     assertThat(aloneMs).hasSize(30).allMatch(ms -> ms % Timeouts.KEEPALIVE_TICK_MS == 0);
   }
 
-  /// The spreads of 256 and 512 brokers.
   @ParameterizedTest
   @CsvSource({"8192, 4000, 5000", "16384, 12000, 10000"})
-  void aLargeFleetPingsLessOftenAndWaitsLonger(long spreadMs, long keepaliveMs, long deadMs) {
+  void anIdleTunnelOfALargeFleetPingsLessOftenAndWaitsLonger(
+      long spreadMs, long keepaliveMs, long deadMs) {
     PathProbe probe = new PathProbe(0);
     probe.onNoticeReceived(new FleetNotice(spreadMs, false));
 
     assertThat(probe.deadlineMs(Alarm.NEVER, true)).isEqualTo(keepaliveMs);
     probe.onPinged(keepaliveMs);
     assertThat(probe.deadlineMs(keepaliveMs, true)).isEqualTo(keepaliveMs + deadMs);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"40, 5000", "1500, 6000", "4000, 10000"})
+  void aTunnelWithConnectionsWaitsLongerOnlyAfterLateAnswers(long answerMs, long timeoutMs) {
+    PathProbe probe = new PathProbe(0);
+    probe.onNoticeReceived(new FleetNotice(Timeouts.MAX_SPREAD_MS, false));
+    probe.onPinged(0);
+    probe.onReceived(answerMs);
+    assertThat(probe.timeoutMs(false)).isEqualTo(timeoutMs);
+
+    for (long nowMs = 10_000; nowMs <= 20_000; nowMs += 10_000) {
+      probe.onPinged(nowMs);
+      probe.onReceived(nowMs + 40);
+    }
+    assertThat(probe.timeoutMs(false)).isEqualTo(Timeouts.DEAD_PATH_MS);
   }
 }
