@@ -39,7 +39,7 @@ public class RendezvousBenchmark {
 
   private final KeyedHash keyedHash = KeyedHash.random();
   private final SplittableRandom random = new SplittableRandom(1);
-  private final Rendezvous rendezvous = new Rendezvous(256, 256);
+  private final Rendezvous rendezvous = new Rendezvous(256, 256, System::nanoTime);
   private final InfoHash[] inputs = new InfoHash[INPUTS];
   private int next;
 

@@ -123,7 +123,9 @@ final class Shard implements Acceptor.Handler, LinkOwner {
     this.access = new AccessRules(settings.access(), admission, relay.sourceHash(), counters);
     this.rendezvous =
         new Rendezvous(
-            settings.limits().maxWaitingBridges(), settings.limits().maxWaitingBrokers());
+            settings.limits().maxWaitingBridges(),
+            settings.limits().maxWaitingBrokers(),
+            System::nanoTime);
     this.splices =
         new ShardSplices(
             loop,

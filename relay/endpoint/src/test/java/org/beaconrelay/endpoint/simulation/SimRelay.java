@@ -2,10 +2,13 @@ package org.beaconrelay.endpoint.simulation;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedSet;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.beaconrelay.client.RejectedException;
 import org.beaconrelay.endpoint.machine.Route;
 import org.beaconrelay.protocol.BridgeList;
@@ -21,6 +24,9 @@ final class SimRelay implements Route {
 
   /// From this many other brokers on, a link is told that it queues.
   private static final int QUEUE_LENGTH = 16;
+
+  /// For this long, a list names a bridge that has served a queue.
+  private static final long BUSY_MS = 10_000;
 
   /// The brokers that a relay of an earlier version lets wait.
   private static final int EARLIER_MAX_WAITING = 256;
@@ -42,6 +48,9 @@ final class SimRelay implements Route {
 
   /// The broker's end of each pair.
   private final List<TcpEnd> pairs = new ArrayList<>();
+
+  /// When each tag has last served a queue.
+  private final Map<Integer, Long> servedMs = new LinkedHashMap<>();
 
   final SimProcessor processor;
 
@@ -123,15 +132,17 @@ final class SimRelay implements Route {
       world.lists++;
       BridgeList list =
           new BridgeList(
-              bridges.reversed().stream().map(bridge -> bridge.tag().value()).distinct().toList());
+              Stream.concat(
+                      bridges.reversed().stream().map(bridge -> bridge.tag().value()), busyTags())
+                  .distinct()
+                  .toList());
       link.receive(() -> link.onListed(list));
     } else if (link.isBridge()
         && maxBridgeLinks < Integer.MAX_VALUE
         && bridges.size() + pairs().size() >= maxBridgeLinks) {
       end(link, new RejectedException(RejectReason.ADDRESS_LIMIT, 5));
     } else if (other == null) {
-      int ahead = brokers.size() + world.settings.unseenBrokers;
-      link.isQueued = keepsBrokers && !link.isBridge() && ahead >= QUEUE_LENGTH;
+      link.isQueued = !link.isBridge() && hasQueue();
       (link.isBridge() ? bridges : brokers).add(link);
       if (!keepsBrokers && brokers.size() > EARLIER_MAX_WAITING) {
         end(brokers.removeFirst(), new RejectedException(RejectReason.HASH_LIMIT, 1));
@@ -141,9 +152,22 @@ final class SimRelay implements Route {
         time.afterMs(link.waitMs(), () -> onWaitTimeout(link));
       }
     } else {
+      if (link.isBridge() && hasQueue()) {
+        servedMs.put(link.tag().value(), time.nowMs());
+      }
       others.remove(other);
       pair(link.isBridge() ? other : link, link.isBridge() ? link : other);
     }
+  }
+
+  private boolean hasQueue() {
+    return keepsBrokers && brokers.size() + world.settings.unseenBrokers >= QUEUE_LENGTH;
+  }
+
+  private Stream<Integer> busyTags() {
+    return servedMs.entrySet().stream()
+        .filter(served -> hasQueue() && time.nowMs() - served.getValue() < BUSY_MS)
+        .map(Map.Entry::getKey);
   }
 
   private void onWaitTimeout(SimLink link) {

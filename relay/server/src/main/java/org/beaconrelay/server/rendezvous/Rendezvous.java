@@ -1,6 +1,7 @@
 package org.beaconrelay.server.rendezvous;
 
 import java.util.Set;
+import java.util.function.LongSupplier;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.protocol.Role;
 import org.jspecify.annotations.Nullable;
@@ -23,13 +24,15 @@ public final class Rendezvous {
   private final WaitingTable bridges = new WaitingTable();
   private final WaitingTable brokers = new WaitingTable();
   private final BrokerTurns turns = new BrokerTurns();
+  private final BusyBridges busy;
   private final int maxBridges;
   private final int maxBrokers;
   private boolean draining;
 
   /// @param maxBridges waiting bridge links of one info_hash, at least 1
   /// @param maxBrokers the same for broker links
-  public Rendezvous(int maxBridges, int maxBrokers) {
+  public Rendezvous(int maxBridges, int maxBrokers, LongSupplier clockNs) {
+    this.busy = new BusyBridges(clockNs);
     this.maxBridges = maxBridges;
     this.maxBrokers = maxBrokers;
   }
@@ -93,6 +96,9 @@ public final class Rendezvous {
   @Nullable WaitingLink takeBroker(WaitingLink bridge) {
     WaitingLink broker = draining ? null : turns.next(bridge);
     if (broker != null) {
+      if (isQueued(broker)) {
+        busy.onServed(bridge);
+      }
       turns.endTurn(broker);
       withdraw(broker);
     }
@@ -110,17 +116,23 @@ public final class Rendezvous {
     return newest != null && WaitingTable.count(newest) > QUEUE_LENGTH;
   }
 
-  /// Adds the tags of the bridge links with the info_hash of `link`, up to the size of a list.
+  /// Adds the tags of the waiting and the busy bridges with the info_hash of `link`, up to the size
+  /// of a list.
   public void collectTags(WaitingLink link, Set<Integer> tags) {
     bridges.collectTags(link, tags);
+    busy.collectTags(link, tags);
   }
 
   /// Removes a link. Does nothing if it does not wait.
   public void withdraw(WaitingLink link) {
     if (link.isWaiting()) {
+      boolean wasQueued = isQueued(link);
       tableOf(link).remove(link);
       if (link.role() == Role.BROKER) {
         turns.remove(link);
+      }
+      if (wasQueued && !isQueued(link)) {
+        busy.onQueueEnded(link);
       }
     }
   }

@@ -2,7 +2,9 @@ package org.beaconrelay.server.rendezvous;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.InfoHash;
@@ -18,7 +20,8 @@ final class BrokerTurnsTest {
   private static final long GREEDY = 1;
   private static final long MODEST = 2;
 
-  private final Rendezvous rendezvous = new Rendezvous(256, Integer.MAX_VALUE);
+  private long nowNs;
+  private final Rendezvous rendezvous = new Rendezvous(256, Integer.MAX_VALUE, () -> nowNs);
   private int systemCalls;
 
   private WaitingLink waiting(long source, Liveness liveness) {
@@ -90,5 +93,30 @@ final class BrokerTurnsTest {
         IntStream.range(0, 10_000).mapToObj(source -> waiting(source, Liveness.SUSPECT)).toList();
     assertThat(served()).isSameAs(suspects.getFirst());
     assertThat(systemCalls).isEqualTo(BrokerTurns.MAX_SUSPECTS);
+  }
+
+  private Set<Integer> listed() {
+    Set<Integer> tags = new HashSet<>();
+    rendezvous.collectTags(
+        new WaitingLink(Role.BROKER, INFO_HASH, BridgeTag.LIST, 0, () -> Liveness.ALIVE), tags);
+    return tags;
+  }
+
+  @Test
+  void aListNamesABridgeWhileItServesAQueue() {
+    IntStream.range(0, 100).forEach(_ -> waiting(MODEST, Liveness.ALIVE));
+    assertThat(listed()).isEmpty();
+    served();
+    nowNs += BusyBridges.MEMORY_NS - 1;
+    assertThat(listed()).containsExactly(TAG.value());
+    nowNs++;
+    assertThat(listed()).isEmpty();
+  }
+
+  @Test
+  void nothingIsKeptOfAQueueThatHasEnded() {
+    IntStream.range(0, 100).forEach(_ -> waiting(MODEST, Liveness.ALIVE));
+    IntStream.range(0, 100).forEach(_ -> served());
+    assertThat(listed()).isEmpty();
   }
 }

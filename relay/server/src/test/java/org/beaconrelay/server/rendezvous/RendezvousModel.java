@@ -59,6 +59,9 @@ final class RendezvousModel {
   private final int maxBrokers;
   private final Rendezvous rendezvous;
 
+  /// So fast that no bridge counts as busy.
+  private long nowNs;
+
   /// The waiting links by info_hash, oldest first.
   private final List<List<Endpoint>> waiting = new ArrayList<>();
 
@@ -76,7 +79,7 @@ final class RendezvousModel {
     this.infoHashes = below.applyAsInt(2) == 0 ? INFO_HASHES : 2;
     this.maxBridges = 1 + below.applyAsInt(4);
     this.maxBrokers = below.applyAsInt(2) == 0 ? maxBridges : Integer.MAX_VALUE;
-    this.rendezvous = new Rendezvous(maxBridges, maxBrokers);
+    this.rendezvous = new Rendezvous(maxBridges, maxBrokers, () -> nowNs += BusyBridges.MEMORY_NS);
     for (int i = 0; i < INFO_HASHES; i++) {
       waiting.add(new ArrayList<>());
     }

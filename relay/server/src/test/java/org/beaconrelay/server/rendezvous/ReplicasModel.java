@@ -146,7 +146,7 @@ final class ReplicasModel {
 
   /// A replica.
   private final class Node implements RemoteRendezvous.Hops {
-    private final Rendezvous local = new Rendezvous(1_000, 1_000);
+    private final Rendezvous local = new Rendezvous(1_000, 1_000, () -> 0);
     private final RemoteRendezvous remote = new RemoteRendezvous(local, this);
     private final Set<Link> links = new HashSet<>();
     private boolean up = true;
