@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SplittableRandom;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +23,7 @@ import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.endpoint.enrol.Invitation;
+import org.beaconrelay.endpoint.machine.Backoff;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.status.EndpointObserver;
 
@@ -31,7 +33,7 @@ import org.beaconrelay.endpoint.status.EndpointObserver;
 ///
 /// **Thread:** any. **Owns:** a virtual thread for each of these tasks.
 final class IdentityKeeper implements FileWatch.Reader {
-  private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
+  private static final Duration FIRST_PAUSE = Duration.ofSeconds(2);
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
 
   /// Without a certificate, callers wait.
@@ -128,14 +130,14 @@ final class IdentityKeeper implements FileWatch.Reader {
   }
 
   private void run() {
-    Duration pause = FIRST_PAUSE;
+    Backoff backoff = new Backoff(new SplittableRandom(), FIRST_PAUSE, LONGEST_PAUSE);
     try {
       while (true) {
         sleep(untilRenewal());
-        sleep(untilTurn());
+        sleep(jitter());
         try {
           renew();
-          pause = FIRST_PAUSE;
+          backoff.afterSuccess();
         } catch (IOException | BadValueException | RuntimeException e) {
           Instant now = Instant.now();
           Instant urgent = identity.urgentTime();
@@ -144,9 +146,7 @@ final class IdentityKeeper implements FileWatch.Reader {
               (hasExpired ? "the certificate has expired, so callers fail: " : "")
                   + "cannot get a new certificate: "
                   + textOf(e));
-          pause = limit(pause, now, urgent);
-          sleep(pause);
-          pause = pause.multipliedBy(2);
+          sleep(limit(backoff.afterFailure(), now, urgent));
         }
       }
     } catch (InterruptedException e) {
@@ -178,8 +178,8 @@ final class IdentityKeeper implements FileWatch.Reader {
   }
 
   /// A random wait before each try, so that the brokers of a fleet do not all renew at once. It is
-  /// chosen late, because a broker that has just started does not know the size of its fleet.
-  private synchronized Duration untilTurn() {
+  /// chosen late, because a broker that has just started does not know the spread yet.
+  private synchronized Duration jitter() {
     long spreadMs = isUnused ? 0 : identity.renewalSpread().toMillis();
     return Duration.ofMillis(ThreadLocalRandom.current().nextLong(spreadMs + 1));
   }

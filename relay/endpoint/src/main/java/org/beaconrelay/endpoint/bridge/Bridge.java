@@ -25,7 +25,6 @@ import org.beaconrelay.endpoint.bridge.plan.AccessListener;
 import org.beaconrelay.endpoint.bridge.plan.BridgeCommands;
 import org.beaconrelay.endpoint.bridge.plan.BridgeLimits;
 import org.beaconrelay.endpoint.bridge.plan.BridgePlan;
-import org.beaconrelay.endpoint.bridge.plan.DialSpread;
 import org.beaconrelay.endpoint.bridge.plan.Guest;
 import org.beaconrelay.endpoint.bridge.plan.TunnelLimit;
 import org.beaconrelay.endpoint.bridge.plan.WaitingLink;
@@ -171,7 +170,7 @@ public final class Bridge implements Endpoint {
                 new TunnelLimit(settings.maxTunnels()),
                 settings.maxTunnelsPerBroker(),
                 settings.brokers().issuesCertificates(),
-                DialSpread.DEFAULT,
+                0,
                 CounterRanges.PROTOCOL),
             services.offer(),
             new Commands(),

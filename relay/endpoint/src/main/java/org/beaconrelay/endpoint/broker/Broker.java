@@ -260,7 +260,7 @@ public final class Broker implements Endpoint {
 
   /// The time over which the bridges can take the renewals of all their brokers; zero for a few.
   public Duration renewalSpread() {
-    return Duration.ofMillis(plan.renewalSpreadMs());
+    return Duration.ofMillis(plan.spreadMs());
   }
 
   /// Asks a bridge for certificates, through a tunnel of its own. Blocks.

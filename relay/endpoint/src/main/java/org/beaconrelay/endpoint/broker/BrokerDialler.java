@@ -160,7 +160,7 @@ final class BrokerDialler implements BrokerCommands, BrokerTunnel.Owner {
       Channel channel = link.channel();
       BrokerTunnel single =
           link.secure(
-              dial.handshakePatienceMs(),
+              dial.greetingMs(),
               BrokerDialler.this,
               secured -> dial.onSharedTunnel(secured, offer -> onAccepted(channel, offer)));
       if (single != null) {

@@ -127,16 +127,16 @@ final class BrokerLink implements AutoCloseable {
 
   /// Does the end-to-end handshake.
   ///
-  /// @param patienceMs a minimum for the timeout of the handshake
+  /// @param minTimeoutMs a minimum for the timeout of the handshake
   /// @param owner gets a tunnel of `beacon-tunnel/1`
   /// @param share begins a shared tunnel, on the event loop of the link
   /// @return a tunnel of `beacon-tunnel/1` whose bridge has accepted the broker; null for a shared
   ///   one
   @Nullable BrokerTunnel secure(
-      long patienceMs, BrokerTunnel.Owner owner, Function<SecuredLink, SharedTunnel> share)
+      long minTimeoutMs, BrokerTunnel.Owner owner, Function<SecuredLink, SharedTunnel> share)
       throws IOException {
     Duration timeout =
-        Duration.ofMillis(Math.max(patienceMs, access.endToEnd().timeout().toMillis()));
+        Duration.ofMillis(Math.max(minTimeoutMs, access.endToEnd().timeout().toMillis()));
     try {
       ChannelHandler handler =
           link.secure(

@@ -22,28 +22,45 @@ public final class Backoff {
   static final Duration MAX_REQUESTED = Duration.ofMinutes(5);
 
   private final RandomGenerator random;
-  private Duration next = FIRST;
+  private final Duration first;
+  private final Duration max;
+  private Duration next;
 
+  /// For the attempts to reach a relay.
   public Backoff(RandomGenerator random) {
-    this.random = random;
+    this(random, FIRST, MAX);
   }
 
-  /// Returns the delay after a failed attempt.
-  ///
-  /// @param lasted duration of the attempt; after a long one the delay starts again at its minimum
-  /// @return the delay, half of which is random
-  public Duration afterFailure(Duration lasted) {
-    if (lasted.compareTo(MAX) > 0) {
-      next = FIRST;
-    }
+  public Backoff(RandomGenerator random, Duration first, Duration max) {
+    this.random = random;
+    this.first = first;
+    this.max = max;
+    this.next = first;
+  }
+
+  /// Returns the delay after a failed attempt. Half of it is random.
+  public Duration afterFailure() {
     long halfMs = next.toMillis() / 2;
-    next = min(next.multipliedBy(2), MAX);
+    next = min(next.multipliedBy(2), max);
     return Duration.ofMillis(halfMs + random.nextLong(halfMs + 1));
+  }
+
+  /// @param lasted duration of the attempt; after a long one the delay starts again at its minimum
+  public Duration afterFailure(Duration lasted) {
+    if (lasted.compareTo(max) > 0) {
+      next = first;
+    }
+    return afterFailure();
+  }
+
+  /// Skips the delays that are shorter than this.
+  public void raiseTo(Duration delay) {
+    next = next.compareTo(delay) < 0 ? delay : next;
   }
 
   /// Resets the delay after a successful attempt.
   public void afterSuccess() {
-    next = FIRST;
+    next = first;
   }
 
   /// Returns the delay after a rejection.
@@ -51,8 +68,8 @@ public final class Backoff {
   /// @return the time that the relay requested, within limits, plus up to half of it at random. The
   ///   first attempt after DRAINING comes sooner.
   public Duration afterRejection(RejectedException rejected) {
-    if (rejected.reason() == RejectReason.DRAINING && next.equals(FIRST)) {
-      return afterFailure(Duration.ZERO); // the same address can lead to the next relay at once
+    if (rejected.reason() == RejectReason.DRAINING && next.equals(first)) {
+      return afterFailure(); // the same address can lead to the next relay at once
     }
     Duration asked =
         rejected.retryAfterS() == 0

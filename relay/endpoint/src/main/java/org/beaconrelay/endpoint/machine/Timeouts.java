@@ -96,22 +96,6 @@ public final class Timeouts {
   /// may be waiting at another relay.
   public static final long PAIRING_HEAD_START_MS = 2_000;
 
-  /// The same for a dial that queues behind many others, and for the handshakes of a broker in a
-  /// fleet. Relay or bridge are probably only busy, and a further dial of each broker would make
-  /// them busier.
-  public static final long QUEUED_HEAD_START_MS = 10_000;
-
-  /// How long a broker of a fleet may dial what can wait, once its turn has come. That is enough to
-  /// try three relays, unless they are overloaded.
-  public static final long TURN_MS = 6_000;
-
-  /// In a fleet, a dial for a second tunnel leaves a queue after this time. That is enough for a
-  /// pairing across replicas.
-  public static final long GIVE_WAY_MS = 500;
-
-  /// The pause until it tries again.
-  public static final long GIVEN_WAY_MS = 30_000;
-
   /// How long a broker waits at a relay before it reports that there is no bridge. A busy bridge
   /// replaces its waiting links faster.
   public static final long NO_BRIDGE_MS = 1_000;
@@ -130,21 +114,11 @@ public final class Timeouts {
   /// while tunnels lead to the wrong bridge or end at once.
   public static final long TUNNEL_INTERVAL_MS = 500;
 
-  /// The pause after a failed attempt to get a tunnel through a second relay, and the first one
-  /// after a bridge has denied access permanently.
+  /// The pause after a background dial has failed, and the shortest one after a bridge has denied
+  /// access permanently.
   public static final long SLOW_RETRY_MS = 5_000;
 
-  /// The longest pause between failed dials that look for a nearer relay.
-  public static final long MAX_NEARER_RETRY_MS = 60_000;
-
-  /// The first pause after a bridge has refused a tunnel in another way.
-  public static final long REFUSAL_PAUSE_MS = 125;
-
-  /// Each further refusal doubles the pause, up to this time: each try uses up a link of the
-  /// bridge.
-  public static final long MAX_REFUSAL_PAUSE_MS = 60_000;
-
-  /// The longest such pause while open connections need a tunnel.
+  /// The longest pause after a refusal while open connections need a tunnel.
   public static final long NEEDED_RETRY_MS = 2_000;
 
   /// For this long after a tunnel was lost, its relay is dialled last: a frozen relay accepts
@@ -158,10 +132,7 @@ public final class Timeouts {
   /// How often a broker with new callers asks the relays which bridges wait.
   public static final long LIST_MS = 20_000;
 
-  /// In a fleet, that interval doubles up to this time while the lists have nothing new.
-  public static final long MAX_LIST_MS = 300_000;
-
-  /// The interval while callers are refused, and how long an answer is waited for.
+  /// That interval while callers are refused, and how long an answer is waited for.
   public static final long QUICK_LIST_MS = 2_000;
 
   /// How long a refused caller waits at most while the broker looks for another bridge.
@@ -206,15 +177,11 @@ public final class Timeouts {
   /// A link that is paired within this time has met a queue of brokers, here or at another replica.
   public static final long PAIRED_AT_ONCE_MS = 50;
 
-  /// A longer handshake shows an overload. Brokers that know of no fleet give up after three
+  /// A longer handshake shows an overload. A broker that knows of no load gives up after three
   /// seconds.
   public static final long SLOW_HANDSHAKE_MS = 1_000;
 
-  /// The dials that can wait are spread over this time for each broker of a bridge. So it gets
-  /// about 30 of them a second, which take a quarter of a slow core.
-  public static final long SPREAD_PER_BROKER_MS = 32;
-
-  /// The longest time over which they are spread.
+  /// The longest time over which a bridge lets its brokers spread their background dials.
   public static final long MAX_SPREAD_MS = 300_000;
 
   /// How often a bridge replaces a waiting link while connections need a tunnel.

@@ -14,6 +14,9 @@ public record FleetNotice(long spreadMs, boolean forbidsSpare) {
   /// What holds until the first notice.
   public static final FleetNotice NONE = new FleetNotice(0, false);
 
+  /// The spread is this many times what the bridge needs to give each broker a tunnel.
+  public static final int HEADROOM = 4;
+
   private static final int LENGTH = 5;
   private static final long LARGE_SPREAD_MS = 16_000;
 

@@ -316,7 +316,7 @@ final class BrokerPlanTest {
   }
 
   @Test
-  void aRevokedBrokerTriesOnceAMinuteInTheEnd() {
+  void aRevokedBrokerTriesOnceOrTwiceAMinuteInTheEnd() {
     world.excuses.allowEndOfTunnel("it was revoked");
     world.settings.revokes = true;
     world.addBridge();
@@ -324,13 +324,13 @@ final class BrokerPlanTest {
     world.addBroker();
     world.time.run(200_000);
     world.handshakes = 0;
-    world.time.run(5 * Timeouts.MAX_REFUSAL_PAUSE_MS);
-    assertThat(world.handshakes).isBetween(4, 5);
+    world.time.run(5 * Timeouts.BRIDGE_BACKOFF_MS);
+    assertThat(world.handshakes).isBetween(4, 10);
   }
 
-  /// In a fleet after 0, 20, 60, 140, 300, 600 and 900 s, each time with a wait for its turn.
+  /// With a spread of 33 s, the interval grows from 20 s to 262 s.
   @ParameterizedTest
-  @CsvSource({"0, 50", "100, 7"})
+  @CsvSource({"0, 50", "1000, 7"})
   void onlyInAFleetItAsksLessOftenForAListThatStaysTheSame(int otherBrokers, int lists) {
     world.settings.unseenBrokers = otherBrokers;
     world.addBridge();

@@ -75,7 +75,7 @@ final class FleetPaceTest {
   }
 
   @Test
-  void theSuccessorOfABridgeIsDialledInTheTurnOfTheList() {
+  void theSuccessorOfABridgeIsDialledWithoutASecondJitter() {
     start(2);
     SimBridge successor = world.addBridge();
     world.time.run(1_000);
@@ -88,7 +88,7 @@ final class FleetPaceTest {
   }
 
   @Test
-  void aRefusedCallerDoesNotWaitForTheTurnOfItsBroker() {
+  void aRefusedCallerDoesNotWaitForAJitter() {
     start(1);
     world.excuses.allow(CallerRefusal.values());
     world.addBridge();

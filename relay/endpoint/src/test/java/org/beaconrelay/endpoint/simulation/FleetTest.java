@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
+import org.beaconrelay.endpoint.machine.CallerRefusal;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -88,7 +90,7 @@ final class FleetTest {
   private void startBrokers(int count) {
     addBrokers(count);
     assertWithin(25_000, this::served, count);
-    world.time.run(Timeouts.SWEEP_MS); // until each broker knows the pace
+    world.time.run(Timeouts.SWEEP_MS); // until each broker knows the spread
   }
 
   private long served() {
@@ -192,6 +194,35 @@ final class FleetTest {
     fleet.addBridge(SLOWER * 5_000);
     fleet.world.time.run(8_000);
     return fleet.served();
+  }
+
+  /// The bridge needs 80 s for all brokers, and callers keep coming.
+  @Test
+  @Tag("slow")
+  void aLongOverloadServesAsManyBrokersAtItsEndAsAtItsBeginning() {
+    world.excuses.allow(CallerRefusal.values());
+    relay.processor.handshakeUs = 15_000_000 / LARGE_FLEET;
+    addBridge(40_000_000 / LARGE_FLEET);
+    addBrokers(LARGE_FLEET);
+    assertWithin(150_000, this::served, LARGE_FLEET);
+    world.time.run(Timeouts.SWEEP_MS);
+    List<Exchange> open = hold(150_000);
+    restartRelay();
+    requestAtEach();
+
+    List<Long> eachTenSeconds = new ArrayList<>();
+    for (long before = 0; before < LARGE_FLEET && eachTenSeconds.size() < 30; before = served()) {
+      world.time.run(10_000);
+      eachTenSeconds.add(served() - before);
+    }
+    System.out.println("brokers served in each 10 s: " + eachTenSeconds);
+
+    // At first the relay is busy with the brokers' own handshakes, and the last interval is short.
+    List<Long> busy =
+        eachTenSeconds.stream().dropWhile(count -> count < 0.9 * LARGE_FLEET / 8).toList();
+    assertThat(busy).hasSizeGreaterThan(6);
+    assertThat(busy.subList(0, busy.size() - 1)).allMatch(count -> count >= 0.9 * LARGE_FLEET / 8);
+    assertWholeWithin(150_000, open);
   }
 
   /// Events show the work of the protocol, and allocated bytes that of passing over all brokers.

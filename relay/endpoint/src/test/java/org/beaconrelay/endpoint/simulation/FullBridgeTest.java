@@ -46,7 +46,7 @@ final class FullBridgeTest {
     assertThat(served).allMatch(broker -> broker.tunnels() == 1);
 
     served.getFirst().stop(1_000);
-    world.time.run(Timeouts.MAX_REFUSAL_PAUSE_MS + 1_000);
+    world.time.run(Timeouts.BRIDGE_BACKOFF_MS + 1_000);
     assertThat(late.tunnels()).isOne();
   }
 
@@ -57,11 +57,11 @@ final class FullBridgeTest {
     assertThat(addBrokers(WITHOUT_RESERVE / 2 - 1)).allMatch(broker -> broker.tunnels() == 2);
 
     addBrokers(WITHOUT_RESERVE / 2 + 1);
-    world.time.run(2 * Timeouts.MAX_REFUSAL_PAUSE_MS);
+    world.time.run(2 * Timeouts.BRIDGE_BACKOFF_MS);
     assertThat(world.brokers).allMatch(broker -> broker.tunnels() == 1);
 
     world.brokers.stream().skip(WITHOUT_RESERVE / 4).forEach(SimBroker::kill);
-    world.time.run(Timeouts.RESUME_MS + Timeouts.MAX_REFUSAL_PAUSE_MS);
+    world.time.run(Timeouts.RESUME_MS + Timeouts.BRIDGE_BACKOFF_MS);
     assertThat(world.brokers.getFirst().tunnels()).isEqualTo(2);
   }
 
@@ -372,7 +372,7 @@ final class FullBridgeTest {
     addBrokers(WITHOUT_RESERVE + 1);
     world.time.run(200_000);
     world.handshakes = 0;
-    world.time.run(5 * Timeouts.MAX_REFUSAL_PAUSE_MS);
-    assertThat(world.handshakes).isBetween(4, 5);
+    world.time.run(5 * Timeouts.BRIDGE_BACKOFF_MS);
+    assertThat(world.handshakes).isBetween(4, 10);
   }
 }

@@ -187,9 +187,9 @@ final class NearestWayTest {
     world.time.run(120_000);
     world.dials = 0;
 
-    world.time.run(5 * Timeouts.MAX_NEARER_RETRY_MS);
+    world.time.run(5 * Timeouts.BRIDGE_BACKOFF_MS);
 
-    assertThat(world.dials).isBetween(4, 5);
+    assertThat(world.dials).isBetween(4, 10);
   }
 
   @Test

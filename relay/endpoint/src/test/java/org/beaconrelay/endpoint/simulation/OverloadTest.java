@@ -46,26 +46,59 @@ final class OverloadTest {
     world.relays.forEach(relay -> relay.pairs().forEach(end -> relay.cut(end, true, true)));
   }
 
-  @Test
-  void aSlowRelayCausesNoFurtherDial() {
-    startSomeOfAThousand(1);
-    world.relays.forEach(relay -> relay.processor.handshakeUs = 8_000_000);
-
+  /// Lets the only broker open a tunnel, and cuts it again.
+  private void measureAndCut() {
     cutAllTunnels();
-    world.time.run(7_000);
+    assertThat(world.time.runUntil(() -> world.brokers.getFirst().tunnels() > 0, 30_000)).isTrue();
+    world.time.run(Timeouts.TUNNEL_INTERVAL_MS + 2_000);
+    cutAllTunnels();
+  }
 
+  @Test
+  void relaysThatWereMeasuredToBeSlowCauseNoFurtherDial() {
+    startSomeOfAThousand(1);
+    world.relays.forEach(relay -> relay.processor.handshakeUs = 1_500_000);
+    measureAndCut();
+    world.relays.forEach(relay -> relay.processor.handshakeUs = 4_000_000);
+    world.time.run(3_900);
     assertThat(world.dials).isOne();
   }
 
   @Test
-  void aSlowConnectCausesNoFurtherDial() {
+  void aConnectThatWasMeasuredToBeSlowCausesNoFurtherDial() {
     startSomeOfAThousand(1);
-    world.settings.delayUs = 500_000;
+    world.settings.delayUs = 200_000;
+    measureAndCut();
+    world.time.run(1_000);
+    assertThat(world.brokers.getFirst().links).hasSize(1);
+  }
 
+  @Test
+  void anOverloadThatIsOverDoesNotDelayAFailover() {
+    startSomeOfAThousand(1);
+    world.relays.forEach(relay -> relay.processor.handshakeUs = 3_000_000);
+    measureAndCut();
+    world.relays.forEach(relay -> relay.processor.handshakeUs = 0);
+    world.time.run(60_000);
+    world.relays.forEach(relay -> relay.processor.handshakeUs = 8_000_000);
     cutAllTunnels();
-    world.time.run(2_000);
+    world.time.run(2_500);
+    assertThat(world.dials).isEqualTo(2);
+  }
 
-    assertThat(world.dials).isOne();
+  /// Each direction is late once, so that both ends wait for an answer.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void lateAnswersEndNoIdleTunnel(boolean isTowardsBroker) {
+    startSomeOfAThousand(1);
+    SimBroker broker = world.brokers.getFirst();
+    world.time.run(10 * SPREAD_MS); // until it has looked for a nearer relay
+    world.dials = 0;
+    for (int i = 0; i < 20; i++) {
+      (isTowardsBroker ? broker.down : broker.up).stallUntil(world.time.nowUs() + 9_000_000);
+      world.time.run(9_700);
+    }
+    assertThat(world.dials).isZero();
   }
 
   @Test
@@ -102,25 +135,6 @@ final class OverloadTest {
     assertThat(caller.isWhole()).isTrue();
   }
 
-  /// Each direction is late in turn, so that both ends wait for an answer.
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void lateAnswersEndNoTunnel(boolean isTowardsBroker) {
-    startSomeOfAThousand(1);
-    SimBroker broker = world.brokers.getFirst();
-    world.dials = 0;
-    world.lists = 0;
-
-    for (int i = 0; i < 20; i++) {
-      (isTowardsBroker ? broker.down : broker.up).stallUntil(world.time.nowUs() + 9_000_000);
-      request(broker);
-      world.time.run(9_700);
-    }
-
-    assertThat(world.dials).as("one for each list").isEqualTo(world.lists);
-    assertThat(broker.tunnels()).isEqualTo(2);
-  }
-
   @Test
   void anIdleTunnelThatIsDeadIsStillReplaced() {
     startSomeOfAThousand(1);
@@ -146,13 +160,6 @@ final class OverloadTest {
   }
 
   @Test
-  void renewalsAreSpreadFurtherThanDials() {
-    startSomeOfAThousand(1);
-
-    assertThat(world.brokers.getFirst().plan.renewalSpreadMs()).isEqualTo(4 * SPREAD_MS);
-  }
-
-  @Test
   void aCallerOutlastsTwoFrozenRelays() {
     startSomeOfAThousand(1);
     cutAllTunnels();
@@ -163,41 +170,6 @@ final class OverloadTest {
     world.time.run(world.settings.waitTimeoutMs);
 
     assertThat(caller.isWhole()).isTrue();
-  }
-
-  @Test
-  void secondTunnelsAreSpreadFurtherAfterASlowHandshake() {
-    startSomeOfAThousand(12);
-    world.brokers.forEach(broker -> broker.processor.handshakeUs = 1_500_000);
-
-    cutAllTunnels();
-    world.time.run(SPREAD_MS + 5_000);
-    assertThat(world.brokers).filteredOn(broker -> broker.tunnels() == 2).hasSizeLessThan(8);
-
-    world.time.run(3 * SPREAD_MS);
-    assertThat(world.brokers).allMatch(broker -> broker.tunnels() == 2);
-  }
-
-  @Test
-  void aSecondTunnelLeavesAQueueAndWaitsForAnotherTurn() {
-    SimBridge bridge = startSomeOfAThousand(1);
-    SimRelay last =
-        world.relays.stream().filter(relay -> !relay.pairs().isEmpty()).findFirst().orElseThrow();
-    bridge.plan.onRoutes(List.of(last));
-    world.time.run(1_000);
-    world.relays.stream()
-        .filter(relay -> relay != last)
-        .forEach(relay -> relay.pairs().forEach(end -> relay.cut(end, true, true)));
-    world.dials = 0;
-
-    int queuedS = 0;
-    for (int second = 0; second < 600; second++) {
-      world.time.run(1_000);
-      queuedS += world.brokers.getFirst().links.stream().anyMatch(link -> link.isQueued) ? 1 : 0;
-    }
-
-    assertThat(queuedS).isLessThan(15);
-    assertThat(world.dials).isBetween(2, 20);
   }
 
   /// The second bridge stops before all brokers have found the successor of the first.
@@ -223,7 +195,7 @@ final class OverloadTest {
     world.time.run(world.settings.waitTimeoutMs);
 
     assertThat(callers).allMatch(Exchange::isWhole);
-    assertThat(world.dials).isLessThan(15 * world.brokers.size());
+    assertThat(world.dials).isLessThan(16 * world.brokers.size());
   }
 
   /// 25 callers a second, to one broker after the other.

@@ -7,11 +7,12 @@ import java.util.stream.IntStream;
 import org.beaconrelay.endpoint.machine.CallerRefusal;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.protocol.BridgeTag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A few brokers of a large fleet, whose callers and connections cannot wait for their turn.
+/// A few brokers of a large fleet, whose callers and connections cannot wait for a jitter.
 final class PacedBrokerTest {
   /// What a bridge asks of 2,000 brokers.
   private static final long SPREAD_MS = 65_536;
@@ -47,7 +48,7 @@ final class PacedBrokerTest {
     return world.brokers.stream().map(PacedBrokerTest::request).toList();
   }
 
-  /// With several brokers, because the turn of one can come in time by chance.
+  /// With several brokers, because the jitter of one can be short by chance.
   @Test
   void callersFindTheSuccessorOfTheOnlyBridgeWithTheirService() {
     List<Exchange> waiting = requestAServiceThatHasGone(4);
@@ -66,7 +67,7 @@ final class PacedBrokerTest {
 
     world.time.run(world.settings.waitTimeoutMs);
 
-    assertThat(world.lists).as("one from each relay, and then few").isLessThanOrEqualTo(7);
+    assertThat(world.lists).as("one from each relay, and then few").isLessThanOrEqualTo(9);
   }
 
   @Test
@@ -87,7 +88,7 @@ final class PacedBrokerTest {
     Exchange open = broker.call(Script.sending(1).idleFor(600_000), Script.answering(1));
     world.time.run(1_000);
     world.addBridge();
-    world.time.run(Timeouts.MAX_LIST_MS);
+    world.time.run(Timeouts.MAX_SPREAD_MS);
     request(broker);
     world.time.run(3 * SPREAD_MS);
     assertThat(broker.tunnels()).isEqualTo(4);
@@ -142,31 +143,6 @@ final class PacedBrokerTest {
     assertThat(waiting).allMatch(Exchange::isWhole);
   }
 
-  @Test
-  void aConnectionOutlivesALongerQueueForItsBridgeThanForTheOther() {
-    Exchange open = openBesideAnotherBridge();
-
-    open.bridge.plan.onRoutes(List.of());
-    world.time.run(1_000);
-    cutAllTunnels();
-    world.time.run(30_000);
-    open.bridge.plan.onRoutes(List.copyOf(world.relays));
-    world.time.run(120_000);
-
-    assertThat(open.isWhole()).isTrue();
-  }
-
-  @Test
-  void aConnectionToAKilledBridgeQueuesForAMinuteAtMost() {
-    Exchange open = openBesideAnotherBridge();
-    world.excuses.allow(ResetReason.PEER_ENDED);
-
-    open.bridge.kill();
-    world.time.run(Timeouts.RESUME_MS + 1_000);
-
-    assertThat(open.caller.gotReset).isTrue();
-  }
-
   @ParameterizedTest
   @ValueSource(ints = {120, 135})
   void aConnectionWaitsAsLongAsThousandsOfBrokersCanQueue(int queueS) {
@@ -195,11 +171,8 @@ final class PacedBrokerTest {
     world.time.run(1_000);
     world.bridges.getLast().kill();
     cutAllTunnels();
-    world.time.run(1_000);
-    world.dials = 0;
-
-    world.time.run(Timeouts.QUEUED_HEAD_START_MS - 2_000);
-
-    assertThat(world.dials).isZero();
+    world.time.run(Timeouts.MAX_ANSWER_MS - 1_000);
+    assertThat(open.broker.links)
+        .noneMatch(link -> link.tag().equals(BridgeTag.of(BridgeTag.UNTAGGED)));
   }
 }

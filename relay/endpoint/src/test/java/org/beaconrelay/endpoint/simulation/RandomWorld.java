@@ -107,17 +107,18 @@ final class RandomWorld {
     time.run(BUSY_MS + 3_000);
     world.finish();
     if (!staysRestless) {
-      // A list, a further bridge and its second tunnel each wait for a turn, whose time is rounded
-      // up. The search for a nearer relay can come within twenty more, for each bridge and relay.
-      time.run(3 * turnMs(settings.unseenBrokers));
+      // A list, a further bridge and its second tunnel can each have their jitter. The search for a
+      // nearer relay comes later, for each bridge and relay.
+      time.run(3 * spreadMs(settings.unseenBrokers));
       int sessions = settings.unseenBrokers + (isCrowded ? 2 * brokers : 0);
-      world.checkQuiet(world.relays.size() > 1 ? 20 * turnMs(sessions) : 0);
+      world.checkQuiet(world.relays.size() > 1 ? 20 * spreadMs(sessions) : 0);
     }
     world.brokers.stream().filter(SimBroker::listens).forEach(this::checkServes);
   }
 
-  private static long turnMs(int sessions) {
-    return 2 * Timeouts.SPREAD_PER_BROKER_MS * sessions;
+  /// The most that a bridge asks of so many sessions, unless it has measured a slower rate.
+  private static long spreadMs(int sessions) {
+    return 64L * sessions;
   }
 
   /// Invariant 8. A short `--wait-timeout` can be over before a tunnel is there, so such a caller

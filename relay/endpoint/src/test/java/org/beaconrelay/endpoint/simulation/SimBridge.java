@@ -16,7 +16,6 @@ import org.beaconrelay.endpoint.bridge.plan.AccessListener;
 import org.beaconrelay.endpoint.bridge.plan.BridgeCommands;
 import org.beaconrelay.endpoint.bridge.plan.BridgeLimits;
 import org.beaconrelay.endpoint.bridge.plan.BridgePlan;
-import org.beaconrelay.endpoint.bridge.plan.DialSpread;
 import org.beaconrelay.endpoint.bridge.plan.Guest;
 import org.beaconrelay.endpoint.bridge.plan.TunnelLimit;
 import org.beaconrelay.endpoint.bridge.plan.WaitingLink;
@@ -88,7 +87,7 @@ final class SimBridge extends SimProcess implements BridgeCommands {
             new TunnelLimit(settings.maxTunnels),
             settings.maxTunnelsPerBroker,
             settings.revokes,
-            new DialSpread(settings.unseenBrokers),
+            settings.unseenBrokers,
             settings.counters);
     ServiceOffer offer = new ServiceOffer(List.of(service));
     this.plan =

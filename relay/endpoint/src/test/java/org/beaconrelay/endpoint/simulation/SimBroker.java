@@ -180,7 +180,7 @@ final class SimBroker extends SimProcess implements BrokerCommands {
     void onPaired() {
       isPaired = true;
       dial.onPaired();
-      long timeoutMs = Math.max(HANDSHAKE_TIMEOUT_MS, dial.handshakePatienceMs());
+      long timeoutMs = Math.max(HANDSHAKE_TIMEOUT_MS, dial.greetingMs());
       afterUs(timeoutMs * 1_000, () -> fail(new IOException("no answer in time")));
     }
 

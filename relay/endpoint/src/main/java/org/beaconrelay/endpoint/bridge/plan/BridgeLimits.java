@@ -12,6 +12,8 @@ import org.beaconrelay.protocol.BridgeTag;
 /// @param maxConnections concurrent connections to services
 /// @param revokes whether the access rules can revoke a broker. If so, the subject of a certificate
 ///   is the broker's id. With certificate files, the subject can change at a renewal.
+/// @param addedSessions count beside the real ones, so that a simulation with a few brokers can
+///   spread their dials like those of many
 public record BridgeLimits(
     int tag,
     int authorities,
@@ -20,5 +22,5 @@ public record BridgeLimits(
     TunnelLimit tunnels,
     int maxTunnelsPerBroker,
     boolean revokes,
-    DialSpread spread,
+    int addedSessions,
     CounterRanges counters) {}

@@ -59,6 +59,7 @@ public final class BridgePlan {
   private final ServiceCalls calls;
   private final ConnectionQueue queue;
   private final Notices notices;
+  private final DialSpread spread = new DialSpread();
   private final FleetNotices fleetNotices;
   private final LinkPool.Owner poolEvents = new PoolEvents();
   private final Guest.Owner guestEvents = new GuestEvents();
@@ -104,7 +105,7 @@ public final class BridgePlan {
         new ConnectionQueue(
             loop, limits.maxConnections(), events, calls, tunnels::brokers, this::onRoomChanged);
     this.notices = new Notices(loop, tunnels, queue);
-    this.fleetNotices = new FleetNotices(sessions, limits);
+    this.fleetNotices = new FleetNotices(sessions, limits, spread);
   }
 
   // ---- figures
@@ -210,6 +211,11 @@ public final class BridgePlan {
       if (phase == Phase.SERVING) {
         events.onProblem("rejected a broker: " + why);
       }
+    }
+
+    @Override
+    public void onSecured(boolean hasQueued) {
+      spread.onTunnel(hasQueued, loop.nowMs());
     }
 
     @Override

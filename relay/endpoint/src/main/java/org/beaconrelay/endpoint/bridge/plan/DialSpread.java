@@ -1,25 +1,53 @@
 package org.beaconrelay.endpoint.bridge.plan;
 
+import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.tunnel.FleetNotice;
 
-/// The time over which a bridge lets its brokers spread the dials that can wait.
+/// The time over which a bridge lets its brokers spread their background dials. It follows from how
+/// fast tunnels have opened while brokers queued. That rate includes all that limits it: the
+/// bridge, the relays, and the distance between them.
 ///
-/// @param addedSessions count beside the real ones, so that a simulation with a few brokers can
-///   pace them as a fleet
-public record DialSpread(int addedSessions) {
-  public static final DialSpread DEFAULT = new DialSpread(0);
+/// **Thread:** the loop of the plan.
+final class DialSpread {
+  /// A measurement takes so many tunnels in a row, all of brokers that have queued.
+  private static final int BATCH = 64;
 
-  /// Up to this many brokers can all dial at once.
-  private static final int FEW_SESSIONS = 32;
+  /// The time for a tunnel until it is measured: that of a small host.
+  private static final long ASSUMED_TUNNEL_US = 8_000;
 
-  /// The number is rounded up to a power of two, so that it rarely changes, and tells a broker
+  /// Limits what brokers can cause by slow handshakes.
+  private static final long MAX_TUNNEL_US = 64_000;
+
+  /// No caller notices a queue that is over within a quarter of this time.
+  private static final long NEGLIGIBLE_MS = 1_024;
+
+  private long tunnelUs = ASSUMED_TUNNEL_US;
+  private long lastTunnelMs = Alarm.LONG_AGO;
+  private long batchStartMs;
+  private int inBatch;
+
+  /// @param hasQueued whether its broker was already waiting when the bridge's link arrived
+  void onTunnel(boolean hasQueued, long nowMs) {
+    boolean isInRow = hasQueued && nowMs - lastTunnelMs <= Timeouts.SLOW_HANDSHAKE_MS;
+    lastTunnelMs = nowMs;
+    if (isInRow && ++inBatch < BATCH) {
+      return;
+    }
+    if (isInRow) {
+      long measuredUs = Math.min((nowMs - batchStartMs) * 1_000 / BATCH, MAX_TUNNEL_US);
+      tunnelUs = (tunnelUs + measuredUs) / 2;
+    }
+    batchStartMs = nowMs;
+    inBatch = 0;
+  }
+
+  /// The time is rounded up to a power of two, so that it rarely changes, and tells a broker
   /// little.
   long forSessions(int sessions) {
-    int count = sessions + addedSessions;
-    if (count <= FEW_SESSIONS) {
-      return 0;
-    }
-    long rounded = 2L * Integer.highestOneBit(count - 1);
-    return Math.min(rounded * Timeouts.SPREAD_PER_BROKER_MS, Timeouts.MAX_SPREAD_MS);
+    long ms = FleetNotice.HEADROOM * tunnelUs * sessions / 1_000;
+    return ms <= NEGLIGIBLE_MS
+        ? 0
+        : Math.min(2 * Long.highestOneBit(ms - 1), Timeouts.MAX_SPREAD_MS);
   }
 }

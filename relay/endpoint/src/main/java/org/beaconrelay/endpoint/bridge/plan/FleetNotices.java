@@ -10,19 +10,22 @@ final class FleetNotices {
   private final Sessions sessions;
   private final TunnelLimit limit;
   private final DialSpread spread;
+  private final int addedSessions;
   private boolean forbidsSpare;
 
-  FleetNotices(Sessions sessions, BridgeLimits limits) {
+  FleetNotices(Sessions sessions, BridgeLimits limits, DialSpread spread) {
     this.sessions = sessions;
     this.limit = limits.tunnels();
-    this.spread = limits.spread();
+    this.spread = spread;
+    this.addedSessions = limits.addedSessions();
   }
 
   /// Sends a notice if the broker does not know it yet.
   void tell(Guest guest) {
     if (guest.isAdmitted() && guest.tunnel() instanceof SharedBridgeTunnel tunnel) {
       // Unused sessions count too, because their brokers are on their way back after a restart.
-      FleetNotice notice = new FleetNotice(spread.forSessions(sessions.count()), forbidsSpare());
+      FleetNotice notice =
+          new FleetNotice(spread.forSessions(sessions.count() + addedSessions), forbidsSpare());
       if (!notice.equals(guest.fleetNotice)) {
         guest.fleetNotice = notice;
         tunnel.tell(notice);

@@ -46,7 +46,11 @@ public final class LinkPool {
     /// Any thread.
     Guest newGuest(SecuredLink link, int authority, Credentials broker);
 
-    /// The handshake of a tunnel is done.
+    /// A broker has proved itself. [#onTunnel] follows.
+    ///
+    /// @param hasQueued whether it was already waiting when the link arrived
+    void onSecured(boolean hasQueued);
+
     void onTunnel(Guest guest, AcceptedTunnel tunnel);
 
     /// A link was paired, but gets no tunnel.
@@ -313,7 +317,9 @@ public final class LinkPool {
     unprovedSinceMs.remove(link);
     failedHandshakesInARow = 0;
     long nowMs = loop.nowMs();
-    size.onTunnel(link.pairedMs - link.waitingMs, nowMs - link.pairedMs, nowMs);
+    boolean hasQueued = link.pairedMs - link.waitingMs <= Timeouts.PAIRED_AT_ONCE_MS;
+    size.onTunnel(hasQueued, nowMs - link.pairedMs, nowMs);
+    owner.onSecured(hasQueued);
     reconcile(nowMs);
   }
 

@@ -27,12 +27,12 @@ final class PoolSize {
 
   /// A broker has proved itself, so strangers cannot make the pool grow.
   ///
-  /// @param waitedMs how long its link had waited at the relay
+  /// @param hasQueued whether it was already waiting when the link arrived
   /// @param handshakeMs the time since the link was paired
-  void onTunnel(long waitedMs, long handshakeMs, long nowMs) {
+  void onTunnel(boolean hasQueued, long handshakeMs, long nowMs) {
     if (handshakeMs > Timeouts.SLOW_HANDSHAKE_MS) {
       shrink();
-    } else if (waitedMs <= Timeouts.PAIRED_AT_ONCE_MS) {
+    } else if (hasQueued) {
       wanted = Math.min(wanted + 1, max);
       queueSeenMs = nowMs;
     }

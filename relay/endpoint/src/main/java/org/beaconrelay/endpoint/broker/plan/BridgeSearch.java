@@ -5,96 +5,102 @@ import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.protocol.BridgeTag;
 
 /// Decides when a broker asks the relays which bridges wait: after a relay has chosen another
-/// bridge for it, and from then on while callers come or a bridge is full. Each list costs the
-/// relay a handshake, so in a fleet it asks less and less often while it learns nothing.
+/// bridge for it, and from then on while callers come or a bridge is full. The search is a
+/// background job, unless the known bridges do not serve the callers.
 ///
 /// **Thread:** the loop of the plan.
 final class BridgeSearch {
+  /// How long the search stays urgent. That is enough to try three relays.
+  private static final long URGENT_MS = 6_000;
+
   /// While a caller waits for its service, the interval between lists is the spread divided by this
   /// number. It is at most a third of the caller's timeout.
   private static final int AWAITED_LISTS = 8;
 
   private final Dials dials;
-  private final Pace pace;
-  private final Pace.Turn turn;
+  private final DialJitter jitter;
   private final long waitTimeoutMs;
   private final Alarm alarm;
   private long askedMs = Alarm.LONG_AGO;
+  private long askedUrgentlyMs = Alarm.LONG_AGO;
+  private long urgentUntilMs = Alarm.LONG_AGO;
   private long dueMs = Alarm.NEVER;
-  private long intervalMs = Timeouts.LIST_MS;
 
-  /// When it has last asked without waiting for its turn.
-  private long hurriedMs = Alarm.LONG_AGO;
+  /// When the bridges have last changed.
+  private long changedMs = Alarm.LONG_AGO;
 
-  /// Whether it has asked because the interval was over, and has no answer yet.
-  private boolean isRoutine;
+  /// Whether it asks even while it waits for its only bridge.
+  private boolean hasUselessBridge;
 
-  private boolean insists;
-
-  /// Whether it asks before its turn, because a caller waits for its service.
+  /// Whether it asks without jitter, because a caller waits for its service.
   private boolean isAwaited;
 
   /// The bridge that a relay has chosen last.
   private int chosenTag = BridgeTag.UNTAGGED;
 
   /// @param alarm makes the plan reconcile
-  BridgeSearch(Dials dials, Pace pace, long waitTimeoutMs, Alarm alarm) {
+  BridgeSearch(Dials dials, DialJitter jitter, long waitTimeoutMs, Alarm alarm) {
     this.dials = dials;
-    this.pace = pace;
-    this.turn = pace.newTurn();
+    this.jitter = jitter;
     this.waitTimeoutMs = waitTimeoutMs;
     this.alarm = alarm;
   }
 
   /// Asks as soon as that is allowed.
-  void askSoon() {
+  void askSoon(long nowMs) {
     dueMs = Math.min(dueMs, askedMs + Timeouts.QUICK_LIST_MS);
-    intervalMs = Timeouts.LIST_MS;
+    changedMs = nowMs;
   }
 
-  /// A caller waits for a bridge with its service. Its deadline can come before the next turn.
+  /// The known bridges do not serve the callers.
+  void makeUrgent(long nowMs) {
+    urgentUntilMs = nowMs + URGENT_MS;
+  }
+
+  /// Whether callers wait for a tunnel to a further bridge.
+  boolean isUrgent(long nowMs) {
+    return nowMs < urgentUntilMs;
+  }
+
+  /// A caller waits for a bridge with its service. Its deadline can come before the jitter is over.
   void onServiceMissing(long nowMs) {
-    askSoon();
-    isAwaited = nowMs - askedMs >= Math.min(pace.spreadMs() / AWAITED_LISTS, waitTimeoutMs / 3);
+    makeUrgent(nowMs);
+    askSoon(nowMs);
+    isAwaited = nowMs - askedMs >= Math.min(jitter.spreadMs() / AWAITED_LISTS, waitTimeoutMs / 3);
   }
 
-  /// The bridge that the broker knows does not help, so it asks even while it waits for a tunnel.
-  void insist() {
-    insists = true;
+  /// The bridge that a relay has chosen does not help, and the relay would choose it again.
+  void onUselessBridge(long nowMs) {
+    askSoon(nowMs);
+    hasUselessBridge = true;
   }
 
-  /// A relay has answered with at least one bridge.
-  void onListed(boolean hasNews) {
-    if (hasNews || !pace.isOfFleet()) {
-      intervalMs = Timeouts.LIST_MS;
-    } else if (isRoutine) {
-      intervalMs = Math.min(2 * intervalMs, Timeouts.MAX_LIST_MS);
-    }
-    isRoutine = false;
+  /// A list has named a new bridge.
+  void onFound(long nowMs) {
+    changedMs = nowMs;
   }
 
   /// A relay has chosen a bridge for the broker.
-  void onChosen(int tag) {
+  void onChosen(int tag, long nowMs) {
     if (tag != chosenTag || tag == BridgeTag.UNTAGGED) {
-      askSoon();
+      askSoon(nowMs);
     }
     chosenTag = tag;
   }
 
+  /// Each list costs a relay a handshake. So the longer nothing has changed, the less often it
+  /// asks.
   void onCaller(long nowMs) {
-    isRoutine |= askIfOlderThan(intervalMs, nowMs);
+    long quietMs = Math.min(askedMs - changedMs, jitter.searchIntervalMs());
+    askIfOlderThan(Math.max(Timeouts.LIST_MS, quietMs), nowMs);
   }
 
   /// Asks unless it has done so lately.
-  ///
-  /// @return whether it asks
-  boolean askIfOlderThan(long ageMs, long nowMs) {
-    boolean asks = askedMs != Alarm.LONG_AGO && nowMs - askedMs >= ageMs && dueMs > nowMs;
-    if (asks) {
+  void askIfOlderThan(long ageMs, long nowMs) {
+    if (askedMs != Alarm.LONG_AGO && nowMs - askedMs >= ageMs && dueMs > nowMs) {
       dueMs = nowMs;
       alarm.addDeadline(nowMs);
     }
-    return asks;
   }
 
   /// Call it at each reconcile for as long as it should go on asking.
@@ -109,23 +115,22 @@ final class BridgeSearch {
   ///   would tell nothing more
   /// @return whether an answer can come soon
   boolean reconcile(LoopSessions loop, boolean waitsForOnlyBridge, long nowMs) {
-    if (waitsForOnlyBridge && !insists) {
+    if (waitsForOnlyBridge && !hasUselessBridge) {
       return false;
     }
-    // If a service is down, the callers of all brokers are refused for as long.
-    boolean hurries = pace.isHurried(nowMs) && nowMs - hurriedMs >= pace.spreadMs();
+    // If a service is down, the search of all brokers is urgent for as long.
+    boolean asksUrgently = isUrgent(nowMs) && nowMs - askedUrgentlyMs >= jitter.spreadMs();
     if (nowMs < dueMs) {
       alarm.addDeadline(dueMs);
-    } else if (hurries || isAwaited || turn.hasCome(nowMs)) {
-      if (!dials.askForLists(loop, hurries || !pace.isOfFleet(), nowMs)) {
+    } else if (asksUrgently || isAwaited || jitter.allowsDial(nowMs)) {
+      if (!dials.askForLists(loop, asksUrgently || jitter.spreadMs() == 0, nowMs)) {
         return true;
       }
       askedMs = nowMs;
-      hurriedMs = hurries ? nowMs : hurriedMs;
+      askedUrgentlyMs = asksUrgently ? nowMs : askedUrgentlyMs;
       dueMs = Alarm.NEVER;
-      insists = false;
+      hasUselessBridge = false;
       isAwaited = false;
-      turn.end();
     }
     long overdueMs = askedMs + Timeouts.QUICK_LIST_MS;
     boolean waits = nowMs < overdueMs && dials.awaitsList();

@@ -46,7 +46,8 @@ public final class BrokerPlan {
   private final Dials dials;
   private final SingleTunnels singles;
   private final KnownBridges known;
-  private final Pace pace;
+  private final LostBridges lost;
+  private final DialJitter jitter;
   private final BridgeSearch search;
   private final List<LoopRow> rows = new ArrayList<>();
   private final ActiveLoops activeLoops;
@@ -78,16 +79,21 @@ public final class BrokerPlan {
     this.events = events;
     this.alarm = new Alarm(loop, this::reconcile);
     this.callers = new Callers(limits, events);
-    this.pace = new Pace(random, alarm);
-    this.dials = new Dials(loop, commands, limits, events, random, new DialResults(), pace, alarm);
+    this.jitter = new DialJitter(random, alarm);
+    this.dials =
+        new Dials(
+            loop, commands, limits, events, random, new DialResults(), jitter::spreadMs, alarm);
+    this.lost = new LostBridges(dials, alarm);
     this.singles = new SingleTunnels(loop, limits, events, dials, rows, this::reconcile);
-    this.known = new KnownBridges(events, random, () -> pace.longestWaitMs(loop.nowMs()));
-    this.search = new BridgeSearch(dials, pace, limits.waitTimeoutMs(), alarm);
+    this.known = new KnownBridges(events, random, jitter::spreadMs);
+    this.search = new BridgeSearch(dials, jitter, limits.waitTimeoutMs(), alarm);
     PeerBudget budget = new PeerBudget(memory, Integer.MAX_VALUE);
     for (Loop each : loops) {
       LoopSessions.Plan plan = new LoopMessages(rows.size());
       LoopSessions ofLoop = new LoopSessions(each, plan, budget, events, limits, defaultService);
-      rows.add(new LoopRow(ofLoop, new SharedTunnels(ofLoop, dials, known, pace, alarm)));
+      rows.add(
+          new LoopRow(
+              ofLoop, new SharedTunnels(ofLoop, dials, known, jitter, search, random, alarm)));
     }
     this.activeLoops = new ActiveLoops(rows);
   }
@@ -113,14 +119,9 @@ public final class BrokerPlan {
     return bridges;
   }
 
-  /// Whether the bridges have many brokers.
-  public boolean isOfFleet() {
-    return pace.isOfFleet();
-  }
-
-  /// The time over which the brokers spread their renewals; 0 if they are few.
-  public long renewalSpreadMs() {
-    return pace.widestSpreadMs();
+  /// See [DialJitter#spreadMs].
+  public long spreadMs() {
+    return jitter.spreadMs();
   }
 
   public DefaultService defaultService() {
@@ -236,7 +237,7 @@ public final class BrokerPlan {
         known.backOff(dial.tag().value(), nowMs, "another bridge has answered to its tag");
       }
       if (dial.target.equals(BridgeTag.NONE)) {
-        search.onChosen(dial.metTag);
+        search.onChosen(dial.metTag, nowMs);
       }
     }
 
@@ -252,15 +253,14 @@ public final class BrokerPlan {
           && dial.state == Dial.State.GREETING
           && !(problem instanceof DeniedException)) {
         events.onProblem("could not open a tunnel to a further bridge: " + problem.getMessage());
-      } else if (!dial.purpose.isOptional() && dial.hasOutlastedCaller) {
+      } else if (!dial.purpose.isBackground() && dial.hasOutlastedCaller) {
         events.onProblem("could not open a tunnel: " + dials.problem(nowMs));
       }
       if (dial.target.equals(BridgeTag.NONE) && dial.state == Dial.State.GREETING) {
-        search.askSoon(); // the relay would give the same bridge again
-        search.insist();
+        search.onUselessBridge(nowMs);
       }
       if (dial.target.equals(BridgeTag.NONE) && dial.isRefused) {
-        pace.hurry(nowMs);
+        search.makeUrgent(nowMs);
       }
       if (problem instanceof DeniedException) {
         known.backOff(dial.metTag, nowMs, "it denies access");
@@ -278,12 +278,12 @@ public final class BrokerPlan {
 
     @Override
     public void onListed(BridgeList list) {
-      if (!list.tags().isEmpty()) { // the links of busy bridges may all be used up
-        boolean hasNews = known.onListed(list.tags(), loop.nowMs());
-        search.onListed(hasNews);
-        if (hasNews) {
-          pace.onBridgeFound(loop.nowMs());
-        }
+      if (list.tags().isEmpty()) {
+        return; // an earlier relay does not list busy bridges
+      }
+      lost.onListed(list.tags());
+      if (known.onListed(list.tags(), loop.nowMs())) {
+        search.onFound(loop.nowMs());
       }
     }
 
@@ -311,7 +311,7 @@ public final class BrokerPlan {
             sessions.addAndGet(report.sessions() - rows.get(index).report.sessions());
             rows.get(index).report = report;
             bridges = BridgeReport.sum(rows.stream().flatMap(row -> row.report.bridges().stream()));
-            pace.onReports(bridges);
+            jitter.onReports(bridges);
           });
     }
 
@@ -320,17 +320,13 @@ public final class BrokerPlan {
       post(
           () -> {
             known.onStop(tag);
-            search.askSoon(); // at a restart, its successor waits already
+            search.askSoon(loop.nowMs()); // at a restart, its successor waits already
           });
     }
 
     @Override
     public void onServiceMissing() {
-      post(
-          () -> {
-            pace.hurry(loop.nowMs());
-            search.onServiceMissing(loop.nowMs());
-          });
+      post(() -> search.onServiceMissing(loop.nowMs()));
     }
 
     @Override
@@ -338,7 +334,7 @@ public final class BrokerPlan {
       post(
           () -> {
             rows.get(index).awaitsSearch = true;
-            pace.hurry(loop.nowMs());
+            search.makeUrgent(loop.nowMs());
             search.askIfOlderThan(Timeouts.QUICK_LIST_MS, loop.nowMs());
           });
     }
@@ -371,7 +367,7 @@ public final class BrokerPlan {
     boolean mayWaitForRoom =
         bridges.stream().anyMatch(bridge -> bridge.notice().isFull() && bridge.connections() > 0);
     if (mayWaitForRoom) { // further callers need not come
-      pace.hurry(nowMs);
+      search.makeUrgent(nowMs);
       search.askRegularly(nowMs);
     }
     boolean wantsTunnel = phase == Phase.SERVING && dial(nowMs);
@@ -403,7 +399,8 @@ public final class BrokerPlan {
         .filter(bridge -> bridge.tunnels() > 0)
         .forEach(bridge -> connected.add(bridge.tag()));
     alarm.addDeadline(known.reconcile(connected, nowMs));
-    Reach reach = new Reach(connected, dials.busyTags());
+    Reach reach =
+        new Reach(connected, lost.reconcile(rows.getFirst().sessions, bridges, connected, nowMs));
     for (LoopRow row : rows) {
       if (row.report.sessions() > 0 && !row.reach.equals(reach)) {
         row.reach = reach;

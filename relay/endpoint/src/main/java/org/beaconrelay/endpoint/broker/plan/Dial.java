@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.function.Consumer;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.Route;
-import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.endpoint.tunnel.SingleTunnel;
 import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
@@ -45,7 +44,7 @@ public final class Dial {
     }
 
     /// Whether no caller or connection waits for the dial.
-    boolean isOptional() {
+    boolean isBackground() {
       return this != URGENT && this != SINGLE;
     }
   }
@@ -65,9 +64,6 @@ public final class Dial {
   private final LoopSessions sessions;
   private final long waitMs;
 
-  /// Whether the bridges have many brokers. If so, a slow dial usually means load, not a fault.
-  private final boolean isOfFleet;
-
   final Purpose purpose;
 
   /// The bridge that the broker wants.
@@ -86,8 +82,13 @@ public final class Dial {
   /// When the dial entered its current state.
   long sinceMs;
 
-  /// After this time, the dial is slow.
+  /// After this time, another route is dialled in parallel.
+  long headStartEndMs;
+
+  /// After this time, the dial is cancelled if it is no longer needed.
   long overdueMs;
+
+  volatile long greetingMs;
 
   /// Whether a caller was refused while this dial ran. If the dial then fails, the operator is told
   /// why.
@@ -106,7 +107,6 @@ public final class Dial {
       Route route,
       LoopSessions sessions,
       long waitMs,
-      boolean isOfFleet,
       Purpose purpose,
       BridgeTag target,
       BridgeTag announced) {
@@ -116,7 +116,6 @@ public final class Dial {
     this.route = route;
     this.sessions = sessions;
     this.waitMs = waitMs;
-    this.isOfFleet = isOfFleet;
     this.purpose = purpose;
   }
 
@@ -140,35 +139,14 @@ public final class Dial {
     return isQueued && state == State.WAITING;
   }
 
-  /// After this time, another route is dialled in parallel.
-  long headStartEndMs() {
-    long longerMs =
-        switch (state) {
-          case CONNECTING -> Math.min(Timeouts.PAIRING_HEAD_START_MS, handshakePatienceMs());
-          case WAITING -> isQueued ? patienceMs() : 0;
-          case ANNOUNCING, GREETING -> handshakePatienceMs();
-        };
-    return Math.max(overdueMs, sinceMs + longerMs);
-  }
-
-  /// A short `--wait-timeout` must still be enough to try three relays.
-  private long patienceMs() {
-    return Math.min(Timeouts.QUEUED_HEAD_START_MS, waitMs / 3);
-  }
-
-  /// A minimum for two timeouts: that of the handshake, and that of the bridge's HELLO. It is 0
-  /// outside a fleet. In a fleet, a short timeout would make a busy bridge repeat its handshakes.
-  public long handshakePatienceMs() {
-    return isOfFleet ? patienceMs() : 0;
-  }
-
-  /// Whether the other brokers of a fleet may be the reason why it has no tunnel yet.
+  /// Whether other brokers may be the reason why it has no tunnel yet.
   boolean mayBeHeldUp() {
-    return isOfFleet && (state == State.WAITING ? isQueued : state != State.CONNECTING);
+    return state == State.WAITING ? isQueued : state != State.CONNECTING;
   }
 
-  boolean showsOverload(long nowMs) {
-    return state == State.WAITING ? isQueued : nowMs - sinceMs > Timeouts.SLOW_HANDSHAKE_MS;
+  /// A minimum for two timeouts: that of the end-to-end handshake, and that of the bridge's HELLO.
+  public long greetingMs() {
+    return greetingMs;
   }
 
   /// The loop for the link.

@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -65,7 +66,7 @@ final class Dials {
   private final BrokerLimits limits;
   private final Events events;
   private final Owner owner;
-  private final Pace pace;
+  private final DialTimeouts timeouts;
   private final Alarm alarm;
   private final Routes routes;
   private final DialProblems problems;
@@ -79,6 +80,7 @@ final class Dials {
   /// How often only one relay was asked for its list.
   private int singleLists;
 
+  /// @param spreadMs see [DialJitter#spreadMs]
   /// @param alarm makes the owner reconcile
   Dials(
       Loop loop,
@@ -87,14 +89,14 @@ final class Dials {
       Events events,
       RandomGenerator random,
       Owner owner,
-      Pace pace,
+      LongSupplier spreadMs,
       Alarm alarm) {
     this.loop = loop;
     this.commands = commands;
     this.limits = limits;
     this.events = events;
     this.owner = owner;
-    this.pace = pace;
+    this.timeouts = new DialTimeouts(limits.waitTimeoutMs(), spreadMs);
     this.alarm = alarm;
     this.routes = new Routes(random);
     this.problems = new DialProblems(limits.waitTimeoutMs());
@@ -117,9 +119,9 @@ final class Dials {
     Map<Route, Integer> counts = new HashMap<>();
     for (Dial dial : own) {
       counts.merge(dial.route(), 1, Integer::sum);
-      if (nowMs < dial.headStartEndMs()) {
+      if (nowMs < dial.headStartEndMs) {
         missing--;
-        alarm.addDeadline(dial.headStartEndMs());
+        alarm.addDeadline(dial.headStartEndMs);
       }
     }
     if (missing <= 0 || !hasFreshRoutes(nowMs)) {
@@ -190,7 +192,7 @@ final class Dials {
     return runs(dial -> dial.target.equals(BridgeTag.NONE));
   }
 
-  /// The bridges with a dial that may be slow because the fleet keeps them busy.
+  /// The bridges with a dial that may be slow because of other brokers.
   Set<Integer> busyTags() {
     return running.stream()
         .filter(dial -> dial.mayBeHeldUp() && dial.tag().kind() == BridgeTag.Kind.VALUE)
@@ -219,13 +221,11 @@ final class Dials {
             route,
             on,
             waitMs,
-            pace.isOfFleet(),
             purpose,
             target,
             knowsTags(route, nowMs) ? target : BridgeTag.NONE);
-    dial.sinceMs = nowMs;
-    dial.overdueMs = nowMs + Timeouts.CONNECT_HEAD_START_MS;
-    alarm.addDeadline(dial.headStartEndMs());
+    enter(dial, Dial.State.CONNECTING, nowMs);
+    alarm.addDeadline(dial.headStartEndMs);
     running.add(dial);
     events.onDecision(() -> "dials %s: %s".formatted(dial, purpose.reason));
     dial.dialling = commands.dial(dial);
@@ -244,28 +244,9 @@ final class Dials {
     }
   }
 
-  /// Cancels the selected dials that have queued for a while. A relay serves its queue in order of
-  /// arrival, so they would delay brokers that have no tunnel at all.
-  ///
-  /// @return whether a dial was cancelled
-  boolean leaveQueues(Predicate<Dial> which, long nowMs) {
-    boolean hasLeft = false;
-    for (Dial dial : running.stream().filter(which.and(Dial::queues)).toList()) {
-      long dueMs = dial.waitingMs + Timeouts.GIVE_WAY_MS;
-      if (nowMs < dueMs) {
-        alarm.addDeadline(dueMs);
-      } else {
-        cancel(dial);
-        routes.putLast(dial.route(), nowMs); // the bridge may not wait there at all
-        hasLeft = true;
-      }
-    }
-    return hasLeft;
-  }
-
   private void cancel(Dial dial) {
     events.onDecision(() -> "cancels the dial of " + dial);
-    end(dial);
+    running.remove(dial);
     requireNonNull(dial.dialling).cancel();
   }
 
@@ -326,33 +307,41 @@ final class Dials {
   }
 
   void onStep(Dial dial, Dial.State next) {
-    endStep(dial);
-    dial.state = next;
+    long nowMs = loop.nowMs();
+    measure(dial);
+    enter(dial, next, nowMs);
     if (next == Dial.State.WAITING) {
-      dial.waitingMs = loop.nowMs();
+      dial.waitingMs = nowMs;
       problems.onWaiting(dial.isQueued);
       events.onDecision(() -> (dial.isQueued ? "queues at " : "waits at ") + dial);
-    } else {
-      dial.overdueMs = loop.nowMs() + Timeouts.PAIRING_HEAD_START_MS;
     }
   }
 
-  private void endStep(Dial dial) {
-    long nowMs = loop.nowMs();
-    if (dial.showsOverload(nowMs)) {
-      pace.onOverload(nowMs);
+  /// The current step of a dial has succeeded.
+  private void measure(Dial dial) {
+    timeouts.onStep(dial.state, loop.nowMs() - dial.sinceMs, loop.nowMs());
+  }
+
+  private void enter(Dial dial, Dial.State state, long nowMs) {
+    dial.state = state;
+    dial.greetingMs = timeouts.greetingMs(dial.isQueued, nowMs);
+    // Without a queue, the bridge is not at this relay. So waiting begins no new head start.
+    if (state != Dial.State.WAITING || dial.isQueued) {
+      dial.headStartEndMs = nowMs + timeouts.headStartMs(state, dial.isQueued, nowMs);
+    }
+    if (state != Dial.State.WAITING) {
+      dial.overdueMs = dial.headStartEndMs;
     }
     dial.sinceMs = nowMs;
   }
 
-  /// @return whether it was running
-  private boolean end(Dial dial) {
-    endStep(dial);
-    return running.remove(dial);
+  /// How long a dial may wait for a bridge that is probably there.
+  long pairingMs(long nowMs) {
+    return timeouts.headStartMs(Dial.State.WAITING, runs(Dial::queues), nowMs);
   }
 
   void onFailure(Dial dial, IOException problem) {
-    if (!end(dial)) {
+    if (!running.remove(dial)) {
       return;
     }
     long nowMs = loop.nowMs();
@@ -369,7 +358,7 @@ final class Dials {
       if (!isOfBridge) {
         routes.onFailure(dial.route(), problem, nowMs);
       }
-      if ((!dial.purpose.isOptional() && !isOfBridge) || problem instanceof DeniedException) {
+      if ((!dial.purpose.isBackground() && !isOfBridge) || problem instanceof DeniedException) {
         problems.onFailure(problem, nowMs);
       }
       owner.onFailure(dial, problem);
@@ -377,7 +366,8 @@ final class Dials {
   }
 
   void onListed(Dial dial, BridgeList list) {
-    if (end(dial)) {
+    if (running.remove(dial)) {
+      measure(dial);
       events.onDecision(
           () -> "%s lists %s".formatted(dial.route().name(), KnownBridges.namesOf(list.tags())));
       owner.onListed(list);
@@ -386,7 +376,8 @@ final class Dials {
 
   /// @param single null for a shared tunnel
   void onSuccess(Dial dial, @Nullable SingleTunnel single) {
-    end(dial);
+    running.remove(dial);
+    measure(dial);
     routes.onSuccess(dial.route());
     if (single != null) {
       events.onDecision(

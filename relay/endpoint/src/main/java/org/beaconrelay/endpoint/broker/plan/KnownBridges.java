@@ -37,7 +37,7 @@ public final class KnownBridges {
   private final LongSupplier spreadMs;
   private final Map<Integer, Row> rows = new LinkedHashMap<>();
 
-  /// @param spreadMs how long the dial of a bridge can have to wait for its turn
+  /// @param spreadMs see [DialJitter#spreadMs]
   KnownBridges(Events events, RandomGenerator random, LongSupplier spreadMs) {
     this.spreadMs = spreadMs;
     this.events = events;

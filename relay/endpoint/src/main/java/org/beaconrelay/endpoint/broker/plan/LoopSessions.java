@@ -227,8 +227,7 @@ final class LoopSessions {
       this.dial = dial;
       this.link = link;
       this.onAccepted = onAccepted;
-      this.helloDueMs =
-          loop.nowMs() + Math.max(Timeouts.BRIDGE_HELLO_MS, dial.handshakePatienceMs());
+      this.helloDueMs = loop.nowMs() + Math.max(Timeouts.BRIDGE_HELLO_MS, dial.greetingMs());
       this.tunnel = new SharedBrokerTunnel(link, events, counters, this);
       wanted.forEach(row -> row.greetings++);
     }
@@ -287,7 +286,7 @@ final class LoopSessions {
           continue;
         }
         if (!unknown.contains(other)) {
-          other.keepWaiting(); // its turn can still come
+          other.keepWaiting(); // the bridge may still know it
         } else if (other.tag != BridgeTag.UNTAGGED) {
           other.giveUp("it no longer knows the session");
         }

@@ -54,8 +54,8 @@ public final class Routes {
   }
 
   /// The routes that are not paused. The last one that succeeded comes first, and those whose last
-  /// dial has failed take turns behind the others. Routes in `used` go to the end, followed by
-  /// those that have just lost a tunnel.
+  /// dial has failed come behind the others. Routes in `used` go to the end, followed by those that
+  /// have just lost a tunnel.
   public List<Route> ready(Set<Route> used, long nowMs) {
     return rows.entrySet().stream()
         .filter(row -> row.getValue().pausedUntilMs <= nowMs)
@@ -106,11 +106,6 @@ public final class Routes {
           row.failedMs = nowMs;
           row.pausedUntilMs = Math.max(row.pausedUntilMs, nowMs + pause.toMillis());
         });
-  }
-
-  /// Lets the other routes go first, without a pause.
-  void putLast(Route route, long nowMs) {
-    update(route, row -> row.failedMs = nowMs);
   }
 
   /// A tunnel through this route was lost, or its relay stops.

@@ -71,10 +71,10 @@ final class SessionRow {
   int greetings;
 
   /// Since when the session has had no tunnel, while other bridges answer.
-  private long lostSinceMs = Alarm.NEVER;
-
-  /// Like [#lostSinceMs], but a busy bridge does not restart this clock.
   private long aloneSinceMs = Alarm.NEVER;
+
+  /// Since when, besides, nothing has shown that its bridge is only busy.
+  private long lostSinceMs = Alarm.NEVER;
 
   /// Since when the session has had more tunnels than it needs.
   long surplusSinceMs = Alarm.NEVER;
@@ -215,14 +215,12 @@ final class SessionRow {
     lostSinceMs = isLost ? Math.min(lostSinceMs, nowMs) : Alarm.NEVER;
     boolean isAlone = tunnels.isEmpty() && reach.hasOthersThan(tag);
     aloneSinceMs = isAlone ? Math.min(aloneSinceMs, nowMs) : Alarm.NEVER;
-    if (!isAlone) {
-      return Alarm.NEVER;
-    }
-    // A killed bridge looks busy while many brokers wait for it, so this wait has a limit too.
+    // Between two dials, a busy bridge has none that shows it.
     long dueMs =
-        Math.min(
-            aloneSinceMs + Timeouts.RESUME_MS,
-            isLost ? lostSinceMs + Timeouts.BRIDGE_GONE_MS : Alarm.NEVER);
+        isLost
+            ? Math.max(
+                aloneSinceMs + Timeouts.BRIDGE_GONE_MS, lostSinceMs + Timeouts.BRIDGE_HELLO_MS)
+            : Alarm.NEVER;
     if (nowMs < dueMs) {
       return dueMs;
     }

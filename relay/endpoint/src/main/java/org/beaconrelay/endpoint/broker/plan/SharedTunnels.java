@@ -1,12 +1,15 @@
 package org.beaconrelay.endpoint.broker.plan;
 
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
 import org.beaconrelay.endpoint.machine.Alarm;
+import org.beaconrelay.endpoint.machine.Backoff;
 import org.beaconrelay.endpoint.machine.Route;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.protocol.BridgeTag;
@@ -20,22 +23,23 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** the loop of the plan.
 final class SharedTunnels {
+  private static final Duration FIRST_REFUSAL_PAUSE = Duration.ofMillis(250);
+  private static final Duration SLOW_RETRY = Duration.ofMillis(2 * Timeouts.SLOW_RETRY_MS);
+
+  /// Each try uses up a link of the bridge.
+  private static final Duration MAX_PAUSE = Duration.ofMillis(Timeouts.BRIDGE_BACKOFF_MS);
+
   private static final class Target {
-    /// For the dials that no connection or caller waits for.
-    final Pace.Turn turn;
-
-    /// For those that look for a nearer relay.
-    final Pace.Turn lateTurn;
-
-    long nextSpareDialMs = Alarm.LONG_AGO;
-    long nextNearerDialMs = Alarm.LONG_AGO;
-    long nearerPauseMs;
+    final Backoff refusals;
+    final Backoff nearer;
 
     /// No dial begins before this time.
     long nextDialMs = Alarm.LONG_AGO;
 
-    /// The same for a dial that no connection or caller waits for.
-    long nextOptionalDialMs = Alarm.LONG_AGO;
+    /// The same for a background dial, and for one that looks for a nearer relay.
+    long nextBackgroundDialMs = Alarm.LONG_AGO;
+
+    long nextNearerDialMs = Alarm.LONG_AGO;
 
     /// The pause after the last refusal; 0 if a bridge has accepted the broker since.
     long refusalPauseMs;
@@ -45,26 +49,29 @@ final class SharedTunnels {
     /// Since when connections have needed a tunnel.
     long neededSinceMs = Alarm.NEVER;
 
-    Target(Pace pace) {
-      this.turn = pace.newTurn();
-      this.lateTurn = pace.newLateTurn();
+    Target(RandomGenerator random) {
+      this.refusals = new Backoff(random, FIRST_REFUSAL_PAUSE, MAX_PAUSE);
+      this.nearer = new Backoff(random, SLOW_RETRY, MAX_PAUSE);
     }
 
     /// @param isNeeded whether open connections need the tunnel. They cannot wait for a minute.
-    long notBeforeMs(Dial.@Nullable Purpose purpose, boolean isNeeded) {
+    long notBeforeMs(Dial.Purpose purpose, boolean isNeeded) {
       long pauseMs = isNeeded ? Math.min(refusalPauseMs, Timeouts.NEEDED_RETRY_MS) : refusalPauseMs;
       long dueMs = Math.max(nextDialMs, refusedMs + pauseMs);
-      if (purpose == Dial.Purpose.SPARE) {
-        dueMs = Math.max(dueMs, nextSpareDialMs);
-      } else if (purpose == Dial.Purpose.NEARER) {
+      if (purpose == Dial.Purpose.NEARER) {
         dueMs = Math.max(dueMs, nextNearerDialMs);
       }
-      return purpose == Dial.Purpose.URGENT ? dueMs : Math.max(dueMs, nextOptionalDialMs);
+      return purpose.isBackground() ? Math.max(dueMs, nextBackgroundDialMs) : dueMs;
+    }
+
+    void forgetRefusals() {
+      refusals.afterSuccess();
+      refusalPauseMs = 0;
     }
 
     void onNewAccess() {
       nextDialMs = Alarm.LONG_AGO;
-      refusalPauseMs = 0;
+      forgetRefusals();
     }
   }
 
@@ -72,7 +79,9 @@ final class SharedTunnels {
   private final Dials dials;
   private final KnownBridges known;
   private final Alarm alarm;
-  private final Pace pace;
+  private final DialJitter jitter;
+  private final BridgeSearch search;
+  private final RandomGenerator random;
   private final Target any;
   private final Map<Integer, Target> bridges = new LinkedHashMap<>();
 
@@ -80,13 +89,22 @@ final class SharedTunnels {
   private boolean hasNeed;
 
   /// @param alarm makes the plan reconcile
-  SharedTunnels(LoopSessions sessions, Dials dials, KnownBridges known, Pace pace, Alarm alarm) {
+  SharedTunnels(
+      LoopSessions sessions,
+      Dials dials,
+      KnownBridges known,
+      DialJitter jitter,
+      BridgeSearch search,
+      RandomGenerator random,
+      Alarm alarm) {
     this.sessions = sessions;
     this.dials = dials;
     this.known = known;
-    this.pace = pace;
+    this.jitter = jitter;
+    this.search = search;
+    this.random = random;
     this.alarm = alarm;
-    this.any = new Target(pace);
+    this.any = new Target(random);
   }
 
   // ---- the results of dials
@@ -94,15 +112,17 @@ final class SharedTunnels {
   void onSuccess(Dial dial, long nowMs) {
     Target target = targetOf(dial.target);
     target.nextDialMs = nowMs + Timeouts.TUNNEL_INTERVAL_MS;
-    target.refusalPauseMs = 0;
-    any.refusalPauseMs = 0;
+    target.forgetRefusals();
+    any.forgetRefusals();
     if (dial.purpose == Dial.Purpose.NEARER && dial.hasMissed()) {
       pauseNearer(target, nowMs);
     } else {
-      target.nearerPauseMs = 0;
+      target.nearer.afterSuccess();
+      // After a restart, the dials that give brokers their tunnels come first.
+      target.nextNearerDialMs = nowMs + jitter.searchIntervalMs();
     }
     if (dial.hasMissed()) {
-      target.nextOptionalDialMs = nowMs + Timeouts.SLOW_RETRY_MS;
+      target.nextBackgroundDialMs = nowMs + Timeouts.SLOW_RETRY_MS;
     }
   }
 
@@ -115,23 +135,22 @@ final class SharedTunnels {
       return nowMs;
     }
     if (dial.isRefused || isFinal) {
-      long firstMs = isFinal ? Timeouts.SLOW_RETRY_MS : Timeouts.REFUSAL_PAUSE_MS;
-      target.refusalPauseMs =
-          Math.clamp(2 * target.refusalPauseMs, firstMs, Timeouts.MAX_REFUSAL_PAUSE_MS);
+      if (isFinal) {
+        target.refusals.raiseTo(SLOW_RETRY);
+      }
+      target.refusalPauseMs = target.refusals.afterFailure().toMillis();
       target.refusedMs = nowMs;
     } else if (dial.state == Dial.State.WAITING) {
       target.nextDialMs = dial.waitingMs + Timeouts.TUNNEL_INTERVAL_MS;
     }
     if (dial.purpose == Dial.Purpose.SPARE || dial.state == Dial.State.GREETING) {
-      target.nextOptionalDialMs = nowMs + Timeouts.SLOW_RETRY_MS;
+      target.nextBackgroundDialMs = nowMs + Timeouts.SLOW_RETRY_MS;
     }
     return nowMs + target.refusalPauseMs;
   }
 
   private static void pauseNearer(Target target, long nowMs) {
-    target.nearerPauseMs =
-        Math.clamp(2 * target.nearerPauseMs, Timeouts.SLOW_RETRY_MS, Timeouts.MAX_NEARER_RETRY_MS);
-    target.nextNearerDialMs = nowMs + target.nearerPauseMs;
+    target.nextNearerDialMs = nowMs + target.nearer.afterFailure().toMillis();
   }
 
   /// The broker has another certificate, or other relays.
@@ -145,7 +164,7 @@ final class SharedTunnels {
   }
 
   private Target bridge(int tag) {
-    return bridges.computeIfAbsent(tag, _ -> new Target(pace));
+    return bridges.computeIfAbsent(tag, _ -> new Target(random));
   }
 
   // ---- new dials
@@ -219,16 +238,13 @@ final class SharedTunnels {
   /// Whether connections have waited long for a bridge with a tag. It may wait without its tag,
   /// because it has met a replica of an earlier version.
   private boolean isOverdue(LoopReport report, long nowMs) {
-    // In a fleet, a restart makes each dial slow, and a further one would make it slower.
-    long patienceMs =
-        pace.isOfFleet() ? Timeouts.QUEUED_HEAD_START_MS : Timeouts.PAIRING_HEAD_START_MS;
     boolean isOverdue = false;
     for (BridgeReport bridge : report.bridges()) {
       Target target = bridge(bridge.tag());
       boolean isNeeded = bridge.needsTunnel() && bridge.tag() != BridgeTag.UNTAGGED;
       target.neededSinceMs = isNeeded ? Math.min(target.neededSinceMs, nowMs) : Alarm.NEVER;
       if (isNeeded) {
-        long dueMs = target.neededSinceMs + patienceMs;
+        long dueMs = target.neededSinceMs + dials.pairingMs(nowMs);
         isOverdue |= nowMs >= dueMs;
         alarm.addDeadline(nowMs < dueMs ? dueMs : Alarm.NEVER);
       }
@@ -250,23 +266,16 @@ final class SharedTunnels {
             dial.sessions() == sessions
                 && dial.target.equals(tag)
                 && dial.purpose != Dial.Purpose.SINGLE;
-    if (purpose != null
-        && purpose.needsOtherRoute()
-        && pace.isOfFleet()
-        && dials.leaveQueues(isFor, nowMs)) {
-      target.nextNearerDialMs = nowMs + Timeouts.GIVEN_WAY_MS;
-      target.nextSpareDialMs =
-          purpose == Dial.Purpose.SPARE ? target.nextNearerDialMs : Alarm.LONG_AGO;
-    }
-    long notBeforeMs = target.notBeforeMs(purpose, hasNeed && purpose == Dial.Purpose.URGENT);
-    Pace.Turn turn = purpose == Dial.Purpose.NEARER ? target.lateTurn : target.turn;
     if (purpose == null) {
       dials.cancelOverdue(isFor, nowMs);
-    } else if (nowMs < notBeforeMs) {
+      return dials.runs(isFor);
+    }
+    long notBeforeMs = target.notBeforeMs(purpose, hasNeed && purpose == Dial.Purpose.URGENT);
+    boolean hasPriority =
+        !purpose.isBackground() || (purpose == Dial.Purpose.FURTHER && search.isUrgent(nowMs));
+    if (nowMs < notBeforeMs) {
       alarm.addDeadline(notBeforeMs);
-    } else if (!purpose.isOptional()
-        || (purpose == Dial.Purpose.FURTHER && pace.allowsFurtherBridge(nowMs))
-        || turn.hasCome(nowMs)) {
+    } else if (hasPriority || jitter.allowsDial(nowMs)) {
       dials.reconcile(
           new Dials.Demand(1, isFor, used, purpose, tag, needsTags, () -> sessions), nowMs);
     }
