@@ -20,9 +20,12 @@ import org.beaconrelay.endpoint.Endpoint;
 import org.beaconrelay.endpoint.broker.plan.BridgeReport;
 import org.beaconrelay.endpoint.broker.plan.BrokerLimits;
 import org.beaconrelay.endpoint.broker.plan.BrokerPlan;
+import org.beaconrelay.endpoint.broker.plan.EnrolmentPlan;
+import org.beaconrelay.endpoint.broker.plan.TriedBridges;
 import org.beaconrelay.endpoint.dial.HttpProxy;
 import org.beaconrelay.endpoint.dial.Relays;
 import org.beaconrelay.endpoint.dial.SharedTunnelHandler;
+import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.Buffers;
 import org.beaconrelay.endpoint.net.ChannelLoop;
@@ -113,7 +116,8 @@ public final class Broker implements Endpoint {
   private final CallerListeners listeners;
   private final TunnelVersion newest;
   private final Relays relays;
-  private final EnrolmentChoice enrolments = new EnrolmentChoice(() -> plan().isOfFleet());
+  private final DialThreads threads;
+  private final TriedBridges tried = new TriedBridges();
   private final Reachability bridge;
   private final BrokerDialler dialler;
   private final MemoryBudget memory = Buffers.newBudget();
@@ -136,7 +140,9 @@ public final class Broker implements Endpoint {
     relays.use(settings.relays(), settings.proxies());
     this.bridge = new Reachability(new PeerStatus.Peer("bridge", "", ""), events);
     Access access = newAccess(settings.identity(), settings.trust());
-    this.dialler = new BrokerDialler(settings.listen(), access, relays, bridge, events, this::plan);
+    this.threads = new DialThreads(relays);
+    this.dialler =
+        new BrokerDialler(settings.listen(), access, threads, bridge, events, this::plan);
     List<ChannelLoop> all = ChannelLoop.of(loops);
     this.planLoop = all.getFirst();
     this.listeners = new CallerListeners(planLoop.netty(), settings, this::serve, events);
@@ -272,30 +278,38 @@ public final class Broker implements Endpoint {
   /// @throws IOException if no bridge answers
   public byte[] certify(EndpointIdentity enrolment, RelayTrust trust, Request request)
       throws IOException {
-    return ask(newEnrolmentSearch(enrolment, trust).find(settings.waitTimeout()), request);
+    return ask(find(enrolment, trust, settings.waitTimeout().toMillis()), request);
   }
 
-  /// Like [#certify(EndpointIdentity, RelayTrust, Request)], but tries each relay only once.
+  /// Like [#certify(EndpointIdentity, RelayTrust, Request)], but waits only briefly at each relay.
   public byte[] certifyOnce(EndpointIdentity enrolment, RelayTrust trust, Request request)
       throws IOException {
-    return ask(newEnrolmentSearch(enrolment, trust).findOnce(), request);
+    return ask(find(enrolment, trust, Timeouts.PAIRING_HEAD_START_MS), request);
   }
 
-  private EnrolmentSearch newEnrolmentSearch(EndpointIdentity enrolment, RelayTrust trust)
+  private BrokerTunnel find(EndpointIdentity enrolment, RelayTrust trust, long timeoutMs)
       throws IOException {
-    return new EnrolmentSearch(
-        newAccess(enrolment, trust), relays, bridge, enrolments, loops.next());
+    return new EnrolmentDialler(
+            planLoop,
+            threads,
+            newAccess(enrolment, trust),
+            new EnrolmentPlan.Limits(timeoutMs, plan.spreadMs()),
+            tried,
+            events,
+            problem -> {
+              if (bridge.links().isEmpty()) {
+                bridge.onFailure(problem);
+              }
+            })
+        .find();
   }
 
   private byte[] ask(BrokerTunnel tunnel, Request request) throws IOException {
     try {
       byte[] payload = request.create(tunnel.offer().resultNow());
       byte[] answer = Waits.await(tunnel.certify(payload), CERTIFY_TIMEOUT);
-      enrolments.onSuccess();
+      planLoop.execute(tried::onSuccess);
       return answer;
-    } catch (IOException e) {
-      enrolments.onFailure();
-      throw e;
     } finally {
       tunnel.retire();
     }
@@ -436,7 +450,7 @@ public final class Broker implements Endpoint {
     listeners.close();
     events.losses().stop();
     planLoop.await(plan::close);
-    dialler.close();
+    threads.close();
     EndpointLoops.awaitClosed(bridge.links().stream().filter(SharedTunnelHandler::isOn).toList());
     EndpointLoops.reset(callers);
     EndpointLoops.stop(loops);

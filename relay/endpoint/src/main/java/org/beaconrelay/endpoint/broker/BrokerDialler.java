@@ -1,13 +1,9 @@
 package org.beaconrelay.endpoint.broker;
 
 import io.netty.channel.Channel;
-import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.beaconrelay.endpoint.broker.plan.BridgeReport;
@@ -15,12 +11,8 @@ import org.beaconrelay.endpoint.broker.plan.BrokerCommands;
 import org.beaconrelay.endpoint.broker.plan.BrokerPlan;
 import org.beaconrelay.endpoint.broker.plan.DefaultService;
 import org.beaconrelay.endpoint.broker.plan.Dial;
-import org.beaconrelay.endpoint.dial.Relays;
-import org.beaconrelay.endpoint.dial.Replica;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.net.ChannelLoop;
-import org.beaconrelay.endpoint.net.ErrorText;
-import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.endpoint.session.RefuseReason;
 import org.beaconrelay.endpoint.status.EventRecord;
 import org.beaconrelay.endpoint.status.Reachability;
@@ -29,20 +21,17 @@ import org.beaconrelay.endpoint.tunnel.OpenRequest;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.endpoint.tunnel.TunnelFailures;
 import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
-import org.beaconrelay.protocol.BridgeTag;
 import org.jspecify.annotations.Nullable;
 
-/// Executes the commands of a [BrokerPlan] on virtual threads, and keeps the tunnels for the
-/// status.
+/// Executes the commands of a [BrokerPlan], and keeps the tunnels for the status.
 ///
-/// **Thread:** any. **Owns:** its threads.
+/// **Thread:** any.
 final class BrokerDialler implements BrokerCommands, BrokerTunnel.Owner {
   private final List<Listener> listeners;
-  private final Relays relays;
+  private final DialThreads threads;
   private final Reachability bridge;
   private final EventRecord events;
   private final Supplier<BrokerPlan> plan;
-  private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
   private final AtomicReference<@Nullable ServiceOffer> lastOffer = new AtomicReference<>();
   private volatile Access access;
 
@@ -50,13 +39,13 @@ final class BrokerDialler implements BrokerCommands, BrokerTunnel.Owner {
   BrokerDialler(
       List<Listener> listeners,
       Access access,
-      Relays relays,
+      DialThreads threads,
       Reachability bridge,
       EventRecord events,
       Supplier<BrokerPlan> plan) {
     this.listeners = listeners;
     this.access = access;
-    this.relays = relays;
+    this.threads = threads;
     this.bridge = bridge;
     this.events = events;
     this.plan = plan;
@@ -76,34 +65,16 @@ final class BrokerDialler implements BrokerCommands, BrokerTunnel.Owner {
     }
   }
 
-  /// Stops the dial threads, and waits for them. The plan must be closed first.
-  void close() {
-    Waits.stop(List.copyOf(threads));
-  }
-
   // ---- commands
 
   @Override
   public void lookUp() {
-    Thread.ofVirtual()
-        .name("beacon-broker-lookup")
-        .start(
-            () -> {
-              List<Replica> found = List.of();
-              try {
-                found = relays.lookUp();
-              } finally {
-                plan.get().onRoutes(found); // otherwise the plan would never ask again
-              }
-            });
+    threads.lookUp(found -> plan.get().onRoutes(found));
   }
 
   @Override
   public Dialling dial(Dial dial) {
-    Attempt attempt = new Attempt(dial);
-    threads.add(attempt.thread);
-    attempt.thread.start();
-    return attempt;
+    return threads.dial(dial, access, this::secure);
   }
 
   @Override
@@ -111,69 +82,23 @@ final class BrokerDialler implements BrokerCommands, BrokerTunnel.Owner {
     bridge.onFailure(problem);
   }
 
-  private final class Attempt implements Dialling {
-    final Thread thread = Thread.ofVirtual().name("beacon-broker-dial").unstarted(this::run);
-    private final Dial dial;
-    private final AtomicBoolean isPairedOrCancelled = new AtomicBoolean();
-
-    Attempt(Dial dial) {
-      this.dial = dial;
-    }
-
-    @Override
-    public void cancel() {
-      if (isPairedOrCancelled.compareAndSet(false, true)) {
-        thread.interrupt();
-      }
-    }
-
-    private void run() {
-      try {
-        EventLoop loop = ChannelLoop.unwrap(dial.loop());
-        if (dial.tag().equals(BridgeTag.LIST)) {
-          dial.onListed(BrokerLink.list(access, loop, (Replica) dial.route()));
-        } else {
-          openTunnel(loop);
-        }
-      } catch (IOException e) {
-        dial.onFailure(e);
-      } catch (RuntimeException e) { // otherwise the plan would wait for this dial for ever
-        dial.onFailure(new IOException(ErrorText.of(e), e));
-      } finally {
-        threads.remove(thread);
-      }
-    }
-
-    private void openTunnel(EventLoop loop) throws IOException {
-      try (BrokerLink link =
-          BrokerLink.connect(access, relays, loop, List.of((Replica) dial.route()))) {
-        dial.onConnected();
-        link.pair(dial.tag(), dial.waitMs(), () -> dial.onWaiting(link.isQueued()));
-        if (isPairedOrCancelled.compareAndSet(false, true)) {
-          dial.onPaired();
-          secure(link);
-        }
-      }
-    }
-
-    private void secure(BrokerLink link) throws IOException {
-      Channel channel = link.channel();
-      BrokerTunnel single =
-          link.secure(
-              dial.greetingMs(),
-              BrokerDialler.this,
-              secured -> dial.onSharedTunnel(secured, offer -> onAccepted(channel, offer)));
-      if (single != null) {
-        onAccepted(channel, single.offer().resultNow());
-        dial.onSingleTunnel(single);
-        channel
-            .closeFuture()
-            .addListener(
-                _ -> {
-                  plan.get().onEnd(single);
-                  TunnelFailures.report(single.failure(), events);
-                });
-      }
+  private void secure(Dial dial, BrokerLink link) throws IOException {
+    Channel channel = link.channel();
+    BrokerTunnel single =
+        link.secure(
+            dial.greetingMs(),
+            this,
+            secured -> dial.onSharedTunnel(secured, offer -> onAccepted(channel, offer)));
+    if (single != null) {
+      onAccepted(channel, single.offer().resultNow());
+      dial.onSingleTunnel(single);
+      channel
+          .closeFuture()
+          .addListener(
+              _ -> {
+                plan.get().onEnd(single);
+                TunnelFailures.report(single.failure(), events);
+              });
     }
   }
 

@@ -42,10 +42,7 @@ final class BrokerLink implements AutoCloseable {
     this.link = link;
   }
 
-  /// Connects to the first replica that answers.
-  ///
-  /// @throws IOException the last problem, if all replicas fail
-  static BrokerLink connect(Access access, Relays relays, EventLoop loop, List<Replica> replicas)
+  static BrokerLink connect(Access access, Relays relays, EventLoop loop, Replica replica)
       throws IOException {
     Thread thread = Thread.currentThread();
     AtomicReference<@Nullable IOException> last = new AtomicReference<>();
@@ -56,8 +53,8 @@ final class BrokerLink implements AutoCloseable {
           DialledLink.connect(
               access.dialler(),
               loop,
-              replicas,
-              (replica, problem) -> last.set(record(relays, replica, problem, thread))));
+              List.of(replica),
+              (_, problem) -> last.set(record(relays, replica, problem, thread))));
     } catch (IOException e) {
       throw Objects.requireNonNullElse(last.get(), e);
     }
@@ -84,10 +81,6 @@ final class BrokerLink implements AutoCloseable {
       relays.at(replica).onFailure(ErrorText.of(problem));
     }
     return new IOException("%s: %s".formatted(replica.name(), ErrorText.of(problem)), problem);
-  }
-
-  Replica replica() {
-    return link.replica();
   }
 
   Channel channel() {

@@ -2,12 +2,15 @@ package org.beaconrelay.endpoint.broker;
 
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
+import org.beaconrelay.endpoint.broker.plan.EnrolmentPlan;
+import org.beaconrelay.endpoint.broker.plan.TriedBridges;
 import org.beaconrelay.endpoint.dial.Relays;
+import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
+import org.beaconrelay.endpoint.net.ChannelLoop;
 import org.beaconrelay.endpoint.net.HostNames;
 import org.beaconrelay.endpoint.status.EndpointObserver;
-import org.beaconrelay.endpoint.status.PeerStatus;
-import org.beaconrelay.endpoint.status.Reachability;
+import org.beaconrelay.endpoint.status.EventRecord;
 import org.jspecify.annotations.Nullable;
 
 /// Tries relay settings that a broker does not use yet: it opens an enrolment tunnel, and ends it.
@@ -46,9 +49,15 @@ final class RelayProbe {
     }
     Relays relays = new Relays(SILENT, HostNames::resolve);
     relays.use(settings.relays(), settings.proxies());
-    Reachability bridge = new Reachability(new PeerStatus.Peer("bridge", "", ""), SILENT);
-    new EnrolmentSearch(access, relays, bridge, new EnrolmentChoice(() -> false), loops.next())
-        .findOnce()
+    new EnrolmentDialler(
+            new ChannelLoop(loops.next()),
+            new DialThreads(relays),
+            access,
+            new EnrolmentPlan.Limits(Timeouts.PAIRING_HEAD_START_MS, 0),
+            new TriedBridges(),
+            new EventRecord(SILENT),
+            _ -> {})
+        .find()
         .retire();
   }
 }

@@ -114,6 +114,15 @@ final class RandomWorld {
       world.checkQuiet(world.relays.size() > 1 ? 20 * spreadMs(sessions) : 0);
     }
     world.brokers.stream().filter(SimBroker::listens).forEach(this::checkServes);
+    world.brokers.stream().filter(SimBroker::listens).limit(1).forEach(this::checkEnrols);
+  }
+
+  /// Invariant 8.
+  private void checkEnrols(SimBroker broker) {
+    SimBroker.Enrolment enrolment = broker.enrol(settings.waitTimeoutMs);
+    time.runUntil(enrolment::isOver, lossMs());
+    time.require(
+        enrolment.bridge != null, broker, "cannot enrol:", String.valueOf(enrolment.problem));
   }
 
   /// The most that a bridge asks of so many sessions, unless it has measured a slower rate.
@@ -352,7 +361,7 @@ final class RandomWorld {
   // ---- faults
 
   private void fault() {
-    switch (random.nextInt(22)) {
+    switch (random.nextInt(24)) {
       case 0, 1, 2, 3 -> cutTunnel();
       case 4, 5, 6, 7 -> failRelay();
       case 8 -> stallPath();
@@ -364,6 +373,7 @@ final class RandomWorld {
       case 15, 16 -> loseService();
       case 17, 18, 19 -> stall();
       case 20 -> stallBesideStreams();
+      case 21, 22 -> enrol();
       default -> saturate();
     }
   }
@@ -527,6 +537,15 @@ final class RandomWorld {
       old.stop(time.pick(1_000, 120_000));
     }
     world.addBroker(SimCertificate.lasting(old.certificate.subject()));
+  }
+
+  /// A broker looks for a bridge to renew its certificate. Whatever happens, that search ends.
+  private void enrol() {
+    SimBroker broker = time.pick(world.brokers);
+    SimBroker.Enrolment enrolment = broker.enrol(settings.waitTimeoutMs);
+    time.afterMs(
+        World.LONG_STALL_MS,
+        () -> time.require(enrolment.isOver() || !broker.isAlive(), broker, "enrols for ever"));
   }
 
   /// An endpoint gets a certificate that expires soon. Mostly it is renewed in time.

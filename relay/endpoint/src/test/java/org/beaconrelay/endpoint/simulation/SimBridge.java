@@ -63,6 +63,9 @@ final class SimBridge extends SimProcess implements BridgeCommands {
   /// What the rules allow each broker; empty for all.
   Set<String> allowedServices = Set.of();
 
+  /// Whether it can issue certificates.
+  boolean issues = true;
+
   /// Whether its service accepts connections.
   private boolean reachesService = true;
 
@@ -312,10 +315,10 @@ final class SimBridge extends SimProcess implements BridgeCommands {
       loop.run(
           () -> {
             TunnelSocket socket = new TunnelSocket(process, loop, end);
+            SimCertificate broker = requireNonNull(counterpart).certificate();
             TunnelVersion version = meetsEarlierBroker ? TunnelVersion.V1 : version();
             SecuredLink link = new SecuredLink(socket, relay, version, expiresWallMs);
-            SimCertificate broker = requireNonNull(counterpart).certificate();
-            if (meetsEarlierBroker) {
+            if (version == TunnelVersion.V1) {
               waiting.onSingleTunnel(link, broker, _ -> new IdleTunnel(socket, broker));
             } else {
               socket.start(waiting.onSharedTunnel(link, broker));

@@ -1,5 +1,7 @@
 package org.beaconrelay.endpoint.simulation;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -7,13 +9,16 @@ import org.beaconrelay.endpoint.broker.plan.BrokerCommands;
 import org.beaconrelay.endpoint.broker.plan.BrokerLimits;
 import org.beaconrelay.endpoint.broker.plan.BrokerPlan;
 import org.beaconrelay.endpoint.broker.plan.Dial;
+import org.beaconrelay.endpoint.broker.plan.EnrolmentPlan;
 import org.beaconrelay.endpoint.broker.plan.FalseBridgeException;
+import org.beaconrelay.endpoint.broker.plan.TriedBridges;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.tunnel.Call;
 import org.beaconrelay.endpoint.tunnel.SingleTunnel;
 import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
 import org.beaconrelay.protocol.BridgeList;
 import org.beaconrelay.protocol.BridgeTag;
+import org.jspecify.annotations.Nullable;
 
 /// A broker process: the product's [BrokerPlan], and what executes its commands.
 final class SimBroker extends SimProcess implements BrokerCommands {
@@ -33,6 +38,7 @@ final class SimBroker extends SimProcess implements BrokerCommands {
 
   final List<Call> singleCalls = new ArrayList<>();
 
+  private final TriedBridges tried = new TriedBridges();
   private boolean listens = true;
 
   SimBroker(World world, String name, SimCertificate certificate) {
@@ -111,9 +117,91 @@ final class SimBroker extends SimProcess implements BrokerCommands {
 
   @Override
   public Dialling dial(Dial dial) {
-    Link link = new Link(dial);
+    Link link = new Link(dial, certificate, false);
     link.dial();
     return link;
+  }
+
+  // ---- enrolment
+
+  /// Looks for a bridge with an enrolment certificate, as for an enrolment or a renewal.
+  Enrolment enrol(long timeoutMs) {
+    Enrolment enrolment = new Enrolment(timeoutMs);
+    enrolment.search.start();
+    return enrolment;
+  }
+
+  /// The product's [EnrolmentPlan], and what executes its commands.
+  final class Enrolment implements BrokerCommands, EnrolmentPlan.Result {
+    private final EnrolmentPlan search;
+
+    /// The bridge that it has found.
+    @Nullable SimBridge bridge;
+
+    @Nullable IOException problem;
+
+    private Enrolment(long timeoutMs) {
+      EnrolmentPlan.Limits limits = new EnrolmentPlan.Limits(timeoutMs, plan.spreadMs());
+      this.search =
+          new EnrolmentPlan(
+              loops.getFirst(), limits, this, SimBroker.this, time.random.split(), tried, this);
+    }
+
+    boolean isOver() {
+      return bridge != null || problem != null;
+    }
+
+    @Override
+    public void lookUp() {
+      time.afterUs(world.lookupUs, () -> search.onRoutes(List.copyOf(world.relays)));
+    }
+
+    @Override
+    public Dialling dial(Dial dial) {
+      Link link =
+          new Link(
+              dial,
+              new SimCertificate(certificate.subject(), true, SimCertificate.FOREVER_MS),
+              true);
+      link.dial();
+      return link;
+    }
+
+    @Override
+    public void onNoBridge(String why) {
+      state = why;
+    }
+
+    @Override
+    public void onTunnel(SingleTunnel tunnel) {
+      time.require(!isOver(), SimBroker.this, "gets two results of one enrolment");
+      bridge = ((EnrolmentTunnel) tunnel).bridge();
+      if (bridge.issues) {
+        tried.onSuccess();
+      }
+      tunnel.retire();
+    }
+
+    @Override
+    public void onFailure(IOException why) {
+      time.require(!isOver(), SimBroker.this, "gets two results of one enrolment");
+      problem = why;
+    }
+  }
+
+  private record EnrolmentTunnel(SimBridge bridge, TcpEnd end) implements SingleTunnel {
+    @Override
+    public void begin(Call call) {
+      throw new AssertionError("an enrolment tunnel got a caller");
+    }
+
+    @Override
+    public void check() {}
+
+    @Override
+    public void retire() {
+      end.close(false);
+    }
   }
 
   private final class KeepingTunnel implements SingleTunnel {
@@ -131,11 +219,18 @@ final class SimBroker extends SimProcess implements BrokerCommands {
 
   private final class Link extends SimLink implements Dialling {
     private final Dial dial;
+    private final boolean enrols;
     private boolean isPaired;
 
-    Link(Dial dial) {
-      super(SimBroker.this, (SimRelay) dial.route(), SimBroker.this.certificate);
+    Link(Dial dial, SimCertificate shown, boolean enrols) {
+      super(SimBroker.this, (SimRelay) dial.route(), shown);
       this.dial = dial;
+      this.enrols = enrols;
+    }
+
+    @Override
+    boolean enrols() {
+      return enrols;
     }
 
     @Override
@@ -192,6 +287,11 @@ final class SimBroker extends SimProcess implements BrokerCommands {
 
     @Override
     void onSecured(TcpEnd end, long expiresWallMs) {
+      if (enrols) {
+        dial.onSingleTunnel(
+            new EnrolmentTunnel((SimBridge) requireNonNull(counterpart).process, end));
+        return;
+      }
       if (meetsEarlierBridge) {
         dial.onSingleTunnel(new KeepingTunnel());
         return;

@@ -44,7 +44,15 @@ abstract class SimLink {
 
   /// The protocol that the handshake selects.
   final TunnelVersion version() {
+    if (requireNonNull(counterpart).enrols()) {
+      return TunnelVersion.V1;
+    }
     return Collections.min(List.of(process.newest, requireNonNull(counterpart).process.newest));
+  }
+
+  /// Whether it belongs to a search for an enrolment tunnel.
+  boolean enrols() {
+    return false;
   }
 
   abstract boolean isBridge();

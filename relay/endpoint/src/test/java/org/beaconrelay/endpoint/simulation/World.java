@@ -23,7 +23,7 @@ import org.beaconrelay.endpoint.tunnel.OpenRequest;
 /// | 5. No connection starts without a valid certificate, or continues after a revocation. | [Exchange], [#revoke] |
 /// | 6. A quiet world has no handshakes and no dead paths, and the fewest tunnels. | [#checkQuiet] |
 /// | 7. A transfer that is alone reaches 80 % of its path's bandwidth. | [FlowControlTest] |
-/// | 8. After all faults, each broker serves a caller, unless it is revoked. | [RandomWorld] |
+/// | 8. After all faults, each broker serves a caller, unless it is revoked. An enrolment finds a bridge. | [RandomWorld] |
 final class World {
   /// Longer than all faults of a random world and their consequences.
   static final long LONG_STALL_MS = 200_000;

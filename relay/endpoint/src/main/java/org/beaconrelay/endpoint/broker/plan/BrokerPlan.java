@@ -225,7 +225,7 @@ public final class BrokerPlan {
     public void onSuccess(Dial dial, @Nullable SingleTunnel single) {
       long nowMs = loop.nowMs();
       if (dial.purpose != Dial.Purpose.SINGLE) {
-        rowOf(dial.sessions()).tunnels.onSuccess(dial, nowMs);
+        rowOf(dial.host()).tunnels.onSuccess(dial, nowMs);
       }
       if (single == null) {
         known.endBackoff(dial.metTag);
@@ -248,7 +248,7 @@ public final class BrokerPlan {
       long retryMs =
           dial.purpose == Dial.Purpose.SINGLE
               ? nowMs + Timeouts.SLOW_RETRY_MS
-              : rowOf(dial.sessions()).tunnels.onFailure(dial, isFinal, nowMs);
+              : rowOf(dial.host()).tunnels.onFailure(dial, isFinal, nowMs);
       if (dial.purpose == Dial.Purpose.FURTHER
           && dial.state == Dial.State.GREETING
           && !(problem instanceof DeniedException)) {
@@ -292,7 +292,7 @@ public final class BrokerPlan {
       BrokerPlan.this.reconcile(loop.nowMs());
     }
 
-    private LoopRow rowOf(LoopSessions of) {
+    private LoopRow rowOf(Dial.Host of) {
       return rows.stream().filter(row -> row.sessions == of).findAny().orElseThrow();
     }
   }

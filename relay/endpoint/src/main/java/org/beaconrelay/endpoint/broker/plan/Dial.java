@@ -17,6 +17,15 @@ import org.jspecify.annotations.Nullable;
 /// **Thread:** any, except where a method says otherwise. Its fields belong to the loop of the
 /// plan.
 public final class Dial {
+  /// Where the tunnel of a dial will run.
+  interface Host {
+    /// Any thread.
+    Loop loop();
+
+    /// See [Dial#onSharedTunnel].
+    SharedTunnel greet(Dial dial, SecuredLink link, Consumer<ServiceOffer> onAccepted);
+  }
+
   enum Purpose {
     /// Callers or connections of an event loop need a shared tunnel.
     URGENT("a tunnel is missing"),
@@ -28,6 +37,8 @@ public final class Dial {
     NEARER("it looks for a nearer relay"),
     /// The bridge needs a tunnel for each connection.
     SINGLE("the bridge needs a tunnel for each connection"),
+    /// The broker wants a tunnel for its enrolment certificate.
+    ENROL("it needs a certificate"),
     /// The broker asks which bridges wait, and wants no tunnel.
     LIST("it looks for further bridges");
 
@@ -45,7 +56,7 @@ public final class Dial {
 
     /// Whether no caller or connection waits for the dial.
     boolean isBackground() {
-      return this != URGENT && this != SINGLE;
+      return this != URGENT && this != SINGLE && this != ENROL;
     }
   }
 
@@ -61,7 +72,7 @@ public final class Dial {
 
   private final Dials dials;
   private final Route route;
-  private final LoopSessions sessions;
+  private final Host host;
   private final long waitMs;
 
   final Purpose purpose;
@@ -105,7 +116,7 @@ public final class Dial {
   Dial(
       Dials dials,
       Route route,
-      LoopSessions sessions,
+      Host host,
       long waitMs,
       Purpose purpose,
       BridgeTag target,
@@ -114,7 +125,7 @@ public final class Dial {
     this.announced = announced;
     this.dials = dials;
     this.route = route;
-    this.sessions = sessions;
+    this.host = host;
     this.waitMs = waitMs;
     this.purpose = purpose;
   }
@@ -151,7 +162,7 @@ public final class Dial {
 
   /// The loop for the link.
   public Loop loop() {
-    return sessions.loop();
+    return host.loop();
   }
 
   /// How long the link may wait for a bridge.
@@ -159,8 +170,8 @@ public final class Dial {
     return waitMs;
   }
 
-  LoopSessions sessions() {
-    return sessions;
+  Host host() {
+    return host;
   }
 
   public void onConnected() {
@@ -199,7 +210,7 @@ public final class Dial {
   /// @param onAccepted runs when the bridge has accepted the broker
   /// @return the tunnel, which must get the events of the socket
   public SharedTunnel onSharedTunnel(SecuredLink link, Consumer<ServiceOffer> onAccepted) {
-    return sessions.greet(this, link, onAccepted);
+    return host.greet(this, link, onAccepted);
   }
 
   /// The name for the debug log.

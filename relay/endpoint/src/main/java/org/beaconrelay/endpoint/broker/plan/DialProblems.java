@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /// Chooses which dial failure to report to the operator.
 ///
 /// **Thread:** confined to one.
-public final class DialProblems {
-  public static final String UNRESOLVED = "the name of the relay cannot be resolved";
+final class DialProblems {
+  static final String UNRESOLVED = "the name of the relay cannot be resolved";
 
   private static final String NO_BRIDGE_WAITS =
       "no bridge waits at the relay. Check that it runs, and that it has the same bridge CA";
@@ -24,22 +24,22 @@ public final class DialProblems {
   private @Nullable IOException falseBridge;
   private long falseBridgeMs;
 
-  public DialProblems(long waitTimeoutMs) {
+  DialProblems(long waitTimeoutMs) {
     this.waitTimeoutMs = waitTimeoutMs;
   }
 
   /// The state of a broker whose link waits. It contains no duration, so that the text stays the
   /// same and is reported once.
-  public static String whileWaiting(boolean isQueued) {
+  private static String whileWaiting(boolean isQueued) {
     return isQueued ? QUEUE : NO_BRIDGE_WAITS;
   }
 
   /// @param isQueued whether a link waits behind many other brokers
-  public void onWaiting(boolean isQueued) {
+  void onWaiting(boolean isQueued) {
     wasQueued = isQueued;
   }
 
-  public void onFailure(IOException problem, long nowMs) {
+  void onFailure(IOException problem, long nowMs) {
     last = problem;
     if (problem instanceof FalseBridgeException && recentFalseBridge(nowMs) == null) {
       falseBridge = problem;
@@ -83,7 +83,7 @@ public final class DialProblems {
   /// Why there is no tunnel.
   ///
   /// @param isWaiting whether a link waits at a relay at the moment
-  public IOException cause(boolean isWaiting, long nowMs) {
+  IOException cause(boolean isWaiting, long nowMs) {
     IOException stranger = recentFalseBridge(nowMs);
     if (stranger != null) {
       return stranger;

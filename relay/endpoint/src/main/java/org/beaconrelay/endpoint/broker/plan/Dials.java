@@ -59,7 +59,7 @@ final class Dials {
       Dial.Purpose purpose,
       BridgeTag target,
       boolean needsTags,
-      Supplier<LoopSessions> loop) {}
+      Supplier<Dial.Host> loop) {}
 
   private final Loop loop;
   private final BrokerCommands commands;
@@ -166,7 +166,7 @@ final class Dials {
   ///
   /// @param atEach false to ask only one relay, and another one the next time
   /// @return false if it has to be called again, because the relays are being looked up
-  boolean askForLists(LoopSessions on, boolean atEach, long nowMs) {
+  boolean askForLists(Dial.Host on, boolean atEach, long nowMs) {
     if (!hasFreshRoutes(nowMs)) {
       return false;
     }
@@ -213,7 +213,7 @@ final class Dials {
   }
 
   private void begin(
-      Route route, LoopSessions on, Dial.Purpose purpose, BridgeTag target, long nowMs) {
+      Route route, Dial.Host on, Dial.Purpose purpose, BridgeTag target, long nowMs) {
     long waitMs = Math.max(limits.waitTimeoutMs(), Timeouts.PAIRING_HEAD_START_MS);
     Dial dial =
         new Dial(
@@ -386,7 +386,7 @@ final class Dials {
                   .formatted(dial.route().name(), TunnelVersion.V1.alpn()));
     }
     IOException delay = problems.onSuccess(loop.nowMs());
-    if (delay != null) {
+    if (delay != null && dial.purpose != Dial.Purpose.ENROL) {
       events.onProblem("delayed a connection: " + delay.getMessage());
     }
     owner.onSuccess(dial, single);
@@ -397,6 +397,14 @@ final class Dials {
   /// Whether no dial runs, and none can begin before this time.
   boolean isHopelessUntil(long ms) {
     return running.isEmpty() && routes.arePausedUntil(ms);
+  }
+
+  /// The routes at which a dial has waited for its whole head start.
+  List<Route> routesWithoutBridge(long nowMs) {
+    return running.stream()
+        .filter(dial -> dial.state == Dial.State.WAITING && nowMs >= dial.headStartEndMs)
+        .map(Dial::route)
+        .toList();
   }
 
   void onCallerRefused() {
@@ -420,7 +428,11 @@ final class Dials {
 
   /// The reason to report when a caller is refused.
   String problem(long nowMs) {
-    return String.valueOf(problems.cause(isWaiting(), nowMs).getMessage());
+    return String.valueOf(cause(nowMs).getMessage());
+  }
+
+  IOException cause(long nowMs) {
+    return problems.cause(isWaiting(), nowMs);
   }
 
   /// The reason to show in the status. The text stays the same as long as the cause does.

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// loop, so that the caller and its tunnels need no lock.
 ///
 /// **Thread:** its loop, except where a method says otherwise.
-final class LoopSessions {
+final class LoopSessions implements Dial.Host {
   /// Sends messages to the plan.
   interface Plan {
     void onReport(LoopReport report);
@@ -108,8 +108,8 @@ final class LoopSessions {
             loop, plan, sessions.sequencedValues().reversed(), budget, events, limits, alarm);
   }
 
-  /// Any thread.
-  Loop loop() {
+  @Override
+  public Loop loop() {
     return loop;
   }
 
@@ -182,8 +182,8 @@ final class LoopSessions {
 
   // ---- tunnels
 
-  /// See [Dial#onSharedTunnel].
-  SharedTunnel greet(Dial dial, SecuredLink link, Consumer<ServiceOffer> onAccepted) {
+  @Override
+  public SharedTunnel greet(Dial dial, SecuredLink link, Consumer<ServiceOffer> onAccepted) {
     TunnelRow row = new TunnelRow(dial, link, onAccepted);
     tunnels.add(row);
     row.tunnel.greet(row.wanted.stream().map(session -> session.id).toList(), budget);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// The routes to the relays: which may be dialled now, and in which order.
 ///
 /// **Thread:** confined to one.
-public final class Routes {
+final class Routes {
 
   private final class Row {
     final Backoff backoff = new Backoff(random);
@@ -34,12 +34,12 @@ public final class Routes {
   private Map<Route, Row> rows = new LinkedHashMap<>();
   private @Nullable Route lastGood;
 
-  public Routes(RandomGenerator random) {
+  Routes(RandomGenerator random) {
     this.random = random;
   }
 
   /// Uses these routes and no others. Routes that remain keep their pauses.
-  public void replace(List<? extends Route> routes) {
+  void replace(List<? extends Route> routes) {
     Map<Route, Row> next = new LinkedHashMap<>();
     routes.forEach(route -> next.put(route, rows.containsKey(route) ? rows.get(route) : new Row()));
     rows = next;
@@ -56,7 +56,7 @@ public final class Routes {
   /// The routes that are not paused. The last one that succeeded comes first, and those whose last
   /// dial has failed come behind the others. Routes in `used` go to the end, followed by those that
   /// have just lost a tunnel.
-  public List<Route> ready(Set<Route> used, long nowMs) {
+  List<Route> ready(Set<Route> used, long nowMs) {
     return rows.entrySet().stream()
         .filter(row -> row.getValue().pausedUntilMs <= nowMs)
         .sorted(
@@ -71,7 +71,7 @@ public final class Routes {
   }
 
   /// When the next pause ends; [Alarm#NEVER] if there is none.
-  public long nextReadyMs(long nowMs) {
+  long nextReadyMs(long nowMs) {
     return rows.values().stream()
         .mapToLong(row -> row.pausedUntilMs)
         .filter(untilMs -> untilMs > nowMs)
@@ -80,7 +80,7 @@ public final class Routes {
   }
 
   /// Whether there are routes, and all are paused until this time.
-  public boolean arePausedUntil(long ms) {
+  boolean arePausedUntil(long ms) {
     return !rows.isEmpty() && rows.values().stream().allMatch(row -> row.pausedUntilMs >= ms);
   }
 
@@ -95,7 +95,7 @@ public final class Routes {
   }
 
   /// Pauses a route for as long as the relay has asked, or by the backoff.
-  public void onFailure(Route route, IOException problem, long nowMs) {
+  void onFailure(Route route, IOException problem, long nowMs) {
     update(
         route,
         row -> {

@@ -263,7 +263,7 @@ final class SharedTunnels {
     Target target = targetOf(tag);
     Predicate<Dial> isFor =
         dial ->
-            dial.sessions() == sessions
+            dial.host() == sessions
                 && dial.target.equals(tag)
                 && dial.purpose != Dial.Purpose.SINGLE;
     if (purpose == null) {

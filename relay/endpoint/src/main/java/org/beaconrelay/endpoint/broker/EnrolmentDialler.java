@@ -1,0 +1,100 @@
+package org.beaconrelay.endpoint.broker;
+
+import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.GenericFutureListener;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.beaconrelay.endpoint.broker.plan.BrokerCommands;
+import org.beaconrelay.endpoint.broker.plan.Dial;
+import org.beaconrelay.endpoint.broker.plan.EnrolmentPlan;
+import org.beaconrelay.endpoint.broker.plan.TriedBridges;
+import org.beaconrelay.endpoint.machine.Events;
+import org.beaconrelay.endpoint.net.ChannelLoop;
+import org.beaconrelay.endpoint.net.Waits;
+import org.beaconrelay.endpoint.tunnel.SingleTunnel;
+import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
+
+/// Executes the commands of one [EnrolmentPlan].
+///
+/// **Thread:** any.
+final class EnrolmentDialler implements BrokerCommands, EnrolmentPlan.Result {
+  private final ChannelLoop loop;
+  private final DialThreads threads;
+  private final Access access;
+  private final Consumer<String> onNoBridge;
+  private final EnrolmentPlan plan;
+  private final CompletableFuture<SingleTunnel> found = new CompletableFuture<>();
+
+  /// @param access with an enrolment certificate
+  EnrolmentDialler(
+      ChannelLoop loop,
+      DialThreads threads,
+      Access access,
+      EnrolmentPlan.Limits limits,
+      TriedBridges tried,
+      Events events,
+      Consumer<String> onNoBridge) {
+    this.loop = loop;
+    this.threads = threads;
+    this.access = access;
+    this.onNoBridge = onNoBridge;
+    this.plan = new EnrolmentPlan(loop, limits, this, events, new SplittableRandom(), tried, this);
+  }
+
+  /// Runs the plan. Blocks.
+  ///
+  /// @throws IOException why no bridge was found
+  BrokerTunnel find() throws IOException {
+    GenericFutureListener<Future<Object>> onStop =
+        _ -> onFailure(new InterruptedIOException("stopped"));
+    loop.netty().terminationFuture().addListener(onStop);
+    try {
+      plan.start();
+      return (BrokerTunnel) Waits.await(found, Waits.FOREVER);
+    } catch (IOException e) {
+      plan.cancel();
+      found.thenAccept(SingleTunnel::retire);
+      throw e;
+    } finally {
+      loop.netty().terminationFuture().removeListener(onStop);
+    }
+  }
+
+  @Override
+  public void lookUp() {
+    threads.lookUp(plan::onRoutes);
+  }
+
+  @Override
+  public Dialling dial(Dial dial) {
+    return threads.dial(dial, access, EnrolmentDialler::secure);
+  }
+
+  private static void secure(Dial dial, BrokerLink link) throws IOException {
+    BrokerTunnel tunnel =
+        link.secure(
+            dial.greetingMs(),
+            new EnrolmentTunnel(),
+            secured -> dial.onSharedTunnel(secured, _ -> {}));
+    dial.onSingleTunnel(Objects.requireNonNull(tunnel));
+  }
+
+  @Override
+  public void onNoBridge(String problem) {
+    onNoBridge.accept(problem);
+  }
+
+  @Override
+  public void onTunnel(SingleTunnel tunnel) {
+    found.complete(tunnel);
+  }
+
+  @Override
+  public void onFailure(IOException problem) {
+    found.completeExceptionally(problem);
+  }
+}

@@ -1,0 +1,214 @@
+package org.beaconrelay.endpoint.broker.plan;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.beaconrelay.endpoint.machine.Alarm;
+import org.beaconrelay.endpoint.machine.Events;
+import org.beaconrelay.endpoint.machine.Loop;
+import org.beaconrelay.endpoint.machine.Route;
+import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.session.CounterRanges;
+import org.beaconrelay.endpoint.tunnel.ServiceOffer;
+import org.beaconrelay.endpoint.tunnel.SingleTunnel;
+import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
+import org.beaconrelay.endpoint.tunnel.shared.SharedTunnel;
+import org.beaconrelay.protocol.BridgeList;
+import org.beaconrelay.protocol.BridgeTag;
+import org.jspecify.annotations.Nullable;
+
+/// Finds one tunnel for an enrolment or a renewal. It has its own [Dials], because relays and
+/// bridges can answer an enrolment certificate differently than the broker's other one.
+///
+/// **Thread:** any. Its fields belong to its loop.
+public final class EnrolmentPlan {
+  /// Gets one of the two calls, on the loop.
+  public interface Result {
+    void onTunnel(SingleTunnel tunnel);
+
+    void onFailure(IOException problem);
+  }
+
+  /// @param timeoutMs the deadline of the search. It still tries each relay once.
+  /// @param spreadMs see [DialJitter#spreadMs]
+  public record Limits(long timeoutMs, long spreadMs) {}
+
+  private enum Phase {
+    /// A bridge has failed, so the relays are to be asked for the others.
+    CHOOSING,
+    LISTING,
+    DIALLING,
+    DONE
+  }
+
+  private final Loop loop;
+  private final BrokerCommands commands;
+  private final TriedBridges tried;
+  private final Result result;
+  private final Alarm alarm;
+  private final Dials dials;
+  private final Dial.Host host = new SingleHost();
+  private final long deadlineMs;
+  private final Set<Integer> listed = new LinkedHashSet<>();
+  private final Set<Route> failed = new HashSet<>();
+  private Phase phase = Phase.DIALLING;
+  private BridgeTag target = BridgeTag.NONE;
+
+  /// When to stop waiting for lists, or for the bridge with the tag `target`.
+  private long stepDueMs;
+
+  private boolean hasRoutes;
+
+  public EnrolmentPlan(
+      Loop loop,
+      Limits limits,
+      BrokerCommands commands,
+      Events events,
+      RandomGenerator random,
+      TriedBridges tried,
+      Result result) {
+    this.loop = loop;
+    this.commands = commands;
+    this.tried = tried;
+    this.result = result;
+    this.alarm = new Alarm(loop, this::reconcile);
+    this.deadlineMs = loop.nowMs() + limits.timeoutMs();
+    BrokerLimits ofOne =
+        new BrokerLimits(limits.timeoutMs(), 0, 1, 2, true, CounterRanges.PROTOCOL);
+    this.dials =
+        new Dials(loop, commands, ofOne, events, random, new Results(), limits::spreadMs, alarm);
+  }
+
+  public void start() {
+    dials.post(() -> phase = tried.hasFailed() ? Phase.CHOOSING : Phase.DIALLING);
+  }
+
+  /// Answers [BrokerCommands#lookUp].
+  public void onRoutes(List<? extends Route> routes) {
+    dials.post(
+        () -> {
+          hasRoutes = true;
+          dials.onRoutes(routes, loop.nowMs());
+        });
+  }
+
+  /// Ends the search without a result.
+  public void cancel() {
+    loop.execute(this::finish);
+  }
+
+  private void finish() {
+    phase = Phase.DONE;
+    dials.cancelAll();
+    alarm.cancel();
+  }
+
+  private void reconcile(long nowMs) {
+    if (phase == Phase.DONE) {
+      return;
+    }
+    if (isOver(nowMs)) {
+      IOException cause = dials.cause(nowMs);
+      finish();
+      result.onFailure(cause);
+      return;
+    }
+    choose(nowMs);
+    if (phase == Phase.DIALLING) {
+      dials.reconcile(
+          new Dials.Demand(
+              1,
+              dial -> dial.target.equals(target),
+              tried.routes(),
+              Dial.Purpose.ENROL,
+              target,
+              false,
+              () -> host),
+          nowMs);
+    }
+    long noBridgeMs = dials.noBridgeMs(nowMs);
+    if (nowMs >= noBridgeMs) {
+      commands.onNoBridge(dials.state(nowMs));
+    }
+    for (long dueMs : new long[] {noBridgeMs, deadlineMs, stepDueMs}) {
+      alarm.addDeadline(dueMs > nowMs ? dueMs : Alarm.NEVER);
+    }
+  }
+
+  private boolean isOver(long nowMs) {
+    if (nowMs < deadlineMs) {
+      return dials.isHopelessUntil(deadlineMs);
+    }
+    Set<Route> done = new HashSet<>(failed);
+    done.addAll(dials.routesWithoutBridge(nowMs));
+    return hasRoutes
+        && !dials.runs(dial -> dial.state == Dial.State.GREETING)
+        && !dials.routes().hasOthersThan(done);
+  }
+
+  private void choose(long nowMs) {
+    if (phase == Phase.CHOOSING && dials.askForLists(host, true, nowMs)) {
+      phase = Phase.LISTING;
+      stepDueMs = nowMs + Timeouts.QUICK_LIST_MS;
+      listed.clear();
+    }
+    if (phase == Phase.LISTING && (nowMs >= stepDueMs || !dials.awaitsList())) {
+      phase = Phase.DIALLING;
+      target = tried.next(List.copyOf(listed));
+      stepDueMs = nowMs + dials.routes().size() * Timeouts.PAIRING_HEAD_START_MS;
+    } else if (nowMs >= stepDueMs && !dials.runs(Dial::mayBeHeldUp)) {
+      target = BridgeTag.NONE;
+    }
+  }
+
+  private final class Results implements Dials.Owner {
+    @Override
+    public void onSuccess(Dial dial, @Nullable SingleTunnel single) {
+      SingleTunnel tunnel = requireNonNull(single);
+      if (phase == Phase.DONE) {
+        tunnel.retire();
+        return;
+      }
+      tried.onMet(dial.route(), dials.routes().size());
+      finish();
+      result.onTunnel(tunnel);
+    }
+
+    @Override
+    public void onFailure(Dial dial, IOException problem) {
+      failed.add(dial.route());
+      if (dial.state == Dial.State.GREETING && phase == Phase.DIALLING) {
+        tried.onMet(dial.route(), dials.routes().size());
+        phase = Phase.CHOOSING;
+      }
+    }
+
+    @Override
+    public void onListed(BridgeList list) {
+      listed.addAll(list.tags());
+    }
+
+    @Override
+    public void reconcile() {
+      EnrolmentPlan.this.reconcile(loop.nowMs());
+    }
+  }
+
+  private final class SingleHost implements Dial.Host {
+    @Override
+    public Loop loop() {
+      return loop;
+    }
+
+    @Override
+    public SharedTunnel greet(Dial dial, SecuredLink link, Consumer<ServiceOffer> onAccepted) {
+      throw new IllegalStateException("TLS offers only the first version for this certificate");
+    }
+  }
+}
