@@ -28,7 +28,7 @@ record Fleet(
   /// confirmation each way.
   private static final int MESSAGES_PER_REQUEST = 6;
 
-  /// Up to so many brokers, each sends a PING more often (decision 41).
+  /// Up to so many brokers of a small bridge, each sends a PING more often (decision 47).
   private static final int QUICK_BROKERS = 256;
 
   /// Up to so many brokers, each asks all replicas for the bridges, and more often.

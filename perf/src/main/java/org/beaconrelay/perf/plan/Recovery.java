@@ -17,7 +17,7 @@ record Recovery(RelayPlan relays, BridgePlan bridges, Costs costs) {
   static final String RELAY_CORES = "recovery: cores of the relays";
   static final String BRIDGE_CORES = "recovery: cores of the bridges";
 
-  /// A waiting link that was used is replaced after so many round trips (decision 28).
+  /// A waiting link that was used is replaced after so many round trips (decision 47).
   private static final int ROUND_TRIPS = 4;
 
   /// Java interprets and compiles the code of a relay that has just started. With 40 to 1,000
