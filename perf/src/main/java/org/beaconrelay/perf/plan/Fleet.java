@@ -107,7 +107,7 @@ record Fleet(
         replicas
             * Math.min(
                 requestsPerSecond, Math.min(brokers(), FEW_BROKERS) * 1e3 / Timeouts.LIST_MS),
-        Math.min(requestsPerSecond, brokers() * 1e3 / Timeouts.MAX_LIST_MS));
+        Math.min(requestsPerSecond, brokers() * 1e3 / Timeouts.MAX_SPREAD_MS));
   }
 
   /// What it asks of all replicas together.
