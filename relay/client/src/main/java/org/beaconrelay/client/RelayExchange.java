@@ -39,6 +39,7 @@ public final class RelayExchange {
   /// The number of tags that the next message has; -1 unless that is the rest of a list.
   private int listCount = -1;
 
+  private boolean listHasQueue;
   private @Nullable BridgeList list;
 
   /// Expects the first message after the announce.
@@ -74,11 +75,12 @@ public final class RelayExchange {
       return prover.prove(message, binding).toBytes();
     }
     if (listCount >= 0) {
-      list = BridgeList.read(listCount, message);
+      list = new BridgeList(BridgeList.read(listCount, message).tags(), listHasQueue);
       listCount = -1;
       return NOTHING;
     }
     listCount = expectsList ? BridgeList.count(message) : -1;
+    listHasQueue = BridgeList.hasQueue(message);
     if (listCount >= 0) {
       return NOTHING;
     }

@@ -9,13 +9,17 @@ import java.util.stream.IntStream;
 /// The length is fixed, so that the network does not learn the number.
 ///
 /// @param tags all different; [BridgeTag#UNTAGGED] stands for all bridges without a tag
-public record BridgeList(List<Integer> tags) {
+/// @param hasQueue whether brokers queue at the relay, and `tags` includes the bridges that are
+///   busy with them. Earlier relays never say so.
+public record BridgeList(List<Integer> tags, boolean hasQueue) {
   public static final int MAX_TAGS = 32;
 
   /// The number of bytes behind the frame.
   public static final int TAGS_LENGTH = MAX_TAGS * Integer.BYTES;
 
   private static final int TYPE = 7;
+  private static final int FLAGS_OFFSET = 7;
+  private static final int HAS_QUEUE = 1;
 
   /// @throws IllegalArgumentException if there are too many tags
   public BridgeList {
@@ -24,6 +28,15 @@ public record BridgeList(List<Integer> tags) {
       throw new IllegalArgumentException(
           "at most %d tags, not %d".formatted(MAX_TAGS, tags.size()));
     }
+  }
+
+  public BridgeList(List<Integer> tags) {
+    this(tags, false);
+  }
+
+  /// Whether the 16 bytes of a list's frame have the flag for [#hasQueue()].
+  public static boolean hasQueue(byte[] frame) {
+    return (frame[FLAGS_OFFSET] & HAS_QUEUE) != 0;
   }
 
   /// The number of tags that 16 bytes announce; -1 if they are not the frame of a list.
@@ -49,6 +62,7 @@ public record BridgeList(List<Integer> tags) {
     ByteBuffer out =
         ByteBuffer.allocate(Frame.LENGTH + TAGS_LENGTH)
             .put(FrameLayout.bytes(TYPE, tags.size(), 0, 0));
+    out.put(FLAGS_OFFSET, (byte) (hasQueue ? HAS_QUEUE : 0));
     tags.forEach(out::putInt);
     return out.array();
   }

@@ -275,7 +275,7 @@ final class Shard implements Acceptor.Handler, LinkOwner {
     if (remote != null) {
       remote.collectTags(key, tags);
     }
-    return new BridgeList(List.copyOf(tags));
+    return new BridgeList(List.copyOf(tags), rendezvous.isQueued(key));
   }
 
   // ---- 3. it is paired, or waits

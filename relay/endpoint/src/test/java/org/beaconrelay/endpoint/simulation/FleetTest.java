@@ -8,10 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
+import org.beaconrelay.client.RejectedException;
 import org.beaconrelay.endpoint.machine.CallerRefusal;
 import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.protocol.RejectReason;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Many brokers of one bridge, 40 ms from the relay, with handshakes that take processor time.
 final class FleetTest {
@@ -128,6 +132,37 @@ final class FleetTest {
 
     assertWholeWithin(29_000, requestAtEach());
     assertWholeWithin(40_000, open);
+  }
+
+  /// The relay restarts. The bridge with the connections then needs 30 s for its brokers.
+  private List<Exchange> queueForASlowBridgeBesideAnother() {
+    SimBridge slow = addBridge(0);
+    startBrokers(150);
+    List<Exchange> open = hold(100_000);
+    addBridge(0);
+    world.brokers.forEach(
+        broker -> broker.call(Script.sending(1).idleFor(100_000), Script.answering(1)));
+    world.time.run(30_000);
+    slow.processor.handshakeUs = 100_000;
+    restartRelay();
+    return open;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void connectionsOutliveALongQueueAlsoAtAnEarlierRelay(boolean listsBusy) {
+    relay.listsBusy = listsBusy;
+    assertWholeWithin(120_000, queueForASlowBridgeBesideAnother());
+  }
+
+  @Test
+  void aRejectionInALongQueueCostsNoConnection() {
+    List<Exchange> open = queueForASlowBridgeBesideAnother();
+    world.time.run(16_000);
+    relay.rejectBrokers(new RejectedException(RejectReason.RELAY_FULL, 5));
+    world.time.run(1_000);
+    relay.rejection = null;
+    assertWholeWithin(120_000, open);
   }
 
   @Test

@@ -175,4 +175,14 @@ final class PacedBrokerTest {
     assertThat(open.broker.links)
         .noneMatch(link -> link.tag().equals(BridgeTag.of(BridgeTag.UNTAGGED)));
   }
+
+  @Test
+  void atAnEarlierRelayAConnectionQueuesForAKilledBridgeForAboutAMinute() {
+    world.relays.forEach(relay -> relay.listsBusy = false);
+    Exchange open = openBesideAnotherBridge();
+    world.excuses.allow(ResetReason.PEER_ENDED);
+    open.bridge.kill();
+    world.time.run(Timeouts.RESUME_MS + 4_000);
+    assertThat(open.caller.gotReset).isTrue();
+  }
 }

@@ -70,6 +70,9 @@ final class SimRelay implements Route {
   /// oldest.
   boolean keepsBrokers = true;
 
+  /// False for a relay of 0.3.0.
+  boolean listsBusy = true;
+
   /// As if bridges met a replica of an earlier version, and brokers one of this version.
   boolean rejectsTagsOfBridges;
 
@@ -135,7 +138,8 @@ final class SimRelay implements Route {
               Stream.concat(
                       bridges.reversed().stream().map(bridge -> bridge.tag().value()), busyTags())
                   .distinct()
-                  .toList());
+                  .toList(),
+              listsBusy && hasQueue());
       link.receive(() -> link.onListed(list));
     } else if (link.isBridge()
         && maxBridgeLinks < Integer.MAX_VALUE
@@ -166,7 +170,7 @@ final class SimRelay implements Route {
 
   private Stream<Integer> busyTags() {
     return servedMs.entrySet().stream()
-        .filter(served -> hasQueue() && time.nowMs() - served.getValue() < BUSY_MS)
+        .filter(served -> listsBusy && hasQueue() && time.nowMs() - served.getValue() < BUSY_MS)
         .map(Map.Entry::getKey);
   }
 
@@ -233,6 +237,13 @@ final class SimRelay implements Route {
     world.log(this, "drains");
     state = State.DRAINING;
     endWaiting(new RejectedException(RejectReason.DRAINING, 1));
+  }
+
+  /// Rejects the brokers that wait, and further ones.
+  void rejectBrokers(RejectedException why) {
+    rejection = why;
+    brokers.forEach(link -> end(link, why));
+    brokers.clear();
   }
 
   /// Nothing passes any more. The keepalive of TCP ends waiting links.

@@ -110,7 +110,7 @@ public final class Rendezvous {
     return !draining && turns.next(bridge) != null;
   }
 
-  /// Whether a waiting link is a broker link behind [#QUEUE_LENGTH] others of its info_hash.
+  /// Whether a link is a broker link, and more than [#QUEUE_LENGTH] of its info_hash wait.
   public boolean isQueued(WaitingLink link) {
     WaitingLink newest = link.role() == Role.BROKER ? brokers.newest(link) : null;
     return newest != null && WaitingTable.count(newest) > QUEUE_LENGTH;

@@ -281,7 +281,7 @@ public final class BrokerPlan {
       if (list.tags().isEmpty()) {
         return; // an earlier relay does not list busy bridges
       }
-      lost.onListed(list.tags());
+      lost.onListed(list, loop.nowMs());
       if (known.onListed(list.tags(), loop.nowMs())) {
         search.onFound(loop.nowMs());
       }
@@ -399,8 +399,7 @@ public final class BrokerPlan {
         .filter(bridge -> bridge.tunnels() > 0)
         .forEach(bridge -> connected.add(bridge.tag()));
     alarm.addDeadline(known.reconcile(connected, nowMs));
-    Reach reach =
-        new Reach(connected, lost.reconcile(rows.getFirst().sessions, bridges, connected, nowMs));
+    Reach reach = lost.reconcile(rows.getFirst().sessions, bridges, connected, nowMs);
     for (LoopRow row : rows) {
       if (row.report.sessions() > 0 && !row.reach.equals(reach)) {
         row.reach = reach;

@@ -1,5 +1,7 @@
 package org.beaconrelay.endpoint.broker.plan;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -7,6 +9,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.protocol.BridgeList;
+import org.beaconrelay.protocol.BridgeTag;
 
 /// Tells a busy bridge from one that is gone, while connections wait for it and another bridge
 /// answers. Brokers queue for both, but a relay lists only the busy one.
@@ -24,10 +28,12 @@ final class LostBridges {
   }
 
   private static final class Row {
+    final long sinceMs;
     long checkMs;
     Verdict verdict = Verdict.LISTED;
 
     Row(long nowMs) {
+      this.sinceMs = nowMs;
       this.checkMs = nowMs + CHECK_MS;
     }
   }
@@ -42,13 +48,17 @@ final class LostBridges {
     this.alarm = alarm;
   }
 
-  /// @param tags not empty
-  void onListed(List<Integer> tags) {
+  void onListed(BridgeList list, long nowMs) {
     rows.forEach(
         (tag, row) -> {
-          if (tags.contains(tag)) {
+          // An earlier relay lists no busy bridge, so there only time ends the wait in a queue.
+          boolean isEvidence =
+              list.hasQueue()
+                  || !dials.runs(dial -> dial.queues() && dial.tag().equals(BridgeTag.of(tag)))
+                  || nowMs - row.sinceMs >= Timeouts.RESUME_MS;
+          if (list.tags().contains(tag)) {
             row.verdict = Verdict.LISTED;
-          } else if (row.verdict == Verdict.UNKNOWN) {
+          } else if (row.verdict == Verdict.UNKNOWN && isEvidence) {
             row.verdict = Verdict.MISSING;
           }
         });
@@ -56,8 +66,7 @@ final class LostBridges {
 
   /// @param loop for the links
   /// @param connected the bridges to which there is a tunnel
-  /// @return see [Reach#busy]
-  Set<Integer> reconcile(
+  Reach reconcile(
       LoopSessions loop, List<BridgeReport> bridges, Set<Integer> connected, long nowMs) {
     List<Integer> lost =
         bridges.stream()
@@ -74,11 +83,10 @@ final class LostBridges {
       }
       alarm.addDeadline(row.checkMs > nowMs ? row.checkMs : Alarm.NEVER);
     }
-    return dials.busyTags().stream().filter(tag -> !isMissing(tag)).collect(Collectors.toSet());
-  }
-
-  private boolean isMissing(int tag) {
-    Row row = rows.get(tag);
-    return row != null && row.verdict == Verdict.MISSING;
+    Set<Integer> missing =
+        lost.stream()
+            .filter(tag -> requireNonNull(rows.get(tag)).verdict == Verdict.MISSING)
+            .collect(Collectors.toSet());
+    return new Reach(connected, dials.busyTags(), missing);
   }
 }

@@ -215,11 +215,12 @@ final class SessionRow {
     lostSinceMs = isLost ? Math.min(lostSinceMs, nowMs) : Alarm.NEVER;
     boolean isAlone = tunnels.isEmpty() && reach.hasOthersThan(tag);
     aloneSinceMs = isAlone ? Math.min(aloneSinceMs, nowMs) : Alarm.NEVER;
-    // Between two dials, a busy bridge has none that shows it.
+    // Another relay may still list a bridge that the first one does not.
+    long graceMs =
+        reach.missing().contains(tag) ? Timeouts.BRIDGE_HELLO_MS : Timeouts.BRIDGE_GONE_MS;
     long dueMs =
         isLost
-            ? Math.max(
-                aloneSinceMs + Timeouts.BRIDGE_GONE_MS, lostSinceMs + Timeouts.BRIDGE_HELLO_MS)
+            ? Math.max(aloneSinceMs + Timeouts.BRIDGE_GONE_MS, lostSinceMs + graceMs)
             : Alarm.NEVER;
     if (nowMs < dueMs) {
       return dueMs;
