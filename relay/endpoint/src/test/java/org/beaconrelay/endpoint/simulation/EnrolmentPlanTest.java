@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.beaconrelay.client.RejectedException;
+import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.protocol.RejectReason;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -112,5 +113,46 @@ final class EnrolmentPlanTest {
 
     assertThat(all).allMatch(enrolment -> enrolment.bridge != null);
     assertThat(world.handshakes).isLessThan(220);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void handshakesThatHangDoNotKeepItFromEnding(int relays) {
+    addRelays(relays).forEach(relay -> relay.losesHandshakes = true);
+    world.addBridge();
+    assertThat(enrol(world.addBroker(), TIMEOUT_MS, TIMEOUT_MS + 1_000).problem).isNotNull();
+  }
+
+  @Test
+  void aBridgeThatDoesNotKnowTheBrokerIsPassedOver() {
+    addRelays(1);
+    SimBridge current = world.addBridge();
+    world.time.run(1_000);
+    SimBroker broker = world.addBroker();
+    world.addBridge().strangers.add(broker.certificate.subject());
+    world.time.run(1_000);
+    assertThat(enrol(broker, TIMEOUT_MS, 1_000).bridge).isSameAs(current);
+  }
+
+  @Test
+  void aRevocationEndsItAtOnce() {
+    world.settings.revokes = true;
+    addRelays(1);
+    world.addBridge();
+    world.addBridge();
+    SimBroker broker = world.addBroker();
+    world.revoke(broker.certificate.subject());
+    assertThat(enrol(broker, TIMEOUT_MS, 1_000).problem).hasMessageContaining("revoked");
+    assertThat(world.handshakes).isOne();
+  }
+
+  @Test
+  void aRelayWithoutABridgeDoesNotHideADenial() {
+    List<SimRelay> relays = addRelays(2);
+    SimBridge bridge = world.addBridge();
+    bridge.plan.onRoutes(List.of(relays.getFirst()));
+    SimBroker broker = world.addBroker();
+    bridge.strangers.add(broker.certificate.subject());
+    assertThat(enrol(broker, 8_000, 11_000).problem).isInstanceOf(DeniedException.class);
   }
 }

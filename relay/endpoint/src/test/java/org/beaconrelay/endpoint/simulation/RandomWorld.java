@@ -121,8 +121,12 @@ final class RandomWorld {
   private void checkEnrols(SimBroker broker) {
     SimBroker.Enrolment enrolment = broker.enrol(settings.waitTimeoutMs);
     time.runUntil(enrolment::isOver, lossMs());
+    boolean isRevoked = world.revokedMs.containsKey(broker.certificate.subject());
     time.require(
-        enrolment.bridge != null, broker, "cannot enrol:", String.valueOf(enrolment.problem));
+        isRevoked ? enrolment.problem != null : enrolment.bridge != null,
+        broker,
+        "cannot enrol:",
+        String.valueOf(enrolment.problem));
   }
 
   /// The most that a bridge asks of so many sessions, unless it has measured a slower rate.

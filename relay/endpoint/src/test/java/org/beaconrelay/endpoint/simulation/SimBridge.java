@@ -140,16 +140,26 @@ final class SimBridge extends SimProcess implements BridgeCommands {
                     : OptionalLong.empty()));
   }
 
+  /// Null if the rules allow this certificate.
+  @Nullable DeniedException denialOf(SimCertificate shown) {
+    if (strangers.contains(shown.subject())) {
+      return new DeniedException(shown.subject(), DenyReason.UNKNOWN);
+    }
+    if (settings.revokes && world.revokedMs.containsKey(shown.subject())) {
+      return new DeniedException(shown.subject(), DenyReason.REVOKED);
+    }
+    return settings.revokes && !accepts(shown)
+        ? new DeniedException(shown.subject(), DenyReason.EXPIRED)
+        : null;
+  }
+
   private void answer(Guest guest) {
     SimCertificate shown = (SimCertificate) guest.credentials();
+    DeniedException denial = denialOf(shown);
     if (!canCheck) {
       guest.onCheckFailed("too many open files");
-    } else if (strangers.contains(shown.subject())) {
-      guest.onDenied(new DeniedException(shown.subject(), DenyReason.UNKNOWN));
-    } else if (settings.revokes && world.revokedMs.containsKey(shown.subject())) {
-      guest.onDenied(new DeniedException(shown.subject(), DenyReason.REVOKED));
-    } else if (settings.revokes && !accepts(shown)) {
-      guest.onDenied(new DeniedException(shown.subject(), DenyReason.EXPIRED));
+    } else if (denial != null) {
+      guest.onDenied(denial);
     } else if (allowUs > 0) {
       time.afterUs(allowUs, () -> guest.onAllowed("", allowedServices));
     } else {

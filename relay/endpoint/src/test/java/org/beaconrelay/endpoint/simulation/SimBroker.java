@@ -14,6 +14,7 @@ import org.beaconrelay.endpoint.broker.plan.FalseBridgeException;
 import org.beaconrelay.endpoint.broker.plan.TriedBridges;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.tunnel.Call;
+import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.SingleTunnel;
 import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
 import org.beaconrelay.protocol.BridgeList;
@@ -288,8 +289,14 @@ final class SimBroker extends SimProcess implements BrokerCommands {
     @Override
     void onSecured(TcpEnd end, long expiresWallMs) {
       if (enrols) {
-        dial.onSingleTunnel(
-            new EnrolmentTunnel((SimBridge) requireNonNull(counterpart).process, end));
+        SimBridge bridge = (SimBridge) requireNonNull(counterpart).process;
+        DeniedException denial = bridge.denialOf(certificate());
+        if (denial == null) {
+          dial.onSingleTunnel(new EnrolmentTunnel(bridge, end));
+        } else {
+          end.close(false);
+          dial.onFailure(denial);
+        }
         return;
       }
       if (meetsEarlierBridge) {

@@ -15,6 +15,7 @@ import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.Route;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.session.CounterRanges;
+import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.endpoint.tunnel.SingleTunnel;
 import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
@@ -65,6 +66,9 @@ public final class EnrolmentPlan {
 
   private boolean hasRoutes;
 
+  /// It says more than that another relay has no bridge.
+  private @Nullable DeniedException denial;
+
   public EnrolmentPlan(
       Loop loop,
       Limits limits,
@@ -114,7 +118,7 @@ public final class EnrolmentPlan {
       return;
     }
     if (isOver(nowMs)) {
-      IOException cause = dials.cause(nowMs);
+      IOException cause = denial == null ? dials.cause(nowMs) : denial;
       finish();
       result.onFailure(cause);
       return;
@@ -142,18 +146,23 @@ public final class EnrolmentPlan {
   }
 
   private boolean isOver(long nowMs) {
+    if (denial != null && denial.reason().isFinal()) {
+      return true;
+    }
     if (nowMs < deadlineMs) {
       return dials.isHopelessUntil(deadlineMs);
     }
     Set<Route> done = new HashSet<>(failed);
     done.addAll(dials.routesWithoutBridge(nowMs));
     return hasRoutes
-        && !dials.runs(dial -> dial.state == Dial.State.GREETING)
+        && !dials.runs(dial -> dial.state == Dial.State.GREETING && !failed.contains(dial.route()))
         && !dials.routes().hasOthersThan(done);
   }
 
   private void choose(long nowMs) {
-    if (phase == Phase.CHOOSING && dials.askForLists(host, true, nowMs)) {
+    if (phase == Phase.CHOOSING && dials.routes().arePausedUntil(nowMs + 1)) {
+      alarm.addDeadline(dials.routes().nextReadyMs(nowMs));
+    } else if (phase == Phase.CHOOSING && dials.askForLists(host, true, nowMs)) {
       phase = Phase.LISTING;
       stepDueMs = nowMs + Timeouts.QUICK_LIST_MS;
       listed.clear();
@@ -183,6 +192,9 @@ public final class EnrolmentPlan {
     @Override
     public void onFailure(Dial dial, IOException problem) {
       failed.add(dial.route());
+      if (problem instanceof DeniedException denied) {
+        denial = denied;
+      }
       if (dial.state == Dial.State.GREETING && phase == Phase.DIALLING) {
         tried.onMet(dial.route(), dials.routes().size());
         phase = Phase.CHOOSING;
