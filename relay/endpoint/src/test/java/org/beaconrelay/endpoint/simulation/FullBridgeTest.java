@@ -226,6 +226,42 @@ final class FullBridgeTest {
   }
 
   @Test
+  void aProcessWhosePlaceATwinHasTakenKeepsItsConnections() {
+    SimBroker first = addBrokers(1).getFirst();
+    TcpEnd ofFirst = relay.pairs().getFirst();
+    Exchange open = first.call(Script.sending(1).idleFor(100_000), Script.answering(1));
+    addBrokers(WITHOUT_RESERVE - 1);
+    relay.cut(ofFirst, false, true);
+
+    SimBroker twin = world.addBroker(first.certificate);
+    world.time.run(120_000);
+
+    assertThat(twin.tunnels()).isOne();
+    assertThat(open.isWhole()).isTrue();
+  }
+
+  @Test
+  void displacedSessionsCannotUseUpTheReserve() {
+    addBrokers(WITHOUT_RESERVE - 1);
+    SimCertificate shared = SimCertificate.lasting("greedy");
+    List<byte[]> sessions = new ArrayList<>();
+    for (int i = 0; i < 6; i++) {
+      RawEnd tunnel = RawEnd.broker(world, shared);
+      sessions.add(tunnel.greet());
+      tunnel.send(RawPeer.open(1, 0));
+      tunnel.hangUp();
+    }
+    for (byte[] id : sessions) {
+      RawEnd tunnel = RawEnd.broker(world, shared);
+      tunnel.greet(id);
+      tunnel.hangUp();
+    }
+    sessions.reversed().forEach(id -> RawEnd.broker(world, shared).greet(id));
+
+    assertThat(relay.pairs()).hasSize(WITHOUT_RESERVE + RESERVE_OF_ONE_BROKER);
+  }
+
+  @Test
   void thePlaceOfAKilledBrokerIsFreeWhenItsSessionEnds() {
     addBrokers(WITHOUT_RESERVE).getFirst().kill();
     world.time.run(Timeouts.RESUME_MS + 1_000);

@@ -13,6 +13,7 @@ import org.beaconrelay.endpoint.session.PeerBudget;
 import org.beaconrelay.endpoint.tunnel.AcceptedTunnel;
 import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
 import org.beaconrelay.endpoint.tunnel.shared.SharedBridgeTunnel;
+import org.jspecify.annotations.Nullable;
 
 /// Limits what one broker uses of a bridge, so that it cannot keep other brokers out. All processes
 /// whose certificates have the same subject count as one broker.
@@ -124,9 +125,9 @@ final class BrokerQuota {
 
   /// Releases the place of the first such session.
   ///
-  /// @return false if there is none
-  boolean releaseFirstPlace(Predicate<Sessions.Row> which) {
-    return away.stream().filter(which).findFirst().map(this::releasePlace).orElse(false);
+  /// @return that session; null if there is none
+  Sessions.@Nullable Row releaseFirstPlace(Predicate<Sessions.Row> which) {
+    return away.stream().filter(which).findFirst().filter(this::releasePlace).orElse(null);
   }
 
   /// Counts a tunnel for enrolment.

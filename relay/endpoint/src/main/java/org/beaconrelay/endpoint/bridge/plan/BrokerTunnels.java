@@ -84,7 +84,7 @@ final class BrokerTunnels {
   }
 
   /// Gives an admitted broker's open tunnel a place. Without one, it may stay in the reserve if it
-  /// replaces the tunnels of its session.
+  /// replaces the tunnels of its session, or if that session was displaced.
   ///
   /// @param session the session that it continues, if any
   /// @return false if the bridge is full for it
@@ -94,7 +94,7 @@ final class BrokerTunnels {
       return true;
     }
     return session != null
-        && !session.tunnels.isEmpty()
+        && (session.isDisplaced || !session.tunnels.isEmpty())
         && session.tunnels.stream().allMatch(BrokerTunnels::isAboutToEnd);
   }
 
@@ -102,12 +102,12 @@ final class BrokerTunnels {
     BrokerQuota quota = guest.quota();
     if (session == null) {
       return guest.isShared()
-          && (quota.releaseFirstPlace(BrokerTunnels::isUnused)
-              || (areFull() && quota.releaseFirstPlace(old -> hasRestarted(old.guest, guest))));
+          && (quota.releaseFirstPlace(BrokerTunnels::isUnused) != null
+              || (areFull() && takePlaceOfPredecessor(guest)));
     }
     // Another pod may have taken its place, and left its own.
     return session.quota.releasePlace(session)
-        || (session.tunnels.isEmpty() && quota.releaseFirstPlace(BrokerTunnels::isUnused));
+        || (session.tunnels.isEmpty() && quota.releaseFirstPlace(BrokerTunnels::isUnused) != null);
   }
 
   /// An idle broker forgets its session with its last tunnel, and returns with a new one.
@@ -115,11 +115,18 @@ final class BrokerTunnels {
     return session.state == ServedSession.State.UNUSED;
   }
 
-  /// A broker that begins a session with the key of one that has no tunnel has lost that session.
+  /// A broker that begins a session with the key of one that has no tunnel has probably restarted.
   /// But processes can share a key, so this does not hold while they return after a relay's
   /// failure.
-  private boolean hasRestarted(Guest old, Guest next) {
-    return loop.nowMs() - relayLostMs > Timeouts.RESUME_MS && old.key().equals(next.key());
+  private boolean takePlaceOfPredecessor(Guest guest) {
+    Sessions.Row old =
+        loop.nowMs() - relayLostMs > Timeouts.RESUME_MS
+            ? guest.quota().releaseFirstPlace(row -> row.guest.key().equals(guest.key()))
+            : null;
+    if (old != null) {
+      old.isDisplaced = true;
+    }
+    return old != null;
   }
 
   /// A relay has ended a waiting link, and may have ended tunnels.
@@ -142,7 +149,9 @@ final class BrokerTunnels {
   /// The place of a tunnel that has ended goes to its replacement, or is kept for one.
   private static void leave(Guest guest, Sessions.Row session) {
     session.tunnels.remove(guest);
-    if (session.tunnels.isEmpty() && session.state != ServedSession.State.ENDED) {
+    if (session.tunnels.isEmpty()
+        && session.state != ServedSession.State.ENDED
+        && !guest.hasBorrowed) {
       session.quota.keepPlace(session);
     } else if (!guest.hasBorrowed) {
       session.tunnels.stream()

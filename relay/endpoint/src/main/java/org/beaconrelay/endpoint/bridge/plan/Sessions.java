@@ -41,6 +41,9 @@ final class Sessions {
 
     ServedSession.State state = ServedSession.State.IN_USE;
 
+    /// Whether a process with the same key has taken its place at a full bridge.
+    boolean isDisplaced;
+
     Row(SessionId id, ServedSession served, Guest guest) {
       this.id = id;
       this.served = served;
