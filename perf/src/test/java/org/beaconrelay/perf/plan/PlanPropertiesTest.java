@@ -191,6 +191,7 @@ final class PlanPropertiesTest {
     assertThat(more.openFiles).isGreaterThanOrEqualTo(less.openFiles);
     Map<String, String> lines = less.lines();
     lines.remove(EndpointOptions.BUFFER_MEMORY.key()); // it gets what the links leave
+    lines.remove(RelayOptions.DELAY_BURSTS.key()); // no number
     lines.forEach(
         (key, value) ->
             assertThat(number(more.lines().getOrDefault(key, value)))

@@ -214,6 +214,7 @@ final class ArchitectureTest {
                   SERVER,
                   SETTINGS,
                   ENDPOINT,
+                  MACHINE,
                   CHECK,
                   ENROL,
                   PKI,

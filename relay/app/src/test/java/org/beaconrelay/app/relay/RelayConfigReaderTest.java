@@ -216,7 +216,8 @@ final class RelayConfigReaderTest {
                 + " keepalive=30s,10s,3 user-timeout=60s max-links=%d(derived)"
                     .formatted(DescriptorPlan.of(20_000, 4).maxLinks())
                 + " max-links-per-address=4096 max-pending=1024 max-pending-per-address=128"
-                + " max-waiting-per-hash=256 announce-rate-per-address=200/s byte-rate-per-pair=off"
+                + " max-waiting-per-hash=256 announce-rate-per-address=200/s delay-bursts=off"
+                + " byte-rate-per-pair=off"
                 + " byte-rate=off allow-hash-file=off allow-from=off deny-from=off"
                 + " proxy-protocol-from=off drain-timeout=30s cluster-listen=off cluster-peers=none"
                 + " cluster-dns=none cluster-cert=none cluster-key=none cluster-ca=none"
@@ -411,12 +412,11 @@ final class RelayConfigReaderTest {
     "--announce-rate-per-address=334/s, true, false",
     "--max-pending-per-address=200, false, true",
     "--max-pending-per-address=200 --announce-rate-per-address=334/s, false, false",
-    "--max-pending-per-address=200 --announce-rate-per-address=334/s --delay-bursts, true, true",
+    "--max-pending-per-address=200 --announce-rate-per-address=334/s --delay-bursts=on, true, true",
     "--delay-bursts=off, true, true"
   })
-  void aLimitThatIsSetChangesOnlyItself(String flags, boolean overPending, boolean overRate)
-      throws Exception {
-    DelaySettings delays = parse(flags.split(" ")).settings().limits().delays();
+  void aLimitThatIsSetChangesOnlyItself(String flags, boolean overPending, boolean overRate) {
+    DelaySettings delays = parse(flags.split("[ =]")).settings().limits().delays();
     assertThat(delays.overPending()).isEqualTo(overPending);
     assertThat(delays.overRate()).isEqualTo(overRate);
   }

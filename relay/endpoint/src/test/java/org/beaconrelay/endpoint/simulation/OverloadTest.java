@@ -50,7 +50,7 @@ final class OverloadTest {
   private void measureAndCut() {
     cutAllTunnels();
     assertThat(world.time.runUntil(() -> world.brokers.getFirst().tunnels() > 0, 30_000)).isTrue();
-    world.time.run(Timeouts.TUNNEL_INTERVAL_MS + 2_000);
+    world.time.run(5_000);
     cutAllTunnels();
   }
 
