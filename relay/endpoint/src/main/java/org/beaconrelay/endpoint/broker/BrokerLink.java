@@ -5,9 +5,6 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.beaconrelay.client.RejectedException;
 import org.beaconrelay.endpoint.broker.plan.FalseBridgeException;
@@ -44,27 +41,17 @@ final class BrokerLink implements AutoCloseable {
 
   static BrokerLink connect(Access access, Relays relays, EventLoop loop, Replica replica)
       throws IOException {
-    Thread thread = Thread.currentThread();
-    AtomicReference<@Nullable IOException> last = new AtomicReference<>();
     try {
-      return new BrokerLink(
-          access,
-          relays,
-          DialledLink.connect(
-              access.dialler(),
-              loop,
-              List.of(replica),
-              (_, problem) -> last.set(record(relays, replica, problem, thread))));
+      return new BrokerLink(access, relays, DialledLink.connect(access.dialler(), loop, replica));
     } catch (IOException e) {
-      throw Objects.requireNonNullElse(last.get(), e);
+      throw record(relays, replica, e);
     }
   }
 
   /// Asks a replica which bridges wait. A failure is not recorded: nothing waits for the answer,
   /// and a broker without callers would not ask again to see that it is over.
   static BridgeList list(Access access, EventLoop loop, Replica replica) throws IOException {
-    try (DialledLink link =
-        DialledLink.connect(access.dialler(), loop, List.of(replica), (_, _) -> {})) {
+    try (DialledLink link = DialledLink.connect(access.dialler(), loop, replica)) {
       link.awaitReady();
       return link.list();
     } catch (RejectedException e) {
@@ -74,10 +61,8 @@ final class BrokerLink implements AutoCloseable {
     }
   }
 
-  /// @param thread is interrupted if the broker itself has ended the link
-  private static IOException record(
-      Relays relays, Replica replica, Throwable problem, Thread thread) {
-    if (!thread.isInterrupted()) {
+  private static IOException record(Relays relays, Replica replica, IOException problem) {
+    if (!Thread.currentThread().isInterrupted()) { // otherwise the broker has ended the link
       relays.at(replica).onFailure(ErrorText.of(problem));
     }
     return new IOException("%s: %s".formatted(replica.name(), ErrorText.of(problem)), problem);
@@ -114,7 +99,7 @@ final class BrokerLink implements AutoCloseable {
       }
       throw e;
     } catch (IOException e) {
-      throw record(relays, link.replica(), e, Thread.currentThread());
+      throw record(relays, link.replica(), e);
     }
   }
 

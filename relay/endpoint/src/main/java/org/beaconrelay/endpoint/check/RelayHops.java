@@ -3,7 +3,6 @@ package org.beaconrelay.endpoint.check;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
-import java.util.List;
 import javax.security.auth.x500.X500Principal;
 import org.beaconrelay.endpoint.check.Report.Kind;
 import org.beaconrelay.endpoint.dial.BeyondProxyException;
@@ -35,7 +34,7 @@ record RelayHops(EventLoopGroup loops, RelayTrust trust, TrustRoots roots) {
                 ? "Check that the proxy runs, and its port in --proxy or HTTPS_PROXY"
                 : "Check that the relay runs, its port in --relay, and the firewalls on the way. If"
                     + " this network needs an HTTP proxy, add --proxy",
-            () -> DialledLink.connect(dialler, loops.next(), List.of(replica), (_, _) -> {}));
+            () -> DialledLink.connect(dialler, loops.next(), replica));
     try {
       if (hasProxy) {
         passProxy(link, lines);

@@ -17,15 +17,10 @@ import java.net.SocketTimeoutException;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.beaconrelay.client.RejectedException;
-import org.beaconrelay.endpoint.net.ConnectionRace;
 import org.beaconrelay.endpoint.net.DescriptorReserve;
 import org.beaconrelay.endpoint.net.GracefulClose;
 import org.beaconrelay.endpoint.net.Resets;
@@ -90,51 +85,19 @@ public final class DialledLink implements AutoCloseable {
     return dialler.role() == Role.BRIDGE ? DescriptorReserve.FOR_LINKS.check(created) : created;
   }
 
-  /// Connects to the first replica that answers. Then call [#awaitReady].
+  /// Connects to a replica. Then call [#awaitReady].
   ///
   /// @param loop of the channel
-  /// @param onFailure gets the problem of each replica that fails, on an event loop
-  /// @throws IOException the last problem, if all replicas fail
-  public static DialledLink connect(
-      LinkDialler dialler,
-      EventLoop loop,
-      List<Replica> replicas,
-      BiConsumer<Replica, Throwable> onFailure)
+  public static DialledLink connect(LinkDialler dialler, EventLoop loop, Replica replica)
       throws IOException {
-    CompletableFuture<DialledLink> first = new CompletableFuture<>();
-    ConnectionRace<Replica> race =
-        new ConnectionRace<>(
-            loop,
-            replicas,
-            new ConnectionRace.Course<>() {
-              private final Map<Replica, DialledLink> links = new HashMap<>();
-
-              @Override
-              public ChannelFuture connect(Replica replica) {
-                DialledLink link = new DialledLink(dialler, replica, loop);
-                links.put(replica, link);
-                return link.connecting;
-              }
-
-              @Override
-              public void onConnected(Replica replica, Channel connection) {
-                first.complete(links.get(replica));
-              }
-
-              @Override
-              public void onFailure(Replica replica, Throwable problem, boolean isLast) {
-                onFailure.accept(replica, problem);
-                if (isLast) {
-                  first.completeExceptionally(problem);
-                }
-              }
-            });
-    loop.execute(race::start);
+    DialledLink link = new DialledLink(dialler, replica, loop);
     try {
-      return Waits.await(first, ANSWER_TIMEOUT);
+      Waits.await(link.connecting, ANSWER_TIMEOUT);
+      return link;
     } catch (IOException e) {
-      first.thenAccept(DialledLink::close);
-      loop.execute(race::stop);
+      if (link.connecting.cause() == null) { // otherwise it is closed, or was never opened
+        link.close();
+      }
       throw e;
     }
   }

@@ -5,7 +5,6 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
-import java.util.List;
 import java.util.Objects;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
@@ -55,7 +54,7 @@ public final class LinkDialler {
 
   /// Opens a link that can announce.
   public DialledLink dial(Replica replica) throws IOException {
-    DialledLink link = DialledLink.connect(this, loops.next(), List.of(replica), (_, _) -> {});
+    DialledLink link = DialledLink.connect(this, loops.next(), replica);
     try {
       link.awaitReady();
       return link;
