@@ -48,7 +48,7 @@ public record BridgeList(List<Integer> tags, boolean hasQueue) {
     return isList && count <= MAX_TAGS ? count : -1;
   }
 
-  /// Decodes the bytes behind the frame.
+  /// Decodes the bytes behind the frame, which have only the tags: see [#hasQueue(byte[])].
   ///
   /// @param count see [#count]
   public static BridgeList read(int count, byte[] places) {

@@ -92,6 +92,27 @@ final class TagsIT {
   }
 
   @Test
+  void aListNamesABridgeThatWorksThroughAQueue() throws Exception {
+    List<TestLink> brokers = new ArrayList<>();
+    try {
+      for (int i = 0; i < 20; i++) {
+        brokers.add(waiting(relays.one(), Role.BROKER, BridgeTag.of(5)));
+      }
+      try (TestLink bridge = announce(relays.one(), Role.BRIDGE, BridgeTag.of(5))) {
+        bridge.awaitPaired();
+      }
+      assertThat(list(relays.one())).containsExactly(5);
+      try (TestLink link = announce(relays.one(), Role.BROKER, BridgeTag.LIST)) {
+        assertThat(BridgeList.hasQueue(link.receive(Frame.LENGTH))).isTrue();
+      }
+    } finally {
+      for (TestLink broker : brokers) {
+        broker.close();
+      }
+    }
+  }
+
+  @Test
   void aListHasEachBridgeOfTheInfoHashOnce() throws Exception {
     assertThat(list(relays.one())).isEmpty();
     try (TestLink _ = waiting(relays.other(), Role.BRIDGE, BridgeTag.of(1));

@@ -129,6 +129,9 @@ public final class Timeouts {
   /// bridge's waiting links need to notice a dead path, and to wait at a relay again.
   public static final long BRIDGE_GONE_MS = 15_000;
 
+  /// If one relay does not list such a bridge, the others get this long to list it.
+  public static final long OTHER_LISTS_MS = 3_000;
+
   /// How often a broker with new callers asks the relays which bridges wait.
   public static final long LIST_MS = 20_000;
 

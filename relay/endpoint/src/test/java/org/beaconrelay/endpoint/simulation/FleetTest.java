@@ -138,7 +138,11 @@ final class FleetTest {
   private List<Exchange> queueForASlowBridgeBesideAnother() {
     SimBridge slow = addBridge(0);
     startBrokers(150);
-    List<Exchange> open = hold(100_000);
+    List<Exchange> open =
+        world.brokers.stream()
+            .map(broker -> broker.call(Script.sending(1).idleFor(100_000), Script.answering(1)))
+            .toList();
+    world.time.run(1_000);
     addBridge(0);
     world.brokers.forEach(
         broker -> broker.call(Script.sending(1).idleFor(100_000), Script.answering(1)));
@@ -151,6 +155,7 @@ final class FleetTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void connectionsOutliveALongQueueAlsoAtAnEarlierRelay(boolean listsBusy) {
+    world.settings.pool = 32; // so handshakes queue at the bridge too
     relay.listsBusy = listsBusy;
     assertWholeWithin(120_000, queueForASlowBridgeBesideAnother());
   }

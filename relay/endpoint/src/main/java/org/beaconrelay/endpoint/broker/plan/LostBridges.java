@@ -18,7 +18,7 @@ import org.beaconrelay.protocol.BridgeTag;
 /// **Thread:** the loop of the plan.
 final class LostBridges {
   /// How often the relays are asked. They list a dead bridge for 10 s after its last link.
-  private static final long CHECK_MS = Timeouts.BRIDGE_GONE_MS - Timeouts.BRIDGE_HELLO_MS;
+  private static final long CHECK_MS = Timeouts.BRIDGE_GONE_MS - Timeouts.OTHER_LISTS_MS;
 
   private enum Verdict {
     UNKNOWN,
@@ -54,7 +54,7 @@ final class LostBridges {
           // An earlier relay lists no busy bridge, so there only time ends the wait in a queue.
           boolean isEvidence =
               list.hasQueue()
-                  || !dials.runs(dial -> dial.queues() && dial.tag().equals(BridgeTag.of(tag)))
+                  || !dials.runs(dial -> advances(dial, tag, nowMs))
                   || nowMs - row.sinceMs >= Timeouts.RESUME_MS;
           if (list.tags().contains(tag)) {
             row.verdict = Verdict.LISTED;
@@ -62,6 +62,13 @@ final class LostBridges {
             row.verdict = Verdict.MISSING;
           }
         });
+  }
+
+  /// Whether a dial may be on its way to that bridge. A relay that is overdue may hang.
+  private static boolean advances(Dial dial, int tag, long nowMs) {
+    return dial.tag().equals(BridgeTag.of(tag))
+        && dial.mayBeHeldUp()
+        && (dial.state != Dial.State.ANNOUNCING || nowMs < dial.headStartEndMs);
   }
 
   /// @param loop for the links

@@ -14,7 +14,7 @@ record Reach(Set<Integer> connected, Set<Integer> busy, Set<Integer> missing) {
   /// Whether a bridge without a tunnel seems to have gone. If no other one answers, the network may
   /// be down instead.
   boolean misses(int tag) {
-    return (missing.contains(tag) || !busy.contains(tag)) && hasOthersThan(tag);
+    return !busy.contains(tag) && hasOthersThan(tag);
   }
 
   boolean hasOthersThan(int tag) {

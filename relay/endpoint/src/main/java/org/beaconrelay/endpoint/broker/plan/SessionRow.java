@@ -70,11 +70,11 @@ final class SessionRow {
   /// meanwhile: the bridge may continue it, and never starts a connection number twice.
   int greetings;
 
-  /// Since when the session has had no tunnel, while other bridges answer.
-  private long aloneSinceMs = Alarm.NEVER;
-
-  /// Since when, besides, nothing has shown that its bridge is only busy.
+  /// Since when the session has had no tunnel, while other bridges answer and its own is not busy.
   private long lostSinceMs = Alarm.NEVER;
+
+  /// Since when the relays have not listed its bridge.
+  private long missingSinceMs = Alarm.NEVER;
 
   /// Since when the session has had more tunnels than it needs.
   long surplusSinceMs = Alarm.NEVER;
@@ -204,7 +204,7 @@ final class SessionRow {
   /// What may be its own bridge has answered.
   void keepWaiting() {
     lostSinceMs = Alarm.NEVER;
-    aloneSinceMs = Alarm.NEVER;
+    missingSinceMs = Alarm.NEVER;
   }
 
   /// Resets the session's connections if only other bridges have answered for too long.
@@ -214,14 +214,12 @@ final class SessionRow {
     boolean isLost = tunnels.isEmpty() && reach.misses(tag);
     lostSinceMs = isLost ? Math.min(lostSinceMs, nowMs) : Alarm.NEVER;
     boolean isAlone = tunnels.isEmpty() && reach.hasOthersThan(tag);
-    aloneSinceMs = isAlone ? Math.min(aloneSinceMs, nowMs) : Alarm.NEVER;
-    // Another relay may still list a bridge that the first one does not.
-    long graceMs =
-        reach.missing().contains(tag) ? Timeouts.BRIDGE_HELLO_MS : Timeouts.BRIDGE_GONE_MS;
+    boolean isMissing = isAlone && reach.missing().contains(tag);
+    missingSinceMs = isMissing ? Math.min(missingSinceMs, nowMs) : Alarm.NEVER;
     long dueMs =
-        isLost
-            ? Math.max(aloneSinceMs + Timeouts.BRIDGE_GONE_MS, lostSinceMs + graceMs)
-            : Alarm.NEVER;
+        Math.min(
+            isLost ? lostSinceMs + Timeouts.BRIDGE_GONE_MS : Alarm.NEVER,
+            isMissing ? missingSinceMs + Timeouts.OTHER_LISTS_MS : Alarm.NEVER);
     if (nowMs < dueMs) {
       return dueMs;
     }
