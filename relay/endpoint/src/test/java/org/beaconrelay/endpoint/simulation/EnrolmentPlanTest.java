@@ -123,15 +123,17 @@ final class EnrolmentPlanTest {
     assertThat(enrol(world.addBroker(), TIMEOUT_MS, TIMEOUT_MS + 1_000).problem).isNotNull();
   }
 
-  @Test
-  void aBridgeThatDoesNotKnowTheBrokerIsPassedOver() {
-    addRelays(1);
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aBridgeThatDoesNotKnowTheBrokerIsPassedOver(int relays) {
+    addRelays(relays).stream().skip(1).forEach(SimRelay::freeze);
     SimBridge current = world.addBridge();
     world.time.run(1_000);
     SimBroker broker = world.addBroker();
     world.addBridge().strangers.add(broker.certificate.subject());
     world.time.run(1_000);
-    assertThat(enrol(broker, TIMEOUT_MS, 1_000).bridge).isSameAs(current);
+    assertThat(enrol(broker, TIMEOUT_MS, 5_000).bridge).isSameAs(current);
+    assertThat(world.handshakes).isEqualTo(2);
   }
 
   @Test

@@ -66,6 +66,9 @@ public final class EnrolmentPlan {
 
   private boolean hasRoutes;
 
+  /// Where a bridge has failed last. The others probably wait there too.
+  private @Nullable Route failedAt;
+
   /// It says more than that another relay has no bridge.
   private @Nullable DeniedException denial;
 
@@ -160,7 +163,7 @@ public final class EnrolmentPlan {
   }
 
   private void choose(long nowMs) {
-    if (phase == Phase.CHOOSING && dials.routes().arePausedUntil(nowMs + 1)) {
+    if (phase == Phase.CHOOSING && failedAt != null && dials.routes().isPaused(failedAt, nowMs)) {
       alarm.addDeadline(dials.routes().nextReadyMs(nowMs));
     } else if (phase == Phase.CHOOSING && dials.askForLists(host, true, nowMs)) {
       phase = Phase.LISTING;
@@ -198,6 +201,7 @@ public final class EnrolmentPlan {
       if (dial.state == Dial.State.GREETING && phase == Phase.DIALLING) {
         tried.onMet(dial.route(), dials.routes().size());
         phase = Phase.CHOOSING;
+        failedAt = dial.route();
       }
     }
 

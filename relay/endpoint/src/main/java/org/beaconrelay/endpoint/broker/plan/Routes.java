@@ -79,6 +79,11 @@ final class Routes {
         .orElse(Alarm.NEVER);
   }
 
+  boolean isPaused(Route route, long nowMs) {
+    Row row = rows.get(route);
+    return row != null && nowMs < row.pausedUntilMs;
+  }
+
   /// Whether there are routes, and all are paused until this time.
   boolean arePausedUntil(long ms) {
     return !rows.isEmpty() && rows.values().stream().allMatch(row -> row.pausedUntilMs >= ms);
