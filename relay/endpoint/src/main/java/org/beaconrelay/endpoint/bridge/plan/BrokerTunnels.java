@@ -93,9 +93,14 @@ final class BrokerTunnels {
       giveBack(guest);
       return true;
     }
-    return session != null
-        && (session.isDisplaced || !session.tunnels.isEmpty())
-        && session.tunnels.stream().allMatch(BrokerTunnels::isAboutToEnd);
+    if (session == null) {
+      return false;
+    }
+    // A displaced session can stay for good, so it leaves half of the reserve to replacements.
+    return session.tunnels.isEmpty()
+        ? session.isDisplaced
+            && 2L * count <= (long) limits.tunnels().withoutReserve() + limits.tunnels().max()
+        : session.tunnels.stream().allMatch(BrokerTunnels::isAboutToEnd);
   }
 
   private boolean takeKeptPlace(Guest guest, Sessions.@Nullable Row session) {
