@@ -106,11 +106,11 @@ final class ReleaseIT {
         """;
     assertThat(run("sh", "-c", start, "relay"))
         .containsPattern("SharedArchiveFile += .*/relay.jsa")
-        .containsPattern("C1ProfileCalls += false")
+        .containsPattern("C1ProfileBranches += false")
         .contains("beacon relay");
     assertThat(run("sh", "-c", start, "broker"))
         .containsPattern("SharedArchiveFile += .*/beacon.jsa")
-        .containsPattern("C1ProfileCalls += true")
+        .containsPattern("C1ProfileBranches += true")
         .contains("beacon broker");
   }
 

@@ -59,7 +59,7 @@ final class LauncherIT {
                 "JAVA_OPTS_BEACON='-Xshare:on -XX:+UnlockDiagnosticVMOptions -XX:+PrintFlagsFinal' \"$folder/beacon\" %s --help"
                     .formatted(command)))
         .containsPattern("SharedArchiveFile += .*/" + archive)
-        .containsPattern("C1ProfileCalls += " + profiles);
+        .containsPattern("C1ProfileBranches += " + profiles);
   }
 
   /// docker compose writes them for variables that are not set.
