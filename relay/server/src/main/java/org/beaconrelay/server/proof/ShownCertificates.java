@@ -10,10 +10,12 @@ import org.jspecify.annotations.Nullable;
 public final class ShownCertificates {
   private final byte[] ca;
   private final byte[] leaf;
+  private final InfoHash infoHash;
 
   private ShownCertificates(byte[] ca, byte[] leaf) {
     this.ca = ca;
     this.leaf = leaf;
+    this.infoHash = InfoHash.ofDer(ca);
   }
 
   public static ShownCertificates of(Proof proof) {
@@ -29,8 +31,12 @@ public final class ShownCertificates {
   }
 
   /// Whether this is the CA that the info_hash stands for.
-  public boolean areOf(InfoHash infoHash) {
-    return InfoHash.ofDer(ca).equals(infoHash);
+  public boolean areOf(InfoHash announced) {
+    return infoHash.equals(announced);
+  }
+
+  InfoHash infoHash() {
+    return infoHash;
   }
 
   byte[] ca() {

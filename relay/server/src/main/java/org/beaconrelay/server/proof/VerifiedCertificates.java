@@ -9,6 +9,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.Role;
 import org.jspecify.annotations.Nullable;
 
@@ -97,8 +98,9 @@ public final class VerifiedCertificates {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
       digest.update(key);
-      digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(shown.ca().length).flip());
-      digest.update(shown.ca());
+      byte[] ofCa = new byte[InfoHash.LENGTH];
+      shown.infoHash().write(ofCa, 0);
+      digest.update(ofCa);
       return ByteBuffer.wrap(digest.digest(shown.leaf()));
     } catch (NoSuchAlgorithmException e) {
       throw new AssertionError("every Java platform has SHA-256", e);
