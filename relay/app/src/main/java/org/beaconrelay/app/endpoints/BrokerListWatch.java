@@ -18,6 +18,7 @@ import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.enrol.BridgeIdentity;
 import org.beaconrelay.endpoint.enrol.InvitedBroker;
 import org.beaconrelay.endpoint.enrol.StoredIdentity;
+import org.beaconrelay.endpoint.machine.Backoff;
 import org.beaconrelay.endpoint.net.Waits;
 import org.jspecify.annotations.Nullable;
 
@@ -132,17 +133,17 @@ final class BrokerListWatch {
   }
 
   private void run() {
-    Duration retry = FIRST_PAUSE;
+    Backoff backoff = new Backoff(FIRST_PAUSE, BridgeIdentity.REFRESH_INTERVAL);
     Duration pause;
     long begunNs;
     do {
       begunNs = System.nanoTime();
-      boolean isRead = refresh();
-      pause =
-          isRead || retry.compareTo(BridgeIdentity.REFRESH_INTERVAL) > 0
-              ? BridgeIdentity.REFRESH_INTERVAL
-              : retry;
-      retry = isRead ? FIRST_PAUSE : pause.multipliedBy(2);
+      if (refresh()) {
+        backoff.afterSuccess();
+        pause = BridgeIdentity.REFRESH_INTERVAL;
+      } else {
+        pause = backoff.afterFailure();
+      }
     } while (Waits.sleep(pause.minusNanos(System.nanoTime() - begunNs)));
   }
 

@@ -3,7 +3,6 @@ package org.beaconrelay.app.store;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -12,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.beaconrelay.endpoint.enrol.Logins;
 import org.beaconrelay.endpoint.enrol.VersionedEntries;
+import org.beaconrelay.endpoint.machine.Backoff;
 import org.beaconrelay.endpoint.net.Waits;
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +70,8 @@ public final class KvEngine implements VersionedEntries {
   private StoreAnswer awaitOwnWrites(String name, StoreAnswer first) throws IOException {
     long endNs = System.nanoTime() + store.timeout().toNanos();
     StoreAnswer answer = first;
-    for (Duration pause = FIRST_PAUSE; lacksOwnWrite(name, answer); pause = next(pause)) {
+    Backoff backoff = new Backoff(FIRST_PAUSE, MAX_PAUSE);
+    while (lacksOwnWrite(name, answer)) {
       if (System.nanoTime() - endNs > 0) {
         leastVersions.remove(name); // after a restore, that version never comes
         store.disconnect();
@@ -79,16 +80,12 @@ public final class KvEngine implements VersionedEntries {
                 .formatted(store.timeout().toSeconds()),
             null);
       }
-      if (!Waits.sleep(pause)) {
+      if (!Waits.sleep(backoff.afterFailure())) {
         throw new InterruptedIOException();
       }
       answer = store.readLatest(pathOf(name));
     }
     return answer;
-  }
-
-  private static Duration next(Duration pause) {
-    return Collections.min(List.of(pause.multipliedBy(2), MAX_PAUSE));
   }
 
   private boolean lacksOwnWrite(String name, StoreAnswer answer) throws IOException {

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.beaconrelay.endpoint.machine.Backoff;
 import org.jspecify.annotations.Nullable;
 
 /// Gives each request to a secret store a token.
@@ -31,8 +32,8 @@ final class StoreLogin {
     StoreAnswer with(String token) throws IOException;
   }
 
-  private static final long FIRST_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
-  private static final long MAX_PAUSE_NS = TimeUnit.SECONDS.toNanos(30);
+  private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(30);
 
   /// A bridge without a token has to notice soon that the store is back.
   private static final long MAX_OUTAGE_PAUSE_NS = TimeUnit.SECONDS.toNanos(2);
@@ -40,6 +41,7 @@ final class StoreLogin {
   private final StoreHttp http;
   private final Method method;
   private final LongSupplier clockNs;
+  private final Backoff backoff = new Backoff(FIRST_PAUSE, MAX_PAUSE);
 
   private @Nullable String token;
   private long loginNs;
@@ -120,7 +122,8 @@ final class StoreLogin {
     // A policy can allow reads and forbid writes, so only a token that has lasted ends the backoff.
     if (answer.status == StoreAnswer.OK
         && failure == null
-        && clockNs.getAsLong() - loginNs >= Math.min(MAX_PAUSE_NS, leaseNs / 3)) {
+        && clockNs.getAsLong() - loginNs >= Math.min(MAX_PAUSE.toNanos(), leaseNs / 3)) {
+      backoff.afterSuccess();
       pauseNs = 0;
     }
     return answer;
@@ -151,7 +154,7 @@ final class StoreLogin {
     long nowNs = clockNs.getAsLong();
     boolean isUrgent = failure instanceof StoreOutageException && (isRefused || !hasValidToken());
     if (!jwt.equals(triedJwt)) {
-      pauseNs = 0;
+      backoff.afterSuccess();
     } else if (nowNs - triedNs < (isUrgent ? Math.min(pauseNs, MAX_OUTAGE_PAUSE_NS) : pauseNs)) {
       if (failure != null) {
         throw failure;
@@ -160,7 +163,7 @@ final class StoreLogin {
     }
     triedJwt = jwt;
     triedNs = nowNs;
-    pauseNs = Math.clamp(2 * pauseNs, FIRST_PAUSE_NS, MAX_PAUSE_NS);
+    pauseNs = backoff.afterFailure().toNanos();
     try {
       accept(http.logIn(role.mount(), role.name(), jwt), role, nowNs);
     } catch (IOException e) {

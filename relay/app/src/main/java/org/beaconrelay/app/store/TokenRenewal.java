@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.endpoint.enrol.VersionedEntries.RefusedException;
+import org.beaconrelay.endpoint.machine.Backoff;
 import org.beaconrelay.endpoint.net.Waits;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +54,7 @@ final class TokenRenewal {
 
   private Instant nextRequest = Instant.MIN;
   private Instant nextWarning = Instant.MIN;
-  private Duration pause = INTERVAL;
+  private final Backoff backoff = new Backoff(INTERVAL, MAX_PAUSE);
 
   /// Why the last request has failed; empty if it has not.
   private String problem = "";
@@ -92,7 +93,7 @@ final class TokenRenewal {
         lease = null;
         nextRequest = now;
         nextWarning = now;
-        pause = INTERVAL;
+        backoff.afterSuccess();
       }
     } catch (IOException _) {
       return; // the next read of the list reports it
@@ -108,7 +109,7 @@ final class TokenRenewal {
       Lease next = lease == null ? lookUp(now) : renew(lease, now);
       lease = next;
       problem = "";
-      pause = INTERVAL;
+      backoff.afterSuccess();
       nextRequest =
           next.isRenewable()
               ? next.end().minus(next.lifetime().multipliedBy(2).dividedBy(3))
@@ -175,12 +176,13 @@ final class TokenRenewal {
     }
     problem = why;
     if (lease == null && isOutage) { // its end is not known, and can be near
-      pause = INTERVAL;
-    } else if (lease != null && lease.end().isAfter(now)) {
+      backoff.afterSuccess();
+    }
+    Duration pause = backoff.afterFailure();
+    if (lease != null && lease.end().isAfter(now)) {
       pause = Collections.min(List.of(pause, Duration.between(now, lease.end()).dividedBy(4)));
     }
     nextRequest = now.plus(pause);
-    pause = Collections.min(List.of(pause.multipliedBy(2), MAX_PAUSE));
   }
 
   private void warnOfEnd(Instant now) {

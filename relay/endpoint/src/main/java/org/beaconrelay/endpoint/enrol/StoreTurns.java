@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
 import org.beaconrelay.endpoint.enrol.VersionedEntries.Entry;
+import org.beaconrelay.endpoint.machine.Backoff;
 import org.beaconrelay.endpoint.net.Waits;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,8 @@ final class StoreTurns {
   }
 
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
-  private static final int MAX_PAUSE_MS = 500;
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(10);
+  private static final Duration MAX_PAUSE = Duration.ofMillis(500);
 
   private final VersionedEntries store;
   private final ReentrantLock turn = new ReentrantLock(true);
@@ -56,7 +58,9 @@ final class StoreTurns {
   <T> T run(Attempt<T> attempt) throws IOException {
     long endNs = System.nanoTime() + TIMEOUT.toNanos();
     Writer writer = new TolerantWriter();
-    for (int pauseMs = 10; ; pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS)) {
+    // With jitter, or two writers would meet again.
+    Backoff backoff = new Backoff(ThreadLocalRandom.current(), FIRST_PAUSE, MAX_PAUSE);
+    while (true) {
       takeTurn();
       try {
         T result = attempt.run(writer);
@@ -70,7 +74,7 @@ final class StoreTurns {
         throw new IOException(
             "others keep changing the list of brokers, or a standby of the store lags. Try again");
       }
-      pause(Duration.ofMillis(ThreadLocalRandom.current().nextInt(pauseMs)));
+      pause(backoff.afterFailure());
     }
   }
 

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 import org.beaconrelay.client.RejectedException;
 import org.beaconrelay.protocol.RejectReason;
+import org.jspecify.annotations.Nullable;
 
 /// The delay before the next attempt. It doubles with every failure up to a limit, with random
 /// jitter, so that the endpoints of a relay that was down do not all reconnect at once.
@@ -21,7 +22,9 @@ public final class Backoff {
   /// The maximum delay that a relay can request.
   static final Duration MAX_REQUESTED = Duration.ofMinutes(5);
 
-  private final RandomGenerator random;
+  /// Null for no jitter.
+  private final @Nullable RandomGenerator random;
+
   private final Duration first;
   private final Duration max;
   private Duration next;
@@ -31,7 +34,12 @@ public final class Backoff {
     this(random, FIRST, MAX);
   }
 
-  public Backoff(RandomGenerator random, Duration first, Duration max) {
+  /// Without jitter, for the requests of a bridge to its store: a few bridges are no herd.
+  public Backoff(Duration first, Duration max) {
+    this(null, first, max);
+  }
+
+  public Backoff(@Nullable RandomGenerator random, Duration first, Duration max) {
     this.random = random;
     this.first = first;
     this.max = max;
@@ -42,7 +50,7 @@ public final class Backoff {
   public Duration afterFailure() {
     long halfMs = next.toMillis() / 2;
     next = min(next.multipliedBy(2), max);
-    return Duration.ofMillis(halfMs + random.nextLong(halfMs + 1));
+    return Duration.ofMillis(halfMs + upTo(halfMs));
   }
 
   /// @param lasted duration of the attempt; after a long one the delay starts again at its minimum
@@ -75,7 +83,11 @@ public final class Backoff {
         rejected.retryAfterS() == 0
             ? AFTER_FINAL_REJECTION
             : min(Duration.ofSeconds(rejected.retryAfterS()), MAX_REQUESTED);
-    return asked.plusMillis(random.nextLong(asked.toMillis() / 2 + 1));
+    return asked.plusMillis(upTo(asked.toMillis() / 2));
+  }
+
+  private long upTo(long ms) {
+    return random == null ? ms : random.nextLong(ms + 1);
   }
 
   private static Duration min(Duration one, Duration other) {
