@@ -2,6 +2,7 @@ package org.beaconrelay.app.log;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.beaconrelay.endpoint.bridge.AccessEvent;
+import org.beaconrelay.endpoint.machine.TokenBucket;
 import org.jspecify.annotations.Nullable;
 
 /// Limits each broker's share of the access log, and adds up the lines that are left out.
@@ -21,8 +23,6 @@ import org.jspecify.annotations.Nullable;
 final class BrokerShares {
   /// Further brokers share one account, under an empty name.
   static final int MAX_BROKERS = 4_096;
-
-  private static final double DAY_MS = Duration.ofDays(1).toMillis();
 
   /// Why a line is left out.
   enum Limit {
@@ -61,17 +61,20 @@ final class BrokerShares {
     final String broker;
     final Map<@Nullable String, Omitted> omitted = new HashMap<>();
 
-    /// Lines that count against the daily limit. They are given back evenly over a day.
-    double used;
+    /// The lines of a day. They are given back evenly; null if there is no limit.
+    final @Nullable TokenBucket lines;
 
-    long usedAtMs;
     int queued;
 
     /// An estimate of its part of the files. See [#fitToFiles].
     double keptBytes;
 
-    Account(String broker) {
+    Account(String broker, int linesPerDay) {
       this.broker = broker;
+      this.lines =
+          linesPerDay == 0
+              ? null
+              : new TokenBucket(linesPerDay, Duration.ofDays(1).dividedBy(linesPerDay));
     }
   }
 
@@ -83,6 +86,8 @@ final class BrokerShares {
   private int queued;
   private long omittedLines;
   private long intervalBegunMs;
+  private long clockMs;
+  private long steadyMs;
 
   /// @param linesPerDay of one broker; 0 = no limit
   /// @param disk must not block
@@ -98,10 +103,12 @@ final class BrokerShares {
   /// @return why it is left out; null if it may be written
   synchronized @Nullable Limit take(AccessEvent event) {
     Account account = accountOf(event.broker());
-    refill(account);
-    Limit limit = limitOf(account);
+    Instant now = steadyNow();
+    Limit limit = limitOf(account, now);
     if (limit == null) {
-      account.used += linesPerDay == 0 ? 0 : 1;
+      if (account.lines != null) {
+        account.lines.take(now);
+      }
       account.keptBytes += LinkLines.MAX_BYTES;
       account.queued++;
       queued++;
@@ -122,18 +129,19 @@ final class BrokerShares {
 
   private Account accountOf(String broker) {
     boolean hasOwn = accounts.size() < MAX_BROKERS || accounts.containsKey(broker);
-    return accounts.computeIfAbsent(hasOwn ? broker : "", Account::new);
+    return accounts.computeIfAbsent(hasOwn ? broker : "", name -> new Account(name, linesPerDay));
   }
 
-  private void refill(Account account) {
+  /// A time that never goes back. A clock that is set back would empty all buckets.
+  private Instant steadyNow() {
     long nowMs = clock.millis();
-    double back = Math.max(0, nowMs - account.usedAtMs) / DAY_MS * linesPerDay;
-    account.used = Math.max(0, account.used - back);
-    account.usedAtMs = nowMs;
+    steadyMs += Math.max(0, nowMs - clockMs);
+    clockMs = nowMs;
+    return Instant.ofEpochMilli(steadyMs);
   }
 
-  private @Nullable Limit limitOf(Account account) {
-    if (linesPerDay > 0 && account.used + 1 > linesPerDay) {
+  private @Nullable Limit limitOf(Account account, Instant now) {
+    if (account.lines != null && account.lines.delay(now).isPositive()) {
       return Limit.RATE;
     }
     DiskSpace space = disk.get();
@@ -178,10 +186,14 @@ final class BrokerShares {
     for (Account account : accounts.values()) {
       due.addAll(account.omitted.values());
       account.omitted.clear();
-      refill(account);
     }
     if (accounts.size() > MAX_BROKERS / 2) {
-      accounts.values().removeIf(account -> account.used == 0 && account.queued == 0);
+      Instant now = steadyNow();
+      accounts
+          .values()
+          .removeIf(
+              account ->
+                  account.queued == 0 && (account.lines == null || account.lines.isFull(now)));
     }
     return due;
   }

@@ -20,6 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.beaconrelay.endpoint.bridge.BrokerRules;
 import org.beaconrelay.endpoint.bridge.plan.Guest;
+import org.beaconrelay.endpoint.machine.TokenBucket;
 import org.beaconrelay.endpoint.pki.CertificateAuthority;
 import org.beaconrelay.endpoint.pki.Sha256;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
@@ -56,7 +57,7 @@ public final class InvitedBrokers implements BrokerRules {
   /// In the long run, a broker causes one write in this time. One that works renews far less often.
   private final Duration step;
 
-  private final Map<String, Allowance> newKeys = new ConcurrentHashMap<>();
+  private final Map<String, TokenBucket> newKeys = new ConcurrentHashMap<>();
   private final InstantSource clock;
   private final Consumer<String> log;
   private final Executor background;
@@ -226,7 +227,7 @@ public final class InvitedBrokers implements BrokerRules {
   private InvitedBroker record(InvitedBroker guest, X509Certificate shown, PublicKey key)
       throws IOException {
     String id = guest.id();
-    Allowance allowance = newKeys.computeIfAbsent(id, _ -> new Allowance(KEY_BURST, step));
+    TokenBucket allowance = newKeys.computeIfAbsent(id, _ -> new TokenBucket(KEY_BURST, step));
     boolean mayChangeKey = allowance.delay(clock.instant()).isZero();
     AtomicBoolean hasChangedKey = new AtomicBoolean();
     InvitedBroker broker =

@@ -12,6 +12,7 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import org.beaconrelay.endpoint.machine.TokenBucket;
 import org.beaconrelay.endpoint.net.Waits;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +35,7 @@ final class RecordChanges {
 
   private final StoredList list;
   private final InstantSource clock;
-  private final Allowance writes = new Allowance(BURST, INTERVAL);
+  private final TokenBucket writes = new TokenBucket(BURST, INTERVAL);
   private List<Change> waiting = new ArrayList<>();
   private boolean isWriting;
 

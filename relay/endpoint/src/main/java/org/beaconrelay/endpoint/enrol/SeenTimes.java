@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.beaconrelay.endpoint.machine.TokenBucket;
 
 /// Collects when brokers were seen, until that is written to a store.
 ///
@@ -19,11 +20,11 @@ final class SeenTimes {
   /// In a fleet, some broker of a page is always due. This keeps the number of writes constant.
   private static final Duration PAGE_INTERVAL = Duration.ofMinutes(30);
 
-  private record Page(Map<String, Instant> unwritten, Allowance writes) {}
+  private record Page(Map<String, Instant> unwritten, TokenBucket writes) {}
 
   private final StoredList list;
   private final List<Page> pages =
-      Stream.generate(() -> new Page(new ConcurrentHashMap<>(), new Allowance(2, PAGE_INTERVAL)))
+      Stream.generate(() -> new Page(new ConcurrentHashMap<>(), new TokenBucket(2, PAGE_INTERVAL)))
           .limit(ListPage.COUNT)
           .toList();
 

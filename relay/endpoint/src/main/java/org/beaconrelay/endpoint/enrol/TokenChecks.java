@@ -12,6 +12,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.beaconrelay.endpoint.enrol.FailedTokens.Failure;
 import org.beaconrelay.endpoint.enrol.VersionedEntries.RefusedException;
+import org.beaconrelay.endpoint.machine.TokenBucket;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.jspecify.annotations.Nullable;
@@ -40,13 +41,13 @@ final class TokenChecks {
     final Semaphore retryTurns = new Semaphore(RETRY_TURNS);
 
     /// A changed role refuses a whole fleet at once, and its tokens rotate.
-    final Allowance newTokens = new Allowance(1_000, Duration.ofMillis(200));
+    final TokenBucket newTokens = new TokenBucket(1_000, Duration.ofMillis(200));
 
     /// Gives each of 600 refused pods its retry in every minute.
-    final Allowance dueRetries = new Allowance(600, Duration.ofMillis(100));
+    final TokenBucket dueRetries = new TokenBucket(600, Duration.ofMillis(100));
 
     /// Lets a mended role take effect at once, unless many other pods are still refused.
-    final Allowance earlyRetries = new Allowance(60, Duration.ofSeconds(1));
+    final TokenBucket earlyRetries = new TokenBucket(60, Duration.ofSeconds(1));
 
     /// Why the store could not answer the last one that has failed; null if it has said no.
     volatile @Nullable String outage;
@@ -141,7 +142,7 @@ final class TokenChecks {
     }
 
     /// @param charged has paid in advance, so that concurrent logins cannot exceed it
-    private SortedMap<String, String> logIn(Allowance charged) throws IOException {
+    private SortedMap<String, String> logIn(TokenBucket charged) throws IOException {
       try {
         SortedMap<String, String> metadata = logins.logIn(login, token);
         charged.giveBack();

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.FutureTask;
+import org.beaconrelay.endpoint.machine.TokenBucket;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.testing.Patience;
@@ -118,8 +119,8 @@ final class WriteLimitsTest {
   }
 
   @Test
-  void anAllowanceRefillsAndSurvivesAClockThatIsSetBack() {
-    Allowance allowance = new Allowance(2, Duration.ofSeconds(1));
+  void aTokenBucketRefillsAndSurvivesAClockThatIsSetBack() {
+    TokenBucket allowance = new TokenBucket(2, Duration.ofSeconds(1));
     Instant now = site.now;
     allowance.take(now);
     assertThat(allowance.delay(now)).isZero();

@@ -1,4 +1,4 @@
-package org.beaconrelay.endpoint.enrol;
+package org.beaconrelay.endpoint.machine;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -6,32 +6,32 @@ import java.time.Instant;
 /// A token bucket. It begins full, and gains a token in each interval.
 ///
 /// **Thread:** any.
-final class Allowance {
+public final class TokenBucket {
   private final int burst;
   private final Duration interval;
 
   /// When the bucket is full again.
   private Instant fullAt = Instant.MIN;
 
-  Allowance(int burst, Duration interval) {
+  public TokenBucket(int burst, Duration interval) {
     this.burst = burst;
     this.interval = interval;
   }
 
   /// The time until there is a token; at most one interval, even if the clock was set back.
-  synchronized Duration delay(Instant now) {
+  public synchronized Duration delay(Instant now) {
     Instant ifEmpty = now.plus(interval.multipliedBy(burst));
     fullAt = fullAt.isAfter(ifEmpty) ? ifEmpty : fullAt;
     Instant limit = ifEmpty.minus(interval);
     return fullAt.isAfter(limit) ? Duration.between(limit, fullAt) : Duration.ZERO;
   }
 
-  synchronized void take(Instant now) {
+  public synchronized void take(Instant now) {
     fullAt = (fullAt.isAfter(now) ? fullAt : now).plus(interval);
   }
 
   /// @return false if there is no token
-  synchronized boolean tryTake(Instant now) {
+  public synchronized boolean tryTake(Instant now) {
     boolean hasToken = delay(now).isZero();
     if (hasToken) {
       take(now);
@@ -39,8 +39,12 @@ final class Allowance {
     return hasToken;
   }
 
+  public synchronized boolean isFull(Instant now) {
+    return !fullAt.isAfter(now);
+  }
+
   /// Undoes a [#take].
-  synchronized void giveBack() {
+  public synchronized void giveBack() {
     fullAt = fullAt.minus(interval);
   }
 }
