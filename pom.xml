@@ -44,7 +44,7 @@
     <junit.version>6.1.3</junit.version>
     <kubernetes.version>25.0.0</kubernetes.version>
     <!-- 4.2.19 and 4.2.20 were published without their native files. In 4.2.21, an io_uring loop that is woken
-         while it stops can write to freed memory: the kernel completes a read of the eventfd after `destroy`. -->
+         while it stops can write to freed memory, probably because the kernel completes a read after `destroy`. -->
     <netty.version>4.2.18.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <picocli.version>4.7.7</picocli.version>

@@ -73,7 +73,6 @@ COMMANDS = {
         "perf/fleet --max-links 3.5 --kind pods --addresses 1 kill-relay replace-bridge",
         "perf/fleet --brokers 4200 --allow-timeouts kill-relay",
         "perf/fleet --bridges 2 --relays 3 --lifetime 1000 restart-each renew",
-        "perf/fleet --bridges 2 --relays 3 --seconds 60 restart-each",
     ],
     "standstill": [
         "perf/standstill",

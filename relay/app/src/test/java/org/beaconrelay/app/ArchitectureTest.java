@@ -143,14 +143,16 @@ final class ArchitectureTest {
           entry(ENDPOINT, List.of(STATUS, TLS)),
           entry(BRIDGE, withSharedByRoles(BRIDGE_PLAN)),
           entry(BROKER, withSharedByRoles(BROKER_PLAN)),
-          entry(ENROL, List.of(BRIDGE, BROKER, TLS, NET, TUNNEL, PKI, PROTOCOL, BOUNCY_CASTLE)),
+          entry(
+              ENROL,
+              List.of(BRIDGE, BROKER, TLS, NET, TUNNEL, MACHINE, PKI, PROTOCOL, BOUNCY_CASTLE)),
           entry(
               CHECK,
               List.of(
                   ENROL, BRIDGE, BROKER, DIAL, TLS, NET, V1, SHARED, TUNNEL, SESSION, MACHINE, PKI,
                   CLIENT, PROTOCOL, NETTY)),
-          entry(STORE, List.of(OPTIONS, VALUES, TERMINAL, ENROL, TLS, NET, PKI, JACKSON)),
-          entry(LOG, List.of(LINK, SERVER, BRIDGE, PKI, PROTOCOL, JACKSON, "io.netty.util")),
+          entry(STORE, List.of(OPTIONS, VALUES, TERMINAL, ENROL, TLS, NET, MACHINE, PKI, JACKSON)),
+          entry(LOG, List.of(LINK, SERVER, BRIDGE, NET, PKI, PROTOCOL, JACKSON, "io.netty.util")),
           entry(
               ADMIN,
               List.of(

@@ -1,6 +1,6 @@
 /// The connection log: one record for each closed link, if the operator enables it.
 ///
-/// May use: `server`, `protocol`, Jackson, Netty's address formatting.
+/// May use: `server`, `endpoint`, `protocol`, Jackson, Netty's address formatting.
 @NullMarked
 package org.beaconrelay.app.log;
 

@@ -64,6 +64,14 @@ final class BrokerSharesTest {
   }
 
   @Test
+  void aClockThatIsSetBackTakesNoLines() {
+    BrokerShares shares = shares(240);
+    assertThat(write(shares, "quiet", 40)).isEqualTo(40);
+    pass(shares, Duration.ofDays(-30));
+    assertThat(write(shares, "quiet", 1_000)).isEqualTo(200);
+  }
+
+  @Test
   void theDefaultHasRoomForAMillionConnections() {
     otherBytes = totalBytes - (3L << 30);
     assertThat(write(shares(AccessLog.DEFAULT_LINES_PER_BROKER), "busy", 2_000_001))

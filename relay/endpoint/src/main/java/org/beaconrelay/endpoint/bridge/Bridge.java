@@ -170,7 +170,7 @@ public final class Bridge implements Endpoint {
                 new TunnelLimit(settings.maxTunnels()),
                 settings.maxTunnelsPerBroker(),
                 settings.brokers().issuesCertificates(),
-                0,
+                /* addedSessions= */ 0,
                 CounterRanges.PROTOCOL),
             services.offer(),
             new Commands(),

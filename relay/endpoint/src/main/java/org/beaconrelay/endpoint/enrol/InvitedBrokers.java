@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.beaconrelay.endpoint.bridge.BrokerRules;
 import org.beaconrelay.endpoint.bridge.plan.Guest;
-import org.beaconrelay.endpoint.machine.TokenBucket;
+import org.beaconrelay.endpoint.net.TokenBucket;
 import org.beaconrelay.endpoint.pki.CertificateAuthority;
 import org.beaconrelay.endpoint.pki.Sha256;
 import org.beaconrelay.endpoint.tunnel.DeniedException;

@@ -12,7 +12,7 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
-import org.beaconrelay.endpoint.machine.TokenBucket;
+import org.beaconrelay.endpoint.net.TokenBucket;
 import org.beaconrelay.endpoint.net.Waits;
 import org.jspecify.annotations.Nullable;
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import org.beaconrelay.endpoint.machine.TokenBucket;
+import org.beaconrelay.endpoint.net.TokenBucket;
 
 /// Collects when brokers were seen, until that is written to a store.
 ///

@@ -12,7 +12,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.beaconrelay.endpoint.enrol.FailedTokens.Failure;
 import org.beaconrelay.endpoint.enrol.VersionedEntries.RefusedException;
-import org.beaconrelay.endpoint.machine.TokenBucket;
+import org.beaconrelay.endpoint.net.TokenBucket;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.jspecify.annotations.Nullable;

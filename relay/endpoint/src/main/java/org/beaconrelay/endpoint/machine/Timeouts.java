@@ -96,6 +96,10 @@ public final class Timeouts {
   /// may be waiting at another relay.
   public static final long PAIRING_HEAD_START_MS = 2_000;
 
+  /// Enough to try three relays. An urgent search for a bridge lasts this long, and so does the
+  /// time in which background dials can begin.
+  public static final long THREE_RELAYS_MS = 3 * PAIRING_HEAD_START_MS;
+
   /// How long a broker waits at a relay before it reports that there is no bridge. A busy bridge
   /// replaces its waiting links faster.
   public static final long NO_BRIDGE_MS = 1_000;
@@ -135,7 +139,7 @@ public final class Timeouts {
   /// How often a broker with new callers asks the relays which bridges wait.
   public static final long LIST_MS = 20_000;
 
-  /// That interval while callers are refused, and how long an answer is waited for.
+  /// How often it asks while callers are refused. It also waits this long for the lists.
   public static final long QUICK_LIST_MS = 2_000;
 
   /// How long a refused caller waits at most while the broker looks for another bridge.

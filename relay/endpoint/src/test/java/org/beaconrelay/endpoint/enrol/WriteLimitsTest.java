@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.FutureTask;
-import org.beaconrelay.endpoint.machine.TokenBucket;
+import org.beaconrelay.endpoint.net.TokenBucket;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.testing.Patience;

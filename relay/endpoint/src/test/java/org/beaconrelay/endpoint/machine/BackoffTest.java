@@ -8,6 +8,7 @@ import org.beaconrelay.client.RejectedException;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.testing.Seeded;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -73,5 +74,13 @@ final class BackoffTest {
                 .distinct()
                 .count())
         .isGreaterThan(50);
+  }
+
+  @Test
+  void withoutJitterWaitsTheWholeDelay() {
+    Backoff backoff = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(3));
+    for (int fullS : new int[] {1, 2, 3, 3}) {
+      assertThat(backoff.afterFailure()).hasSeconds(fullS);
+    }
   }
 }

@@ -8,6 +8,12 @@ package org.beaconrelay.server.settings;
 public record DelaySettings(int maxLinks, boolean overPending, boolean overRate) {
   public static final DelaySettings NONE = new DelaySettings(0, false, false);
 
+  public DelaySettings {
+    if (maxLinks < 0) {
+      throw new IllegalArgumentException("the number of delayed links is negative");
+    }
+  }
+
   /// Delayed links have proved nothing, so they get only a part of the relay.
   public static DelaySettings of(int linksOfRelay, boolean overPending, boolean overRate) {
     int maxLinks = Math.min(LimitSettings.DEFAULT_MAX_LINKS_PER_ADDRESS, linksOfRelay / 4);

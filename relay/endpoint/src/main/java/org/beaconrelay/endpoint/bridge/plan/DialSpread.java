@@ -19,7 +19,7 @@ final class DialSpread {
   /// Limits what brokers can cause by slow handshakes.
   private static final long MAX_TUNNEL_US = 64_000;
 
-  /// No caller notices a queue that is over within a quarter of this time.
+  /// A shorter spread is not worth a delay: all brokers have a tunnel within a quarter of a second.
   private static final long NEGLIGIBLE_MS = 1_024;
 
   private long tunnelUs = ASSUMED_TUNNEL_US;

@@ -10,8 +10,6 @@ import org.beaconrelay.protocol.BridgeTag;
 ///
 /// **Thread:** the loop of the plan.
 final class BridgeSearch {
-  /// How long the search stays urgent. That is enough to try three relays.
-  private static final long URGENT_MS = 6_000;
 
   /// While a caller waits for its service, the interval between lists is the spread divided by this
   /// number. It is at most a third of the caller's timeout.
@@ -54,7 +52,7 @@ final class BridgeSearch {
 
   /// The known bridges do not serve the callers.
   void makeUrgent(long nowMs) {
-    urgentUntilMs = nowMs + URGENT_MS;
+    urgentUntilMs = nowMs + Timeouts.THREE_RELAYS_MS;
   }
 
   /// Whether callers wait for a tunnel to a further bridge.

@@ -82,7 +82,14 @@ public final class BrokerPlan {
     this.jitter = new DialJitter(random, alarm);
     this.dials =
         new Dials(
-            loop, commands, limits, events, random, new DialResults(), jitter::spreadMs, alarm);
+            loop,
+            commands,
+            new Dials.Limits(limits.waitTimeoutMs(), limits.maxHandshakes(), limits.usesTags()),
+            events,
+            random,
+            new DialResults(),
+            jitter::spreadMs,
+            alarm);
     this.lost = new LostBridges(dials, alarm);
     this.singles = new SingleTunnels(loop, limits, events, dials, rows, this::reconcile);
     this.known = new KnownBridges(events, random, jitter::spreadMs);

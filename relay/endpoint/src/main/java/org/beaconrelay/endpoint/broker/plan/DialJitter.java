@@ -14,8 +14,6 @@ import org.beaconrelay.endpoint.machine.Timeouts;
 ///
 /// **Thread:** the loop of the plan.
 final class DialJitter {
-  /// How long background dials may begin after the wait. That is enough to try three relays.
-  private static final long WINDOW_MS = 6_000;
 
   private static final int SPREADS_BETWEEN_SEARCHES = 8;
 
@@ -56,7 +54,7 @@ final class DialJitter {
     if (spreadMs == 0) {
       return true;
     }
-    if (nowMs >= opensMs + WINDOW_MS) {
+    if (nowMs >= opensMs + Timeouts.THREE_RELAYS_MS) {
       opensMs = nowMs + random.nextLong(spreadMs);
     }
     alarm.addDeadline(nowMs < opensMs ? opensMs : Alarm.NEVER);

@@ -61,9 +61,12 @@ final class Dials {
       boolean needsTags,
       Supplier<Dial.Host> loop) {}
 
+  /// See [BrokerLimits].
+  record Limits(long waitTimeoutMs, int maxHandshakes, boolean usesTags) {}
+
   private final Loop loop;
   private final BrokerCommands commands;
-  private final BrokerLimits limits;
+  private final Limits limits;
   private final Events events;
   private final Owner owner;
   private final DialTimeouts timeouts;
@@ -85,7 +88,7 @@ final class Dials {
   Dials(
       Loop loop,
       BrokerCommands commands,
-      BrokerLimits limits,
+      Limits limits,
       Events events,
       RandomGenerator random,
       Owner owner,

@@ -14,7 +14,6 @@ import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.Route;
 import org.beaconrelay.endpoint.machine.Timeouts;
-import org.beaconrelay.endpoint.session.CounterRanges;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.endpoint.tunnel.SingleTunnel;
@@ -48,6 +47,9 @@ public final class EnrolmentPlan {
     DONE
   }
 
+  /// At one relay: the dial, and the request for its list.
+  private static final int MAX_HANDSHAKES = 2;
+
   private final Loop loop;
   private final BrokerCommands commands;
   private final TriedBridges tried;
@@ -69,7 +71,7 @@ public final class EnrolmentPlan {
   /// Where a bridge has failed last. The others probably wait there too.
   private @Nullable Route failedAt;
 
-  /// It says more than that another relay has no bridge.
+  /// The latest denial by a bridge. It is reported instead of later, vaguer failures.
   private @Nullable DeniedException denial;
 
   public EnrolmentPlan(
@@ -86,8 +88,7 @@ public final class EnrolmentPlan {
     this.result = result;
     this.alarm = new Alarm(loop, this::reconcile);
     this.deadlineMs = loop.nowMs() + limits.timeoutMs();
-    BrokerLimits ofOne =
-        new BrokerLimits(limits.timeoutMs(), 0, 1, 2, true, CounterRanges.PROTOCOL);
+    Dials.Limits ofOne = new Dials.Limits(limits.timeoutMs(), MAX_HANDSHAKES, /* usesTags= */ true);
     this.dials =
         new Dials(loop, commands, ofOne, events, random, new Results(), limits::spreadMs, alarm);
   }

@@ -21,16 +21,17 @@ final class LostBridges {
   private static final long CHECK_MS = Timeouts.BRIDGE_GONE_MS - Timeouts.OTHER_LISTS_MS;
 
   private enum Verdict {
+    /// The relays were asked, and no answer has settled it yet.
     UNKNOWN,
-    /// A list has named it since the last check.
-    LISTED,
+    /// It had a tunnel since the last check, or a list has named it.
+    PRESENT,
     MISSING
   }
 
   private static final class Row {
     final long sinceMs;
     long checkMs;
-    Verdict verdict = Verdict.LISTED;
+    Verdict verdict = Verdict.PRESENT;
 
     Row(long nowMs) {
       this.sinceMs = nowMs;
@@ -57,7 +58,7 @@ final class LostBridges {
                   || !dials.runs(dial -> advances(dial, tag, nowMs))
                   || nowMs - row.sinceMs >= Timeouts.RESUME_MS;
           if (list.tags().contains(tag)) {
-            row.verdict = Verdict.LISTED;
+            row.verdict = Verdict.PRESENT;
           } else if (row.verdict == Verdict.UNKNOWN && isEvidence) {
             row.verdict = Verdict.MISSING;
           }

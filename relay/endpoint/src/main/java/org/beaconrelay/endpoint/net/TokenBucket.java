@@ -1,4 +1,4 @@
-package org.beaconrelay.endpoint.machine;
+package org.beaconrelay.endpoint.net;
 
 import java.time.Duration;
 import java.time.Instant;
