@@ -29,10 +29,15 @@ public final class TcpSockets {
   private static final int TCP_KEEPIDLE = 4;
   private static final int TCP_KEEPINTVL = 5;
   private static final int TCP_KEEPCNT = 6;
+  private static final int TCP_INFO = 11;
   private static final int TCP_USER_TIMEOUT = 18;
   private static final int TCP_NOTSENT_LOWAT = 25;
   private static final int IPPROTO_IPV6 = 41;
   private static final int IPV6_V6ONLY = 26;
+
+  /// Of `tcpi_unacked` in `struct tcp_info`. A listening socket has the length of its backlog
+  /// there.
+  private static final int BACKLOG_OFFSET = 24;
 
   /// The kernel caps it at net.core.somaxconn.
   private static final int BACKLOG = 65_535;
@@ -44,6 +49,8 @@ public final class TcpSockets {
 
   private final Libc libc = new Libc();
   private final MemorySegment option = Arena.ofAuto().allocate(JAVA_INT);
+  private final MemorySegment info =
+      Arena.ofAuto().allocate(BACKLOG_OFFSET + Integer.BYTES, Integer.BYTES);
   private final MemorySegment source = SocketAddresses.allocate();
   private final MemorySegment sourceLength = Arena.ofAuto().allocate(JAVA_INT);
 
@@ -147,6 +154,14 @@ public final class TcpSockets {
   public int accept(int listenFd) {
     sourceLength.set(JAVA_INT, 0, (int) source.byteSize());
     return libc.accept4(listenFd, source, sourceLength, SOCK_NONBLOCK | SOCK_CLOEXEC);
+  }
+
+  /// Whether a link waits for [#accept]; true if the kernel does not tell. This is much cheaper
+  /// than an accept that fails, for which Linux creates a socket and destroys it again.
+  public boolean hasBacklog(int listenFd) {
+    option.set(JAVA_INT, 0, (int) info.byteSize());
+    return libc.getsockopt(listenFd, IPPROTO_TCP, TCP_INFO, info, option) < 0
+        || info.get(JAVA_INT, BACKLOG_OFFSET) != 0;
   }
 
   /// The peer address of the last accepted link.

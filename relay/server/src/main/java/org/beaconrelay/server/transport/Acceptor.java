@@ -76,6 +76,9 @@ public final class Acceptor implements ReadyListener {
   @Override
   public void onReady(int readiness) {
     for (int i = 0; i < BATCH; i++) {
+      if (i > 0 && !socket.hasBacklog(listenFd)) {
+        return;
+      }
       if (!intake.hasRoom()) {
         pause();
         return;

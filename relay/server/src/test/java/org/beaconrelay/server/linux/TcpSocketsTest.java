@@ -7,6 +7,10 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import org.beaconrelay.testing.Patience;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -30,5 +34,22 @@ final class TcpSocketsTest {
       }
     }
     socket.close(fd);
+  }
+
+  @Test
+  void tellsWhetherALinkWaitsInTheBacklog() throws IOException {
+    TcpSockets own = new TcpSockets();
+    int listenFd =
+        own.listen(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+            new TcpSockets.TcpOptions(30, 10, 3, 0));
+    assertThat(own.hasBacklog(listenFd)).isFalse();
+    try (SocketChannel _ = SocketChannel.open(own.address(listenFd))) {
+      Patience.until(Duration.ofSeconds(20), "the link waits", () -> own.hasBacklog(listenFd));
+      own.close(own.accept(listenFd));
+      assertThat(own.hasBacklog(listenFd)).isFalse();
+    } finally {
+      own.close(listenFd);
+    }
   }
 }
