@@ -260,6 +260,29 @@ final class FullBridgeTest {
   }
 
   @Test
+  void keptPlacesCountAgainstTheHalfOfTheReserve() {
+    world.excuses.allowAll();
+    List<TcpEnd> ends = new ArrayList<>();
+    for (int i = 0; i < 6; i++) {
+      addBrokers(1).getFirst().call(Script.sending(1).idleFor(200_000), Script.answering(1));
+      ends.add(relay.pairs().getLast());
+    }
+    addBrokers(WITHOUT_RESERVE - 6);
+    for (int i = 0; i < 4; i++) {
+      relay.cut(ends.get(i), false, true);
+      world.addBroker(world.brokers.get(i).certificate);
+      world.time.run(300);
+    }
+    for (int i = 4; i < 6; i++) {
+      relay.cut(ends.get(i), true, true);
+      world.brokers.get(i).stall(25_000);
+    }
+    world.time.run(300_000);
+
+    assertThat(relay.pairs()).hasSizeLessThanOrEqualTo((WITHOUT_RESERVE + MAX_TUNNELS) / 2);
+  }
+
+  @Test
   void displacedSessionsCannotUseUpTheReserve() {
     addBrokers(WITHOUT_RESERVE - 1);
     SimCertificate shared = SimCertificate.lasting("greedy");

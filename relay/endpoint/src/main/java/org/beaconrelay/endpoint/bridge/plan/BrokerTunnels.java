@@ -99,7 +99,8 @@ final class BrokerTunnels {
     // A displaced session can stay for good, so it leaves half of the reserve to replacements.
     return session.tunnels.isEmpty()
         ? session.isDisplaced
-            && 2L * count <= (long) limits.tunnels().withoutReserve() + limits.tunnels().max()
+            && 2L * (count + kept)
+                <= (long) limits.tunnels().withoutReserve() + limits.tunnels().max()
         : session.tunnels.stream().allMatch(BrokerTunnels::isAboutToEnd);
   }
 
