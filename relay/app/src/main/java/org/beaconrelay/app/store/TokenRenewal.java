@@ -179,8 +179,13 @@ final class TokenRenewal {
       backoff.afterSuccess();
     }
     Duration pause = backoff.afterFailure();
-    if (lease != null && lease.end().isAfter(now)) {
-      pause = Collections.min(List.of(pause, Duration.between(now, lease.end()).dividedBy(4)));
+    Duration left = lease == null ? Duration.ZERO : Duration.between(now, lease.end());
+    if (left.isPositive() && pause.compareTo(left.dividedBy(4)) > 0) {
+      // The backoff goes on from there. If only the answers are lost, the token outlives its known
+      // end.
+      pause = left.dividedBy(4);
+      backoff.afterSuccess();
+      backoff.raiseTo(pause.multipliedBy(2));
     }
     nextRequest = now.plus(pause);
   }

@@ -39,6 +39,7 @@ final class TokenRenewalTest {
   private volatile String properties = "";
   private volatile int status = 200;
   private volatile boolean mayLookUp = true;
+  private volatile boolean losesAnswers;
 
   @BeforeEach
   void start() throws IOException {
@@ -77,7 +78,7 @@ final class TokenRenewalTest {
     String json =
         "{'auth':{'lease_duration':%d},'data':{'ttl':%1$d,'creation_ttl':%d,'explicit_max_ttl':0%s}}"
             .formatted(endS - nowS, ttlS, properties);
-    exchange.sendResponseHeaders(code, 0);
+    exchange.sendResponseHeaders(losesAnswers ? 504 : code, 0);
     try (exchange) {
       exchange.getResponseBody().write(json.replace('\'', '"').getBytes(UTF_8));
     }
@@ -194,5 +195,16 @@ final class TokenRenewalTest {
     pass(2 * HOUR_S, 2);
     assertThat(warnings).singleElement().asString().contains("policy `default`");
     assertThat(distinctRequests()).hasSizeLessThan(30);
+  }
+
+  @Test
+  void itGoesOnIfOnlyTheAnswersWereLost() {
+    issuePeriodic(60);
+    pass(2, 2);
+    losesAnswers = true;
+    pass(70, 2);
+    losesAnswers = false;
+    pass(200, 2);
+    assertThat(endS).isGreaterThan(nowS);
   }
 }
