@@ -1,10 +1,12 @@
 package org.beaconrelay.endpoint.simulation;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -105,5 +107,28 @@ final class FailoverTest {
     site.world.time.run(1_000);
     open.bridge.kill();
     return site.msUntil(() -> open.caller.gotReset);
+  }
+
+  @Test
+  void aRelayThatHangsDoesNotDoubleTheWaitForAKilledBridge() {
+    for (int seed = 0; seed < 30; seed++) {
+      World own = new World(seed);
+      own.settings.processors = 1;
+      own.excuses.allowAll();
+      List<SimRelay> relays = List.of(own.addRelay(), own.addRelay());
+      own.addBridge();
+      own.addBridge();
+      own.time.run(1_000);
+      SimBroker broker = own.addBroker();
+      own.time.run(120_000);
+      Exchange open = broker.call(Script.sending(1).idleFor(600_000), Script.answering(1));
+      own.time.run(1_000);
+      relays.get(seed % 2).freeze();
+      own.time.run(370L * seed);
+
+      requireNonNull(open.bridge).kill();
+      own.time.run(24_000);
+      assertThat(open.caller.gotReset).as("seed %d", seed).isTrue();
+    }
   }
 }

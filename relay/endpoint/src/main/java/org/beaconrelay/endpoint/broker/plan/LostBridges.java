@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.Timeouts;
@@ -25,6 +26,8 @@ final class LostBridges {
     UNKNOWN,
     /// It had a tunnel since the last check, or a list has named it.
     PRESENT,
+    /// A list lacks it, but a relay is about to say whether its brokers queue.
+    SUSPECT,
     MISSING
   }
 
@@ -52,24 +55,26 @@ final class LostBridges {
   void onListed(BridgeList list, long nowMs) {
     rows.forEach(
         (tag, row) -> {
-          // An earlier relay lists no busy bridge, so there only time ends the wait in a queue.
-          boolean isEvidence =
-              list.hasQueue()
-                  || !dials.runs(dial -> advances(dial, tag, nowMs))
-                  || nowMs - row.sinceMs >= Timeouts.RESUME_MS;
           if (list.tags().contains(tag)) {
             row.verdict = Verdict.PRESENT;
-          } else if (row.verdict == Verdict.UNKNOWN && isEvidence) {
-            row.verdict = Verdict.MISSING;
+          } else if (row.verdict == Verdict.UNKNOWN || row.verdict == Verdict.SUSPECT) {
+            boolean isEvidence = list.hasQueue() || nowMs - row.sinceMs >= Timeouts.RESUME_MS;
+            row.verdict = isEvidence ? Verdict.MISSING : judgeByDials(tag, nowMs);
           }
         });
   }
 
-  /// Whether a dial may be on its way to that bridge. A relay that is overdue may hang.
-  private static boolean advances(Dial dial, int tag, long nowMs) {
-    return dial.tag().equals(BridgeTag.of(tag))
-        && dial.mayBeHeldUp()
-        && (dial.state != Dial.State.ANNOUNCING || nowMs < dial.headStartEndMs);
+  /// For a bridge that a list lacks. An earlier relay lists no busy bridge, so only time ends the
+  /// wait in its queue.
+  private Verdict judgeByDials(int tag, long nowMs) {
+    Predicate<Dial> isHeldUp = dial -> dial.tag().equals(BridgeTag.of(tag)) && dial.mayBeHeldUp();
+    if (dials.runs(isHeldUp.and(dial -> dial.state != Dial.State.ANNOUNCING))) {
+      return Verdict.UNKNOWN;
+    }
+    // A relay that is overdue may hang.
+    return dials.runs(isHeldUp.and(dial -> nowMs < dial.headStartEndMs))
+        ? Verdict.SUSPECT
+        : Verdict.MISSING;
   }
 
   /// @param loop for the links
@@ -85,6 +90,9 @@ final class LostBridges {
     rows.keySet().retainAll(lost);
     for (int tag : lost) {
       Row row = rows.computeIfAbsent(tag, _ -> new Row(nowMs));
+      if (row.verdict == Verdict.SUSPECT) {
+        row.verdict = judgeByDials(tag, nowMs);
+      }
       if (nowMs >= row.checkMs && dials.askForLists(loop, true, nowMs)) {
         row.checkMs = nowMs + CHECK_MS;
         row.verdict = row.verdict == Verdict.MISSING ? Verdict.MISSING : Verdict.UNKNOWN;
