@@ -3,8 +3,7 @@ package org.beaconrelay.server;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The open links, pairs and pipes of shards at one moment, counted one by one and compared with
-/// the shards' counters.
+/// The open links, pairs and pipes of shards at one moment: see [Relay#census] and [Relay#counts].
 ///
 /// @param pendingLinks links without an accepted announce
 /// @param waitingLinks links that wait for a counterpart

@@ -299,6 +299,25 @@ public final class Relay implements AutoCloseable {
         : census;
   }
 
+  /// What a [#census] would find, taken from the counters. Its time does not grow with the links,
+  /// and it finds no faults.
+  ///
+  /// @param atMost how long to wait for each shard
+  public Census counts(Duration atMost) throws TimeoutException, InterruptedException {
+    List<Future<Census>> asked = new ArrayList<>();
+    for (Shard shard : shards) {
+      long postedNs = System.nanoTime();
+      CompletableFuture<Census> answer = new CompletableFuture<>();
+      submit(shard, () -> answer.complete(shard.counts(postedNs)));
+      asked.add(answer);
+    }
+    Census census = Census.NOTHING;
+    for (Future<Census> each : asked) {
+      census = census.plus(answer(each, atMost));
+    }
+    return census;
+  }
+
   /// A shard that is busy and has many links takes long, but is not blocked while it goes on.
   private static Census awaitCensus(Shard shard, Future<Census> answer, Duration atMost)
       throws TimeoutException, InterruptedException {

@@ -537,6 +537,23 @@ final class Shard implements Acceptor.Handler, LinkOwner {
     countIfAsked();
   }
 
+  /// What a [#census] would find, taken from the counters at once.
+  Census counts(long postedNs) {
+    timings.get(Timing.LOOP_DELAY).record(System.nanoTime() - postedNs);
+    return ShardAudit.trust(status(), books());
+  }
+
+  private ShardAudit.Books books() {
+    return new ShardAudit.Books(
+        links.phases(),
+        counters.get(Counter.LINKS_OPENED) - onTheWay - closed.sum(),
+        onTheWay,
+        splices.openPairs(),
+        splices.endedBytes(),
+        splices.movedBytes(),
+        io.syscalls().threadCpuNs());
+  }
+
   private void countIfAsked() {
     if (isCounting || censusQuestions.isEmpty()) {
       return;
@@ -545,14 +562,7 @@ final class Shard implements Acceptor.Handler, LinkOwner {
     List<CompletableFuture<Census>> asked = List.copyOf(censusQuestions);
     censusQuestions.clear();
     ShardStatus held = status();
-    ShardAudit.Books books =
-        new ShardAudit.Books(
-            counters.get(Counter.LINKS_OPENED) - onTheWay - closed.sum(),
-            onTheWay,
-            splices.openPairs(),
-            splices.endedBytes(),
-            splices.movedBytes(),
-            io.syscalls().threadCpuNs());
+    ShardAudit.Books books = books();
     LinkTally tally = links.beginTally();
     LinkSteps.begin(
         io,

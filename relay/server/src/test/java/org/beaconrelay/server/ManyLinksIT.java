@@ -51,7 +51,11 @@ final class ManyLinksIT {
 
       // The oldest links close before the count has reached them.
       for (int audit = 0; audit < 10; audit++) {
+        long visited = loop.shard.countedLinks();
+        int counted = loop.shard.counts(0).links();
+        assertThat(loop.shard.countedLinks()).as("links that a scrape visits").isEqualTo(visited);
         Census census = loop.run(answer -> loop.shard.census(0, answer), () -> replaceSome(loop));
+        assertThat(census.links()).isEqualTo(counted);
         assertThat(census.faults()).isEmpty();
         assertThat(census.links()).isEqualTo(count);
         assertThat(census.pairs()).isEqualTo(count / 4);

@@ -2,13 +2,14 @@ package org.beaconrelay.app.admin;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The state of an identity that a bridge or broker keeps itself.
 ///
 /// @param list null at a broker
-/// @param invitations the reusable ones that are in use
+/// @param invitations the reusable ones that are in use, the most urgent first
 /// @param caEnd when the bridge CA expires; null at a broker
 public record IdentityStatus(
     @Nullable BrokerList list, List<InvitationEnd> invitations, @Nullable Instant caEnd) {
@@ -35,8 +36,11 @@ public record IdentityStatus(
     /// Whether less than a week is left, and less than a fifth of its lifetime. The alert
     /// BeaconInvitationEnds has the same rule.
     public boolean isNear(Instant now) {
-      Duration left = Duration.between(now, end);
-      return left.compareTo(NOTICE) < 0 && left.compareTo(lifetime.dividedBy(SHARE)) < 0;
+      return now.isAfter(nearFrom());
+    }
+
+    public Instant nearFrom() {
+      return end.minus(Collections.min(List.of(NOTICE, lifetime.dividedBy(SHARE))));
     }
 
     /// What happens, and what to do.

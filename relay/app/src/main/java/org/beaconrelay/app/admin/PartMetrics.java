@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 public record PartMetrics(Supplier<IdentityStatus> identity, @Nullable AccessLog log) {
   public static final String LIST_AGE = "beacon_bridge_broker_list_age_seconds";
 
+  /// A store can have thousands.
+  static final int MAX_INVITATIONS = 100;
+
   public static final List<Metric<PartMetrics>> ALL =
       List.of(
           gauge(
@@ -46,7 +49,7 @@ public record PartMetrics(Supplier<IdentityStatus> identity, @Nullable AccessLog
               "beacon_endpoint_invitation_expiry_timestamp_seconds",
               "broker",
               "When a reusable invitation in use ends, in seconds since 1970. Only a bridge knows"
-                  + " the name of the broker.",
+                  + " the name of the broker. It has the 100 that need attention first.",
               parts -> parts.invitations(invitation -> invitation.end().getEpochSecond())),
           gauge(
               "beacon_endpoint_invitation_lifetime_seconds",
@@ -56,6 +59,7 @@ public record PartMetrics(Supplier<IdentityStatus> identity, @Nullable AccessLog
 
   private Stream<Sample> invitations(ToLongFunction<InvitationEnd> value) {
     return identity.get().invitations().stream()
+        .limit(MAX_INVITATIONS)
         .map(invitation -> new Sample(value.applyAsLong(invitation), invitation.broker()));
   }
 }

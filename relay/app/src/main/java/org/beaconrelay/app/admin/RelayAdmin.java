@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.TimeoutException;
 import org.beaconrelay.server.Census;
 import org.beaconrelay.server.Relay;
+import org.jspecify.annotations.Nullable;
 
 /// The admin port of a relay.
 ///
@@ -24,16 +25,21 @@ public final class RelayAdmin extends ServiceAdmin {
     super(facts.build(), facts.openFiles());
     this.relay = relay;
     this.facts = facts;
-    this.audit = new SelfAudit(this::takeCensus, System::nanoTime);
+    this.audit = new SelfAudit(relay::census);
     this.failures = new RecentFailures(relay::closedCount, InstantSource.system());
     add("/disclose", new DisclosurePage(relay::forEachLink, facts.log()::unwritten)::answer);
     add("/explain", new TrustReport(relay, facts)::answer);
   }
 
-  private Census takeCensus(Duration atMost) throws TimeoutException, InterruptedException {
-    Census census = relay.census(atMost);
-    load.add(census.loops());
-    return census;
+  /// @return null if an event loop does not respond
+  private @Nullable Census counts() throws InterruptedException {
+    try {
+      Census census = relay.counts(SelfAudit.TIMEOUT);
+      load.add(census.loops());
+      return census;
+    } catch (TimeoutException _) {
+      return null;
+    }
   }
 
   /// Starts to answer requests, and to audit the relay regularly.
@@ -48,7 +54,10 @@ public final class RelayAdmin extends ServiceAdmin {
       while (true) {
         Thread.sleep(INTERVAL);
         failures.lastHour();
-        audit.census();
+        audit.run();
+        if (!audit.isStuck()) {
+          counts(); // keeps the load of the loops recent
+        }
       }
     } catch (InterruptedException _) {
       // Stop.
@@ -77,7 +86,7 @@ public final class RelayAdmin extends ServiceAdmin {
 
   @Override
   Response metrics() throws InterruptedException {
-    Census census = audit.census();
+    Census census = counts();
     return census == null
         ? Response.text(503, "an event loop does not respond")
         : process().page(RelayMetrics.ALL, new RelayMetrics(relay, census, facts, audit));
@@ -85,7 +94,7 @@ public final class RelayAdmin extends ServiceAdmin {
 
   @Override
   Response json() throws InterruptedException {
-    Census census = audit.census();
+    Census census = counts();
     return census == null
         ? Response.text(503, "an event loop does not respond")
         : report(census).json(audit, failures, service());
@@ -93,7 +102,7 @@ public final class RelayAdmin extends ServiceAdmin {
 
   @Override
   Response text() throws InterruptedException {
-    Census census = audit.census();
+    Census census = counts();
     return census == null
         ? Response.text(503, EVENT_LOOP_HANGS)
         : report(census).text(failures, service());

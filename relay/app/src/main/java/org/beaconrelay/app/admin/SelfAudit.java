@@ -6,10 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.LongSupplier;
 import org.beaconrelay.server.Census;
-import org.jspecify.annotations.Nullable;
 
 /// Compares the relay's counters with the links, pairs and pipes that it holds.
 ///
@@ -24,61 +21,29 @@ final class SelfAudit {
   }
 
   private static final Logger LOGGER = System.getLogger(SelfAudit.class.getName());
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /// An event loop that makes no progress for this time does not respond.
+  static final Duration TIMEOUT = Duration.ofSeconds(5);
+
   private static final int MAX_IN_A_ROW = 2;
 
-  /// How long a result is reused at least, so that frequent scrapes do not keep event loops busy.
-  static final Duration CACHE_TIME = Duration.ofMillis(200);
-
-  /// With many links, a result is reused for so many times as long as its audit took.
-  private static final int CACHE_FACTOR = 10;
-
-  private static final Duration MAX_CACHE_TIME = Duration.ofSeconds(4);
-
   private final CensusSource source;
-  private final LongSupplier nanoTime;
-  private final ReentrantLock lock = new ReentrantLock();
-  private @Nullable Census latest;
-  private long freshUntilNs;
   private long audits;
   private long failures;
   private int failuresInARow;
   private int timeoutsInARow;
   private List<String> faults = List.of();
 
-  /// @param nanoTime monotonic clock
-  SelfAudit(CensusSource source, LongSupplier nanoTime) {
+  SelfAudit(CensusSource source) {
     this.source = source;
-    this.nanoTime = nanoTime;
   }
 
-  /// Audits the relay, unless the last result is still fresh.
-  ///
-  /// @return the state of the relay, or null if an event loop did not respond
-  @Nullable Census census() throws InterruptedException {
-    lock.lockInterruptibly();
+  /// Audits the relay once. That visits each link.
+  void run() throws InterruptedException {
     try {
-      long begunNs = nanoTime.getAsLong();
-      if (latest == null || begunNs - freshUntilNs >= 0) {
-        latest = takeCensus();
-        long endNs = nanoTime.getAsLong();
-        long wantedNs = CACHE_FACTOR * (endNs - begunNs);
-        freshUntilNs = endNs + Math.clamp(wantedNs, CACHE_TIME.toNanos(), MAX_CACHE_TIME.toNanos());
-      }
-      return latest;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  private @Nullable Census takeCensus() throws InterruptedException {
-    try {
-      Census census = source.census(TIMEOUT);
-      onCensus(census.faults());
-      return census;
+      onCensus(source.census(TIMEOUT).faults());
     } catch (TimeoutException _) {
       onTimeout();
-      return null;
     }
   }
 

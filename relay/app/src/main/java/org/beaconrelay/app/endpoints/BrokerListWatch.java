@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -248,14 +249,16 @@ final class BrokerListWatch {
   /// The reusable invitations that a broker has used. A directory that was restored can have a name
   /// twice.
   static List<InvitationEnd> invitationsOf(Collection<InvitedBroker> brokers, Instant now) {
-    return List.copyOf(
-        brokers.stream()
-            .filter(broker -> broker.reusable() && broker.isActive(now))
-            .filter(broker -> broker.certifiedUntil() != null || broker.seen() != null)
-            .collect(
-                Collectors.toMap(
-                    InvitedBroker::name, BrokerListWatch::endOf, (one, _) -> one, TreeMap::new))
-            .values());
+    return brokers.stream()
+        .filter(broker -> broker.reusable() && broker.isActive(now))
+        .filter(broker -> broker.certifiedUntil() != null || broker.seen() != null)
+        .collect(
+            Collectors.toMap(
+                InvitedBroker::name, BrokerListWatch::endOf, (one, _) -> one, TreeMap::new))
+        .values()
+        .stream()
+        .sorted(Comparator.comparing(InvitationEnd::nearFrom))
+        .toList();
   }
 
   private static InvitationEnd endOf(InvitedBroker broker) {

@@ -12,8 +12,6 @@ import org.junit.jupiter.api.Test;
 /// How self-audits affect liveness and readiness.
 final class SelfAuditTest {
   private @Nullable List<String> faults = List.of();
-  private long nowNs;
-  private long auditNs;
 
   private final SelfAudit audit =
       new SelfAudit(
@@ -21,16 +19,14 @@ final class SelfAuditTest {
             if (faults == null) {
               throw new TimeoutException("stuck");
             }
-            nowNs += auditNs;
+
             return new Census(
                 0, 0, 0, 0, 0, 0, 0, new ShardStatus(0, 0, 0, 0, 0), List.of(), faults);
-          },
-          () -> nowNs);
+          });
 
   private void audit(@Nullable List<String> differences) throws InterruptedException {
     faults = differences;
-    nowNs += SelfAudit.CACHE_TIME.toNanos();
-    audit.census();
+    audit.run();
   }
 
   private void assertLiveAndReady(boolean isLive, boolean isReady) {
@@ -45,18 +41,6 @@ final class SelfAuditTest {
     assertLiveAndReady(true, true);
     assertThat(audit.audits()).isEqualTo(1);
     assertThat(audit.failures()).isZero();
-  }
-
-  @Test
-  void takesATenthOfTheTimeAtMost() throws Exception {
-    auditNs = 300_000_000;
-    audit(List.of());
-    nowNs += 10 * auditNs - 1;
-    audit.census();
-    assertThat(audit.audits()).isEqualTo(1);
-    nowNs++;
-    audit.census();
-    assertThat(audit.audits()).isEqualTo(2);
   }
 
   @Test
@@ -87,17 +71,6 @@ final class SelfAuditTest {
     audit(null);
     assertLiveAndReady(false, false);
     audit(List.of());
-    assertLiveAndReady(true, true);
-  }
-
-  @Test
-  void reusesARecentResult() throws Exception {
-    audit(List.of("links"));
-    for (int i = 0; i < 100; i++) {
-      nowNs += 1;
-      assertThat(audit.census()).isNotNull();
-    }
-    assertThat(audit.audits()).isEqualTo(1);
     assertLiveAndReady(true, true);
   }
 }

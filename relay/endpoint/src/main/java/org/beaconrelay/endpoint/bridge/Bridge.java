@@ -2,7 +2,6 @@ package org.beaconrelay.endpoint.bridge;
 
 import static java.util.Comparator.comparing;
 
-import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -13,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.SortedMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
@@ -46,6 +46,7 @@ import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.beaconrelay.endpoint.status.EndpointObserver;
 import org.beaconrelay.endpoint.status.EndpointStatus;
 import org.beaconrelay.endpoint.status.EventRecord;
+import org.beaconrelay.endpoint.status.PeerStatus;
 import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tls.RelayTrust;
@@ -311,7 +312,7 @@ public final class Bridge implements Endpoint {
 
   @Override
   public EndpointStatus status() {
-    List<Channel> tunnels = rules.tunnels();
+    SortedMap<PeerStatus.Peer, Integer> tunnels = rules.byRelay.counts();
     return new EndpointStatus(
         Role.BRIDGE,
         BridgeTag.format(tag),
@@ -319,12 +320,15 @@ public final class Bridge implements Endpoint {
         services.status(),
         List.of(),
         List.of(),
-        rules.countByName(),
-        tunnels.size(),
-        Relays.count(tunnels),
-        EndToEndTls.countKeyExchanges(tunnels),
+        rules::countByName,
+        tunnels.values().stream().mapToInt(Integer::intValue).sum(),
+        tunnels,
+        () -> EndToEndTls.countKeyExchanges(rules.tunnels()),
         events.sessions(
-            plan.sessions(), memory, planLoop.nowMs(), SharedTunnelHandler.roundTrips(tunnels)),
+            plan.sessions(),
+            memory,
+            planLoop.nowMs(),
+            SharedTunnelHandler.roundTrips(rules.byRelay.sample())),
         events.connections(plan.openConnections(), 0, settings.maxConnections()),
         events.outages(),
         events.problems(),

@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.beaconrelay.endpoint.bridge.plan.AccessListener;
 import org.beaconrelay.endpoint.bridge.plan.Guest;
+import org.beaconrelay.endpoint.dial.TunnelsByRelay;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.net.ErrorText;
 import org.beaconrelay.endpoint.pki.Sha256;
@@ -32,6 +33,8 @@ final class RuleChecks {
 
   /// The open tunnels of admitted brokers, each with its broker's name.
   private final Map<Channel, String> names = new ConcurrentHashMap<>();
+
+  final TunnelsByRelay byRelay = new TunnelsByRelay();
 
   RuleChecks(BrokerRules rules, EventRecord events, AccessListener accesses) {
     this.accesses = accesses;
@@ -64,6 +67,7 @@ final class RuleChecks {
       Channel tunnel = shown.tunnel();
       if (tunnel.isOpen() && names.put(tunnel, allowed.name()) == null) {
         tunnel.closeFuture().addListener(_ -> names.remove(tunnel));
+        byRelay.add(tunnel);
       }
       guest.onAllowed(allowed.name(), allowed.services());
     } catch (DeniedException e) {

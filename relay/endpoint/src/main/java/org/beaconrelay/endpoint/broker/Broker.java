@@ -353,10 +353,10 @@ public final class Broker implements Endpoint {
         List.of(bridge.status()),
         plan.bridges().stream().map(this::statusOf).toList(),
         settings.listen().stream().map(Listener::service).distinct().toList(),
-        Collections.emptySortedMap(),
+        Collections::emptySortedMap,
         tunnels.size(),
         Relays.count(tunnels),
-        EndToEndTls.countKeyExchanges(tunnels),
+        () -> EndToEndTls.countKeyExchanges(tunnels),
         events.sessions(
             plan.sessions(), memory, planLoop.nowMs(), SharedTunnelHandler.roundTrips(tunnels)),
         events.connections(plan.openCallers(), plan.waitingCallers(), settings.maxConnections()),

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.function.Supplier;
 import org.beaconrelay.endpoint.machine.CallerRefusal;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.status.PeerStatus.Peer;
@@ -18,12 +19,10 @@ import org.jspecify.annotations.Nullable;
 /// @param targets what is behind the relays: the services of a bridge, or the bridge of a broker
 /// @param bridges at a broker: the bridge processes with which it shares tunnels
 /// @param wantedServices at a broker: the services of its listeners
-/// @param brokers at a bridge that issues certificates: the names of the connected brokers, with
-///   the number of their tunnels
+/// @param brokerCount see [#brokers]
 /// @param tunnels authenticated tunnels, in use or not
 /// @param relayTunnels the number of tunnels through each relay
-/// @param keyExchanges how they have agreed on their keys, by names of TLS, with the number of
-///   tunnels
+/// @param keyExchangeCount see [#keyExchanges]
 /// @param outages how often something was lost
 /// @param problems how often something has failed
 /// @param lastProblem null if there was none
@@ -35,10 +34,10 @@ public record EndpointStatus(
     List<PeerStatus> targets,
     List<BridgeStatus> bridges,
     List<String> wantedServices,
-    SortedMap<String, Integer> brokers,
+    Supplier<SortedMap<String, Integer>> brokerCount,
     int tunnels,
     SortedMap<Peer, Integer> relayTunnels,
-    SortedMap<String, Integer> keyExchanges,
+    Supplier<SortedMap<String, Integer>> keyExchangeCount,
     Sessions sessions,
     Connections connections,
     long outages,
@@ -54,7 +53,7 @@ public record EndpointStatus(
   /// @param bufferLimitBytes the budget for `bufferBytes`
   /// @param drops how often data was dropped for lack of memory, and asked for again
   /// @param creditWaitMs how long connections could not be read for lack of credit, added up
-  /// @param roundTrips one for each tunnel that has measured it
+  /// @param roundTrips one for each tunnel that has measured it; at a bridge, only of a sample
   public record Sessions(
       int open,
       long moves,
@@ -86,6 +85,18 @@ public record EndpointStatus(
 
   /// Something that has failed.
   public record Problem(Instant at, String text) {}
+
+  /// At a bridge that issues certificates: the names of the connected brokers, with the number of
+  /// their tunnels. It visits each tunnel now.
+  public SortedMap<String, Integer> brokers() {
+    return brokerCount.get();
+  }
+
+  /// How the tunnels have agreed on their keys, by names of TLS, with the number of tunnels. It
+  /// visits each tunnel now.
+  public SortedMap<String, Integer> keyExchanges() {
+    return keyExchangeCount.get();
+  }
 
   /// When the endpoint's certificate or its CA expires.
   public Instant certificateExpires() {

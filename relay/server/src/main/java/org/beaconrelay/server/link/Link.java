@@ -67,7 +67,7 @@ public final class Link extends LimitedLink implements ReadyListener {
       // Before Linux 5.14 this fails, and the buffer keeps its usual size.
       int _ = link.syscalls().fixReceiveBuffer(fd, Waiting.EARLY_KERNEL_BYTES);
       Opening opening = new Opening(link, openings, withinLimit);
-      link.phase = opening;
+      link.setPhase(opening);
       opening.start();
     } catch (RuntimeException | AssertionError e) {
       link.onBug(e);
@@ -86,8 +86,13 @@ public final class Link extends LimitedLink implements ReadyListener {
     beforeChange();
     unschedule();
     current.end();
-    phase = following;
+    setPhase(following);
     phaseStartNs = System.nanoTime();
+  }
+
+  private void setPhase(@Nullable Phase following) {
+    tools.links().onPhase(phase, following);
+    phase = following;
   }
 
   private static String nameOf(@Nullable Phase phase) {
@@ -168,7 +173,7 @@ public final class Link extends LimitedLink implements ReadyListener {
         observer == null ? null : toRecord(last, System.currentTimeMillis(), reason);
     unschedule();
     last.end();
-    phase = null;
+    setPhase(null);
     if (watch != null) {
       watch.close();
     } else {

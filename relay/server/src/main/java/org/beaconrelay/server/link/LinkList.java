@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// **Thread:** shard-confined.
 public final class LinkList {
   private final List<LinkWalk> walks = new ArrayList<>(0);
+  private final PhaseCounts phases = new PhaseCounts();
   private @Nullable Link first;
 
   /// The count that is under way, if any.
@@ -18,6 +19,7 @@ public final class LinkList {
   private boolean mark;
 
   void add(Link link) {
+    phases.add(link.phase(), 1);
     link.tallyMark = mark;
     link.previous = null;
     link.next = first;
@@ -28,6 +30,7 @@ public final class LinkList {
   }
 
   void remove(Link link) {
+    phases.add(link.phase(), -1);
     for (int i = 0; i < walks.size(); i++) {
       LinkWalk walk = walks.get(i);
       if (walk.next == link) {
@@ -44,6 +47,17 @@ public final class LinkList {
     }
     link.previous = null;
     link.next = null;
+  }
+
+  /// A link of this list changes its phase.
+  void onPhase(@Nullable Phase before, @Nullable Phase after) {
+    phases.add(before, -1);
+    phases.add(after, 1);
+  }
+
+  /// The links as they are now, without a walk.
+  public PhaseCounts phases() {
+    return phases.copy();
   }
 
   /// Starts a walk over all links.

@@ -7,26 +7,13 @@ import org.beaconrelay.server.splice.Flow;
 ///
 /// **Thread:** shard-confined.
 public final class LinkTally {
-  /// Links that have no accepted announce yet.
-  public int opening;
-
-  /// Links that wait for a counterpart.
-  public int waiting;
-
-  /// Of the waiting links, those of brokers.
-  public int waitingBrokers;
+  public final PhaseCounts phases = new PhaseCounts();
 
   /// Of the waiting links, those that a counterpart can find.
   public int places;
 
-  /// Links that are an end of a pair.
-  public int paired;
-
   /// Pairs with at least one of these links.
   public int pairs;
-
-  /// Links that have received REJECTED and are not closed yet.
-  public int rejected;
 
   /// Closed links that are still in the list, which is a defect.
   public int closed;
@@ -38,22 +25,18 @@ public final class LinkTally {
   public long deliveredBytes;
 
   void count(Link link) {
+    phases.add(link.phase(), 1);
     switch (link.phase()) {
-      case Opening _ -> opening++;
-      case Waiting phase -> {
-        waiting++;
-        waitingBrokers += phase.role() == Role.BROKER ? 1 : 0;
-        places += phase.place().isWaiting() ? 1 : 0;
-      }
+      case Opening _, Rejection _ -> {}
+      case Waiting phase -> places += phase.place().isWaiting() ? 1 : 0;
       case Paired phase -> {
-        paired++;
         if (phase.pair().isCountedBy(phase)) {
           pairs++;
           count(phase.pair().flowFrom(Role.BRIDGE));
           count(phase.pair().flowFrom(Role.BROKER));
         }
       }
-      case Rejection _ -> rejected++;
+
       case null -> closed++;
     }
   }
