@@ -27,7 +27,8 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] arguments) {
-    // For the store's client. The JDK reads it once, at the first use of any HTTP client.
+    // For the store's client and the health checks. The JDK reads it once, at the first use of any
+    // HTTP client.
     System.setProperty("jdk.httpclient.allowRestrictedHeaders", "host");
     String command = arguments.length > 0 ? arguments[0] : "";
     if (command.equals(RelayCommand.NAME)) {

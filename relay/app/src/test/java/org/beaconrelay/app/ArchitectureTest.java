@@ -151,7 +151,9 @@ final class ArchitectureTest {
               List.of(
                   ENROL, BRIDGE, BROKER, DIAL, TLS, NET, V1, SHARED, TUNNEL, SESSION, MACHINE, PKI,
                   CLIENT, PROTOCOL, NETTY)),
-          entry(STORE, List.of(OPTIONS, VALUES, TERMINAL, ENROL, TLS, NET, MACHINE, PKI, JACKSON)),
+          entry(
+              STORE,
+              List.of(OPTIONS, VALUES, TERMINAL, ENROL, TLS, NET, MACHINE, PKI, CLIENT, JACKSON)),
           entry(LOG, List.of(LINK, SERVER, BRIDGE, NET, PKI, PROTOCOL, JACKSON, "io.netty.util")),
           entry(
               ADMIN,
@@ -220,6 +222,7 @@ final class ArchitectureTest {
                   CHECK,
                   ENROL,
                   PKI,
+                  CLIENT,
                   PROTOCOL,
                   PICOCLI)),
           entry(

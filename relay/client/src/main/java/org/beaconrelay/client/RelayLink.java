@@ -4,7 +4,6 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -71,13 +70,18 @@ public class RelayLink implements AutoCloseable {
   /// The value of SNI (RFC 6066, section 3) for a relay. TLS libraries leave out names without a
   /// dot, but a load balancer can need them.
   ///
-  /// @return an empty list for an IP address
+  /// @return an empty list for an IP address, and for a name that RFC 1123 does not allow, such as
+  ///   one with an underscore
   public static List<SNIServerName> serverNames(String host) {
     if (host.contains(":") || IPV4_ADDRESS.matcher(host).matches()) {
       return List.of();
     }
     String name = host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
-    return List.of(new SNIHostName(name.getBytes(StandardCharsets.UTF_8))); // allows underscores
+    try {
+      return List.of(new SNIHostName(name));
+    } catch (IllegalArgumentException _) {
+      return List.of();
+    }
   }
 
   // ---- the whole exchange

@@ -1,29 +1,41 @@
 package org.beaconrelay.app.endpoints;
 
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.net.http.HttpTimeoutException;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
+import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.beaconrelay.app.terminal.Quoted;
+import org.beaconrelay.app.values.Urls;
+import org.beaconrelay.client.RelayLink;
 import org.beaconrelay.endpoint.net.ErrorText;
+import org.beaconrelay.endpoint.net.HostNames;
+import org.jspecify.annotations.Nullable;
 
-/// Asks a URL whether a service is healthy. It keeps its connection, uses no proxy, and follows no
-/// redirect.
+/// Asks a URL whether a service is healthy. It uses no proxy, and follows no redirect.
+///
+/// It keeps its connection only while the answers are good, and for a limited time. Behind a load
+/// balancer, an old connection can lead to another node than those of new callers.
 ///
 /// It accepts any certificate. A node is usually asked by an address that its certificate does not
 /// name, and a false answer only changes which bridge callers try first.
@@ -38,23 +50,27 @@ final class HealthCheck implements Supplier<String> {
 
   private static final String NO_ANSWER = "gets no answer in time";
 
-  private final HttpClient client;
-  private final HttpRequest request;
+  private static final Duration MAX_CONNECTION_AGE = Duration.ofSeconds(30);
+
+  private final URI url;
   private final Duration timeout;
+  private final LongSupplier clockNs;
+  private final SSLContext tls = AnyCertificate.context();
+  private @Nullable Connection kept;
   private String problem = "";
   private int passes;
 
+  /// The JDK's client cannot drop a connection from its pool, so each has a client of its own.
+  private record Connection(HttpClient client, HttpRequest request, long openedNs) {}
+
   HealthCheck(URI url, Duration timeout) {
+    this(url, timeout, System::nanoTime);
+  }
+
+  HealthCheck(URI url, Duration timeout, LongSupplier clockNs) {
+    this.url = url;
     this.timeout = timeout;
-    this.request = HttpRequest.newBuilder(url).header("User-Agent", "beacon").build();
-    this.client =
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .followRedirects(HttpClient.Redirect.NEVER)
-            .proxy(HttpClient.Builder.NO_PROXY)
-            .connectTimeout(timeout)
-            .sslContext(AnyCertificate.context())
-            .build();
+    this.clockNs = clockNs;
   }
 
   /// Checks once.
@@ -63,6 +79,11 @@ final class HealthCheck implements Supplier<String> {
   @Override
   public String get() {
     String failure = ask();
+    if (kept != null
+        && (!failure.isEmpty()
+            || clockNs.getAsLong() - kept.openedNs() >= MAX_CONNECTION_AGE.toNanos())) {
+      disconnect();
+    }
     if (!failure.isEmpty()) {
       problem = "its health check " + failure;
       passes = 0;
@@ -73,25 +94,85 @@ final class HealthCheck implements Supplier<String> {
   }
 
   private String ask() {
-    CompletableFuture<HttpResponse<Void>> answer =
-        client.sendAsync(request, HttpResponse.BodyHandlers.discarding());
+    long endNs = System.nanoTime() + timeout.toNanos();
     try {
-      int status = answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS).statusCode();
+      int status = status(endNs);
       return status / 100 == 2 ? "" : "answers with status " + status;
     } catch (TimeoutException _) {
       return NO_ANSWER;
     } catch (ExecutionException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       return switch (cause) {
-        case HttpTimeoutException _ -> NO_ANSWER;
+        case UnknownHostException _ -> "cannot resolve the host of --health-check";
         case ConnectException _ -> "cannot connect to the host and port of --health-check";
         default -> "has failed: " + Quoted.plain(ErrorText.of(cause));
       };
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return "was stopped";
-    } finally {
-      answer.cancel(true); // closes the connection, unless the answer is complete
+    }
+  }
+
+  /// Goes on to the next address after a refusal, as the connection of a caller does.
+  private int status(long endNs) throws ExecutionException, InterruptedException, TimeoutException {
+    if (kept != null) {
+      return status(kept, endNs);
+    }
+    FutureTask<List<InetAddress>> lookup =
+        new FutureTask<>(() -> HostNames.resolve(Urls.server(url).host()));
+    Thread.ofVirtual().name("beacon-health-lookup").start(lookup);
+    Iterator<InetAddress> addresses = await(lookup, endNs).iterator();
+    while (true) {
+      kept = connect(addresses.next());
+      try {
+        return status(kept, endNs);
+      } catch (ExecutionException e) {
+        if (!addresses.hasNext() || !(e.getCause() instanceof ConnectException)) {
+          throw e;
+        }
+        disconnect();
+      }
+    }
+  }
+
+  private static int status(Connection connection, long endNs)
+      throws ExecutionException, InterruptedException, TimeoutException {
+    return await(
+            connection
+                .client()
+                .sendAsync(connection.request(), HttpResponse.BodyHandlers.discarding()),
+            endNs)
+        .statusCode();
+  }
+
+  private static <T> T await(Future<T> result, long endNs)
+      throws ExecutionException, InterruptedException, TimeoutException {
+    return result.get(endNs - System.nanoTime(), TimeUnit.NANOSECONDS);
+  }
+
+  private Connection connect(InetAddress address) {
+    SSLParameters parameters = tls.getDefaultSSLParameters();
+    parameters.setServerNames(RelayLink.serverNames(Urls.server(url).host()));
+    String query = url.getRawQuery() == null ? "" : "?" + url.getRawQuery();
+    return new Connection(
+        HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .followRedirects(HttpClient.Redirect.NEVER)
+            .proxy(HttpClient.Builder.NO_PROXY)
+            .sslContext(tls)
+            .sslParameters(parameters)
+            .build(),
+        HttpRequest.newBuilder(URI.create(Urls.at(url, address) + url.getRawPath() + query))
+            .header("Host", url.getRawAuthority()) // Main allows that
+            .header("User-Agent", "beacon")
+            .build(),
+        clockNs.getAsLong());
+  }
+
+  private void disconnect() {
+    if (kept != null) {
+      kept.client().shutdownNow();
+      kept = null;
     }
   }
 

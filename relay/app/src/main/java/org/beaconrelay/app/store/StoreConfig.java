@@ -12,6 +12,7 @@ import org.beaconrelay.app.options.CertificateFiles;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.StoreOptions;
+import org.beaconrelay.app.values.Urls;
 import org.beaconrelay.endpoint.pki.CertificateFile;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.tls.HostAuthorities;
@@ -94,7 +95,7 @@ public final class StoreConfig {
     if (address == null || authorities == null || method == null) {
       return null;
     }
-    String peer = name == null ? address.getHost().replaceAll("[\\[\\]]", "") : name;
+    String peer = name == null ? Urls.server(address).host() : name;
     StoreNodes nodes =
         new StoreNodes(
             address,

@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import org.beaconrelay.app.terminal.Quoted;
+import org.beaconrelay.app.values.Urls;
+import org.beaconrelay.client.RelayLink;
+import org.beaconrelay.endpoint.tls.ServerTrust;
 import org.jspecify.annotations.Nullable;
 
 /// A connection to one address of a secret store. It uses no proxy, and follows no redirect.
@@ -55,16 +57,14 @@ final class StoreConnection {
             .followRedirects(HttpClient.Redirect.NEVER)
             .proxy(HttpClient.Builder.NO_PROXY);
     if (tls != null) {
-      builder.sslContext(tls).sslParameters(parameters(tls, store.getHost()));
+      builder.sslContext(tls).sslParameters(parameters(tls, Urls.server(store).host()));
     }
     this.client = builder.build();
   }
 
   private static SSLParameters parameters(SSLContext tls, String host) {
     SSLParameters parameters = tls.getDefaultSSLParameters();
-    if (!host.matches("[\\d.]+|\\[.*")) { // RFC 6066 allows no address, and no last dot
-      parameters.setServerNames(List.of(new SNIHostName(host.replaceFirst("\\.$", ""))));
-    }
+    parameters.setServerNames(RelayLink.serverNames(host));
     return parameters;
   }
 
@@ -113,7 +113,7 @@ final class StoreConnection {
           store.getScheme(),
           null,
           node.getHostAddress(),
-          store.getPort(),
+          Urls.server(store).port(),
           parts.getFirst(),
           query,
           null);
@@ -130,8 +130,11 @@ final class StoreConnection {
     String why = Objects.requireNonNullElse(root.getMessage(), "the connection was closed");
     String text =
         switch (failure.getCause()) {
+          case SSLException tls
+              when tls.getCause() instanceof ServerTrust.RefusedException refused ->
+              "TLS to the store has failed: " + refused.getMessage();
           case SSLException _ ->
-              "TLS to the store has failed: %s. Check --store-ca and --store-server-name"
+              "TLS to the store has failed: %s. Check that it speaks TLS at this port"
                   .formatted(why);
           case ConnectException _ -> "cannot connect to the store";
           case null, default -> "the request to the store has failed: " + why;

@@ -20,6 +20,7 @@ import org.beaconrelay.app.store.StoreConnection.Answered;
 import org.beaconrelay.app.store.StoreConnection.Failed;
 import org.beaconrelay.app.store.StoreConnection.Request;
 import org.beaconrelay.app.store.StoreConnection.Result;
+import org.beaconrelay.app.values.Urls;
 import org.jspecify.annotations.Nullable;
 
 /// Takes a request to a node of a secret store that answers it.
@@ -226,7 +227,7 @@ final class StoreNodes {
   private List<InetAddress> addresses() throws IOException {
     List<InetAddress> all;
     try {
-      all = new ArrayList<>(resolver.resolve(store.getHost()));
+      all = new ArrayList<>(resolver.resolve(Urls.server(store).host()));
     } catch (UnknownHostException e) {
       throw new StoreOutageException("the store's name is unknown", e);
     }

@@ -14,7 +14,7 @@ import javax.net.ssl.SSLServerSocketFactory;
 import javax.net.ssl.SSLSessionContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
-import org.beaconrelay.endpoint.tls.TrustAnchors;
+import org.beaconrelay.endpoint.tls.ServerTrust;
 
 /// TLS to a secret store. The JDK's HTTP client has no setting for the name in a certificate, so
 /// this gives its engines another peer.
@@ -31,7 +31,8 @@ final class StoreTls extends SSLContextSpi {
   static SSLContext context(List<X509Certificate> authorities, String serverName)
       throws GeneralSecurityException, IOException {
     SSLContext java = SSLContext.getInstance("TLS");
-    java.init(null, new TrustManager[] {TrustAnchors.managerOf(authorities)}, null);
+    java.init(
+        null, new TrustManager[] {new ServerTrust(ServerTrust.Server.STORE, authorities)}, null);
     return new SSLContext(
         new StoreTls(java, serverName), java.getProvider(), java.getProtocol()) {};
   }

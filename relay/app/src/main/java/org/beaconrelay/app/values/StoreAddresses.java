@@ -4,6 +4,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import org.beaconrelay.endpoint.net.HostPort;
 
 /// The address of a secret store, and paths in it.
 public final class StoreAddresses {
@@ -15,7 +16,7 @@ public final class StoreAddresses {
       ValueType.of("PATH", StoreAddresses::path, path -> path);
 
   private static final Pattern PARTS = Pattern.compile("[\\w-][\\w.-]*(/[\\w-][\\w.-]*){0,15}");
-  private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d{1,3}){3}|\\[::1]");
+  private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d{1,3}){3}|::1");
   private static final int MAX_PORT = 65_535;
   private static final String FORM = "write https://HOST:PORT, without a path or a password";
 
@@ -28,15 +29,15 @@ public final class StoreAddresses {
     } catch (URISyntaxException _) {
       throw new BadValueException(FORM);
     }
-    String host = url.getHost();
-    String port = url.getPort() < 0 ? "" : ":" + url.getPort();
+    HostPort server = Urls.findServer(url);
     boolean isPlain = "http".equals(url.getScheme());
-    if (host == null
+    if (server == null
+        || url.toString().endsWith(":")
         || url.getPort() > MAX_PORT
-        || !url.toString().equals((isPlain ? "http://" : "https://") + host + port)) {
+        || !url.toString().equals((isPlain ? "http://" : "https://") + url.getRawAuthority())) {
       throw new BadValueException(FORM);
     }
-    if (isPlain && !LOOPBACK.matcher(host).matches()) {
+    if (isPlain && !LOOPBACK.matcher(server.host()).matches()) {
       throw new BadValueException(
           "would send the key of the bridge CA in plain text: use https, or a loopback address");
     }

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.beaconrelay.testing.StablePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -106,5 +107,24 @@ final class HealthCheckTest {
   void aClosedPortIsNamed() {
     URI closedPort = URI.create("http://127.0.0.1:%d/".formatted(StablePorts.next()));
     assertThat(new HealthCheck(closedPort, PATIENCE).get()).contains("cannot connect");
+  }
+
+  @Test
+  void leavesItsConnectionAfterAFailure() {
+    answer = status(503);
+    assertThat(check.get()).isNotEmpty();
+    assertThat(check.get()).isNotEmpty();
+    assertThat(connections).hasValue(2);
+  }
+
+  @Test
+  void keepsAGoodConnectionOnlyForAWhile() {
+    AtomicLong nowNs = new AtomicLong();
+    HealthCheck timed = new HealthCheck(url, PATIENCE, nowNs::get);
+    for (int second = 0; second < 45; second++) {
+      nowNs.set(TimeUnit.SECONDS.toNanos(second));
+      assertThat(timed.get()).isEmpty();
+    }
+    assertThat(connections).hasValue(2);
   }
 }

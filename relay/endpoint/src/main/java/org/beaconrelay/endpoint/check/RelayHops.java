@@ -12,6 +12,7 @@ import org.beaconrelay.endpoint.dial.OuterTls;
 import org.beaconrelay.endpoint.dial.Replica;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tls.RelayTrust;
+import org.beaconrelay.endpoint.tls.ServerTrust;
 import org.beaconrelay.protocol.Role;
 import org.jspecify.annotations.Nullable;
 
@@ -71,7 +72,9 @@ record RelayHops(EventLoopGroup loops, RelayTrust trust, TrustRoots roots) {
       throw new BrokenHop(
           Hop.OUTER_TLS,
           e,
-          "Compare --relay, --relay-pin, --relay-ca and --relay-tls with the relay's ready line");
+          e.getCause() instanceof ServerTrust.RefusedException
+              ? ""
+              : "Compare --relay, --relay-pin, --relay-ca and --relay-tls with the relay's ready line");
     }
     OuterTls tls = link.outerTls();
     if (tls == null) {

@@ -63,7 +63,7 @@ final class ServiceTrust extends X509ExtendedTrustManager {
           "the certificate has no subjectAltName, which most clients need");
     }
     // With the certificate as its own anchor, only the name is left to check.
-    trusting(List.of(own)).checkServerTrusted(new X509Certificate[] {own}, authType, engine);
+    TrustAnchors.checkServer(trusting(List.of(own)), new X509Certificate[] {own}, authType, engine);
     if (!vouch(authorities, chain, authType, engine)) {
       issuerFault = "no known CA has issued it";
       return;
@@ -82,7 +82,7 @@ final class ServiceTrust extends X509ExtendedTrustManager {
       X509ExtendedTrustManager trust, X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
     try {
-      trust.checkServerTrusted(chain, authType, engine);
+      TrustAnchors.checkServer(trust, chain, authType, engine);
       return true;
     } catch (CertificateException e) {
       if (e.getCause() instanceof CertPathBuilderException) {

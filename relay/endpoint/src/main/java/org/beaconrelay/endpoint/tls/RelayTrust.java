@@ -36,8 +36,10 @@ public sealed interface RelayTrust {
       return switch (this) {
         case Plain() -> throw new IllegalStateException("a plain link has no TLS");
         case Pins(Set<String> sha256) -> new RelayPins(sha256);
-        case SystemAuthorities() -> new RelayAuthorities(HostAuthorities.load());
-        case Authorities(List<X509Certificate> certificates) -> new RelayAuthorities(certificates);
+        case SystemAuthorities() ->
+            new ServerTrust(ServerTrust.Server.RELAY, HostAuthorities.load());
+        case Authorities(List<X509Certificate> certificates) ->
+            new ServerTrust(ServerTrust.Server.RELAY, certificates);
       };
     } catch (GeneralSecurityException e) {
       throw new IOException(

@@ -3,13 +3,20 @@ package org.beaconrelay.endpoint.tls;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /// Java's own verification of certificates, with a given list of CAs.
 public final class TrustAnchors {
+  /// The type of a DNS name in [X509Certificate#getSubjectAlternativeNames].
+  private static final int DNS_NAME = 2;
+
   private TrustAnchors() {}
 
   /// A trust manager that accepts the chains of these CAs, and no others.
@@ -23,5 +30,35 @@ public final class TrustAnchors {
     TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
     factory.init(store);
     return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+  }
+
+  /// Checks the chain of a server, and that it is for the host of the engine. Java refuses each
+  /// name with an underscore, so this compares those itself.
+  ///
+  /// @param engine with the endpoint identification `HTTPS`
+  public static void checkServer(
+      X509ExtendedTrustManager manager, X509Certificate[] chain, String authType, SSLEngine engine)
+      throws CertificateException {
+    String host = engine.getPeerHost();
+    if (host == null || !host.contains("_")) {
+      manager.checkServerTrusted(chain, authType, engine);
+      return;
+    }
+    manager.checkServerTrusted(chain, authType);
+    if (!hasName(chain[0], host.toLowerCase(Locale.ROOT).replaceFirst("\\.$", ""))) {
+      throw new CertificateException("the certificate has no subjectAltName for " + host);
+    }
+  }
+
+  /// By RFC 9525, section 6.3. A wildcard needs two labels behind it.
+  private static boolean hasName(X509Certificate certificate, String host)
+      throws CertificateException {
+    String wildcard = host.replaceFirst("^[^.]+(?=\\.[^.]+\\.)", "*");
+    Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+    return names != null
+        && names.stream()
+            .filter(name -> name.getFirst().equals(DNS_NAME))
+            .map(name -> String.valueOf(name.get(1)).toLowerCase(Locale.ROOT))
+            .anyMatch(name -> name.equals(host) || name.equals(wildcard));
   }
 }
