@@ -173,7 +173,7 @@ final class ArchitectureTest {
                   PROTOCOL,
                   PROMETHEUS,
                   JACKSON)),
-          entry(TERMINAL, List.of(PICOCLI, JACKSON)),
+          entry(TERMINAL, List.of(PKI, PICOCLI, JACKSON)),
           entry(CURVES, List.of(TERMINAL, "com.amazon.corretto.crypto.provider")),
           entry(VERSION, List.of(TERMINAL, TRANSPORT, NETTY, PICOCLI)),
           entry(VALUES, List.of(TERMINAL, CLUSTER, SERVER, SETTINGS, ENDPOINT)),

@@ -12,16 +12,33 @@ public final class RejectedException extends IOException {
   private final int retryAfterS;
 
   public RejectedException(RejectReason reason, int retryAfterS) {
-    super("the relay rejected the announce: %s%s".formatted(reason, advice(reason, retryAfterS)));
+    this(reason, retryAfterS, advice(reason, retryAfterS));
+  }
+
+  private RejectedException(RejectReason reason, int retryAfterS, String advice) {
+    super("the relay rejected the announce: " + reason + advice);
     this.reason = reason;
     this.retryAfterS = retryAfterS;
   }
 
   private static String advice(RejectReason reason, int retryAfterS) {
-    if (reason == RejectReason.PROOF_INVALID) {
-      return ". Check the certificate, and the clocks of this host and of the relay";
-    }
-    return retryAfterS == 0 ? "; retries fail until a configuration changes" : "";
+    return switch (reason) {
+      case PROOF_INVALID -> ". Check the certificate, and the clocks of this host and of the relay";
+      case NOT_ALLOWED ->
+          ". The relay has to allow this bridge CA (--allow-hash-file) and this address (--allow-from, --deny-from)";
+      case ADDRESS_LIMIT ->
+          ". This address has reached --max-links-per-address or --max-pending-per-address of the relay";
+      case RATE_LIMITED -> ". This address has reached --announce-rate-per-address of the relay";
+      case RELAY_FULL -> ". It has reached --max-links or --max-pending";
+      default -> retryAfterS == 0 ? "; retries fail until a configuration changes" : "";
+    };
+  }
+
+  /// The same rejection, for an endpoint that knows more of its cause.
+  ///
+  /// @param advice sentences that replace the usual ones
+  public RejectedException withAdvice(String advice) {
+    return new RejectedException(reason, retryAfterS, ". " + advice);
   }
 
   /// Whether a link has failed only because its relay is of an earlier version, which knows no

@@ -35,8 +35,13 @@ public final class EndpointAdmin extends ServiceAdmin {
         isDraining
             ? "draining: it is stopping and accepts no new connections"
             : endpoint.status().fault();
-    IdentityStatus.BrokerList list = parts.identity().get().list();
-    return Stream.of(fault, list != null && list.isTooOld() ? list.problem() : "")
+    IdentityStatus identity = parts.identity().get();
+    IdentityStatus.BrokerList list = identity.list();
+    // Without a valid certificate, each other fault is only a consequence.
+    return Stream.of(
+            isDraining || fault.isEmpty() ? "" : identity.renewalProblem(),
+            fault,
+            list != null && list.isTooOld() ? list.problem() : "")
         .filter(reason -> !reason.isEmpty())
         .toList();
   }

@@ -60,6 +60,8 @@ record EndpointReport(
             status.serviceFaults(),
             "broker_list_problem",
             identity.listProblem(),
+            "renewal_problem",
+            identity.renewalProblem(),
             "bridge_ca_expires",
             identity.caEnd() == null ? null : time(identity.caEnd()),
             "invitations",
@@ -147,6 +149,9 @@ record EndpointReport(
     StatusText text = new StatusText(word(status.role()), version, reasons, service);
     if (!identity.listProblem().isEmpty()) {
       text.add("problem", identity.listProblem());
+    }
+    if (!identity.renewalProblem().isEmpty()) {
+      text.add("problem", identity.renewalProblem());
     }
     String caWarning = identity.caWarning(Instant.now());
     if (caWarning != null) {

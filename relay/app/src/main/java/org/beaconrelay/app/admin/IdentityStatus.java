@@ -11,8 +11,12 @@ import org.jspecify.annotations.Nullable;
 /// @param list null at a broker
 /// @param invitations the reusable ones that are in use, the most urgent first
 /// @param caEnd when the bridge CA expires; null at a broker
+/// @param renewalProblem why the latest renewal of the certificate has failed; empty if it has not
 public record IdentityStatus(
-    @Nullable BrokerList list, List<InvitationEnd> invitations, @Nullable Instant caEnd) {
+    @Nullable BrokerList list,
+    List<InvitationEnd> invitations,
+    @Nullable Instant caEnd,
+    String renewalProblem) {
   /// Of an endpoint with certificate files.
   public static final IdentityStatus NONE = new IdentityStatus(null, List.of(), null);
 
@@ -51,6 +55,15 @@ public record IdentityStatus(
           : "the invitation of broker %s ends at %s, and its access too. Run `beacon invite %1$s --again --valid 365d`, and give the output to its brokers"
               .formatted(broker, end);
     }
+  }
+
+  public IdentityStatus(
+      @Nullable BrokerList list, List<InvitationEnd> invitations, @Nullable Instant caEnd) {
+    this(list, invitations, caEnd, "");
+  }
+
+  public IdentityStatus withRenewalProblem(String problem) {
+    return new IdentityStatus(list, invitations, caEnd, problem);
   }
 
   /// @return null unless the bridge CA expires soon

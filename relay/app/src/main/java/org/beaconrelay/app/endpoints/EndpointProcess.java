@@ -43,11 +43,7 @@ final class EndpointProcess implements EndpointObserver {
   /// @param readyLine printed when it can be used
   /// @param identity null if it has certificate files
   record Running(
-      Supplier<KeyValueLine> readyLine, Endpoint endpoint, @Nullable KeptIdentity identity) {
-    IdentityStatus identityStatus() {
-      return identity == null ? IdentityStatus.NONE : identity.status();
-    }
-  }
+      Supplier<KeyValueLine> readyLine, Endpoint endpoint, @Nullable KeptIdentity identity) {}
 
   /// Starts a bridge or a broker. The message of its exception is shown to the user.
   interface Starter {
@@ -149,7 +145,7 @@ final class EndpointProcess implements EndpointObserver {
       log.setInCharge(true);
     }
     reloader.takeCharge();
-    serve(started, build);
+    serve(started, keeper == null ? () -> IdentityStatus.NONE : keeper::status, build);
     if (succession != null) {
       succession.start(adminPort);
     }
@@ -177,12 +173,11 @@ final class EndpointProcess implements EndpointObserver {
   }
 
   /// Synchronized with [#onReady] and [#stop], because a signal can arrive directly after `ready`.
-  private synchronized void serve(Running started, BuildInfo build) {
+  private synchronized void serve(
+      Running started, Supplier<IdentityStatus> identity, BuildInfo build) {
     running = started;
     if (adminPort != null) {
-      admin =
-          new EndpointAdmin(
-              started.endpoint(), build, new PartMetrics(started::identityStatus, log));
+      admin = new EndpointAdmin(started.endpoint(), build, new PartMetrics(identity, log));
       admin.start(adminPort, succession, reloader);
     }
     // Do not wait for a relay: systemd would stop a bridge whose relay is down.

@@ -31,6 +31,12 @@ record EnrolledBroker(Broker broker, BrokerMembership membership) implements Kep
   }
 
   @Override
+  public boolean hasExpired(Instant now) {
+    X509Certificate own = membership.certificate();
+    return own != null && now.isAfter(own.getNotAfter().toInstant());
+  }
+
+  @Override
   public void renew(EndpointConfig config) throws IOException {
     // A long search at a relay that is gone would delay the move to the next one.
     boolean mayMove = membership.nextRelay() != null;

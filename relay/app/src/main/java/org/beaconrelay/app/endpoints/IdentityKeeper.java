@@ -14,6 +14,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import org.beaconrelay.app.admin.IdentityStatus;
 import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.InvitationText;
@@ -53,6 +54,7 @@ final class IdentityKeeper implements FileWatch.Reader {
   private final Semaphore newInvitation = new Semaphore(0);
 
   private volatile boolean isStopped;
+  private volatile String problem = "";
   private EndpointConfig config;
 
   /// Whether the endpoint does not use the latest certificate or relay options yet.
@@ -79,6 +81,10 @@ final class IdentityKeeper implements FileWatch.Reader {
 
   KeptIdentity identity() {
     return identity;
+  }
+
+  IdentityStatus status() {
+    return identity.status().withRenewalProblem(problem);
   }
 
   /// Watches the file of `--relay-ca`, and that of a reusable invitation.
@@ -137,16 +143,16 @@ final class IdentityKeeper implements FileWatch.Reader {
         sleep(jitter());
         try {
           renew();
+          problem = "";
           backoff.afterSuccess();
         } catch (IOException | BadValueException | RuntimeException e) {
           Instant now = Instant.now();
-          Instant urgent = identity.urgentTime();
-          boolean hasExpired = !urgent.equals(Instant.MIN) && now.isAfter(urgent);
-          observer.onProblem(
-              (hasExpired ? "the certificate has expired, so callers fail: " : "")
+          problem =
+              (identity.hasExpired(now) ? "the certificate has expired, so callers fail: " : "")
                   + "cannot get a new certificate: "
-                  + textOf(e));
-          sleep(limit(backoff.afterFailure(), now, urgent));
+                  + textOf(e);
+          observer.onProblem(problem);
+          sleep(limit(backoff.afterFailure(), now, identity.urgentTime()));
         }
       }
     } catch (InterruptedException e) {

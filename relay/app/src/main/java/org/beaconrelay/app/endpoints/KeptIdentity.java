@@ -23,6 +23,11 @@ interface KeptIdentity {
     return renewalTime().equals(Instant.MIN) ? Instant.MIN : Instant.MAX;
   }
 
+  /// Whether it had a certificate, which has expired.
+  default boolean hasExpired(Instant now) {
+    return false;
+  }
+
   /// Gets the next certificate. Blocks.
   ///
   /// @param config the latest one

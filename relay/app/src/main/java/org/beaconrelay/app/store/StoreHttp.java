@@ -2,6 +2,7 @@ package org.beaconrelay.app.store;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -35,6 +36,9 @@ final class StoreHttp {
           Map.of("X-Vault-Request", "true"),
           null,
           "(none)");
+
+  /// For the question whether a store still works while its login hangs.
+  private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(1);
 
   /// After it has found no active node, a connection to a standby is kept for this time.
   private static final long SEARCH_PAUSE_NS = TimeUnit.SECONDS.toNanos(30);
@@ -123,8 +127,20 @@ final class StoreHttp {
   }
 
   StoreAnswer logIn(String mount, String role, String jwt) throws IOException {
-    return exchange(
-        request("auth/%s/login".formatted(mount), Map.of(), Map.of("role", role, "jwt", jwt), jwt));
+    try {
+      return exchange(
+          request(
+              "auth/%s/login".formatted(mount), Map.of(), Map.of("role", role, "jwt", jwt), jwt));
+    } catch (StoreOutageException e) {
+      if (!(e.getCause() instanceof SocketTimeoutException)
+          || !nodes.answers(HEALTH, HEALTH_TIMEOUT)) {
+        throw e;
+      }
+      throw new StoreOutageException(
+          "the login at auth/%s does not answer within %d s, although the store does. Check that the store reaches the address in the configuration of that mount, such as kubernetes_host or jwks_url"
+              .formatted(mount, timeout().toSeconds()),
+          e);
+    }
   }
 
   private Request request(

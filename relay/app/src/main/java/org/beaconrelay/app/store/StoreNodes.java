@@ -3,6 +3,7 @@ package org.beaconrelay.app.store;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -70,6 +71,18 @@ final class StoreNodes {
   /// The same store, with a connection of its own. Any thread.
   StoreNodes another() {
     return new StoreNodes(store, resolver, trust, timeout);
+  }
+
+  /// Whether a fit node answers on a new connection within this time.
+  boolean answers(Request request, Duration atMost) {
+    StoreNodes fresh = new StoreNodes(store, resolver, trust, atMost);
+    try {
+      return !fresh.send(request, atMost.dividedBy(2)).isOfUnfitNode();
+    } catch (IOException _) {
+      return false;
+    } finally {
+      fresh.disconnect();
+    }
   }
 
   Duration timeout() {
@@ -169,7 +182,8 @@ final class StoreNodes {
       throw problem != null
           ? problem
           : new StoreOutageException(
-              "the store does not answer within %d s".formatted(timeout.toSeconds()), null);
+              "the store does not answer within %d s".formatted(timeout.toSeconds()),
+              new SocketTimeoutException());
     }
 
     private StoreAnswer keep(Answered answered) {

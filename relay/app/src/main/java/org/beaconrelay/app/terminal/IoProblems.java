@@ -15,6 +15,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.util.Objects;
+import org.beaconrelay.endpoint.pki.FileRights;
 
 /// Error messages for I/O errors. Those of the JDK are often missing, or just the name of the file
 /// or host.
@@ -30,7 +31,7 @@ public final class IoProblems {
   public static String text(IOException problem) {
     return switch (problem) {
       case NoSuchFileException _ -> "no such file";
-      case AccessDeniedException _ -> "permission denied";
+      case AccessDeniedException denied -> FileRights.explain(denied);
       case CharacterCodingException _ -> "not UTF-8 text";
       case NotDirectoryException _ -> "not a directory";
       case FileAlreadyExistsException _ -> "it exists already";

@@ -67,6 +67,7 @@ public record Terminal(
                 .formatted(errStamp.before(LogLevel.WARNING), count);
     System.setOut(ServiceOutput.open(FileDescriptor.out, out, notice));
     System.setErr(ServiceOutput.open(FileDescriptor.err, err, notice)); // the JDK logs there, too
+    RepeatedTraces.install();
     return new Terminal(environment, in, System.out, System.err, colour, outStamp, errStamp, level);
   }
 

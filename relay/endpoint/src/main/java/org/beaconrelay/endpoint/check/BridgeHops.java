@@ -126,14 +126,13 @@ record BridgeHops(RelayHops relay, Duration pairingTimeout, boolean requirePostQ
         : "the relay accepts the announce, and asks for no proof";
   }
 
-  private static String adviceOn(IOException problem) {
+  static String adviceOn(IOException problem) {
     if (!(problem instanceof RejectedException rejected)) {
       return "Check that --relay leads to a relay, and see its log";
     }
     return switch (rejected.reason()) {
       case NOT_ALLOWED ->
-          "Ask the relay's operator to allow the info_hash (--allow-hash-file), which is the"
-              + " SHA-256 of the bridge CA, and this host's address (--allow-from, --deny-from)";
+          "Ask the relay's operator. The info_hash for that file is the SHA-256 of the bridge CA, which `beacon ca | beacon info-hash -` prints at the bridge";
       case PROOF_INVALID -> "The relay's log has the reason";
       case HASH_LIMIT, ADDRESS_LIMIT, RATE_LIMITED, RELAY_FULL ->
           "Try again, or ask the relay's operator to raise this limit";

@@ -17,6 +17,7 @@ import java.net.SocketTimeoutException;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -33,6 +34,7 @@ import org.beaconrelay.protocol.Announce;
 import org.beaconrelay.protocol.BridgeList;
 import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.Proof;
+import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.protocol.Role;
 import org.jspecify.annotations.Nullable;
 
@@ -169,6 +171,13 @@ public final class DialledLink implements AutoCloseable {
             });
     try {
       Waits.await(CompletableFuture.anyOf(answered, paired), ANSWER_TIMEOUT);
+    } catch (RejectedException e) {
+      Instant end = identity.certificate().getNotAfter().toInstant();
+      throw e.reason() == RejectReason.PROOF_INVALID && Instant.now().isAfter(end)
+          ? e.withAdvice(
+              "The certificate of this endpoint has expired at %s. `beacon status` says why there is no new one"
+                  .formatted(end))
+          : e;
     } catch (EOFException e) {
       throw hasOuterTls
           ? e

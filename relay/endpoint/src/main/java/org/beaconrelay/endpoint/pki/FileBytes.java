@@ -29,7 +29,7 @@ final class FileBytes {
     return new PkiException(
         switch (problem) {
           case NoSuchFileException _ -> "no such file";
-          case AccessDeniedException _ -> "permission denied";
+          case AccessDeniedException denied -> FileRights.explain(denied);
           case FileSystemException known when known.getReason() != null -> known.getReason();
           default -> String.valueOf(problem.getMessage());
         });

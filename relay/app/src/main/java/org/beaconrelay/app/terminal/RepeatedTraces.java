@@ -1,0 +1,74 @@
+package org.beaconrelay.app.terminal;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.logging.Filter;
+import java.util.logging.Handler;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+
+/// Lets a stack trace through once for each place in the code. After that, the same failure gets
+/// one line a minute.
+///
+/// **Thread:** any.
+final class RepeatedTraces implements Filter {
+  private static final long INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
+
+  private static final class Known {
+    long reportedNs;
+    int unreported;
+  }
+
+  private final LongSupplier clockNs;
+
+  /// By class and place of the exception, so the size of the program limits it.
+  private final Map<String, Known> known = new HashMap<>();
+
+  RepeatedTraces(LongSupplier clockNs) {
+    this.clockNs = clockNs;
+  }
+
+  /// Applies it to Netty, the JDK, and exceptions that nobody catches.
+  static void install() {
+    Logger root = Logger.getLogger("");
+    RepeatedTraces filter = new RepeatedTraces(System::nanoTime);
+    for (Handler handler : root.getHandlers()) {
+      handler.setFilter(filter);
+    }
+    Thread.setDefaultUncaughtExceptionHandler(
+        (thread, defect) ->
+            root.log(
+                Level.SEVERE,
+                "Exception in thread %s: a defect, please report it".formatted(thread.getName()),
+                defect));
+  }
+
+  @Override
+  public synchronized boolean isLoggable(LogRecord line) {
+    Throwable problem = line.getThrown();
+    if (problem == null) {
+      return true;
+    }
+    StackTraceElement[] trace = problem.getStackTrace();
+    String place = problem.getClass().getName() + " " + (trace.length == 0 ? "" : trace[0]);
+    boolean isNew = !known.containsKey(place);
+    Known before = known.computeIfAbsent(place, _ -> new Known());
+    long nowNs = clockNs.getAsLong();
+    if (!isNew) {
+      before.unreported++;
+      if (nowNs - before.reportedNs < INTERVAL_NS) {
+        return false;
+      }
+      line.setMessage(
+          "%s: %s (%d more)"
+              .formatted(line.getMessage(), Quoted.line(problem.toString()), before.unreported));
+      line.setThrown(null);
+    }
+    before.reportedNs = nowNs;
+    before.unreported = 0;
+    return true;
+  }
+}

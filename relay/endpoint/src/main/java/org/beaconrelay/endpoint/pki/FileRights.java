@@ -1,0 +1,59 @@
+package org.beaconrelay.endpoint.pki;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import org.jspecify.annotations.Nullable;
+
+/// Says whose rights stand in the way of a file.
+public final class FileRights {
+  private static final String DENIED = "permission denied";
+
+  /// Directories and links; a circle of links has no end.
+  private static final int MAX_STEPS = 100;
+
+  private FileRights() {}
+
+  /// It does not name the file itself, because somebody may have given a secret in its place.
+  public static String explain(AccessDeniedException denied) {
+    Path path = denied.getFile() == null ? null : Path.of(denied.getFile()).toAbsolutePath();
+    boolean isFile = true;
+    for (int step = 0; path != null && step < MAX_STEPS; step++) {
+      try {
+        return describe(
+            isFile ? "it" : "the directory " + path,
+            Files.readAttributes(path, PosixFileAttributes.class));
+      } catch (IOException _) { // it does not exist, or a directory on its way is closed
+        Path target = targetOf(path);
+        isFile &= target != null;
+        path = target == null ? path.getParent() : target;
+      }
+    }
+    return DENIED;
+  }
+
+  /// @return null if it is no link
+  private static @Nullable Path targetOf(Path link) {
+    try {
+      return link.resolveSibling(Files.readSymbolicLink(link));
+    } catch (IOException _) {
+      return null;
+    }
+  }
+
+  private static String describe(String what, PosixFileAttributes rights) {
+    String user = System.getProperty("user.name", "root");
+    // Root uses an identity with the rights of its owner.
+    return "%s: %s belongs to %s:%s, with the mode %s. Give %s access with chown or chmod"
+        .formatted(
+            DENIED,
+            what,
+            rights.owner().getName(),
+            rights.group().getName(),
+            PosixFilePermissions.toString(rights.permissions()),
+            user.equals("root") || user.equals("?") ? "the service" : "the user " + user);
+  }
+}
