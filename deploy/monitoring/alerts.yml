@@ -67,10 +67,18 @@ groups:
           summary: Not all replicas of {{ $labels.job }} are connected to each other
           description: A bridge and a broker that are connected to different replicas may wait for each other. Standard error says which replica is missing and why.
 
+      - alert: BeaconRelayReplicaAbsent
+        expr: beacon_replicas_absent > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has no connection to a replica"
+          description: beacon status says which one, and why. Start it, or remove it from --cluster-peers.
+
       - alert: BeaconRelayCertificateExpires
-        # Less than 7 days are left, and less than a fifth of its life, which is the most that was left lately. So a
-        # certificate for a day that is renewed in time causes no alert.
-        expr: beacon_certificate_expiry_timestamp_seconds - time() < clamp_max(0.2 * max_over_time((beacon_certificate_expiry_timestamp_seconds - time())[30d:1h]), 7 * 86400)
+        # Less than 7 days are left, and less than a fifth of its lifetime. A process of 0.3.0 tells no lifetime.
+        expr: beacon_certificate_expiry_timestamp_seconds - time() < clamp_max(beacon_certificate_lifetime_seconds / 5, 7 * 86400) or beacon_certificate_expiry_timestamp_seconds - time() < 0
         labels:
           severity: warning
         annotations:

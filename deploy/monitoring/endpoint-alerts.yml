@@ -20,6 +20,25 @@ groups:
           summary: Callers cannot reach a service through {{ $labels.instance }}
           description: It has lost its relays, its bridges or a service. beacon status shows the reason.
 
+      - alert: BeaconBrokerServiceDown
+        expr: beacon_endpoint_service_bridges == 0 and on (job, instance) beacon_ready == 1
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: No bridge of {{ $labels.instance }} has a healthy service {{ $labels.service }}
+          description: It is down, sealed or not offered. Run beacon check beside the broker.
+
+      - alert: BeaconBridgeRelayLost
+        # Only a bridge keeps links at all its relays.
+        expr: beacon_endpoint_relays{state="lost"} > 0 unless on (job, instance, relay) beacon_endpoint_relays{state="connected"} > 0 and on (job, instance) beacon_endpoint_service_reachable
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The bridge {{ $labels.instance }} has no connection to the relay {{ $labels.relay }}
+          description: beacon status shows the reason.
+
       - alert: BeaconEndpointConfigNotApplied
         expr: beacon_config_applied == 0 and on (job, instance) beacon_endpoint_connections_limit
         for: 5m
@@ -66,8 +85,8 @@ groups:
           description: Further callers have to wait. Raise --max-connections, or add a bridge or broker.
 
       - alert: BeaconEndpointCertificateExpires
-        # Less than 7 days are left, and less than a fifth of its life, which is the most that was left lately.
-        expr: beacon_endpoint_certificate_expiry_timestamp_seconds - time() < clamp_max(0.2 * max_over_time((beacon_endpoint_certificate_expiry_timestamp_seconds - time())[30d:1h]), 7 * 86400)
+        # Less than 7 days are left, and less than a fifth of its lifetime. A process of 0.3.0 tells no lifetime.
+        expr: beacon_endpoint_certificate_expiry_timestamp_seconds - time() < clamp_max(beacon_endpoint_certificate_lifetime_seconds / 5, 7 * 86400) or beacon_endpoint_certificate_expiry_timestamp_seconds - time() < 0
         labels:
           severity: warning
         annotations:

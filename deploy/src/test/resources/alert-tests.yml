@@ -177,6 +177,7 @@ tests:
       - { series: 'beacon_endpoint_connections_refused_total{instance="bridge",reason="no_bridge"}', values: 0+1x30 }
       - { series: 'beacon_endpoint_connections_reset_total{instance="bridge",reason="no_tunnel"}', values: 0+1x30 }
       - { series: 'beacon_endpoint_certificate_expiry_timestamp_seconds{instance="bridge"}', values: 1600x30 }
+      - { series: 'beacon_endpoint_certificate_lifetime_seconds{instance="bridge"}', values: 86400x30 }
     promql_expr_test:
       - <<: *firing
         exp_samples:
@@ -214,3 +215,42 @@ tests:
         exp_samples:
           - { labels: '{alertname="BeaconBrokerListOld"}', value: 1 }
           - { labels: '{alertname="BeaconInvitationEnds"}', value: 1 }
+
+  - name: certificates for a day have replaced longer ones, and are renewed in time
+    interval: 1m
+    input_series:
+      - *relay
+      - { series: 'beacon_endpoint_certificate_expiry_timestamp_seconds{instance="pod"}', values: 31536000x5 45000x25 }
+      - { series: 'beacon_endpoint_certificate_lifetime_seconds{instance="pod"}', values: 31536000x5 86400x25 }
+      - { series: 'beacon_certificate_expiry_timestamp_seconds{instance="a"}', values: 31536000x5 45000x25 }
+      - { series: 'beacon_certificate_lifetime_seconds{instance="a"}', values: 31536000x5 86400x25 }
+    promql_expr_test: [*silent]
+
+  - name: the certificate of a relay of 0.3.0 has expired, and another relay misses a replica
+    interval: 1m
+    input_series:
+      - *relay
+      - { series: 'beacon_certificate_expiry_timestamp_seconds{instance="old"}', values: 60x30 }
+      - { series: 'beacon_replicas_absent{instance="a"}', values: 1x30 }
+    promql_expr_test:
+      - <<: *firing
+        exp_samples:
+          - { labels: '{alertname="BeaconRelayCertificateExpires"}', value: 1 }
+          - { labels: '{alertname="BeaconRelayReplicaAbsent"}', value: 1 }
+
+  - name: the store of a broker is sealed, and a bridge has lost one relay and one address of another
+    interval: 1m
+    input_series:
+      - *relay
+      - { series: 'beacon_ready{job="beacon-endpoint",instance="broker"}', values: 1x30 }
+      - { series: 'beacon_endpoint_service_bridges{job="beacon-endpoint",instance="broker",service="vault"}', values: 0x30 }
+      - { series: 'beacon_endpoint_relays{job="beacon-endpoint",instance="broker",relay="one",state="lost"}', values: 1x30 }
+      - { series: 'beacon_endpoint_service_reachable{job="beacon-endpoint",instance="bridge"}', values: 1x30 }
+      - { series: 'beacon_endpoint_relays{job="beacon-endpoint",instance="bridge",relay="one",state="lost"}', values: 1x30 }
+      - { series: 'beacon_endpoint_relays{job="beacon-endpoint",instance="bridge",relay="two",state="lost"}', values: 1x30 }
+      - { series: 'beacon_endpoint_relays{job="beacon-endpoint",instance="bridge",relay="two",state="connected"}', values: 1x30 }
+    promql_expr_test:
+      - <<: *firing
+        exp_samples:
+          - { labels: '{alertname="BeaconBrokerServiceDown"}', value: 1 }
+          - { labels: '{alertname="BeaconBridgeRelayLost"}', value: 1 }

@@ -24,4 +24,5 @@ spec:
       {{- include "endpoint.container" . | trim | nindent 6 }}
       args:
         - check
+        - --admin=off # no broker runs in this pod
 {{- end }}

@@ -163,6 +163,7 @@ final class ArchitectureTest {
                   SUPERVISOR,
                   TERMINAL,
                   ENDPOINT,
+                  PKI,
                   CLUSTER,
                   SERVER,
                   LINK,
@@ -178,7 +179,7 @@ final class ArchitectureTest {
           entry(VERSION, List.of(TERMINAL, TRANSPORT, NETTY, PICOCLI)),
           entry(VALUES, List.of(TERMINAL, CLUSTER, SERVER, SETTINGS, ENDPOINT)),
           entry(OPTIONS, List.of(VALUES, TERMINAL, LOG, CLUSTER, SETTINGS, ENDPOINT, PKI, PICOCLI)),
-          entry(SUPERVISOR, List.of(VALUES, TERMINAL, SERVER, LINUX)),
+          entry(SUPERVISOR, List.of(PKI, VALUES, TERMINAL, SERVER, LINUX)),
           entry(
               DOCTOR,
               List.of(VALUES, TERMINAL, CLUSTER, SERVER, LINUX, SETTINGS, TRANSPORT, PICOCLI)),

@@ -1,11 +1,14 @@
 package org.beaconrelay.cluster;
 
 import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import org.beaconrelay.cluster.ClusterSettings.MemberName;
 import org.beaconrelay.server.Addresses;
 import org.beaconrelay.server.ReplicaLinks;
 import org.beaconrelay.server.rendezvous.Liveness;
@@ -57,6 +61,7 @@ public final class Cluster implements Offers.Listener, AutoCloseable {
   private final Set<InetSocketAddress> dialling = ConcurrentHashMap.newKeySet();
   private final AtomicLong strangerCount = new AtomicLong();
   private final Thread search = Thread.ofVirtual().name("beacon-cluster").unstarted(this::search);
+  private volatile Map<MemberName, List<InetSocketAddress>> named = Map.of();
   private volatile boolean closed;
 
   private Cluster(
@@ -103,11 +108,12 @@ public final class Cluster implements Offers.Listener, AutoCloseable {
   private void search() {
     try {
       while (true) {
-        Set<InetSocketAddress> addresses = MemberAddresses.of(settings.members());
+        named = MemberAddresses.of(settings.members());
+        Set<InetSocketAddress> addresses = new LinkedHashSet<>();
+        named.values().forEach(addresses::addAll);
         found.keySet().retainAll(addresses);
         for (InetSocketAddress address : addresses) {
-          Long id = found.get(address);
-          if ((id == null || !members.contains(id)) && dialling.add(address)) {
+          if (!isFound(address) && dialling.add(address)) {
             startThread(() -> dial(address));
           }
         }
@@ -116,6 +122,12 @@ public final class Cluster implements Offers.Listener, AutoCloseable {
     } catch (InterruptedException _) {
       // Closed.
     }
+  }
+
+  /// Whether the address has led to this member, or to one that is connected.
+  private boolean isFound(InetSocketAddress address) {
+    Long id = found.get(address);
+    return id != null && members.contains(id);
   }
 
   private void dial(InetSocketAddress address) {
@@ -264,6 +276,44 @@ public final class Cluster implements Offers.Listener, AutoCloseable {
                     session.address(), session.liveness() == Liveness.ALIVE, session.knownLinks()))
         .sorted(Comparator.comparing(member -> Addresses.format(member.address())))
         .toList();
+  }
+
+  /// The members that the settings name, and [#members] lacks.
+  public List<AbsentMember> absentMembers() {
+    List<InetSocketAddress> connected = members().stream().map(MemberStatus::address).toList();
+    List<AbsentMember> absent = new ArrayList<>();
+    named.forEach(
+        (name, addresses) -> {
+          if (addresses.isEmpty()) {
+            absent.add(new AbsentMember(name.host(), "its name has no address"));
+          }
+          List<InetSocketAddress> present =
+              addresses.stream()
+                  .filter(address -> isFound(address) || connected.contains(address))
+                  .toList();
+          addresses.stream()
+              .filter(address -> !present.contains(address) && !isSecondAddress(address, present))
+              .forEach(
+                  address ->
+                      absent.add(
+                          new AbsentMember(Addresses.format(address), problems.latest(address))));
+        });
+    return absent.stream().distinct().toList();
+  }
+
+  /// Whether it probably belongs to a member that is found at another one. A name can have
+  /// addresses of IPv4 and IPv6, and Debian gives a host's own name one on loopback.
+  ///
+  /// @param present of the same name
+  private boolean isSecondAddress(InetSocketAddress address, List<InetSocketAddress> present) {
+    InetAddress own = settings.listen().getAddress();
+    InetAddress ip = address.getAddress();
+    return (ip.isLoopbackAddress() && !own.isLoopbackAddress() && !own.isAnyLocalAddress())
+        || (!present.isEmpty()
+            && present.stream()
+                .noneMatch(
+                    other ->
+                        other.getAddress() instanceof Inet4Address == ip instanceof Inet4Address));
   }
 
   /// How often a member has joined or left.

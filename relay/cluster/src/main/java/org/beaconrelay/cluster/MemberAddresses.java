@@ -4,9 +4,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.security.Security;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.beaconrelay.cluster.ClusterSettings.MemberName;
 
 /// Resolves the names of the members. A name can have the addresses of several.
@@ -21,16 +22,18 @@ final class MemberAddresses {
 
   private MemberAddresses() {}
 
-  /// The current addresses. Names without an address are left out.
-  static Set<InetSocketAddress> of(List<MemberName> names) {
-    Set<InetSocketAddress> addresses = new LinkedHashSet<>();
+  /// The current addresses of each name. A headless service without a pod has none.
+  static Map<MemberName, List<InetSocketAddress>> of(List<MemberName> names) {
+    Map<MemberName, List<InetSocketAddress>> addresses = new LinkedHashMap<>();
     for (MemberName name : names) {
       try {
-        for (InetAddress address : InetAddress.getAllByName(name.host())) {
-          addresses.add(new InetSocketAddress(address, name.port()));
-        }
+        addresses.put(
+            name,
+            Stream.of(InetAddress.getAllByName(name.host()))
+                .map(address -> new InetSocketAddress(address, name.port()))
+                .toList());
       } catch (UnknownHostException _) {
-        // A headless service without a pod has no address.
+        addresses.put(name, List.of());
       }
     }
     return addresses;

@@ -16,7 +16,7 @@ final class MemberProblems {
   private final ClusterObserver observer;
   private final Map<InetSocketAddress, Problem> problems = new HashMap<>();
 
-  private record Problem(long sinceNs, String reported) {}
+  private record Problem(long sinceNs, String reported, String latest) {}
 
   MemberProblems(ClusterObserver observer) {
     this.observer = observer;
@@ -33,13 +33,20 @@ final class MemberProblems {
   private void report(InetSocketAddress member, String why, long toleratedNs) {
     long nowNs = System.nanoTime();
     synchronized (this) {
-      Problem known = problems.computeIfAbsent(member, _ -> new Problem(nowNs, ""));
-      if (nowNs - known.sinceNs() < toleratedNs || known.reported().equals(why)) {
+      Problem known = problems.getOrDefault(member, new Problem(nowNs, "", why));
+      boolean isNews = nowNs - known.sinceNs() >= toleratedNs && !known.reported().equals(why);
+      problems.put(member, new Problem(known.sinceNs(), isNews ? why : known.reported(), why));
+      if (!isNews) {
         return;
       }
-      problems.put(member, new Problem(known.sinceNs(), why));
     }
     observer.onProblem(Addresses.format(member), why);
+  }
+
+  /// Why there is no connection to a member.
+  synchronized String latest(InetSocketAddress member) {
+    Problem known = problems.get(member);
+    return known == null ? "not connected yet" : known.latest();
   }
 
   synchronized void solved(InetSocketAddress member) {

@@ -11,6 +11,7 @@ import java.lang.System.Logger.Level;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.function.Function;
+import org.beaconrelay.server.transport.ProxyHeader;
 
 /// A connection to the admin port: one request, one response, then it is closed.
 ///
@@ -105,15 +106,19 @@ final class AdminConnection {
     byte[] head = new byte[MAX_HEAD_BYTES];
     int length = 0;
     while (true) {
-      int end = endOf(head, length);
+      // A load balancer can send a PROXY header with its health checks too. Its addresses are of no
+      // use here.
+      ProxyHeader proxy = ProxyHeader.of(head, length);
+      int start = proxy instanceof ProxyHeader.Complete complete ? complete.length() : 0;
+      int end = proxy instanceof ProxyHeader.Incomplete ? -1 : endOf(head, start, length);
       if (end >= 0) {
-        return new String(head, 0, end, ISO_8859_1);
+        return new String(head, start, end - start, ISO_8859_1);
       }
       if (length == head.length) {
         throw new BadRequestException(431, "request header too large: at most 8 KiB");
       }
       int count = in.read(head, length, head.length - length);
-      if (count < 0 && length == 0) {
+      if (count < 0 && length == start) {
         return "";
       }
       if (count < 0) {
@@ -124,8 +129,8 @@ final class AdminConnection {
   }
 
   /// Index of the empty line, or -1.
-  private static int endOf(byte[] head, int length) {
-    for (int i = 0; i + 3 < length; i++) {
+  private static int endOf(byte[] head, int start, int length) {
+    for (int i = start; i + 3 < length; i++) {
       if (head[i] == '\r' && head[i + 1] == '\n' && head[i + 2] == '\r' && head[i + 3] == '\n') {
         return i + 2;
       }

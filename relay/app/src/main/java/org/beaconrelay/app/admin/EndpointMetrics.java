@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.beaconrelay.app.admin.Metric.Sample;
+import org.beaconrelay.endpoint.pki.Validity;
 import org.beaconrelay.endpoint.status.BridgeStatus;
 import org.beaconrelay.endpoint.status.EndpointStatus;
 import org.beaconrelay.endpoint.status.PeerStatus;
@@ -143,7 +144,11 @@ public final class EndpointMetrics {
           gauge(
               "beacon_endpoint_certificate_expiry_timestamp_seconds",
               "When the certificate or the bridge CA expires, in seconds since 1970.",
-              status -> status.certificateExpires().getEpochSecond()));
+              status -> status.certificateExpires().getEpochSecond()),
+          gauge(
+              "beacon_endpoint_certificate_lifetime_seconds",
+              "For how long that certificate was issued.",
+              status -> Validity.lifetime(status.expiring()).toSeconds()));
 
   private EndpointMetrics() {}
 

@@ -206,7 +206,9 @@ record EndpointReport(
             bridge.connections(),
             bridge.tunnels(),
             bridge.services().stream()
-                .map(name -> bridge.unreachable().contains(name) ? name + " (unreachable)" : name)
+                .map(
+                    name ->
+                        bridge.unreachable().contains(name) ? name + " (down or unhealthy)" : name)
                 .collect(Collectors.joining(", ")));
   }
 

@@ -1,9 +1,10 @@
 package org.beaconrelay.app.admin;
 
-import java.time.Instant;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.function.Supplier;
 import org.beaconrelay.app.version.BuildInfo;
+import org.beaconrelay.cluster.AbsentMember;
 import org.beaconrelay.cluster.Cluster;
 import org.beaconrelay.cluster.MemberStatus;
 import org.beaconrelay.server.settings.LimitSettings;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param openFiles limit on file descriptors
 /// @param tls mode of the outer TLS: `off`, `self-signed`, `certificate`
 /// @param certificateSha256 64 hex digits; null without outer TLS
-/// @param certificateExpires null without outer TLS
+/// @param certificate null without outer TLS
 public record RelayFacts(
     BuildInfo build,
     RelaySettings settings,
@@ -24,11 +25,15 @@ public record RelayFacts(
     int openFiles,
     String tls,
     Supplier<@Nullable String> certificateSha256,
-    Supplier<@Nullable Instant> certificateExpires,
+    Supplier<@Nullable X509Certificate> certificate,
     LogFacts log) {
   /// The other replicas.
   List<MemberStatus> members() {
     return cluster == null ? List.of() : cluster.members();
+  }
+
+  List<AbsentMember> absentMembers() {
+    return cluster == null ? List.of() : cluster.absentMembers();
   }
 
   /// `--max-links-per-address`, or null if it is off.

@@ -8,6 +8,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.beaconrelay.app.admin.Metric.Sample;
+import org.beaconrelay.endpoint.pki.Validity;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.server.Census;
 import org.beaconrelay.server.LoopStatus;
@@ -177,6 +178,10 @@ public record RelayMetrics(Relay relay, Census census, RelayFacts facts, SelfAud
                   + " --cluster-listen.",
               now -> 1 + now.facts.members().size()),
           gauge(
+              "beacon_replicas_absent",
+              "Replicas of --cluster-peers or --cluster-dns to which there is no connection.",
+              now -> now.facts.absentMembers().size()),
+          gauge(
               "beacon_replicas_enabled",
               "1 with --cluster-listen, else 0.",
               now -> now.facts.cluster() == null ? 0 : 1),
@@ -219,8 +224,15 @@ public record RelayMetrics(Relay relay, Census census, RelayFacts facts, SelfAud
               "",
               "When the relay's certificate expires, in seconds since 1970. Absent with --tls off.",
               now ->
-                  Stream.ofNullable(now.facts.certificateExpires().get())
-                      .map(expires -> new Sample(expires.getEpochSecond()))),
+                  Stream.ofNullable(now.facts.certificate().get())
+                      .map(own -> new Sample(own.getNotAfter().toInstant().getEpochSecond()))),
+          gauge(
+              "beacon_certificate_lifetime_seconds",
+              "",
+              "For how long that certificate was issued.",
+              now ->
+                  Stream.ofNullable(now.facts.certificate().get())
+                      .map(own -> new Sample(Validity.lifetime(own).toSeconds()))),
           counter(
               "beacon_log_records_written_total",
               "Records written to the connection log.",

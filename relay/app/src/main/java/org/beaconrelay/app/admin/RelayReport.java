@@ -3,6 +3,7 @@ package org.beaconrelay.app.admin;
 import static org.beaconrelay.app.admin.Metric.word;
 import static org.beaconrelay.app.terminal.JsonText.object;
 
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -13,6 +14,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.beaconrelay.app.admin.RecentLoad.Load;
+import org.beaconrelay.app.supervisor.ExpiryWarnings;
 import org.beaconrelay.app.supervisor.ServiceState;
 import org.beaconrelay.app.terminal.JsonText;
 import org.beaconrelay.protocol.RejectReason;
@@ -57,6 +59,10 @@ record RelayReport(
             IntStream.range(0, census.loops().size()).mapToObj(this::loop).toList(),
             "replicas",
             members(),
+            "absent_replicas",
+            facts.absentMembers().stream()
+                .map(member -> object("address", member.place(), "problem", member.problem()))
+                .toList(),
             "bytes",
             bytes(),
             "pipes",
@@ -178,9 +184,10 @@ record RelayReport(
             "listen", relay.addresses().stream().map(Addresses::format).toList(),
             "tls", facts.tls(),
             "certificate_sha256", facts.certificateSha256().get());
-    Instant expires = facts.certificateExpires().get();
-    if (expires != null) {
-      about.put("certificate_expires", expires.toEpochMilli());
+    X509Certificate certificate = facts.certificate().get();
+    if (certificate != null) {
+      about.put("certificate_expires", certificate.getNotAfter().toInstant().toEpochMilli());
+      about.put("certificate_expires_soon", ExpiryWarnings.isDue(certificate, Instant.now()));
     }
     about.putAll(
         object(
@@ -233,6 +240,20 @@ record RelayReport(
 
   Response text(RecentFailures failures, ServiceState service) {
     StatusText text = new StatusText("relay", facts.build().version(), reasons, service);
+    facts
+        .absentMembers()
+        .forEach(
+            member ->
+                text.add(
+                    "problem",
+                    "no connection to replica %s: %s".formatted(member.place(), member.problem())));
+    facts.members().stream()
+        .filter(member -> !member.responds())
+        .forEach(
+            member ->
+                text.add(
+                    "problem",
+                    "replica %s does not respond".formatted(Addresses.format(member.address()))));
     int alone = census.waitingBrokers();
     if (alone > 0) {
       text.add(
@@ -261,6 +282,10 @@ record RelayReport(
                     census.waitingLinks(), census.links(), facts.settings().limits().maxLinks()))
         .add("busiest source", busiestSource())
         .add("replicas", replicas());
+    String pin = facts.certificateSha256().get();
+    if (pin != null) {
+      text.add("certificate", "sha256 " + pin);
+    }
     addLoops(text);
     return text.answer();
   }
@@ -295,7 +320,7 @@ record RelayReport(
 
   private String replicas() {
     return facts.members().isEmpty()
-        ? "no others"
+        ? facts.absentMembers().isEmpty() ? "no others" : "connected to none"
         : facts.members().stream()
             .map(member -> Addresses.format(member.address()))
             .collect(Collectors.joining(", ", "connected to ", ""));

@@ -54,7 +54,7 @@ public final class CheckCommand implements Subcommand {
             "Takes the options, variables and file of 'beacon broker', and prints a line for",
             "each hop, with what to change if it fails. Then it prints the roots of trust. It",
             "listens nowhere, writes no file, and does not use up an invitation.",
-            "With the options of 'beacon bridge', it tests the relay's TLS and the services.",
+            "With the options of 'beacon bridge', it tests the relays and the services.",
             "Without options, it reads broker.conf or else bridge.conf in /etc/beacon.")
         .footer(
             "  beacon check --config /etc/beacon/broker.conf",
@@ -112,6 +112,16 @@ public final class CheckCommand implements Subcommand {
     sections.addAll(path.sections());
     if (store != null) {
       sections.add(store.join());
+    }
+    if (subject.process() != null) {
+      boolean hasFailed = new Report(sections, List.of()).lines(Status.FAIL).findAny().isPresent();
+      sections.add(
+          new Section(
+              "running " + subject.process().role(),
+              List.of(
+                  hasFailed
+                      ? ProcessCheck.line(Status.SKIP, "not tested", "")
+                      : subject.process().run(timeout))));
     }
     List<TrustRoot> roots = new ArrayList<>(path.roots());
     BuildInfo build = BuildInfo.read();

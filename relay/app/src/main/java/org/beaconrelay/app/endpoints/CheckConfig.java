@@ -1,8 +1,10 @@
 package org.beaconrelay.app.endpoints;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -23,8 +25,12 @@ import org.beaconrelay.endpoint.check.BrokerCheck;
 import org.beaconrelay.endpoint.check.PathCheck;
 import org.beaconrelay.endpoint.check.RelayRoute;
 import org.beaconrelay.endpoint.check.ServiceNames;
+import org.beaconrelay.endpoint.enrol.BridgeFolder;
+import org.beaconrelay.endpoint.enrol.StoreSetup;
 import org.beaconrelay.endpoint.pki.CertificateFile;
+import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
+import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.server.HostLimits;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +42,9 @@ final class CheckConfig {
   /// What is tested.
   ///
   /// @param store null unless it is a bridge with a secret store
-  record Subject(PathCheck.Subject path, @Nullable StoreCheck store) {}
+  /// @param process null if the running process cannot be asked
+  record Subject(
+      PathCheck.Subject path, @Nullable StoreCheck store, @Nullable ProcessCheck process) {}
 
   private CheckConfig() {}
 
@@ -113,7 +121,9 @@ final class CheckConfig {
             Collections.min(List.of(config.settings().waitTimeout(), MAX_PAIRING_TIME)),
             config.endpoint().requirePostQuantum(),
             names),
-        null);
+        null,
+        // With --ready 0, a healthy broker has no tunnel before its first caller.
+        config.settings().ready() == 0 ? null : ProcessCheck.of(config.endpoint()));
   }
 
   private static @Nullable Subject bridge(OptionValues values, ServiceNames names) {
@@ -133,13 +143,32 @@ final class CheckConfig {
         new BridgeCheck.Settings(
             routeOf(config.endpoint()),
             config.endpoint().identities().stream().map(EndpointIdentity::bridgeCa).toList(),
+            hashesOf(config, values.find(EndpointOptions.KEPT_IDENTITY)),
             services,
             config.newHealthChecks(),
             config.settings().proxyHeader(),
             names),
         config.store() == null
             ? null
-            : new StoreCheck(config.store(), config.endpoint().admin().orElse(null)));
+            : new StoreCheck(config.store(), config.endpoint().admin().orElse(null)),
+        ProcessCheck.of(config.endpoint()));
+  }
+
+  private static BridgeCheck.Hashes hashesOf(BridgeConfig config, @Nullable Path directory) {
+    return () -> {
+      if (config.store() != null) {
+        return List.of(InfoHash.ofHex(StoreSetup.readInfoHash(config.store())));
+      }
+      if (directory == null || !BridgeFolder.exists(directory)) {
+        return config.endpoint().identities().stream().map(EndpointIdentity::infoHash).toList();
+      }
+      try {
+        return List.of(
+            InfoHash.ofHex(BridgeFolder.open(directory, InstantSource.system()).infoHash()));
+      } catch (PkiException e) {
+        throw new IOException(e.problem(), e);
+      }
+    };
   }
 
   private static RelayRoute routeOf(EndpointConfig endpoint) {

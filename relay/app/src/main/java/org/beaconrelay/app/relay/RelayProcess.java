@@ -290,6 +290,7 @@ public final class RelayProcess {
   }
 
   private RelayFacts facts() {
+    RelayIdentity identity = config.tls().identity();
     return new RelayFacts(
         BuildInfo.read(),
         settings,
@@ -297,7 +298,7 @@ public final class RelayProcess {
         config.host().limits().openFiles(),
         config.tls().label(),
         config.tls()::sha256,
-        config.tls().identity() == null ? () -> null : config.tls().identity()::expires,
+        identity == null ? () -> null : () -> identity.certificate().certificate(),
         new LogFacts(
             config.log(),
             LogDestinations.label(config.log().destination()),

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.beaconrelay.app.terminal.Terminal;
+import org.beaconrelay.endpoint.pki.Validity;
 import org.jspecify.annotations.Nullable;
 
 /// Warns 30 days, 7 days and 1 day before a certificate expires, or earlier in the life of one that
@@ -59,7 +60,7 @@ public final class ExpiryWarnings {
   /// The number of warnings that are due.
   private static long due(X509Certificate certificate, Instant now) {
     Instant end = certificate.getNotAfter().toInstant();
-    Duration life = Duration.between(certificate.getNotBefore().toInstant(), end);
+    Duration life = Validity.lifetime(certificate);
     double share = Math.min(1, (double) life.toMillis() / LONG_LIFE.toMillis());
     long left = Duration.between(now, end).toMillis();
     return NOTICES.stream().filter(notice -> left < share * notice.toMillis()).count();

@@ -115,6 +115,17 @@ final class AdminPortIT {
   }
 
   @Test
+  void answersBehindAProxyHeader() throws Exception {
+    String version2 = "\r\n\r\n\0\r\nQUIT\n \0\0\0";
+    for (String header : List.of("PROXY TCP4 192.0.2.1 192.0.2.2 1 2\r\n", version2)) {
+      assertThat(exchange(header + "GET /small HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 200 ");
+      assertThat(exchange(header + header + "GET /small HTTP/1.0\r\n\r\n"))
+          .startsWith("HTTP/1.1 400 ");
+    }
+    assertThat(exchange("PUT /small HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 405 ");
+  }
+
+  @Test
   void rejectsOtherMethods() throws Exception {
     HttpResponse<String> response = send("DELETE", "/small");
     assertThat(response.statusCode()).isEqualTo(405);

@@ -1,22 +1,29 @@
 package org.beaconrelay.endpoint.check;
 
 import io.netty.channel.EventLoopGroup;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.beaconrelay.client.RejectedException;
 import org.beaconrelay.endpoint.bridge.CallerProxyHeader;
 import org.beaconrelay.endpoint.bridge.NamedService;
 import org.beaconrelay.endpoint.check.Line.Status;
 import org.beaconrelay.endpoint.check.Report.Kind;
 import org.beaconrelay.endpoint.check.Report.Section;
+import org.beaconrelay.endpoint.dial.DialledLink;
+import org.beaconrelay.endpoint.dial.Replica;
 import org.beaconrelay.endpoint.net.ByteStream;
+import org.beaconrelay.endpoint.net.ErrorText;
+import org.beaconrelay.protocol.BridgeTag;
+import org.beaconrelay.protocol.InfoHash;
 import org.jspecify.annotations.Nullable;
 
-/// Tests what a bridge connects to: its relays up to the outer TLS, and its services. It never
-/// announces: its link would be the newest at the relay, and catch a real broker.
+/// Tests what a bridge connects to: its relays, and its services. It never announces as a bridge:
+/// its link would be the newest at the relay, and catch a real broker.
 ///
 /// **Thread:** confined to one; blocks.
 public final class BridgeCheck {
@@ -25,12 +32,19 @@ public final class BridgeCheck {
 
   private static final String NO_CALLER_V2 = "\r\n\r\n\0\r\nQUIT\n \0\0\0";
 
+  /// Reads the info_hashes of the bridge. Blocks.
+  public interface Hashes {
+    /// @return empty if the bridge has no CA yet
+    List<InfoHash> read() throws IOException;
+  }
+
   /// @param bridgeCas those that are known without the key of a CA
   /// @param proxyHeader null if the services expect none
   /// @param healthChecks by offered name. Each says why its service is unhealthy, or nothing.
   public record Settings(
       RelayRoute route,
       List<X509Certificate> bridgeCas,
+      Hashes hashes,
       List<NamedService> services,
       Map<String, Supplier<String>> healthChecks,
       @Nullable CallerProxyHeader proxyHeader,
@@ -51,26 +65,19 @@ public final class BridgeCheck {
     settings
         .bridgeCas()
         .forEach(ca -> roots.add(Kind.BRIDGE_CA, "its SHA-256 is the info_hash", ca));
-    RelayHops relay = new RelayHops(loops, settings.route().trust(), roots);
+    Lines own = new Lines();
+    List<InfoHash> hashes = readHashes(own);
     List<Section> sections =
         new ArrayList<>(
             new EachAddress(
                     settings.route(),
-                    List.of(Hop.OUTER_TLS),
-                    (replica, lines) -> relay.open(replica, null, lines).close())
+                    List.of(Hop.OUTER_TLS, Hop.PROOF),
+                    (replica, lines) -> checkRelay(replica, hashes, lines))
                 .sections());
-    Lines untested = new Lines();
-    if (settings.bridgeCas().isEmpty()) {
-      untested.skipRest(
-          List.of(Hop.CERTIFICATE),
-          "The bridge's identity is not read. To test that, run `beacon brokers` for this"
-              + " bridge");
+    if (!own.toList().isEmpty()) {
+      sections.add(new Section("identity", own.toList()));
     }
-    untested.skipRest(
-        List.of(Hop.PROOF),
-        "An announce here could catch a real broker. `beacon status` says whether the relay accepts"
-            + " the bridge");
-    sections.add(new Section("identity", untested.toList()));
+
     Lines lines = new Lines();
     ServiceHops hops = new ServiceHops(settings.names(), roots);
     for (NamedService service : settings.services()) {
@@ -83,6 +90,39 @@ public final class BridgeCheck {
     }
     sections.add(new Section("services", lines.toList()));
     return sections;
+  }
+
+  private List<InfoHash> readHashes(Lines lines) {
+    String why = "The bridge has no CA yet. Its first start creates one";
+    try {
+      List<InfoHash> hashes = settings.hashes().read();
+      if (!hashes.isEmpty()) {
+        return hashes;
+      }
+    } catch (IOException e) {
+      why = "The bridge's identity cannot be read: " + ErrorText.of(e);
+    }
+    lines.skipRest(List.of(Hop.CERTIFICATE), why);
+    return List.of();
+  }
+
+  private void checkRelay(Replica replica, List<InfoHash> hashes, Lines lines) throws BrokenHop {
+    RelayHops relay = new RelayHops(loops, settings.route().trust(), roots);
+    if (hashes.isEmpty()) {
+      relay.open(replica, null, lines).close();
+    }
+    for (InfoHash hash : hashes) {
+      try (DialledLink link = relay.open(replica, null, lines.has(Hop.TCP) ? new Lines() : lines)) {
+        link.askIfAllowed(hash);
+        lines.ok(Hop.PROOF, "the relay allows the bridge CA and this address");
+      } catch (IOException e) {
+        if (RejectedException.isOfTag(e, BridgeTag.LIST)) {
+          lines.skipRest(List.of(Hop.PROOF), "A relay of 0.1.0 cannot be asked");
+          return;
+        }
+        throw new BrokenHop(Hop.PROOF, e, BridgeHops.adviceOn(e));
+      }
+    }
   }
 
   private void checkHealth(NamedService service, Lines lines) {

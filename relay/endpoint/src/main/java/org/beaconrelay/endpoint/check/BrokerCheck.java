@@ -143,7 +143,15 @@ public final class BrokerCheck {
     lines.ok(Hop.OFFER, offer.names().isEmpty() ? "no service" : offer.toString());
     String connected = "the bridge has connected, through " + bridge.version().alpn();
     for (String service : offer.names()) {
-      services.check(service, () -> connect(bridge.tunnel(), service), connected, lines);
+      if (services.check(service, () -> connect(bridge.tunnel(), service), connected, lines)
+          && bridge.tunnel().isUnhealthy(service)) {
+        lines.fail(
+            service,
+            new BrokenHop(
+                Hop.HEALTH,
+                "the bridge connects, but its health check of the service fails",
+                "Unseal the node, or correct --health-check at the bridge. Run `beacon check` beside the bridge"));
+      }
     }
     return offer;
   }

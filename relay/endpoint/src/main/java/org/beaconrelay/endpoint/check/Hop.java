@@ -20,7 +20,8 @@ public enum Hop {
   SERVICE_TLS,
   HEALTH,
   STORE,
-  LIST_AGE;
+  LIST_AGE,
+  PROCESS;
 
   /// Its name in the output, such as `outer-tls`.
   public String label() {

@@ -31,20 +31,24 @@ record ServiceHops(ServiceNames names, TrustRoots roots) {
   }
 
   /// @param connected the result if `dial` succeeds
-  void check(String service, Dial dial, String connected, Lines lines) {
+  /// @return whether it has connected
+  boolean check(String service, Dial dial, String connected, Lines lines) {
     String host = names.hostOf(service);
     try (ByteStream stream = dial.connect()) {
       lines.add(Hop.SERVICE, service, Status.OK, connected, "");
       if (host != null) {
         checkTls(service, host, stream, lines);
       }
+      return true;
     } catch (BrokenHop e) {
       lines.fail(service, e);
       if (host != null && e.hop == Hop.SERVICE) {
         lines.add(Hop.SERVICE_TLS, service, Status.SKIP, "not tested", "");
       }
+      return e.hop != Hop.SERVICE;
     } catch (IOException e) {
       lines.fail(service, new BrokenHop(Hop.SERVICE, e, "The connection did not end. Try again"));
+      return false;
     }
   }
 

@@ -24,6 +24,7 @@ import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.endpoint.session.FlowControl;
 import org.beaconrelay.endpoint.session.ProtocolException;
 import org.beaconrelay.endpoint.session.RefuseReason;
+import org.beaconrelay.endpoint.tunnel.BridgeNotice;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.beaconrelay.endpoint.tunnel.FrameHeader;
@@ -46,6 +47,11 @@ final class SharedProbe extends ChannelInboundHandlerAdapter
   /// How far a service may send. More than any TLS handshake needs.
   private static final long LIMIT_BYTES = 256 << 10;
 
+  /// A connection that succeeds changes a bridge's notice, which then arrives within this time.
+  private static final Duration NOTICE_TIME = Duration.ofSeconds(1);
+
+  private static final Duration NOTICE_POLL = Duration.ofMillis(20);
+
   /// The bridge takes no new callers.
   static final class StoppingException extends IOException {
     private static final long serialVersionUID = 1L;
@@ -65,6 +71,7 @@ final class SharedProbe extends ChannelInboundHandlerAdapter
   private final Map<Integer, Connection> connections = new HashMap<>();
 
   private ServiceOffer offer = ServiceOffer.NONE;
+  private volatile BridgeNotice notice = BridgeNotice.NONE;
   private boolean hasSession;
   private long arrivedBytes;
   private @Nullable Connection receiving;
@@ -101,6 +108,17 @@ final class SharedProbe extends ChannelInboundHandlerAdapter
       Waits.await(first.connected, atMost);
     }
     return new Connection(service);
+  }
+
+  @Override
+  public boolean isUnhealthy(String service) {
+    long endNs = System.nanoTime() + NOTICE_TIME.toNanos();
+    while (notice.unreachable().names().contains(service)) {
+      if (System.nanoTime() - endNs > 0 || !Waits.sleep(NOTICE_POLL)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private final class Connection implements ByteStream {
@@ -260,8 +278,15 @@ final class SharedProbe extends ChannelInboundHandlerAdapter
       case DENIED -> throw new DeniedException("this broker", DenyReason.of(in.readByte()));
       case STOP -> throw new StoppingException();
       case QUIT -> throw new EOFException("the bridge ended the session");
-      case PONG, ARRIVED, NOTICE, CLOSE, ABORTING -> {} // the connections of a probe go on
+      case NOTICE -> onNotice(number, in);
+      case PONG, ARRIVED, CLOSE, ABORTING -> {} // the connections of a probe go on
       default -> onConnectionFrame(type, number, in);
+    }
+  }
+
+  private void onNotice(int number, ByteBuf in) throws ProtocolException {
+    if (number == SharedFrame.OF_BRIDGE) {
+      notice = BridgeNotice.read(in);
     }
   }
 

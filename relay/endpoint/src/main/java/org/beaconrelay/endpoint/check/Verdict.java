@@ -45,7 +45,7 @@ record Verdict(List<Visit> visits, Set<String> used, List<String> withTlsName, b
     }
     return switch (line.hop()) {
       case OFFER -> judgeOffer(visit, offer, line);
-      case SERVICE, SERVICE_TLS -> judgeService(visit, line);
+      case SERVICE, SERVICE_TLS, HEALTH -> judgeService(visit, line);
       default -> line;
     };
   }
@@ -75,7 +75,7 @@ record Verdict(List<Visit> visits, Set<String> used, List<String> withTlsName, b
     }
     // A broker does not notice a wrong certificate, so it would not avoid that bridge.
     boolean isAvoided =
-        line.hop() == Hop.SERVICE
+        line.hop() != Hop.SERVICE_TLS
             && names.stream().allMatch(name -> hasStandIn(visit, other -> other.reaches(name)));
     return isAvoided ? avoided(line) : line;
   }

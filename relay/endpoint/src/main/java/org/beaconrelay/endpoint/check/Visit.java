@@ -31,13 +31,14 @@ record Visit(
     return offer != null && offer.has(name) && offer.resolve(name).equals(service);
   }
 
-  /// Whether the bridge has connected to the service that it has for `name`.
+  /// Whether the bridge has connected to the service that it has for `name`, and that is healthy.
   boolean reaches(String name) {
+    return has(name, Hop.SERVICE, Line.Status.OK) && !has(name, Hop.HEALTH, Line.Status.FAIL);
+  }
+
+  private boolean has(String name, Hop hop, Line.Status status) {
     return lines.stream()
         .anyMatch(
-            line ->
-                line.hop() == Hop.SERVICE
-                    && line.status() == Line.Status.OK
-                    && leadsTo(name, line.service()));
+            line -> line.hop() == hop && line.status() == status && leadsTo(name, line.service()));
   }
 }

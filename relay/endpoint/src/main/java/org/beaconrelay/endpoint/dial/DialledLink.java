@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.beaconrelay.client.RejectedException;
+import org.beaconrelay.client.RelayExchange;
 import org.beaconrelay.endpoint.net.DescriptorReserve;
 import org.beaconrelay.endpoint.net.GracefulClose;
 import org.beaconrelay.endpoint.net.Resets;
@@ -33,6 +34,7 @@ import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
 import org.beaconrelay.protocol.Announce;
 import org.beaconrelay.protocol.BridgeList;
 import org.beaconrelay.protocol.BridgeTag;
+import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.Proof;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.protocol.Role;
@@ -198,6 +200,33 @@ public final class DialledLink implements AutoCloseable {
   public BridgeList list() throws IOException {
     awaitPaired(BridgeTag.LIST, 0, () -> {});
     return Objects.requireNonNull(handshake.list());
+  }
+
+  /// Asks whether the relay allows an info_hash and this address, without a certificate. The link
+  /// cannot be paired, and is of no further use.
+  ///
+  /// @throws RejectedException if the relay rejects the announce
+  public void askIfAllowed(InfoHash infoHash) throws IOException {
+    RelayExchange.Prover givesUp =
+        (_, _) -> {
+          isChallenged = true;
+          throw new IOException("this link proves nothing");
+        };
+    try {
+      Waits.await(
+          handshake.announce(
+              channel(),
+              new Announce(Role.BROKER, true, infoHash, 0),
+              BridgeTag.LIST,
+              givesUp,
+              binding(),
+              () -> {}),
+          ANSWER_TIMEOUT);
+    } catch (IOException e) {
+      if (!isChallenged) { // a relay applies its access lists before it asks for a proof
+        throw e;
+      }
+    }
   }
 
   private byte[] binding() throws IOException {

@@ -5,6 +5,7 @@ import io.netty.util.AttributeKey;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.beaconrelay.endpoint.net.ErrorText;
 import org.beaconrelay.endpoint.net.HostPort;
 import org.beaconrelay.endpoint.status.EndpointObserver;
@@ -36,10 +38,12 @@ public final class Relays {
   ///
   /// @param proxies for the relays that are behind one
   /// @param known the last addresses of each
+  /// @param unknown those that have never had one
   private record Names(
       List<HostPort> relays,
       Map<HostPort, HttpProxy> proxies,
-      Map<HostPort, List<Replica>> known) {}
+      Map<HostPort, List<Replica>> known,
+      Map<HostPort, PeerStatus> unknown) {}
 
   /// Each link has the relay to which it leads.
   static final AttributeKey<Replica> LEADS_TO = AttributeKey.valueOf("beacon-relay");
@@ -47,7 +51,7 @@ public final class Relays {
   private final EndpointObserver observer;
   private final Resolver resolver;
   private final Map<Replica, Reachability> replicas = new ConcurrentHashMap<>();
-  private volatile Names names = new Names(List.of(), Map.of(), Map.of());
+  private volatile Names names = new Names(List.of(), Map.of(), Map.of(), Map.of());
 
   public Relays(EndpointObserver observer, Resolver resolver) {
     this.observer = observer;
@@ -60,7 +64,7 @@ public final class Relays {
   ///
   /// @param proxies for the relays that are behind one
   public void use(List<HostPort> relays, Map<HostPort, HttpProxy> proxies) {
-    names = new Names(relays, proxies, new ConcurrentHashMap<>());
+    names = new Names(relays, proxies, new ConcurrentHashMap<>(), new ConcurrentHashMap<>());
   }
 
   /// Resolves all relays, and reports every unknown name to the observer. While a name cannot be
@@ -74,9 +78,19 @@ public final class Relays {
       HttpProxy proxy = current.proxies().get(relay);
       try {
         current.known().put(relay, lookUp(relay, proxy));
+        current.unknown().remove(relay);
       } catch (UnknownHostException e) {
         String place = proxy == null ? relay.toString() : relay + ": proxy " + proxy.address();
         observer.onProblem("relay %s: %s".formatted(place, ErrorText.of(e)));
+        if (!current.known().containsKey(relay)) {
+          Peer peer =
+              new Peer("relay", relay.toString(), proxy == null ? "" : "proxy " + proxy.address());
+          current
+              .unknown()
+              .putIfAbsent(
+                  relay,
+                  new PeerStatus(peer, PeerStatus.State.LOST, Instant.now(), 0, ErrorText.of(e)));
+        }
       }
       found.addAll(current.known().getOrDefault(relay, List.of()));
     }
@@ -105,8 +119,8 @@ public final class Relays {
   }
 
   public List<PeerStatus> status() {
-    return replicas.values().stream()
-        .map(Reachability::status)
+    return Stream.concat(
+            replicas.values().stream().map(Reachability::status), names.unknown().values().stream())
         .sorted(Comparator.comparing(status -> status.peer().toString()))
         .toList();
   }

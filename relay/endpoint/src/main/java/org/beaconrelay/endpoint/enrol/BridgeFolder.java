@@ -56,6 +56,11 @@ public final class BridgeFolder extends BridgeIdentity {
     return new KeyedCertificateFile(directory.resolve(CA));
   }
 
+  /// Whether a bridge has created its identity there.
+  public static boolean exists(Path directory) {
+    return caFile(directory).exists();
+  }
+
   /// Opens the identity of a bridge.
   ///
   /// @throws PkiException if there is none, or it cannot be read

@@ -164,6 +164,11 @@ public final class StoreSetup {
         BRIDGE, Map.of(CA, ca.certificatePem(), "info_hash", BridgeIdentity.infoHashOf(ca)), 0);
   }
 
+  /// Reads the info_hash from the list of brokers, and not the key.
+  public static String readInfoHash(VersionedEntries store) throws IOException {
+    return ListHead.parse(StoreTurns.require(BROKERS, store.read(BROKERS))).list().infoHash();
+  }
+
   static KeyedCertificate readKey(VersionedEntries store) throws IOException {
     return parseKey(requireKey(store));
   }

@@ -38,6 +38,12 @@ public interface ServiceProbe {
   /// @throws RefusedException if the bridge says that it has not
   ByteStream connect(String service, Duration atMost) throws IOException;
 
+  /// Whether the bridge tells its brokers to avoid a service, although it has just connected to it.
+  /// Then its health check fails.
+  default boolean isUnhealthy(String service) {
+    return false;
+  }
+
   /// Ends the tunnel.
   void retire();
 

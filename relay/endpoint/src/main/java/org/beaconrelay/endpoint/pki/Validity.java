@@ -45,6 +45,15 @@ public final class Validity {
     return certificate.getNotBefore().toInstant().plus(CLOCK_TOLERANCE);
   }
 
+  /// For how long a certificate was issued. It leaves out the time by which Beacon dates the start
+  /// back, which would outweigh a short life.
+  public static Duration lifetime(X509Certificate certificate) {
+    Duration whole =
+        Duration.between(
+            certificate.getNotBefore().toInstant(), certificate.getNotAfter().toInstant());
+    return whole.compareTo(CLOCK_TOLERANCE) > 0 ? whole.minus(CLOCK_TOLERANCE) : whole;
+  }
+
   /// When half of a certificate's life is over.
   public static Instant halfTime(X509Certificate certificate) {
     Instant issued = issued(certificate);

@@ -126,11 +126,13 @@ public record EndpointStatus(
         return "--listen names no service, and no bridge has the default service any more";
       }
       return isOffered
-          ? "no bridge reaches its service"
+          ? "its service is down or unhealthy at every bridge"
           : "--listen names no service, and no bridge has exactly one, or one without a name";
     }
-    return "no bridge %s the service \"%s\" of --listen"
-        .formatted(isOffered ? "reaches" : "offers", service);
+    return (isOffered
+            ? "the service \"%s\" of --listen is down or unhealthy at every bridge"
+            : "no bridge offers the service \"%s\" of --listen")
+        .formatted(service);
   }
 
   /// Whether a relay is connected.

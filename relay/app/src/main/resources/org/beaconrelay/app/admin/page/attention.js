@@ -1,7 +1,7 @@
 // What an operator should look at, above everything else.
 
 const NEARLY_FULL = 0.9;
-const EXPIRES_SOON_MS = 30 * 86400e3;
+
 
 const isSaturated = loop => loop.cpu_percent > 100 * NEARLY_FULL;
 
@@ -21,6 +21,7 @@ function concerns(now) {
   if (alone > 0) list.push(`${number(alone)} broker ${alone === 1 ? "link waits" : "links wait"}, because the wanted bridge is not here.`);
   list.push(...failed(now, "handshake", "failed handshake", "failed handshakes"));
   list.push(...failed(now, "limit", "link over a limit", "links over a limit"));
+  list.push(...now.absent_replicas.map(replica => `No connection to replica ${replica.address}: ${replica.problem}.`));
   const silent = now.replicas.filter(replica => !replica.responds);
   if (silent.length > 0) list.push(`No response from ${silent.map(replica => replica.address).join(", ")}.`);
   for (const [name, used, most] of [["links", now.links.open, now.links.limit], ["descriptors", now.descriptors.open, now.descriptors.limit]]) {
@@ -32,8 +33,7 @@ function concerns(now) {
   }
   const saturated = now.loops.filter(isSaturated).length;
   if (saturated > 0) list.push(`${saturated} of ${now.loops.length} event loops ${saturated === 1 ? "uses" : "use"} more than 90% of a core.`);
-  const expires = now.relay.certificate_expires;
-  if (expires < now.at + EXPIRES_SOON_MS) list.push(`The certificate expires at ${moment(expires)}.`);
+  if (now.relay.certificate_expires_soon) list.push(`The certificate expires at ${moment(now.relay.certificate_expires)}.`);
   if (now.log.dropped > 0) list.push(`The connection log has lost ${number(now.log.dropped)} records.`);
   if (now.bugs > 0) list.push(`${number(now.bugs)} links were closed because of a defect. Please report it.`);
   return list;

@@ -18,13 +18,14 @@ function showTiles(now) {
 }
 
 function showReplicas(now) {
-  $("replicas-section").hidden = now.replicas.length === 0;
-  fill(
-    "replicas",
-    now.replicas.map(replica =>
+  const rows = [
+    ...now.absent_replicas.map(replica => row(replica.address, cell("absent"), cell("–", "number"))),
+    ...now.replicas.map(replica =>
       row(replica.address, cell(replica.responds ? "connected" : "does not respond"), cell(number(replica.waiting_bridges), "number")),
     ),
-  );
+  ];
+  $("replicas-section").hidden = rows.length === 0;
+  fill("replicas", rows);
 }
 
 function meterOf(label, share) {

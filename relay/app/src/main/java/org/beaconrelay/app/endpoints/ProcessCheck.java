@@ -1,0 +1,106 @@
+package org.beaconrelay.app.endpoints;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.beaconrelay.app.report.AdminClient;
+import org.beaconrelay.app.terminal.IoProblems;
+import org.beaconrelay.endpoint.check.Hop;
+import org.beaconrelay.endpoint.check.Line;
+import org.beaconrelay.endpoint.check.Line.Status;
+import org.beaconrelay.endpoint.net.Waits;
+import org.jspecify.annotations.Nullable;
+
+/// The part of `beacon check` that asks the running bridge or broker whether it is ready. That
+/// process can have other options, files and rights than the check.
+///
+/// **Thread:** any; blocks.
+///
+/// @param role `bridge` or `broker`
+record ProcessCheck(String role, InetSocketAddress admin) {
+  /// Enough for a process that has just started, and for a health check to pass again.
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+  private static final Duration PAUSE = Duration.ofMillis(250);
+
+  /// @return null if it has no admin port, or one that the kernel chooses
+  static @Nullable ProcessCheck of(EndpointConfig config) {
+    return config
+        .admin()
+        .filter(address -> address.getPort() != 0)
+        .map(address -> new ProcessCheck(config.role().name().toLowerCase(Locale.ROOT), address))
+        .orElse(null);
+  }
+
+  /// @param timeout that of the check
+  Line run(Duration timeout) {
+    long endNs = System.nanoTime() + Math.min(PATIENCE.toNanos(), timeout.toNanos() / 2);
+    Line late =
+        line(
+            Status.FAIL,
+            "the admin port does not answer within --timeout",
+            "The %s may hang. Restart it".formatted(role));
+    return CompletableFuture.supplyAsync(() -> askUntil(endNs), Thread.ofVirtual()::start)
+        .completeOnTimeout(late, timeout.toMillis(), TimeUnit.MILLISECONDS)
+        .join();
+  }
+
+  private Line askUntil(long endNs) {
+    Line line = ask();
+    while (line.status() == Status.FAIL && System.nanoTime() - endNs < 0 && Waits.sleep(PAUSE)) {
+      line = ask();
+    }
+    return line;
+  }
+
+  private Line ask() {
+    String status;
+    try {
+      status = AdminClient.read(admin, "/status.txt");
+    } catch (ConnectException _) {
+      return line(
+          Status.WARN,
+          "no %s runs at --admin".formatted(role),
+          "If it should, start it, or read its log: it may lack rights that this check has");
+    } catch (IOException e) {
+      return line(Status.WARN, "the admin port " + IoProblems.text(e), "See `beacon status`");
+    }
+    if (values(status, "role").stream().noneMatch(found -> found.startsWith(role))) {
+      return line(Status.WARN, "the process at --admin is no " + role, "Give each its own --admin");
+    }
+    String ready = String.join("", values(status, "ready"));
+    if (!ready.equals("yes")) {
+      return line(
+          Status.FAIL,
+          "the running %s is not ready: %s".formatted(role, ready.replaceFirst("^no: ", "")),
+          "The path works with these options. If they have changed, or a relay has refused the %s, restart it"
+              .formatted(role));
+    }
+    List<String> problems = values(status, "problem");
+    return problems.isEmpty()
+        ? line(Status.OK, "the running %s is ready".formatted(role), "")
+        : line(
+            Status.WARN,
+            "the running %s has a problem: %s".formatted(role, problems.getFirst()),
+            "See `beacon status`");
+  }
+
+  /// The lines of `beacon status` that have this name.
+  private static List<String> values(String status, String name) {
+    return Pattern.compile("(?m)^" + name + "  +(.*)$")
+        .matcher(status)
+        .results()
+        .map(found -> found.group(1))
+        .toList();
+  }
+
+  static Line line(Status status, String result, String advice) {
+    return new Line(Hop.PROCESS, "", status, 0, result, advice);
+  }
+}
