@@ -116,6 +116,12 @@ monitoring:
   # Labels for these, if your Prometheus selects by label, such as `release: prometheus`.
   labels: {}
 
+networkPolicy:
+  # Without it, every pod of the cluster can reach the admin port and a broker's listeners.
+  enabled: true
+  # Further rules, as in a NetworkPolicy. The README has those for Istio.
+  extraIngress: []
+
 image:
   # Where you keep the image of Beacon, such as registry.example.com/beacon.
   repository: localhost/beacon
@@ -153,5 +159,5 @@ priorityClassName: ""
 nodeSelector: {}
 affinity: {}
 tolerations: []
-# Settings of the pod's network, as beacon plan prints them: { net.ipv4.tcp_tw_reuse: "1" }
+# Settings of the pod's network, as beacon plan prints them: { net.ipv4.ip_local_port_range: "10000 65535" }
 sysctls: {}

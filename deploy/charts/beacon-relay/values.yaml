@@ -5,10 +5,11 @@ beacon:
   enabled: true
 
   # Number of relays. They act as one: it does not matter which of them a bridge or a broker reaches.
+  # Beside an autoscaler, write null.
   replicas: 3
 
   # Name of an existing secret with tls.crt, tls.key and ca.crt, with which replicas trust each other.
-  # By default, the chart creates it: with cert-manager if your cluster has that.
+  # By default, the chart creates it: with cert-manager if your cluster has that. For Argo CD, see the README.
   clusterSecret: ""
 
   ingress:
@@ -17,7 +18,7 @@ beacon:
 
     # Certificate of the relay. By default, the chart creates a self-signed one when you install it,
     # and keeps it during upgrades. Endpoints pin its SHA-256. Tools that render charts without a
-    # cluster, such as Argo CD, would replace it each time: set issuer or secret there.
+    # cluster, such as Argo CD, would replace it each time: see the README.
     tls:
       # Name of a cert-manager issuer. Needs ingress.host. With Let's Encrypt, it must use DNS-01: the
       # relay answers no HTTP.
@@ -62,6 +63,13 @@ monitoring:
   enabled: false
   # Labels for these, if your Prometheus selects by label, such as `release: prometheus`.
   labels: {}
+
+networkPolicy:
+  # Without it, every pod of the cluster can reach the admin port.
+  enabled: true
+  # Further rules, as in a NetworkPolicy. The README has those for Istio.
+  extraIngress: []
+  extraEgress: []
 
 image:
   # Where you keep the image of Beacon, such as registry.example.com/beacon.

@@ -1,3 +1,5 @@
+{{- $policy := .Values.networkPolicy | default dict }}
+{{- if ne (toString $policy.enabled) "false" }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -25,3 +27,7 @@ spec:
       from:
         {{- toYaml .Values.operator.broker.clients | nindent 8 }}
     {{- end }}
+    {{- with $policy.extraIngress }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+{{- end }}

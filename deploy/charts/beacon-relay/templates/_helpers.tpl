@@ -34,11 +34,9 @@ true
 {{- end -}}
 {{- end }}
 
-{{- /* The secret with which replicas trust each other. Empty if there is only one. */ -}}
+{{- /* The secret with which replicas trust each other. A single relay has it too, because it can be scaled without Helm. */ -}}
 {{- define "relay.clusterSecret" -}}
-{{- if gt (int .Values.beacon.replicas) 1 -}}
 {{ .Values.beacon.clusterSecret | default (printf "%s-%s" (include "relay.name" .) (ternary "cluster" "cluster-self-signed" (not (empty (include "relay.hasClusterIssuer" .))))) }}
-{{- end -}}
 {{- end }}
 
 {{- /* The options as environment variables. YAML reads on and off as booleans, and large numbers as floats. */ -}}
@@ -48,13 +46,11 @@ true
 {{- $_ := set $options "tls-cert" "/etc/beacon/tls/tls.crt" -}}
 {{- $_ := set $options "tls-key" "/etc/beacon/tls/tls.key" -}}
 {{- end -}}
-{{- if include "relay.clusterSecret" . -}}
 {{- $_ := set $options "cluster-listen" "0.0.0.0:7800" -}}
 {{- $_ := set $options "cluster-dns" (printf "%s-replicas" (include "relay.name" .)) -}}
 {{- $_ := set $options "cluster-cert" "/etc/beacon/cluster/tls.crt" -}}
 {{- $_ := set $options "cluster-key" "/etc/beacon/cluster/tls.key" -}}
 {{- $_ := set $options "cluster-ca" "/etc/beacon/cluster/ca.crt" -}}
-{{- end -}}
 {{- if .Values.beacon.allowedHashes -}}
 {{- $_ := set $options "allow-hash-file" "/etc/beacon/hashes/allowed" -}}
 {{- end -}}

@@ -6,7 +6,9 @@ metadata:
   labels:
     {{- include "relay.labels" . | nindent 4 }}
 spec:
+  {{- if not (kindIs "invalid" .Values.beacon.replicas) }}
   replicas: {{ .Values.beacon.replicas }}
+  {{- end }}
   selector:
     matchLabels:
       {{- include "relay.selector" . | nindent 6 }}
@@ -83,12 +85,10 @@ spec:
               {{- end }}
             - name: admin
               containerPort: 9443
-            {{- if include "relay.clusterSecret" . }}
             - name: cluster
               containerPort: 7800
             - name: hops
               containerPort: 7801
-            {{- end }}
           lifecycle:
             preStop:
               # Kubernetes still sends it new connections for a moment.
@@ -120,25 +120,20 @@ spec:
             capabilities:
               drop:
                 - ALL
-          {{- if or (include "relay.secret" .) (include "relay.clusterSecret" .) .Values.beacon.allowedHashes }}
           volumeMounts:
             {{- if include "relay.secret" . }}
             - name: tls
               mountPath: /etc/beacon/tls
               readOnly: true
             {{- end }}
-            {{- if include "relay.clusterSecret" . }}
             - name: cluster
               mountPath: /etc/beacon/cluster
               readOnly: true
-            {{- end }}
             {{- if .Values.beacon.allowedHashes }}
             - name: hashes
               mountPath: /etc/beacon/hashes
               readOnly: true
             {{- end }}
-          {{- end }}
-      {{- if or (include "relay.secret" .) (include "relay.clusterSecret" .) .Values.beacon.allowedHashes }}
       volumes:
         {{- with include "relay.secret" . }}
         - name: tls
@@ -146,18 +141,15 @@ spec:
             secretName: {{ . }}
             defaultMode: 0440
         {{- end }}
-        {{- with include "relay.clusterSecret" . }}
         - name: cluster
           secret:
-            secretName: {{ . }}
+            secretName: {{ include "relay.clusterSecret" . }}
             defaultMode: 0440
-        {{- end }}
         {{- if .Values.beacon.allowedHashes }}
         - name: hashes
           configMap:
             name: {{ include "relay.name" . }}-hashes
         {{- end }}
-      {{- end }}
       {{- with .Values.nodeSelector }}
       nodeSelector:
         {{- toYaml . | nindent 8 }}

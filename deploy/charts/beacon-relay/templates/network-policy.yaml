@@ -1,4 +1,5 @@
-{{- if .Values.beacon.enabled }}
+{{- $policy := .Values.networkPolicy | default dict }}
+{{- if and .Values.beacon.enabled (ne (toString $policy.enabled) "false") }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -21,7 +22,6 @@ spec:
         - namespaceSelector:
             matchLabels:
               kubernetes.io/metadata.name: {{ .Values.monitoring.namespace }}
-    {{- if include "relay.clusterSecret" . }}
     - ports:
         - port: cluster
         - port: hops
@@ -29,6 +29,9 @@ spec:
         - podSelector:
             matchLabels:
               {{- include "relay.selector" . | nindent 14 }}
+    {{- with $policy.extraIngress }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
   # A relay connects only to other replicas, whose addresses it looks up.
   egress:
     - ports:
@@ -46,8 +49,7 @@ spec:
         - port: {{ . }}
           protocol: TCP
         {{- end }}
-    {{- else }}
-  # A single relay opens no connections.
-  egress: []
+    {{- with $policy.extraEgress }}
+    {{- toYaml . | nindent 4 }}
     {{- end }}
 {{- end }}

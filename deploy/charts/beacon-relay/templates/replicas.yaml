@@ -1,4 +1,4 @@
-{{- if and .Values.beacon.enabled (include "relay.clusterSecret" .) }}
+{{- if .Values.beacon.enabled }}
 # Resolves to the addresses of all replicas, so that they find each other.
 apiVersion: v1
 kind: Service

@@ -66,7 +66,7 @@ scheduled:
   <<: *broker
   nodeSelector: { disk: fast }
   tolerations: [{ key: edge, operator: Exists }]
-  sysctls: { net.ipv4.tcp_tw_reuse: "1" }
+  sysctls: { net.ipv4.ip_local_port_range: "10000 65535" }
   resources: { limits: { memory: 1Gi } }
 registry:
   <<: *broker

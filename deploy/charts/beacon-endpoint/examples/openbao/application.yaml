@@ -15,9 +15,18 @@ spec:
     spec:
       restartPolicy: Never
       serviceAccountName: read-secret
+      securityContext: # as the profile `restricted` of Pod Security demands
+        runAsNonRoot: true
+        runAsUser: 100
+        seccompProfile:
+          type: RuntimeDefault
       containers:
         - name: application
           image: docker.io/openbao/openbao:2
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop: [ALL]
           command:
             - sh
             - -ec

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// A Helm chart of this project, used through a real helm.
@@ -110,5 +111,14 @@ record Chart(Path folder) {
   private JsonObject examples() throws IOException {
     return Yaml.read(
         Files.readString(Path.of("src/test/resources/" + folder.getFileName() + ".yaml")));
+  }
+
+  /// The blocks of values in its README that begin with this key.
+  List<JsonObject> valuesOfReadme(String key) throws IOException {
+    return Pattern.compile("(?s)```yaml\n(" + key + ":.*?)```")
+        .matcher(Files.readString(folder.resolve("README.md")))
+        .results()
+        .map(block -> Yaml.read(block.group(1)))
+        .toList();
   }
 }

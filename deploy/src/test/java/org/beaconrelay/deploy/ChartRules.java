@@ -86,4 +86,19 @@ final class ChartRules {
     assertThat(spec.get("terminationGracePeriodSeconds").getAsInt())
         .isGreaterThan(pauseSeconds + Integer.parseInt(drain.replace("s", "")) + 5);
   }
+
+  /// Adds the README's rules for a mesh to some values, and then turns the policy off.
+  ///
+  /// @return the policy with those rules
+  static JsonObject checkMesh(Chart chart, JsonObject values) throws IOException {
+    values.add(
+        "networkPolicy", chart.valuesOfReadme("networkPolicy").getFirst().get("networkPolicy"));
+    JsonObject policy = chart.render(values).the("NetworkPolicy");
+    assertThat(ManifestCheck.fault(policy)).isNull();
+    assertThat(Manifests.at(policy, "spec").get("ingress").toString()).contains("{\"port\":15008}");
+
+    values.add("networkPolicy", Yaml.read("{enabled: false}"));
+    assertThat(chart.render(values).of("NetworkPolicy")).isEmpty();
+    return Manifests.at(policy, "spec");
+  }
 }

@@ -166,7 +166,8 @@ final class EndpointChartIT {
   @Test
   void aPodGetsItsSysctls() throws IOException {
     assertThat(Chart.ENDPOINT.render(Chart.ENDPOINT.example("scheduled")).pod().toString())
-        .contains("\"sysctls\":[{\"name\":\"net.ipv4.tcp_tw_reuse\",\"value\":\"1\"}]");
+        .contains(
+            "\"sysctls\":[{\"name\":\"net.ipv4.ip_local_port_range\",\"value\":\"10000 65535\"}]");
   }
 
   @Test
@@ -371,5 +372,12 @@ final class EndpointChartIT {
     spec.remove("secretName");
     spec.remove("issuerRef");
     return spec;
+  }
+
+  @Test
+  void theNetworkPolicyTakesTheRulesOfAMesh() throws IOException {
+    JsonObject broker =
+        Yaml.read("{operator: {broker: {invitation: a, listeners: [{port: 8200}]}}}");
+    assertThat(ChartRules.checkMesh(Chart.ENDPOINT, broker).getAsJsonArray("ingress")).hasSize(3);
   }
 }

@@ -155,13 +155,29 @@ final class RelayChartIT {
   }
 
   @Test
-  void aSingleRelayNeedsNoClusterAndConnectsNowhere() throws IOException {
-    Manifests manifests = render("single");
-    assertThat(Manifests.at(manifests.the("NetworkPolicy"), "spec").get("egress"))
-        .hasToString("[]");
-    assertThat(manifests.of("Service")).hasSize(1);
-    assertThat(manifests.of("Secret")).hasSize(1);
-    assertThat(manifests.environment().keySet()).noneMatch(name -> name.contains("CLUSTER"));
+  void aSingleRelayCanBeScaled() throws IOException {
+    Manifests three = Chart.RELAY.render(Yaml.read("{beacon: {replicas: 3}}"));
+    for (String replicas : List.of("1", "null")) {
+      Manifests one = Chart.RELAY.render(Yaml.read("{beacon: {replicas: %s}}".formatted(replicas)));
+      assertThat(one.pod()).isEqualTo(three.pod());
+      assertThat(one.the("NetworkPolicy")).isEqualTo(three.the("NetworkPolicy"));
+      assertThat(one.of("Service")).isEqualTo(three.of("Service"));
+    }
+  }
+
+  @Test
+  void twoRenderingsAreEqualWithEachAdviceForArgo() throws IOException {
+    List<JsonObject> advice = Chart.RELAY.valuesOfReadme("beacon");
+    assertThat(advice).hasSize(2);
+    for (JsonObject values : advice) {
+      assertThat(Chart.RELAY.render(values).all()).isEqualTo(Chart.RELAY.render(values).all());
+    }
+  }
+
+  @Test
+  void theNetworkPolicyTakesTheRulesOfAMesh() throws IOException {
+    JsonObject spec = ChartRules.checkMesh(Chart.RELAY, new JsonObject());
+    assertThat(spec.get("egress").toString()).contains("{\"port\":15012}");
   }
 
   @Test

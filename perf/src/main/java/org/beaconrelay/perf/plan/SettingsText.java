@@ -87,10 +87,12 @@ record SettingsText(CapacityPlan plan, boolean isEnough) {
     if (plan.bridges.needsPortReuse()) {
       blocks.add(
           paragraph(
-              "If callers open a connection for each request, closed ones take all local ports of a bridge. It then needs the sysctl %s=1. A kubelet has to allow that with --allowed-unsafe-sysctls."
+              "If callers open a connection for each request, closed ones take all local ports of a bridge. A host then needs the sysctl %s=1. Pod Security forbids that, so give a pod more ports instead, and add a bridge for each 900 new connections a second."
                   .formatted(PORT_REUSE)));
       blocks.add(
-          chart("beacon-endpoint", List.of("sysctls:", "  %s: \"1\"".formatted(PORT_REUSE))));
+          chart(
+              "beacon-endpoint",
+              List.of("sysctls:", "  net.ipv4.ip_local_port_range: \"10000 65535\"")));
     }
     if (plan.bridges.needsPages()) {
       blocks.add(
