@@ -26,9 +26,11 @@ def reach_production(site: Deployment) -> None:
     for bridge in site.bridges:
         bridge.run("mkdir /etc/systemd/system/beacon-.service.d && cd $_ && "
                    f"printf '[Service]\\nEnvironment=BEACON_CERTIFICATE_LIFETIME={LIFETIME_S}s' >short.conf")
-    site.follow(*GUIDE.under("2."))
+    site.follow(*GUIDE.under("2."), *GUIDE.under("3."))
     site.relays[-1].wait_for("curl --silent http://127.0.0.1:9443/metrics | grep '^beacon_replicas 3'")
-    site.follow(*GUIDE.under("3."), *GUIDE.under("4."))
+    site.follow(*GUIDE.under("4."))
+    for bridge in site.bridges:
+        bridge.run("beacon check")
     assert '"sealed":false' in site.follow(*GUIDE.under("5."))
     print("the guide leads to the store")
 
@@ -49,6 +51,8 @@ def query(site: Deployment, expression: str) -> list[dict]:
 
 def alerts_notice_a_failover(site: Deployment) -> None:
     open_ports, configuration = GUIDE.under("6.")
+    for host in site.servers():
+        host.run("sed -i 's/^admin=127.0.0.1/admin=0.0.0.0/' /etc/beacon/*.conf")
     with site.under_load("add alerts"):
         site.follow(open_ports)
     quick = "global: {scrape_interval: 2s, evaluation_interval: 2s}\n"
@@ -172,6 +176,8 @@ def move_to_a_public_ca(site: Deployment) -> None:
         site.follow(order, collect_pins, add_pins)
         let_brokers_catch_up(site)
     with site.under_load("move from the pins to the CA"):
+        for relay in site.relays:
+            relay.run("sed -i 's|/relay.pem$|/fullchain.pem|; s|/relay.key$|/privkey.pem|' /etc/beacon/relay.conf")
         site.follow(use)
         restart_pod(site)
         assert "the pin fails at its next renewal" in " ".join(site.app.run("beacon check").split())
@@ -207,7 +213,7 @@ def replace_the_ca(site: Deployment, place: str, has_leaked: bool = False) -> No
     before = info_hash(site)
 
     def move_brokers() -> None:
-        site.follow(in_store if place == "store" else in_directory, *GUIDE.under("4.")[1:], invite)
+        site.follow(in_store if place == "store" else in_directory, *PROCEDURES.under("Allow a bridge CA"), invite)
         if site.has_pod:
             invite_pod(site)
 
@@ -233,7 +239,7 @@ def replace_the_ca(site: Deployment, place: str, has_leaked: bool = False) -> No
 
 
 def change_to_one_bridge_with_a_directory(site: Deployment) -> None:
-    """The variant at the end of step 3 of the guide."""
+    """The variant at the end of step 2 of the guide."""
     site.app.run("systemctl stop beacon-broker@pods")
     site.bridges.pop().run("systemctl disable --now beacon-bridge")
     site.has_pod = False
@@ -243,7 +249,7 @@ def change_to_one_bridge_with_a_directory(site: Deployment) -> None:
         sed -i '/store\\|health/d' /etc/beacon/bridge.conf
         echo identity=/var/lib/beacon-bridge >>/etc/beacon/bridge.conf
         systemctl start beacon-bridge""")
-    site.follow(*GUIDE.under("4.")[1:], *GUIDE.under("5."))
+    site.follow(*PROCEDURES.under("Allow a bridge CA"), *GUIDE.under("5."))
 
 
 def restore_a_directory(site: Deployment) -> None:

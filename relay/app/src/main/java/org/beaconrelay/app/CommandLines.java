@@ -20,6 +20,7 @@ import org.beaconrelay.app.pki.InfoHashCommand;
 import org.beaconrelay.app.pki.InviteCommand;
 import org.beaconrelay.app.pki.PkiCommand;
 import org.beaconrelay.app.pki.RevokeCommand;
+import org.beaconrelay.app.pki.SetupCommand;
 import org.beaconrelay.app.pki.StoreCommand;
 import org.beaconrelay.app.prove.ProveCommand;
 import org.beaconrelay.app.relay.RelayCommand;
@@ -52,6 +53,7 @@ public final class CommandLines {
     commands.put("revoke", RevokeCommand::new);
     commands.put("ca", CaCommand::new);
     commands.put("store", StoreCommand::new);
+    commands.put("setup", SetupCommand::new);
     commands.put("pki", PkiCommand::new);
     commands.put("demo", DemoCommand::new);
     commands.put("prove", ProveCommand::new);

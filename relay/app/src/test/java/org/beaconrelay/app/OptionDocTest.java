@@ -42,7 +42,8 @@ final class OptionDocTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"invite", "pki", "status", "disclose", "retention", "prove", "report"})
+  @ValueSource(
+      strings = {"invite", "setup", "pki", "status", "disclose", "retention", "prove", "report"})
   void hasEveryOptionOfOtherCommands(String command) throws IOException {
     check(
         command + "`",

@@ -39,7 +39,7 @@ final class StoreFlags {
   }
 
   /// The help of `beacon bridge` explains them.
-  static CommandSpec addTo(CommandSpec spec) {
+  static CommandSpec addWithoutHelp(CommandSpec spec) {
     for (Option<?> option : options()) {
       spec.addOption(
           OptionSpec.builder(option.flag())
@@ -49,7 +49,12 @@ final class StoreFlags {
               .hidden(true)
               .build());
     }
-    spec.usageMessage()
+    return spec;
+  }
+
+  static CommandSpec addTo(CommandSpec spec) {
+    addWithoutHelp(spec)
+        .usageMessage()
         .description(
             Stream.concat(Stream.of(spec.usageMessage().description()), Stream.of("", HELP))
                 .toArray(String[]::new));

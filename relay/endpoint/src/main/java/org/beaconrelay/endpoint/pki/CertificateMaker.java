@@ -58,11 +58,11 @@ final class CertificateMaker {
   }
 
   /// The extensions of every certificate that is not a CA.
-  static void addLeafExtensions(X509v3CertificateBuilder builder, KeyPurposeId purpose)
+  static void addLeafExtensions(X509v3CertificateBuilder builder, KeyPurposeId... purposes)
       throws IOException {
     builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
     builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature));
-    builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purpose));
+    builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes));
   }
 
   /// Creates a key and a self-signed certificate.

@@ -90,8 +90,12 @@ public record KeyedCertificate(PrivateKey key, List<X509Certificate> chain) {
 
   /// The first certificate in PEM form.
   public String certificatePem() {
+    return pemOf(certificate());
+  }
+
+  public static String pemOf(X509Certificate certificate) {
     try {
-      return PemBlock.text(PemBlock.CERTIFICATE, certificate().getEncoded());
+      return PemBlock.text(PemBlock.CERTIFICATE, certificate.getEncoded());
     } catch (CertificateEncodingException e) {
       throw new IllegalStateException("the certificate has no DER form", e);
     }

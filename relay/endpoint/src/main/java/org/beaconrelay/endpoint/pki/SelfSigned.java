@@ -33,6 +33,22 @@ public final class SelfSigned {
         });
   }
 
+  /// Creates the key and the certificate that all replicas of a relay have, and trust.
+  ///
+  /// @param name the DNS name that they have in common
+  public static KeyedCertificate makeForReplicas(String name, InstantSource clock)
+      throws PkiException {
+    return CertificateMaker.makeSelfSigned(
+        name,
+        clock.instant(),
+        (builder, _) -> {
+          CertificateMaker.addLeafExtensions(
+              builder, KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth);
+          builder.addExtension(
+              Extension.subjectAlternativeName, false, new GeneralNames(toGeneralName(name)));
+        });
+  }
+
   private static GeneralName toGeneralName(String host) {
     int type = IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName;
     return new GeneralName(type, host);
