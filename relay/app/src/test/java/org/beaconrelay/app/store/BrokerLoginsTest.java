@@ -2,6 +2,7 @@ package org.beaconrelay.app.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -175,5 +176,24 @@ final class BrokerLoginsTest {
     assertThat(logIn("shop")).isEqualTo(POD);
     Patience.until(PATIENCE, "it warns", () -> warnings.size() == 2);
     assertThat(requests).hasSize(1);
+  }
+
+  @Test
+  void aLoginThatHangsIsNotBlamedOnTheStore() {
+    URI address = URI.create("http://localhost:" + server.getAddress().getPort());
+    StoreNodes nodes =
+        new StoreNodes(
+            address,
+            _ -> List.of(InetAddress.getLoopbackAddress()),
+            () -> {
+              throw new IOException("http needs no trust");
+            },
+            Duration.ofSeconds(1));
+    StoreHttp http = new StoreHttp(nodes, null);
+    assertThatThrownBy(() -> http.logIn("slow", "broker", "eyJ.secret"))
+        .hasMessageContainingAll("the login at auth/slow", "although the store does");
+    revocationHangs = true; // like every other request
+    assertThatThrownBy(() -> http.logIn("slow", "broker", "eyJ.secret"))
+        .hasMessage("the store does not answer within 1 s");
   }
 }

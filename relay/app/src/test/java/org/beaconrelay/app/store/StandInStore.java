@@ -33,6 +33,8 @@ public final class StandInStore implements AutoCloseable {
     STANDBY,
     /// With `disable_standby_reads`, and in Vault.
     FORWARDING,
+    /// Answers each request with 503.
+    SEALED,
     /// Accepts requests, and never answers.
     SILENT
   }
@@ -116,6 +118,9 @@ public final class StandInStore implements AutoCloseable {
     private Reply answer(HttpExchange request, StoreAnswer body) throws IOException {
       String path = request.getRequestURI().getPath();
       String namespace = request.getRequestHeaders().getFirst("X-Vault-Namespace");
+      if (role == Role.SEALED) {
+        return Reply.error(503, "Vault is sealed");
+      }
       if (path.equals("/v1/sys/health")) {
         Map<String, Object> state = new HashMap<>(health);
         state.put("standby", role != Role.ACTIVE);

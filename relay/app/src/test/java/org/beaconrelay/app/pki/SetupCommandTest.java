@@ -1,0 +1,89 @@
+package org.beaconrelay.app.pki;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import org.beaconrelay.app.Outcome;
+import org.beaconrelay.testing.StablePorts;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// `TroubleshootingIT` starts processes with these files, and `SystemIT` follows the guide.
+final class SetupCommandTest {
+  @TempDir private Path folder;
+
+  private Outcome setup(String... further) {
+    List<String> arguments =
+        new ArrayList<>(
+            List.of(
+                "setup",
+                "--out=" + folder,
+                "--relay=one.test,[fd00::7]",
+                "--service=db=127.0.0.1:5432"));
+    arguments.addAll(List.of(further));
+    return Outcome.of(arguments.toArray(String[]::new));
+  }
+
+  private Outcome checkConfig(String part) throws IOException {
+    String text =
+        Files.readString(folder.resolve(part + ".conf")).replace("/etc/beacon", folder.toString());
+    return Outcome.of(
+        part, "--check-config", "--config=" + Files.writeString(folder.resolve("here.conf"), text));
+  }
+
+  @Test
+  void writesWhatRelaysAndABridgeAccept() throws IOException {
+    Outcome outcome = setup();
+    assertThat(outcome.exitCode()).as(outcome.err()).isZero();
+    assertThat(outcome.err()).contains("Allow a bridge CA");
+    String pin = Outcome.of("info-hash", folder.resolve("relay.pem").toString()).out().strip();
+    assertThat(outcome.out()).contains(pin);
+    assertThat(checkConfig("bridge").out()).contains(pin, "one.test:443,[fd00::7]:443");
+    assertThat(checkConfig("relay").out()).contains("cluster-peers=");
+    for (String key : List.of("relay.key", "replicas.key")) {
+      assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folder.resolve(key))))
+          .isEqualTo("rw-------");
+    }
+  }
+
+  @Test
+  void overwritesNothing() throws IOException {
+    Files.writeString(folder.resolve("relay.key"), "mine");
+    Outcome outcome = setup();
+    assertThat(outcome.exitCode()).isEqualTo(1);
+    assertThat(outcome.err()).contains("relay.key already");
+    assertThat(folder.toFile().list()).containsExactly("relay.key");
+    assertThat(folder.resolve("relay.key")).hasContent("mine");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--service=db",
+        "--service=unix:/a\nadmin=0.0.0.0:1",
+        "--health-check=ftp://a",
+        "--relay=https://a",
+        "--store-mount=a"
+      })
+  void writesNothingAfterAWrongOption(String option) {
+    assertThat(setup(option).exitCode()).isEqualTo(64);
+    assertThat(folder).isEmptyDirectory();
+  }
+
+  @Test
+  void writesNothingIfTheStoreFails(@TempDir Path other) throws IOException {
+    Outcome outcome =
+        setup(
+            "--identity-store=http://127.0.0.1:" + StablePorts.next(),
+            "--store-token-file=" + Files.writeString(other.resolve("token"), "token"));
+    assertThat(outcome.err()).contains("cannot connect to the store");
+    assertThat(folder).isEmptyDirectory();
+  }
+}
