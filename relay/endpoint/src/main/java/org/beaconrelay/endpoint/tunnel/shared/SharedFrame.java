@@ -53,7 +53,7 @@ public enum SharedFrame {
   public static final int MARK = 2;
 
   /// The number of a NOTICE that has a [BridgeNotice].
-  static final int OF_BRIDGE = 1;
+  public static final int OF_BRIDGE = 1;
 
   /// The number of a NOTICE with the services for which the broker has another bridge with room.
   static final int ROOM_ELSEWHERE = 2;
