@@ -45,7 +45,9 @@ import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
+import org.beaconrelay.protocol.Announce;
 import org.beaconrelay.protocol.BridgeTag;
+import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.StablePorts;
@@ -484,7 +486,7 @@ final class CheckIT {
 
     assertThat(result.hops("ok"))
         .containsExactly("configuration", "name", "tcp", "outer-tls", "service", "service-tls");
-    assertThat(result.hops("skip")).containsExactly("certificate", "proof");
+    assertThat(result.hops("skip")).containsExactly("proof", "certificate");
     assertThat(folder.resolve("new-bridge")).doesNotExist();
   }
 
@@ -536,22 +538,39 @@ final class CheckIT {
   }
 
   @Test
-  void besideABridgeSendsTheProxyHeaderAndNoAnnounce() throws Exception {
+  void besideABridgeSendsTheProxyHeader() throws Exception {
     BlockingQueue<String> received = new LinkedBlockingQueue<>();
-    try (LoopbackServer both =
+    try (LoopbackServer service =
         LoopbackServer.start(
             client -> received.add(new String(client.getInputStream().readAllBytes(), US_ASCII)))) {
       check(
-              "--relay=" + both.address(),
-              "--relay-tls=off",
+              relayOption(),
+              pinOption(),
               identity("bridge"),
-              "--service=" + both.address(),
+              "--service=" + service.address(),
               "--send-proxy=v1",
               "--caller-addresses=10.0.0.0/8")
           .assertPasses();
+      Patience.until(PATIENCE, "the connection has ended", () -> !received.isEmpty());
+      assertThat(received).containsExactly("PROXY UNKNOWN\r\n");
+    }
+  }
 
-      Patience.until(PATIENCE, "both connections have ended", () -> received.size() == 2);
-      assertThat(received).containsExactlyInAnyOrder("", "PROXY UNKNOWN\r\n");
+  @Test
+  void besideABridgeAnnouncesNothingThatABrokerCouldMeet() throws Exception {
+    BlockingQueue<byte[]> received = new LinkedBlockingQueue<>();
+    try (LoopbackServer plainRelay =
+        LoopbackServer.start(
+            client -> received.add(client.getInputStream().readNBytes(Announce.LENGTH)))) {
+      check(
+              "--relay=" + plainRelay.address(),
+              "--relay-tls=off",
+              identity("bridge"),
+              "--service=" + plain.address())
+          .assertFails(UNAVAILABLE, "proof", "leads to a relay");
+      InfoHash hash = InfoHash.of(Invitation.parse(invitation).bridgeCa());
+      assertThat(received)
+          .containsExactly(new Announce(Role.BROKER, true, hash, 0).toBytes(BridgeTag.LIST));
     }
   }
 

@@ -142,7 +142,7 @@ final class FaultySite implements AutoCloseable {
             folder.resolve("invitation"), succeed("invite", brokerName(), configOf(BRIDGE)));
     set(BROKER, "invite", "@" + file);
     set(BROKER, "identity", folder.resolve(brokerName()).toString());
-    restart(BROKER).awaitErr("has a certificate");
+    restart(BROKER).awaitErr("connected to bridge");
   }
 
   String brokerName() {

@@ -51,6 +51,7 @@ final class HelpTest {
             "revoke",
             "ca",
             "store",
+            "setup",
             "pki",
             "demo",
             "prove",

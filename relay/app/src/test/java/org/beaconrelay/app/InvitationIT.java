@@ -212,7 +212,7 @@ final class InvitationIT {
       arguments.add(identity("bridge"));
       try (BeaconProcess refused = BeaconProcess.start(somebody, folder, arguments)) {
         assertThat(refused.awaitEnd().err())
-            .isEqualTo("beacon: %s: permission denied\n".formatted(folder.resolve("bridge")));
+            .startsWith("beacon: %s: permission denied".formatted(folder.resolve("bridge")));
       }
     }
   }
@@ -228,6 +228,21 @@ final class InvitationIT {
     first.awaitErr("denies access to this broker: its invitation was used with two keys");
     bridge.awaitErr("denies access to broker cluster: its invitation was used with two keys");
     assertNoSecretIsLogged();
+  }
+
+  @Test
+  void aLockedOutBrokerDoesNotBlameTheClocksWhenItsCertificateEnds() throws Exception {
+    startBridge("--certificate-lifetime=10s");
+    String invitation = invite("cluster");
+    BeaconProcess broker = startBroker(invitation, "--admin=127.0.0.1:0");
+    assertThat(ask(broker.awaitReady().address())).isEqualTo("done");
+    startBroker(invitation);
+
+    broker.awaitErr("the certificate has expired, so callers fail");
+    broker.awaitErr("The certificate of this endpoint has expired");
+    assertThat(broker.err()).doesNotContain("clocks");
+    assertThat(Outcome.of("status", "--admin=" + broker.readyLine().value("admin")).out())
+        .containsPattern("ready +no: the certificate has expired.*used with two keys");
   }
 
   @Test

@@ -146,6 +146,9 @@ final class ReplicasIT {
       assertThat(hasEnded(lostBroker.bridge())).isTrue();
       unaffected.exchange();
       Replicas.awaitMembers(replicas.get(0), 2);
+      assertThat(Replicas.metric(replicas.get(0), "beacon_replicas_absent")).isEqualTo(1);
+      assertThat(Outcome.of("status", "--admin=" + replicas.get(0).admin().getAuthority()).out())
+          .contains("no connection to replica " + Replicas.clusterAddress(2).getHostString());
       pair(0, 1).close();
       InfoHash infoHash = InfoHashes.random();
       try (TestLink bridge = TestLink.announce(replicas.address(0), Role.BRIDGE, infoHash)) {
@@ -167,6 +170,14 @@ final class ReplicasIT {
     } catch (SocketException _) {
       return true;
     }
+  }
+
+  @Test
+  void missesNoReplicaWhileAllRun() {
+    Patience.until(
+        PATIENCE,
+        "no replica is absent",
+        () -> Replicas.metric(replicas.get(0), "beacon_replicas_absent") == 0);
   }
 
   @Test

@@ -96,7 +96,7 @@ final class SealedNodeIT {
         () -> {
           String status = Outcome.of("status", "--admin=127.0.0.1:" + admin).out();
           return count(status, "bridge process") == 2
-              && count(status, "(unreachable)") == 2 - healthyBridges;
+              && count(status, "(down or unhealthy)") == 2 - healthyBridges;
         });
   }
 

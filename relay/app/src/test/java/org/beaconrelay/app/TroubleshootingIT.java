@@ -183,7 +183,7 @@ final class TroubleshootingIT {
             broker,
             "beacon invite",
             () ->
-                FaultySite.succeed("revoke", site.brokerName(), "--wait=0", site.configOf(BRIDGE)),
+                FaultySite.succeed("revoke", site.brokerName(), "--wait=0s", site.configOf(BRIDGE)),
             site::inviteBroker),
         option("`offer`", "offer", BROKER, "listen", "127.0.0.1:0=db", "--service"),
         new Fault(

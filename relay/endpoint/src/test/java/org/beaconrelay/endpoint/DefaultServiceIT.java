@@ -181,14 +181,14 @@ final class DefaultServiceIT {
 
     db.close();
     assertThatThrownBy(() -> call(broker, 1)).isInstanceOf(SocketException.class);
-    awaitFaults(broker, "no bridge reaches the service \"db\" of --listen");
+    awaitFaults(broker, "the service \"db\" of --listen is down or unhealthy at every bridge");
 
     first.close();
     assertThatThrownBy(() -> call(broker, 0)).isInstanceOf(SocketException.class);
     awaitFaults(
         broker,
-        "no bridge reaches its service",
-        "no bridge reaches the service \"db\" of --listen");
+        "its service is down or unhealthy at every bridge",
+        "the service \"db\" of --listen is down or unhealthy at every bridge");
   }
 
   private static void awaitFaults(Broker broker, String... faults) {

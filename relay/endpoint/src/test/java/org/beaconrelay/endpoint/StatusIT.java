@@ -7,11 +7,14 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.broker.Broker;
+import org.beaconrelay.endpoint.dial.Relays;
 import org.beaconrelay.endpoint.net.HostPort;
 import org.beaconrelay.endpoint.status.PeerStatus;
 import org.beaconrelay.endpoint.tls.RelayTrust;
@@ -171,7 +174,7 @@ final class StatusIT {
             EndpointFixture.broker(List.of(nowhere), new RelayTrust.Plain()),
             new RecordingObserver())) {
       assertThat(broker.responds(PATIENCE)).isTrue();
-      assertThat(broker.status().fault()).isEqualTo("no relay has an address");
+      assertThat(broker.status().fault()).isEqualTo("no connection to relay 127.0.0.1:1 yet");
       InetSocketAddress address = broker.address();
       try (Socket _ = new Socket(address.getAddress(), address.getPort())) {
         Patience.until(
@@ -184,5 +187,25 @@ final class StatusIT {
                     .equals("no connection to relay 127.0.0.1:1: connection refused"));
       }
     }
+  }
+
+  @Test
+  void listsARelayWhoseNameHasNoAddress() {
+    Relays relays =
+        new Relays(
+            new RecordingObserver(),
+            host -> {
+              if (host.equals("gone")) {
+                throw new UnknownHostException();
+              }
+              return List.of(InetAddress.ofLiteral(host));
+            });
+    relays.use(List.of(new HostPort("gone", 1), new HostPort("127.0.0.1", 1)), Map.of());
+    assertThat(relays.lookUp()).hasSize(1);
+    assertThat(relays.status())
+        .extracting(PeerStatus::fault)
+        .containsExactly(
+            "no connection to relay 127.0.0.1:1 yet",
+            "no connection to relay gone:1: no such host");
   }
 }

@@ -208,7 +208,7 @@ final class TrustIT {
     assertIsNotTrusted(
         RelayFixture.withCertificate(certificate),
         new RelayTrust.Authorities(certificate.chain()),
-        "No subject alternative names matching IP address 127.0.0.1 found");
+        "the relay's certificate is not for 127.0.0.1. Write a name of the certificate in --relay");
   }
 
   @ParameterizedTest

@@ -52,12 +52,12 @@ public final class RelayAdmin extends ServiceAdmin {
   private void auditRegularly() {
     try {
       while (true) {
-        Thread.sleep(INTERVAL);
         failures.lastHour();
         audit.run();
         if (!audit.isStuck()) {
           counts(); // keeps the load of the loops recent
         }
+        Thread.sleep(INTERVAL);
       }
     } catch (InterruptedException _) {
       // Stop.

@@ -126,7 +126,10 @@ final class RelayTlsTest {
     Files.setAttribute(kept, "unix:uid", 47_110);
     Files.createSymbolicLink(kept.resolve("relay.pem"), secret);
     parse("--identity", kept.toString());
-    assertThat(problems).singleElement().asString().endsWith("relay.pem: permission denied");
+    assertThat(problems)
+        .singleElement()
+        .asString()
+        .contains("relay.pem: permission denied", "chown -R");
   }
 
   @Test

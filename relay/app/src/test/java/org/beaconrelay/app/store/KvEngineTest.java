@@ -407,13 +407,17 @@ final class KvEngineTest {
     server.start();
     StoreLogin.Method token =
         new StoreLogin.Token(Credential.ofFile("--store-token-file", folder.resolve("token")));
-    for (SSLContext wrong :
-        List.of(
-            StoreTls.context(own.chain(), "localhost"),
-            StoreTls.context(own.chain(), "wrong.example"),
-            StoreTls.context(other.chain(), "store.example"))) {
-      assertThatThrownBy(() -> engine("https", wrong, token).read("x"))
-          .hasMessageContaining("--store-ca")
+    for (Map.Entry<SSLContext, String> wrong :
+        Map.of(
+                StoreTls.context(own.chain(), "localhost"),
+                "--store-server-name",
+                StoreTls.context(own.chain(), "wrong.example"),
+                "--store-server-name",
+                StoreTls.context(other.chain(), "store.example"),
+                "--store-ca")
+            .entrySet()) {
+      assertThatThrownBy(() -> engine("https", wrong.getKey(), token).read("x"))
+          .hasMessageContaining(wrong.getValue())
           .isNotInstanceOf(StoreOutageException.class);
     }
     assertThat(requests).isEmpty();

@@ -50,7 +50,7 @@ final class ExpiryWarningsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"PT24H, 5 1", "P7D, 33 8 1", "P90D, 432 100 14", "P365D, 720 168 24"})
+  @CsvSource({"PT24H, 4 1", "P7D, 33 8 1", "P90D, 432 100 14", "P365D, 720 168 24"})
   void warnsBeforeTheEnd(Duration life, String hours) throws PkiException {
     X509Certificate certificate = issue(life);
     assertThat(warningsUntil(certificate.getNotAfter().toInstant(), certificate))

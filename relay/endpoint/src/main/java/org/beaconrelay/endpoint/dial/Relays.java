@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.beaconrelay.endpoint.net.ErrorText;
 import org.beaconrelay.endpoint.net.HostPort;
@@ -38,7 +39,7 @@ public final class Relays {
   ///
   /// @param proxies for the relays that are behind one
   /// @param known the last addresses of each
-  /// @param unknown those that have never had one
+  /// @param unknown those that were not resolved yet
   private record Names(
       List<HostPort> relays,
       Map<HostPort, HttpProxy> proxies,
@@ -64,7 +65,15 @@ public final class Relays {
   ///
   /// @param proxies for the relays that are behind one
   public void use(List<HostPort> relays, Map<HostPort, HttpProxy> proxies) {
-    names = new Names(relays, proxies, new ConcurrentHashMap<>(), new ConcurrentHashMap<>());
+    Map<HostPort, PeerStatus> unknown = new ConcurrentHashMap<>();
+    relays.forEach(
+        relay -> unknown.put(relay, withoutAddress(relay, PeerStatus.State.UNTRIED, "")));
+    names = new Names(relays, proxies, new ConcurrentHashMap<>(), unknown);
+  }
+
+  private static PeerStatus withoutAddress(HostPort relay, PeerStatus.State state, String problem) {
+    return new PeerStatus(
+        new Peer("relay", relay.toString(), ""), state, Instant.now(), 0, problem);
   }
 
   /// Resolves all relays, and reports every unknown name to the observer. While a name cannot be
@@ -82,15 +91,15 @@ public final class Relays {
       } catch (UnknownHostException e) {
         String place = proxy == null ? relay.toString() : relay + ": proxy " + proxy.address();
         observer.onProblem("relay %s: %s".formatted(place, ErrorText.of(e)));
-        if (!current.known().containsKey(relay)) {
-          Peer peer =
-              new Peer("relay", relay.toString(), proxy == null ? "" : "proxy " + proxy.address());
-          current
-              .unknown()
-              .putIfAbsent(
-                  relay,
-                  new PeerStatus(peer, PeerStatus.State.LOST, Instant.now(), 0, ErrorText.of(e)));
-        }
+        String why = (proxy == null ? "" : "proxy " + proxy.address() + ": ") + ErrorText.of(e);
+        current
+            .unknown()
+            .computeIfPresent(
+                relay,
+                (_, before) ->
+                    before.problem().equals(why)
+                        ? before
+                        : withoutAddress(relay, PeerStatus.State.LOST, why));
       }
       found.addAll(current.known().getOrDefault(relay, List.of()));
     }
@@ -118,9 +127,15 @@ public final class Relays {
     replicas.values().forEach(Reachability::reportNews);
   }
 
+  /// Each address, and each relay that has none.
   public List<PeerStatus> status() {
+    Set<HostPort> withAddress =
+        replicas.keySet().stream().map(Replica::relay).collect(Collectors.toSet());
     return Stream.concat(
-            replicas.values().stream().map(Reachability::status), names.unknown().values().stream())
+            replicas.values().stream().map(Reachability::status),
+            names.unknown().entrySet().stream()
+                .filter(relay -> !withAddress.contains(relay.getKey()))
+                .map(Map.Entry::getValue))
         .sorted(Comparator.comparing(status -> status.peer().toString()))
         .toList();
   }

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 public final class FileRights {
   private static final String DENIED = "permission denied";
 
+  /// Where [OwnerRights] has a directory, while root uses it with the rights of its owner.
+  private static final Path HELD_DIRECTORIES = Path.of("/proc/self/fd");
+
   /// Directories and links; a circle of links has no end.
   private static final int MAX_STEPS = 100;
 
@@ -20,6 +23,10 @@ public final class FileRights {
   /// It does not name the file itself, because somebody may have given a secret in its place.
   public static String explain(AccessDeniedException denied) {
     Path path = denied.getFile() == null ? null : Path.of(denied.getFile()).toAbsolutePath();
+    if (path != null && path.startsWith(HELD_DIRECTORIES)) {
+      return DENIED
+          + ": the owner of the directory must be able to use all its files. Run chown -R on it";
+    }
     boolean isFile = true;
     for (int step = 0; path != null && step < MAX_STEPS; step++) {
       try {
@@ -46,7 +53,7 @@ public final class FileRights {
 
   private static String describe(String what, PosixFileAttributes rights) {
     String user = System.getProperty("user.name", "root");
-    // Root uses an identity with the rights of its owner.
+    // Java calls a user without a name "?".
     return "%s: %s belongs to %s:%s, with the mode %s. Give %s access with chown or chmod"
         .formatted(
             DENIED,

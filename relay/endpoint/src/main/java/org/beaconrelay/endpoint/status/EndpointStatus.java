@@ -2,6 +2,7 @@ package org.beaconrelay.endpoint.status;
 
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -143,7 +144,10 @@ public record EndpointStatus(
   /// Why callers cannot reach a service now, in one sentence; empty if they can.
   public String fault() {
     if (!hasRelay()) {
-      return relays.isEmpty() ? "no relay has an address" : relays.getFirst().fault();
+      return relays.stream()
+          .min(Comparator.comparing(relay -> relay.problem().isEmpty()))
+          .map(PeerStatus::fault)
+          .orElse("no relay has an address");
     }
     return targets.stream()
         .filter(target -> !target.isConnected())

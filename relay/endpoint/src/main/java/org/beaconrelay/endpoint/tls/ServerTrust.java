@@ -80,7 +80,8 @@ public final class ServerTrust extends X509ExtendedTrustManager {
     // Java reports a wrong chain with a subclass.
     return refusal.getClass() == CertificateException.class
         ? "%s is not for %s. %s".formatted(certificate, host, server.nameAdvice)
-        : "the chain of %s is not valid: %s".formatted(certificate, refusal.getMessage());
+        : "the chain of %s is not valid: %s. Check %s"
+            .formatted(certificate, refusal.getMessage(), server.caOption);
   }
 
   /// Only a self-signed certificate gets a pin. One from a CA is renewed, which breaks the pin.

@@ -110,7 +110,7 @@ final class ForeignDirectoryTest {
     Path other = Files.createDirectory(folder.resolve("other"));
     BridgeFolder.openOrCreate(other, InstantSource.system());
     link("bridge-ca.pem", other.resolve("bridge-ca.pem"));
-    assertThatThrownBy(this::open).hasMessage("permission denied");
+    assertThatThrownBy(this::open).hasMessageStartingWith("permission denied");
   }
 
   @Test
