@@ -49,14 +49,14 @@ final class UnderscoreIT {
               + Files.writeString(
                   folder.resolve("bridge.conf"),
                   """
-          relay=stack_relay:%d
-          relay-ca=%3$s
-          identity-store=https://stack_vault:%2$d
-          store-ca=%3$s
-          store-token-file=%4$s
-          service=stack_vault:%2$d
-          health-check=https://stack_vault:%2$d/v1/sys/health
-          """
+                  relay=stack_relay:%d
+                  relay-ca=%3$s
+                  identity-store=https://stack_vault:%2$d
+                  store-ca=%3$s
+                  store-token-file=%4$s
+                  service=stack_vault:%2$d
+                  health-check=https://stack_vault:%2$d/v1/sys/health
+                  """
                       .formatted(
                           relay.address().getPort(),
                           store.port,

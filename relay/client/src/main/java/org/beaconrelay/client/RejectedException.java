@@ -25,9 +25,11 @@ public final class RejectedException extends IOException {
     return switch (reason) {
       case PROOF_INVALID -> ". Check the certificate, and the clocks of this host and of the relay";
       case NOT_ALLOWED ->
-          ". The relay has to allow this bridge CA (--allow-hash-file) and this address (--allow-from, --deny-from)";
+          ". The relay has to allow this bridge CA (--allow-hash-file) and this address"
+              + " (--allow-from, --deny-from)";
       case ADDRESS_LIMIT ->
-          ". This address has reached --max-links-per-address or --max-pending-per-address of the relay";
+          ". This address has reached --max-links-per-address or --max-pending-per-address of the"
+              + " relay";
       case RATE_LIMITED -> ". This address has reached --announce-rate-per-address of the relay";
       case RELAY_FULL -> ". It has reached --max-links or --max-pending";
       default -> retryAfterS == 0 ? "; retries fail until a configuration changes" : "";

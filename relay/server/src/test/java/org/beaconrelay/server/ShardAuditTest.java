@@ -1,10 +1,10 @@
 package org.beaconrelay.server;
 
-import org.beaconrelay.server.link.PhaseCounts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.beaconrelay.server.ShardAudit.Books;
 import org.beaconrelay.server.link.LinkTally;
+import org.beaconrelay.server.link.PhaseCounts;
 import org.junit.jupiter.api.Test;
 
 /// The faults that the audit of a shard reports, here for a shard without links. Integration tests
@@ -58,7 +58,9 @@ final class ShardAuditTest {
 
   @Test
   void addsUp() {
-    Census sum = take(new Books(new PhaseCounts(), 1, 2, 0, 0, 0, 0)).plus(take(new Books(new PhaseCounts(), 0, -2, 0, 1, 0, 0)));
+    Census sum =
+        take(new Books(new PhaseCounts(), 1, 2, 0, 0, 0, 0))
+            .plus(take(new Books(new PhaseCounts(), 0, -2, 0, 1, 0, 0)));
     assertThat(sum.onTheWay()).isZero();
     assertThat(sum.faults()).hasSize(2);
   }

@@ -135,7 +135,8 @@ public final class EndpointMetrics {
           gauge(
               "beacon_endpoint_round_trip_seconds",
               "relay, tunnel",
-              "Latest round trip of each tunnel, including queues. A bridge has the 16 oldest through each address. Absent for tunnels to earlier versions.",
+              "Latest round trip of each tunnel, including queues. A bridge has the 16 oldest"
+                  + " through each address. Absent for tunnels to earlier versions.",
               EndpointMetrics::roundTrips),
           counter(
               "beacon_endpoint_problems_total",

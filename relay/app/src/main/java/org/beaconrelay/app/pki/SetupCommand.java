@@ -189,7 +189,7 @@ public final class SetupCommand implements Subcommand {
     for (NewFile file : files) {
       if (!file
           .secret()) { // scp keeps the mode, and a service must read them whatever the umask here
-                       // is
+        // is
         Files.setPosixFilePermissions(
             out.resolve(file.name()), PosixFilePermissions.fromString("rw-r--r--"));
       }
@@ -202,7 +202,8 @@ public final class SetupCommand implements Subcommand {
     terminal.print("relay-pin        " + setup.pin());
     if (!hasStore) {
       terminal.inform(
-          "the relays allow no bridge CA yet. Once the bridge has started, follow \"Allow a bridge CA\" in the manual's procedures");
+          "the relays allow no bridge CA yet. Once the bridge has started, follow \"Allow a bridge"
+              + " CA\" in the manual's procedures");
     }
   }
 }

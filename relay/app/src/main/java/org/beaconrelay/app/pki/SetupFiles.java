@@ -66,38 +66,39 @@ final class SetupFiles {
                 .map(port -> "0.0.0.0:%d,[::]:%1$d".formatted(port))
                 .collect(Collectors.joining(",", "listen=", "\n"));
     return """
-        # Options of the relay, one per line. `beacon relay --help` lists them.
-        %stls-cert=/etc/beacon/relay.pem
-        tls-key=/etc/beacon/relay.key
-        admin=127.0.0.1:9443
+    # Options of the relay, one per line. `beacon relay --help` lists them.
+    %stls-cert=/etc/beacon/relay.pem
+    tls-key=/etc/beacon/relay.key
+    admin=127.0.0.1:9443
 
-        # Without this list of bridge CAs, strangers could use the relay for their own traffic.
-        allow-hash-file=/etc/beacon/hashes
-        %s"""
+    # Without this list of bridge CAs, strangers could use the relay for their own traffic.
+    allow-hash-file=/etc/beacon/hashes
+    %s\
+    """
         .formatted(listen, relays.size() == 1 ? "" : clusterConf());
   }
 
   private String clusterConf() {
     return """
 
-        # The replicas act as one relay. Only they should reach the ports 7800 and 7801.
-        cluster-listen=0.0.0.0:7800
-        cluster-peers=%s
-        cluster-cert=/etc/beacon/replicas.pem
-        cluster-key=/etc/beacon/replicas.key
-        cluster-ca=/etc/beacon/replicas-ca.pem
-        """
+    # The replicas act as one relay. Only they should reach the ports 7800 and 7801.
+    cluster-listen=0.0.0.0:7800
+    cluster-peers=%s
+    cluster-cert=/etc/beacon/replicas.pem
+    cluster-key=/etc/beacon/replicas.key
+    cluster-ca=/etc/beacon/replicas-ca.pem
+    """
         .formatted(relays.stream().map(HostPort::host).collect(Collectors.joining(",")));
   }
 
   private String bridgeConf() {
     return """
-        # Options of the bridge, one per line. `beacon bridge --help` lists them.
-        relay=%s
-        relay-pin=%s
-        %s
-        admin=127.0.0.1:9444
-        """
+    # Options of the bridge, one per line. `beacon bridge --help` lists them.
+    relay=%s
+    relay-pin=%s
+    %s
+    admin=127.0.0.1:9444
+    """
         .formatted(
             relays.stream().map(HostPort::toString).collect(Collectors.joining(",")),
             pin(),

@@ -132,7 +132,8 @@ record BridgeHops(RelayHops relay, Duration pairingTimeout, boolean requirePostQ
     }
     return switch (rejected.reason()) {
       case NOT_ALLOWED ->
-          "Ask the relay's operator. The info_hash for that file is the SHA-256 of the bridge CA, which `beacon ca | beacon info-hash -` prints at the bridge";
+          "Ask the relay's operator. The info_hash for that file is the SHA-256 of the bridge CA,"
+              + " which `beacon ca | beacon info-hash -` prints at the bridge";
       case PROOF_INVALID -> "The relay's log has the reason";
       case HASH_LIMIT, ADDRESS_LIMIT, RATE_LIMITED, RELAY_FULL ->
           "Try again, or ask the relay's operator to raise this limit";

@@ -150,7 +150,8 @@ public final class BrokerCheck {
             new BrokenHop(
                 Hop.HEALTH,
                 "the bridge connects, but its health check of the service fails",
-                "Unseal the node, or correct --health-check at the bridge. Run `beacon check` beside the bridge"));
+                "Unseal the node, or correct --health-check at the bridge. Run `beacon check`"
+                    + " beside the bridge"));
       }
     }
     return offer;

@@ -79,7 +79,8 @@ final class BrokerCredentials {
       throw new BrokenHop(
           Hop.CERTIFICATE,
           "the certificate " + Validity.fault(issued, now),
-          "If `access` fails below, that is the cause. Otherwise check the clock, and start the broker: it gets a new one from the bridge");
+          "If `access` fails below, that is the cause. Otherwise check the clock, and start the"
+              + " broker: it gets a new one from the bridge");
     } else if (invited != null && now.isAfter(invited.renewalTime().plus(RENEWAL_TIME))) {
       lines.warn(
           Hop.CERTIFICATE, valid, "Its renewal is overdue. Start the broker, or see its log");

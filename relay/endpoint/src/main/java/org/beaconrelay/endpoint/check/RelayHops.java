@@ -74,7 +74,8 @@ record RelayHops(EventLoopGroup loops, RelayTrust trust, TrustRoots roots) {
           e,
           e.getCause() instanceof ServerTrust.RefusedException
               ? ""
-              : "Compare --relay, --relay-pin, --relay-ca and --relay-tls with the relay's ready line");
+              : "Compare --relay, --relay-pin, --relay-ca and --relay-tls with the relay's ready"
+                  + " line");
     }
     OuterTls tls = link.outerTls();
     if (tls == null) {
