@@ -557,6 +557,23 @@ final class CheckIT {
   }
 
   @Test
+  void besideABridgeLeavesNoFailureAtTheRelay() throws Exception {
+    try (RelayJar own = RelayJar.readyWithTls(folder, "--admin", "127.0.0.1:0")) {
+      CheckResult result =
+          check(
+              "--relay=127.0.0.1:" + own.address().getPort(),
+              "--relay-pin=" + own.readyLine().certificateSha256(),
+              identity("bridge"),
+              "--service=" + plain.address());
+      assertThat(result.assertPasses().hops("ok")).contains("proof");
+      Patience.until(
+          PATIENCE,
+          "the link is withdrawn",
+          () -> Replicas.metric(own, "beacon_links_closed_total{reason=\"withdrawn\"}") == 1);
+    }
+  }
+
+  @Test
   void besideABridgeAnnouncesNothingThatABrokerCouldMeet() throws Exception {
     BlockingQueue<byte[]> received = new LinkedBlockingQueue<>();
     try (LoopbackServer plainRelay =

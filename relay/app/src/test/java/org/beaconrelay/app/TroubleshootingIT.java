@@ -39,14 +39,14 @@ final class TroubleshootingIT {
 
   private static List<String> checkOptions = List.of();
 
-  private interface Step {
+  interface Step {
     void run() throws Exception;
   }
 
   /// @param row how its row of the table begins
   /// @param beside the parts beside which the check has to fail
   /// @param remedy a part of the line or its advice
-  private record Fault(
+  record Fault(
       String row, String hop, List<String> beside, String remedy, Step cause, Step repair) {
     @Override
     public String toString() {

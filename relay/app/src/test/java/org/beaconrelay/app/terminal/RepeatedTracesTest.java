@@ -41,6 +41,7 @@ final class RepeatedTracesTest {
     LogRecord other = line(new IllegalStateException("elsewhere"));
     assertThat(filter.isLoggable(other)).isTrue();
     assertThat(other.getThrown()).isNotNull();
-    assertThat(filter.isLoggable(line(null)) && filter.isLoggable(line(null))).isTrue();
+    assertThat(filter.isLoggable(line(null))).isTrue();
+    assertThat(filter.isLoggable(line(null))).isTrue();
   }
 }

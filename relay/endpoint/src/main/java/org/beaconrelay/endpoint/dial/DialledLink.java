@@ -210,6 +210,7 @@ public final class DialledLink implements AutoCloseable {
     RelayExchange.Prover givesUp =
         (_, _) -> {
           isChallenged = true;
+          reset(); // after a FIN, the relay would count an invalid proof
           throw new IOException("this link proves nothing");
         };
     try {
