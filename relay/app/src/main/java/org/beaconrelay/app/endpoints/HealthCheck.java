@@ -1,5 +1,6 @@
 package org.beaconrelay.app.endpoints;
 
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -18,6 +19,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
@@ -25,6 +27,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.Quoted;
 import org.beaconrelay.app.values.Urls;
 import org.beaconrelay.client.RelayLink;
@@ -55,6 +58,7 @@ final class HealthCheck implements Supplier<String> {
   private final URI url;
   private final Duration timeout;
   private final LongSupplier clockNs;
+  private final Function<HttpClient.Builder, HttpClient> clients;
   private final SSLContext tls = AnyCertificate.context();
   private @Nullable Connection kept;
   private String problem = "";
@@ -64,10 +68,15 @@ final class HealthCheck implements Supplier<String> {
   private record Connection(HttpClient client, HttpRequest request, long openedNs) {}
 
   HealthCheck(URI url, Duration timeout) {
-    this(url, timeout, System::nanoTime);
+    this(url, timeout, System::nanoTime, HttpClient.Builder::build);
   }
 
-  HealthCheck(URI url, Duration timeout, LongSupplier clockNs) {
+  HealthCheck(
+      URI url,
+      Duration timeout,
+      LongSupplier clockNs,
+      Function<HttpClient.Builder, HttpClient> clients) {
+    this.clients = clients;
     this.url = url;
     this.timeout = timeout;
     this.clockNs = clockNs;
@@ -107,6 +116,8 @@ final class HealthCheck implements Supplier<String> {
         case ConnectException _ -> "cannot connect to the host and port of --health-check";
         default -> "has failed: " + Quoted.plain(ErrorText.of(cause));
       };
+    } catch (UncheckedIOException e) { // a new client needs descriptors
+      return "cannot begin: " + IoProblems.text(e);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return "was stopped";
@@ -155,13 +166,13 @@ final class HealthCheck implements Supplier<String> {
     parameters.setServerNames(RelayLink.serverNames(Urls.server(url).host()));
     String query = url.getRawQuery() == null ? "" : "?" + url.getRawQuery();
     return new Connection(
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .followRedirects(HttpClient.Redirect.NEVER)
-            .proxy(HttpClient.Builder.NO_PROXY)
-            .sslContext(tls)
-            .sslParameters(parameters)
-            .build(),
+        clients.apply(
+            HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .followRedirects(HttpClient.Redirect.NEVER)
+                .proxy(HttpClient.Builder.NO_PROXY)
+                .sslContext(tls)
+                .sslParameters(parameters)),
         HttpRequest.newBuilder(URI.create(Urls.at(url, address) + url.getRawPath() + query))
             .header("Host", url.getRawAuthority()) // Main allows that
             .header("User-Agent", "beacon")

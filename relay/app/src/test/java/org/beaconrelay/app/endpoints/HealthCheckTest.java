@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.net.http.HttpClient;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -120,11 +123,29 @@ final class HealthCheckTest {
   @Test
   void keepsAGoodConnectionOnlyForAWhile() {
     AtomicLong nowNs = new AtomicLong();
-    HealthCheck timed = new HealthCheck(url, PATIENCE, nowNs::get);
+    HealthCheck timed = new HealthCheck(url, PATIENCE, nowNs::get, HttpClient.Builder::build);
     for (int second = 0; second < 45; second++) {
       nowNs.set(TimeUnit.SECONDS.toNanos(second));
       assertThat(timed.get()).isEmpty();
     }
     assertThat(connections).hasValue(2);
+  }
+
+  @Test
+  void goesOnAfterAMomentWithoutDescriptors() {
+    AtomicInteger clients = new AtomicInteger();
+    HealthCheck starved =
+        new HealthCheck(
+            url,
+            PATIENCE,
+            System::nanoTime,
+            builder -> {
+              if (clients.incrementAndGet() == 1) {
+                throw new UncheckedIOException(new IOException("Too many open files"));
+              }
+              return builder.build();
+            });
+    assertThat(starved.get()).contains("Too many open files");
+    assertThat(List.of(starved.get(), starved.get(), starved.get()).getLast()).isEmpty();
   }
 }

@@ -65,6 +65,8 @@ public final class Bridge implements Endpoint {
   /// The number of services that a bridge can offer.
   public static final int MAX_SERVICES = ServiceOffer.MAX_SERVICES;
 
+  private static final Duration PAUSE_AFTER_DEFECT = Duration.ofSeconds(1);
+
   private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(10);
 
   /// Until a relay has an address.
@@ -301,11 +303,23 @@ public final class Bridge implements Endpoint {
             .name(thread)
             .start(
                 () -> {
-                  Duration pause = task.get();
+                  Duration pause = runOnce(task);
                   while (Waits.sleep(pause)) {
-                    pause = task.get();
+                    pause = runOnce(task);
                   }
                 }));
+  }
+
+  /// A defect must not end the lookups or the health checks for good.
+  private static Duration runOnce(Supplier<Duration> task) {
+    try {
+      return task.get();
+    } catch (RuntimeException e) {
+      Thread.currentThread()
+          .getUncaughtExceptionHandler()
+          .uncaughtException(Thread.currentThread(), e);
+      return PAUSE_AFTER_DEFECT;
+    }
   }
 
   // ---- state
