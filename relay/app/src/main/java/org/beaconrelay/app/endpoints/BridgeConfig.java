@@ -14,6 +14,7 @@ import org.beaconrelay.app.admin.HandOver;
 import org.beaconrelay.app.log.AccessLog;
 import org.beaconrelay.app.log.LogSettings;
 import org.beaconrelay.app.options.BridgeOptions;
+import org.beaconrelay.app.options.BridgeServices;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.LogOptions;
 import org.beaconrelay.app.options.OptionValues;
@@ -24,7 +25,6 @@ import org.beaconrelay.app.store.StoreConfig;
 import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.KeyValueLine;
 import org.beaconrelay.app.terminal.Terminal;
-import org.beaconrelay.app.values.HealthUrl;
 import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.bridge.BrokerRules;
 import org.beaconrelay.endpoint.bridge.CallerProxyHeader;
@@ -54,8 +54,8 @@ record BridgeConfig(
   /// @return null if there are problems
   static @Nullable BridgeConfig read(OptionValues values) {
     EndpointConfig endpoint = EndpointConfig.read(values, Role.BRIDGE);
-    List<NamedService> services = services(values);
-    Map<String, URI> healthChecks = healthChecks(values, services);
+    List<NamedService> services = BridgeServices.read(values);
+    Map<String, URI> healthChecks = BridgeServices.healthChecks(values, services);
     CallerProxyHeader proxyHeader = proxyHeader(values);
     int pool = values.get(BridgeOptions.POOL);
     int tunnels = MaxTunnels.read(values);
@@ -122,67 +122,6 @@ record BridgeConfig(
                 new CallerProxyHeader(
                     known, caller -> callers.stream().anyMatch(range -> range.contains(caller))))
         .orElse(null);
-  }
-
-  private static @Nullable List<NamedService> services(OptionValues values) {
-    List<NamedService> services = values.find(BridgeOptions.SERVICES);
-    String fault = services == null ? null : faultOf(services);
-    if (fault != null) {
-      values.refuse(BridgeOptions.SERVICES, fault);
-      return null;
-    }
-    return services;
-  }
-
-  private static Map<String, URI> healthChecks(
-      OptionValues values, @Nullable List<NamedService> services) {
-    List<HealthUrl> checks = values.get(BridgeOptions.HEALTH_CHECKS);
-    if (services == null) {
-      return Map.of();
-    }
-    Map<String, URI> byName = new LinkedHashMap<>();
-    for (HealthUrl check : checks) {
-      Optional<String> name =
-          services.stream()
-              .filter(service -> isFor(check, service, services.size() == 1))
-              .map(NamedService::offeredName)
-              .findFirst();
-      if (name.isEmpty()) {
-        values.refuse(
-            BridgeOptions.HEALTH_CHECKS,
-            "%s is for none of the services: write a name of --service and = in front of the URL"
-                .formatted(check));
-      } else if (byName.put(name.get(), check.url()) != null) {
-        values.refuse(
-            BridgeOptions.HEALTH_CHECKS,
-            "the service %s has two checks: remove one".formatted(name.get()));
-      }
-    }
-    return byName;
-  }
-
-  private static boolean isFor(HealthUrl check, NamedService service, boolean isOnlyOne) {
-    return check.service().isEmpty()
-        ? isOnlyOne || service.name().isEmpty()
-        : check.service().equals(service.offeredName());
-  }
-
-  private static @Nullable String faultOf(List<NamedService> services) {
-    if (services.stream().map(NamedService::name).distinct().count() < services.size()) {
-      return "several services need different names, as in vault=127.0.0.1:8200. Only one can have"
-          + " no name";
-    }
-    for (NamedService service : services) {
-      String name = service.offeredName();
-      if (service.name().isEmpty()
-          && services.stream().anyMatch(other -> other.name().equals(name))) {
-        return "brokers call the service without a name %s: give the other service another name"
-            .formatted(name);
-      }
-    }
-    return services.size() > Bridge.MAX_SERVICES
-        ? "name at most %d services".formatted(Bridge.MAX_SERVICES)
-        : null;
   }
 
   @Override

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.beaconrelay.app.options.BridgeOptions;
+import org.beaconrelay.app.options.BridgeServices;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.StoreOptions;
 import org.beaconrelay.app.pki.NewFiles.NewFile;
@@ -127,8 +128,7 @@ public final class SetupCommand implements Subcommand {
   }
 
   private List<String> bridgeOptions(OptionValues values, boolean hasStore) {
-    values.find(BridgeOptions.SERVICES);
-    values.get(BridgeOptions.HEALTH_CHECKS);
+    BridgeServices.healthChecks(values, BridgeServices.read(values));
     if (services.stream().anyMatch(service -> service.matches("(?s).*[\\p{Cntrl}\\\\].*"))) {
       values.refuse(
           BridgeOptions.SERVICES,

@@ -69,6 +69,8 @@ final class SetupCommandTest {
         "--service=db",
         "--service=unix:/a\nadmin=0.0.0.0:1",
         "--health-check=ftp://a",
+        "--health-check=bao=http://a",
+        "--service=db=a:1",
         "--relay=https://a",
         "--store-mount=a"
       })
