@@ -107,7 +107,7 @@ final class EndpointChartIT {
     assertThat(ManifestCheck.fault(manifests.the("Pod"))).isNull();
     JsonObject spec = Manifests.at(manifests.the("Pod"), "spec");
     JsonObject check = spec.getAsJsonArray("containers").get(0).getAsJsonObject();
-    assertThat(Manifests.texts(check, "args")).containsExactly("check");
+    assertThat(Manifests.texts(check, "args")).containsExactly("check", "--admin=off");
     assertThat(check.keySet()).doesNotContain("ports", "livenessProbe");
     for (String key : List.of("image", "env", "volumeMounts", "securityContext")) {
       assertThat(check.get(key)).isNotNull().isEqualTo(manifests.container().get(key));

@@ -51,6 +51,13 @@ final class ManualTest {
     assertThat(pagesWith(example + "(?!" + version + ")\\d+\\.\\d+\\.\\d+")).isEmpty();
   }
 
+  @Test
+  void theGuideForHostsCutsNoText() throws IOException {
+    String guide = manual.text(Path.of("docs/production.md"));
+    assertThat(guide.substring(0, guide.indexOf("## On Kubernetes")))
+        .doesNotContainPattern("\\b(openssl|cut|sed|cron)\\b");
+  }
+
   private List<String> pagesWith(String pattern) throws IOException {
     List<String> found = new ArrayList<>();
     for (Path page : manual.pages()) {
