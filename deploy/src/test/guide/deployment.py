@@ -32,7 +32,8 @@ class Deployment:
         """Runs each block on the hosts that its first line names. Returns the last output."""
         places = {"the workstation": [self.workstation], "every host": self.servers(), "each relay": self.relays,
                   "each bridge": self.bridges, "the first bridge": self.bridges[:1],
-                  "the client host": [self.app], "every host and the workstation": [*self.servers(), self.workstation]}  # fmt: skip
+                  "the client host": [self.app],
+                  "every host and the workstation": [*self.servers(), self.workstation]}  # fmt: skip
         output = ""
         for block in blocks:
             line = re.match(r"# On (.*?)(, one at a time)?\n", block.code)
