@@ -177,6 +177,7 @@ final class FaultySite implements AutoCloseable {
     return List.of(
         "env",
         "FAKETIME=%+d".formatted(time.toSeconds()),
+        "NO_FAKE_STAT=1", // Java compares the time of the jar with that in its archive of classes
         "FAKETIME_DONT_FAKE_MONOTONIC=1",
         "FAKETIME_FORCE_MONOTONIC_FIX=0",
         "LD_PRELOAD=/usr/$LIB/faketime/libfaketime.so.1");
