@@ -83,9 +83,14 @@ final class FaultySite implements AutoCloseable {
       set(part, "admin", unusedAddress());
       original.put(part, new LinkedHashMap<>(optionsOf(part)));
     }
-    restart(RELAY);
-    restart(BRIDGE);
-    inviteBroker();
+    try {
+      restart(RELAY);
+      restart(BRIDGE);
+      inviteBroker();
+    } catch (Exception | AssertionError e) {
+      close();
+      throw e;
+    }
   }
 
   static String unusedAddress() {
