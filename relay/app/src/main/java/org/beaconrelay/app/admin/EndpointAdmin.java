@@ -1,10 +1,12 @@
 package org.beaconrelay.app.admin;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.beaconrelay.app.version.BuildInfo;
 import org.beaconrelay.endpoint.Endpoint;
+import org.beaconrelay.endpoint.status.EndpointStatus;
 import org.beaconrelay.server.HostLimits;
 
 /// The admin port of a bridge or a broker.
@@ -31,15 +33,15 @@ public final class EndpointAdmin extends ServiceAdmin {
 
   @Override
   List<String> notReadyReasons(boolean isDraining) {
+    EndpointStatus status = endpoint.status();
     String fault =
-        isDraining
-            ? "draining: it is stopping and accepts no new connections"
-            : endpoint.status().fault();
+        isDraining ? "draining: it is stopping and accepts no new connections" : status.fault();
     IdentityStatus identity = parts.identity().get();
     IdentityStatus.BrokerList list = identity.list();
-    // Without a valid certificate, each other fault is only a consequence.
+    // After the end of the certificate, each other fault is only a consequence.
+    boolean hasExpired = !fault.isEmpty() && Instant.now().isAfter(status.certificateExpires());
     return Stream.of(
-            isDraining || fault.isEmpty() ? "" : identity.renewalProblem(),
+            hasExpired ? identity.renewalProblem() : "",
             fault,
             list != null && list.isTooOld() ? list.problem() : "")
         .filter(reason -> !reason.isEmpty())

@@ -186,10 +186,9 @@ public final class SetupCommand implements Subcommand {
   private void write(List<NewFile> files) throws IOException {
     GitIgnore.add(out, "*.key");
     NewFiles.write(out, files);
+    // scp keeps the mode, and a service must read them whatever the umask here is.
     for (NewFile file : files) {
-      if (!file
-          .secret()) { // scp keeps the mode, and a service must read them whatever the umask here
-        // is
+      if (!file.secret()) {
         Files.setPosixFilePermissions(
             out.resolve(file.name()), PosixFilePermissions.fromString("rw-r--r--"));
       }
