@@ -4,15 +4,13 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.Timeouts;
-import org.beaconrelay.endpoint.tunnel.FleetNotice;
 
 /// Delays background dials: those that no caller or connection waits for. A restart makes all
 /// brokers want them at the same moment, and they would hold up the brokers that have no tunnel at
 /// all.
 ///
-/// A broker waits for a random part of the *spread* that its bridges ask for, but at least for the
-/// time in which they give each broker a tunnel. Then it begins all its background dials, also
-/// those that follow from the first ones.
+/// A broker waits for a random part of the *spread* that its bridges ask for. Then it begins all
+/// its background dials, also those that follow from the first ones.
 ///
 /// **Thread:** the loop of the plan.
 final class DialJitter {
@@ -57,8 +55,7 @@ final class DialJitter {
       return true;
     }
     if (nowMs >= opensMs + Timeouts.THREE_RELAYS_MS) {
-      long herdMs = spreadMs / FleetNotice.HEADROOM;
-      opensMs = nowMs + random.nextLong(herdMs, spreadMs);
+      opensMs = nowMs + random.nextLong(spreadMs);
     }
     alarm.addDeadline(nowMs < opensMs ? opensMs : Alarm.NEVER);
     return nowMs >= opensMs;
