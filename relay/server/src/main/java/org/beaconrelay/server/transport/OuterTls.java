@@ -36,13 +36,16 @@ public final class OuterTls {
   /// KiB; BoringSSL would keep 100 KiB.
   private static final int MAX_HANDSHAKE_BYTES = 32 << 10;
 
+  /// Enough for what follows an endpoint's certificates: its signature and its Finished.
+  private static final int PEEK_BYTES = 1 << 10;
+
   /// A fatal alert, not encrypted: no_application_protocol (RFC 7301, section 3.2).
   private static final byte[] NO_APPLICATION_PROTOCOL = {21, 3, 3, 0, 2, 2, 120};
 
   private static final byte[] NOTHING = {};
   private static final byte[][] NO_CERTIFICATES = {};
   private static final ByteBuffer NO_PLAINTEXT = ByteBuffer.allocate(0);
-  private static final Answer NO_ANSWER = new Answer(NO_PLAINTEXT, true);
+  private static final Answer NO_ANSWER = new Answer(NO_PLAINTEXT, true, 0);
 
   /// The buffers of the crypto threads.
   private static final ThreadLocal<HandshakeBuffers> HANDSHAKE_BUFFERS =
@@ -70,7 +73,9 @@ public final class OuterTls {
   /// The relay's answer to a handshake message, which can be empty.
   ///
   /// @param isLast whether the handshake has failed, and `bytes` are an alert
-  private record Answer(ByteBuffer bytes, boolean isLast) {}
+  /// @param peekedBytes the length of further records that it answers, which are still in the
+  ///   socket
+  private record Answer(ByteBuffer bytes, boolean isLast, int peekedBytes) {}
 
   /// Direct, or Netty would allocate native memory for each call.
   private static final class HandshakeBuffers {
@@ -146,11 +151,16 @@ public final class OuterTls {
     if (length <= 0 && length != -Errno.EPROTO) {
       return length;
     }
-    handshakeBytes += established ? 0 : length;
-    if (length < 0 || ++recordCount > MAX_RECORDS || handshakeBytes > MAX_HANDSHAKE_BYTES) {
+    if (length < 0 || !admitRecord(length)) {
       return fail(buffers, fd);
     }
-    return isCostly(buffers.inbound) ? startAnswer(buffers.inbound) : unwrap(buffers, fd, length);
+    return isCostly(buffers.inbound) ? startAnswer(buffers, fd) : unwrap(buffers, fd, length);
+  }
+
+  /// Counts a record. Once one is over a limit, so are all further ones.
+  private boolean admitRecord(int length) {
+    handshakeBytes += established ? 0 : length;
+    return ++recordCount <= MAX_RECORDS && handshakeBytes <= MAX_HANDSHAKE_BYTES;
   }
 
   // ---- handshake messages with signatures or key exchanges
@@ -163,36 +173,60 @@ public final class OuterTls {
   }
 
   /// Computes the answer to a message on another thread. The link stays with its shard until then.
-  private int startAnswer(ByteBuffer message) {
+  private int startAnswer(TlsBuffers buffers, int fd) {
+    ByteBuffer message = buffers.inbound;
     if (ClientHello.isIn(message) && ClientHello.offersOnlyOthers(message, ALPN)) {
-      answer = new Answer(ByteBuffer.wrap(NO_APPLICATION_PROTOCOL), true);
+      answer = new Answer(ByteBuffer.wrap(NO_APPLICATION_PROTOCOL), true, 0);
       return 1;
     }
     ByteBuffer copy = ByteBuffer.allocate(message.remaining()).put(message).flip();
+    ByteBuffer next =
+        TlsRecords.isEncrypted(message) ? peek(buffers, fd) : ByteBuffer.wrap(NOTHING);
     computing = true;
     crypto.execute(
         () -> {
           // A link can time out while its message is in the queue.
-          Answer computed = closed ? NO_ANSWER : answer(copy);
+          Answer computed = closed ? NO_ANSWER : answer(copy, next);
           shard.execute(() -> onAnswer(computed));
         });
     return -Errno.EAGAIN;
   }
 
-  private Answer answer(ByteBuffer copy) {
+  /// Many libraries send each message in its own record, and a change of thread for each is costly.
+  /// The bytes stay in the socket, because only TLS can tell which of them belong to the handshake.
+  private static ByteBuffer peek(TlsBuffers buffers, int fd) {
+    byte[] bytes = new byte[PEEK_BYTES];
+    return ByteBuffer.wrap(bytes, 0, Math.max(0, buffers.syscalls.peek(fd, bytes, 0, PEEK_BYTES)));
+  }
+
+  /// Processes a record, and then those in `next` until the handshake is done.
+  private Answer answer(ByteBuffer first, ByteBuffer next) {
     HandshakeBuffers buffers = HANDSHAKE_BUFFERS.get();
-    ByteBuffer message = buffers.inbound.clear().put(copy).flip();
     ByteBuffer out = buffers.outbound.clear();
-    boolean isLast;
-    try {
-      noteFinished(engine.unwrap(message, buffers.plaintext.clear()));
-      produce(NO_PLAINTEXT, out);
-      isLast = message.hasRemaining();
-    } catch (SSLException e) {
-      isLast = true;
+    boolean isValid = process(first, buffers);
+    while (isValid && !established) {
+      int length = TlsRecords.encryptedLength(next);
+      if (length == 0 || !admitRecord(length)) {
+        break; // the shard reads this record
+      }
+      isValid = process(next.slice(next.position(), length), buffers);
+      next.position(next.position() + length);
     }
     out.flip();
-    return new Answer(ByteBuffer.allocate(out.remaining()).put(out).flip(), isLast);
+    return new Answer(
+        ByteBuffer.allocate(out.remaining()).put(out).flip(), !isValid, next.position());
+  }
+
+  /// @return false if the handshake has failed
+  private boolean process(ByteBuffer tlsRecord, HandshakeBuffers buffers) {
+    ByteBuffer message = buffers.inbound.clear().put(tlsRecord).flip();
+    try {
+      noteFinished(engine.unwrap(message, buffers.plaintext.clear()));
+      produce(NO_PLAINTEXT, buffers.outbound);
+      return !message.hasRemaining();
+    } catch (SSLException e) {
+      return false;
+    }
   }
 
   private void onAnswer(Answer computed) {
@@ -208,7 +242,9 @@ public final class OuterTls {
   private int sendAnswer(TlsBuffers buffers, int fd, Answer computed) {
     answer = null;
     boolean isSent = flush(buffers, fd, buffers.outbound.clear().put(computed.bytes()));
-    failed = computed.isLast() || !isSent;
+    int peeked = computed.peekedBytes();
+    boolean isRead = peeked == 0 || buffers.syscalls.discard(fd, peeked) == peeked;
+    failed = computed.isLast() || !isSent || !isRead;
     return failed ? -Errno.EPROTO : 1;
   }
 

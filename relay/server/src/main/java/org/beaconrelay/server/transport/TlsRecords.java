@@ -37,6 +37,16 @@ final class TlsRecords {
     return tlsRecord.get(0) == LAST_TYPE;
   }
 
+  /// The length of the record at the position of `bytes`; 0 unless it is whole and encrypted.
+  static int encryptedLength(ByteBuffer bytes) {
+    int at = bytes.position();
+    if (bytes.remaining() < HEADER_LENGTH || bytes.get(at) != LAST_TYPE) {
+      return 0;
+    }
+    int length = HEADER_LENGTH + (bytes.getShort(at + LENGTH_OFFSET) & 0xFFFF);
+    return length <= bytes.remaining() ? length : 0;
+  }
+
   /// The received part of an incomplete record.
   private byte[] begun = NOTHING;
 

@@ -35,6 +35,8 @@ public final class Tls13Client implements AutoCloseable {
   private final ByteArrayOutputStream transcript = new ByteArrayOutputStream();
   private final RecordKeys toServer;
   private final RecordKeys fromServer;
+  private final RecordKeys handshakeKeys;
+  private final byte[] lastMessages;
   private byte[] certificate = {};
   private boolean isAsked;
 
@@ -66,11 +68,20 @@ public final class Tls13Client implements AutoCloseable {
       flight.writeBytes(none);
     }
     flight.writeBytes(Hello.message(FINISHED, client.finish(transcriptHash())));
-    raw.send(new RecordKeys(client).seal(Content.HANDSHAKE, flight.toByteArray()));
+    this.handshakeKeys = new RecordKeys(client);
+    this.lastMessages = flight.toByteArray();
   }
 
   /// Connects, and performs the handshake.
   public static Tls13Client connect(InetSocketAddress server)
+      throws IOException, GeneralSecurityException {
+    Tls13Client client = begin(server);
+    client.raw.send(client.lastFlight(Content.MAX_LENGTH));
+    return client;
+  }
+
+  /// Connects, and performs the handshake except for its [#lastFlight].
+  public static Tls13Client begin(InetSocketAddress server)
       throws IOException, GeneralSecurityException {
     TestLink raw = TestLink.connect(server);
     try {
@@ -81,11 +92,22 @@ public final class Tls13Client implements AutoCloseable {
     }
   }
 
+  /// The records that end the handshake, each with so many bytes of it. They are not sent.
+  public byte[] lastFlight(int bytesEach) throws GeneralSecurityException {
+    ByteArrayOutputStream records = new ByteArrayOutputStream();
+    for (int from = 0; from < lastMessages.length; from += bytesEach) {
+      int to = Math.min(from + bytesEach, lastMessages.length);
+      records.writeBytes(
+          handshakeKeys.seal(Content.HANDSHAKE, Arrays.copyOfRange(lastMessages, from, to)));
+    }
+    return records.toByteArray();
+  }
+
   private byte[] transcriptHash() throws GeneralSecurityException {
     return Secret.hash(transcript.toByteArray());
   }
 
-  private byte[] receiveRecord() throws IOException {
+  public byte[] receiveRecord() throws IOException {
     byte[] header = fromRaw.readNBytes(Content.HEADER_LENGTH);
     if (header.length < Content.HEADER_LENGTH) {
       throw new EOFException("the server has ended the handshake");
