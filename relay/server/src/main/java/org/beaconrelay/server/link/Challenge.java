@@ -2,6 +2,7 @@ package org.beaconrelay.server.link;
 
 import java.security.SecureRandom;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -24,11 +25,14 @@ import org.jspecify.annotations.Nullable;
 final class Challenge {
   private final Link link;
   private final Announce announce;
+  private final SecureRandom nonces;
   private final ProofVerifier verifier;
   private final Executor crypto;
   private final Executor shard;
-  private final byte[] nonce = new byte[Proof.NONCE_LENGTH];
   private final ProofReader reader = new ProofReader();
+
+  /// Null until it is asked for. Most links prove their role in the outer TLS, and need none.
+  private byte @Nullable [] nonce;
 
   /// Read by the crypto thread while the shard may write it.
   private volatile boolean ended;
@@ -47,7 +51,7 @@ final class Challenge {
     this.verifier = verifier;
     this.crypto = crypto;
     this.shard = shard;
-    nonces.nextBytes(nonce);
+    this.nonces = nonces;
   }
 
   /// The announce that has to be proved.
@@ -55,8 +59,10 @@ final class Challenge {
     return announce;
   }
 
-  /// The CHALLENGE frame and the nonce.
-  byte[] toBytes() {
+  /// Draws the nonce, and returns it behind a CHALLENGE frame.
+  byte[] ask() {
+    nonce = new byte[Proof.NONCE_LENGTH];
+    nonces.nextBytes(nonce);
     byte[] bytes = Arrays.copyOf(new Frame.Challenge().toBytes(), Frame.LENGTH + nonce.length);
     System.arraycopy(nonce, 0, bytes, Frame.LENGTH, nonce.length);
     return bytes;
@@ -72,7 +78,9 @@ final class Challenge {
   /// @param binding see [Proof#binding]; empty on a plain link
   /// @param onVerdict runs on the shard's thread; its argument means nothing after [#end]
   void verify(Proof proof, byte[] binding, Consumer<ProofVerdict> onVerdict) {
-    byte[] signedBytes = Proof.signedBytes(announce.role(), announce.infoHash(), nonce, binding);
+    byte[] signedBytes =
+        Proof.signedBytes(
+            announce.role(), announce.infoHash(), Objects.requireNonNull(nonce), binding);
     VerifiedCertificates.Entry entry = enter(ShownCertificates.of(proof));
     verify(
         () -> verifier.judge(entry, proof, announce.role(), announce.infoHash(), signedBytes),

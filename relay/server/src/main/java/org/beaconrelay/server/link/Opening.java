@@ -292,7 +292,7 @@ final class Opening implements Phase {
       }
     } else if (!announced.proof()) {
       reject(RejectReason.PROOF_REQUIRED);
-    } else if (send(challenge.toBytes())) {
+    } else if (send(challenge.ask())) {
       step = Step.PROOF;
       readProof();
     } else {

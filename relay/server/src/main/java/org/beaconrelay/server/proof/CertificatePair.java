@@ -1,6 +1,7 @@
 package org.beaconrelay.server.proof;
 
 import java.io.ByteArrayInputStream;
+import java.lang.ref.WeakReference;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertPathValidator;
 import java.security.cert.CertPathValidatorException;
@@ -20,6 +21,13 @@ import org.jspecify.annotations.Nullable;
 
 /// The parsed certificates of an endpoint.
 final class CertificatePair {
+  /// The links of a herd show the same CA. The reference is weak, so the relay has the certificate
+  /// no longer than any other garbage.
+  private static volatile WeakReference<@Nullable X509Certificate> lastCa =
+      new WeakReference<>(null);
+
+  private final CertificateFactory factory = CertificateFactory.getInstance("X.509");
+
   final X509Certificate ca;
   final X509Certificate leaf;
 
@@ -29,7 +37,7 @@ final class CertificatePair {
   /// @throws GeneralSecurityException if they are not two certificates in DER
   CertificatePair(ShownCertificates shown) throws GeneralSecurityException {
     try {
-      this.ca = parse(shown.ca());
+      this.ca = parseCa(shown.ca());
       this.leaf = parse(shown.leaf());
     } finally {
       forget();
@@ -51,7 +59,7 @@ final class CertificatePair {
     parameters.addCertPathChecker(new EnrolmentMark());
     try {
       CertPathValidator.getInstance("PKIX")
-          .validate(factory().generateCertPath(List.of(leaf)), parameters);
+          .validate(factory.generateCertPath(List.of(leaf)), parameters);
       return true;
     } catch (CertPathValidatorException _) {
       return false;
@@ -60,12 +68,21 @@ final class CertificatePair {
 
   // ---- parsing, by stricter rules than those of the JDK
 
+  private X509Certificate parseCa(byte[] der) throws GeneralSecurityException {
+    X509Certificate parsed = lastCa.get();
+    if (parsed == null || !Arrays.equals(parsed.getEncoded(), der)) {
+      parsed = parse(der);
+      lastCa = new WeakReference<>(parsed);
+    }
+    return parsed;
+  }
+
   /// Parses exactly one certificate in DER without any further byte.
   ///
   /// @throws GeneralSecurityException if the bytes are anything else
-  private static X509Certificate parse(byte[] der) throws GeneralSecurityException {
+  private X509Certificate parse(byte[] der) throws GeneralSecurityException {
     X509Certificate certificate =
-        (X509Certificate) factory().generateCertificate(new ByteArrayInputStream(der));
+        (X509Certificate) factory.generateCertificate(new ByteArrayInputStream(der));
     if (!Arrays.equals(certificate.getEncoded(), der)) {
       throw new CertificateException("not exactly one certificate in DER");
     }
@@ -79,15 +96,11 @@ final class CertificatePair {
 
   /// Clears the JDK's certificate cache. It would keep the last 750 certificates, but the relay
   /// must not store any part of a proof. See docs/decisions/0010.
-  private static void forget() {
+  private void forget() {
     try {
-      factory().generateCertificate(null);
+      factory.generateCertificate(null);
     } catch (CertificateException _) {
       // Expected: null is not a certificate, but the call has cleared the cache.
     }
-  }
-
-  private static CertificateFactory factory() throws CertificateException {
-    return CertificateFactory.getInstance("X.509");
   }
 }

@@ -13,6 +13,9 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.internal.tcnative.SSL;
+import io.netty.util.ReferenceCountUtil;
+import java.lang.ref.Cleaner;
+import java.lang.ref.Reference;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -21,14 +24,17 @@ import javax.net.ssl.SSLException;
 ///
 /// **Thread:** any.
 public final class TlsServer {
+  private static final Cleaner CLEANER = Cleaner.create();
+
   private final SslContext context;
 
   /// @param certificate has one key and certificate; one that Netty can cache saves time
   /// @throws SSLException if TLS cannot use it
   public TlsServer(KeyManagerFactory certificate) throws SSLException {
-    this.context =
+    // Engines with a finalizer would survive their links, and be copied by each collection.
+    SslContext context =
         SslContextBuilder.forServer(certificate)
-            .sslProvider(SslProvider.OPENSSL)
+            .sslProvider(SslProvider.OPENSSL_REFCNT)
             .protocols("TLSv1.3")
             // A client's certificate is verified when the link has announced its info_hash.
             .trustManager(InsecureTrustManagerFactory.INSTANCE)
@@ -42,6 +48,8 @@ public final class TlsServer {
             .option(OpenSslContextOption.USE_TASKS, false)
             .build();
     ((OpenSslSessionContext) context.sessionContext()).setSessionCacheEnabled(false);
+    this.context = context;
+    CLEANER.register(this, () -> ReferenceCountUtil.release(context));
   }
 
   /// Creates the engine of one connection. It holds native memory until it is released.
@@ -49,6 +57,7 @@ public final class TlsServer {
   /// @param asksForCertificate whether the client may show a certificate
   SSLEngine newEngine(boolean asksForCertificate) {
     SSLEngine engine = context.newEngine(UnpooledByteBufAllocator.DEFAULT);
+    Reference.reachabilityFence(this); // from here on, the engine keeps the context
     engine.setWantClientAuth(asksForCertificate);
     // Netty enables tickets for each connection.
     SSL.setOptions(((ReferenceCountedOpenSslEngine) engine).sslPointer(), SSL.SSL_OP_NO_TICKET);

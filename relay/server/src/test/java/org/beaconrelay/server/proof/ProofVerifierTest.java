@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayInputStream;
+import java.lang.ref.WeakReference;
 import java.math.BigInteger;
 import java.security.KeyFactory;
 import java.security.KeyPair;
@@ -464,6 +465,17 @@ final class ProofVerifierTest {
     assertThat(verdictOn(prover)).isEqualTo(ProofVerdict.HOLDS);
 
     assertThat(read(prover.broker().der())).isNotSameAs(read);
+  }
+
+  @Test
+  void parsesTheCaOfAHerdOnceAndLeavesItToTheCollector() throws Exception {
+    ShownCertificates shown = ShownCertificates.of(honest().prove(Role.BROKER, NONCE, BINDING));
+    assertThat(new CertificatePair(shown).ca).isSameAs(new CertificatePair(shown).ca);
+
+    WeakReference<Certificate> parsed = new WeakReference<>(new CertificatePair(shown).ca);
+    System.gc();
+
+    assertThat(parsed.get()).isNull();
   }
 
   private static Certificate read(byte[] der) throws Exception {
