@@ -52,12 +52,13 @@ public final class DialledLink implements AutoCloseable {
   private final LinkDialler dialler;
   private final Replica replica;
   private final ChannelFuture connecting;
-  private final RelayHandshake handshake = new RelayHandshake();
+  private final RelayHandshake handshake;
   private volatile boolean isChallenged;
 
   private DialledLink(LinkDialler dialler, Replica replica, EventLoop loop) {
     this.dialler = dialler;
     this.replica = replica;
+    this.handshake = new RelayHandshake(channel -> dialler.newTlsHandler(channel, replica.relay()));
     this.connecting =
         new Bootstrap()
             .group(loop)
@@ -73,10 +74,6 @@ public final class DialledLink implements AutoCloseable {
                       channel
                           .pipeline()
                           .addLast(new ProxyConnect(replica.proxy(), replica.relay()));
-                    }
-                    SslHandler tls = dialler.newTlsHandler(channel, replica.relay());
-                    if (tls != null) {
-                      channel.pipeline().addLast(tls);
                     }
                     channel.pipeline().addLast(handshake);
                   }

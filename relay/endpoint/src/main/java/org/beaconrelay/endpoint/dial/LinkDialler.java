@@ -5,7 +5,9 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
+import javax.net.ssl.SNIServerName;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import org.beaconrelay.client.RelayLink;
@@ -74,10 +76,12 @@ public final class LinkDialler {
       return null;
     }
     SSLEngine engine = context.newEngine(channel.alloc(), relay.host(), relay.port());
-    SSLParameters parameters = engine.getSSLParameters();
-    parameters.setServerNames(
-        RelayLink.serverNames(relay.host())); // Netty omits names without a dot
-    engine.setSSLParameters(parameters);
+    List<SNIServerName> names = RelayLink.serverNames(relay.host());
+    if (!names.isEmpty()) { // Netty omits names without a dot
+      SSLParameters parameters = engine.getSSLParameters();
+      parameters.setServerNames(names);
+      engine.setSSLParameters(parameters);
+    }
     // Unlike a handler of the context's own making, this one takes one record at a time, so it
     // never swallows what follows the end of TLS.
     SslHandler handler = new SslHandler(engine);

@@ -14,6 +14,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.beaconrelay.client.RelayExchange;
 import org.beaconrelay.client.RelayLink;
 import org.beaconrelay.endpoint.tls.RelayKeyManager;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** the event loop of its channel.
 final class RelayHandshake extends ByteToMessageDecoder {
+  private final Function<Channel, @Nullable SslHandler> newTls;
   private final CompletableFuture<Void> connected = new CompletableFuture<>();
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final CompletableFuture<Void> paired = new CompletableFuture<>();
@@ -37,6 +39,12 @@ final class RelayHandshake extends ByteToMessageDecoder {
   private volatile boolean isQueued;
   private volatile @Nullable BridgeList list;
   private volatile @Nullable OuterTls outerTls;
+
+  /// @param newTls see [LinkDialler#newTlsHandler]. It runs only when TCP leads to the relay, so
+  ///   that the dials to a relay that is down cost little.
+  RelayHandshake(Function<Channel, @Nullable SslHandler> newTls) {
+    this.newTls = newTls;
+  }
 
   /// Completes when TCP leads to the relay, through the proxy if there is one.
   CompletableFuture<Void> connected() {
@@ -62,8 +70,11 @@ final class RelayHandshake extends ByteToMessageDecoder {
   @Override
   public void channelActive(ChannelHandlerContext context) {
     connected.complete(null);
-    if (context.pipeline().get(SslHandler.class) == null) {
+    SslHandler tls = newTls.apply(context.channel());
+    if (tls == null) {
       ready.complete(null);
+    } else {
+      context.pipeline().addBefore(context.name(), null, tls);
     }
     context.fireChannelActive();
   }
