@@ -12,8 +12,9 @@ import org.beaconrelay.server.transport.CryptoThreads;
 ///
 /// **Thread:** that of one shard.
 final class AcceptBrake {
-  /// How long pending endpoints may take for their next message, until they count as slow.
-  private static final long GRACE_NS = 500_000_000L;
+  /// How long pending endpoints may take for their next message, until they count as slow. In a
+  /// herd they are busy too. A broker waits as long for an answer before it dials another relay.
+  private static final long GRACE_NS = 2_000_000_000L;
 
   private final Admission admission;
   private final CryptoThreads crypto;

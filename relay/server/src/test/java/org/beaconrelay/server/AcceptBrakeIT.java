@@ -30,7 +30,7 @@ final class AcceptBrakeIT {
   private static final int LINKS = 3 * MAX_PENDING;
 
   /// Longer than the time after which a limit applies to links that nobody serves.
-  private static final Duration LONG = Duration.ofMillis(1_500);
+  private static final Duration LONG = Duration.ofSeconds(3);
 
   private static TestLink waitInTls(TestRelay relay) throws Exception {
     TestLink link = TestLink.connect(relay.address()).secure();
