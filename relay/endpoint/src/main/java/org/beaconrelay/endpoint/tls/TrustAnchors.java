@@ -8,6 +8,8 @@ import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SNIServerName;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -45,14 +47,25 @@ public final class TrustAnchors {
       return;
     }
     manager.checkServerTrusted(chain, authType);
-    if (!hasName(chain[0], host.toLowerCase(Locale.ROOT).replaceFirst("\\.$", ""))) {
+    if (!hasName(chain[0], host) && !hasIndicatedName(chain[0], engine)) {
       throw new CertificateException("the certificate has no subjectAltName for " + host);
     }
   }
 
-  /// By RFC 9525, section 6.3. A wildcard needs two labels behind it.
-  private static boolean hasName(X509Certificate certificate, String host)
+  /// Java also accepts the name that the client has sent as SNI.
+  private static boolean hasIndicatedName(X509Certificate certificate, SSLEngine engine)
       throws CertificateException {
+    List<SNIServerName> sent = engine.getSSLParameters().getServerNames();
+    return sent != null
+        && !sent.isEmpty()
+        && sent.getFirst() instanceof SNIHostName name
+        && hasName(certificate, name.getAsciiName());
+  }
+
+  /// By RFC 9525, section 6.3. A wildcard needs two labels behind it.
+  private static boolean hasName(X509Certificate certificate, String written)
+      throws CertificateException {
+    String host = written.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
     String wildcard = host.replaceFirst("^[^.]+(?=\\.[^.]+\\.)", "*");
     Collection<List<?>> names = certificate.getSubjectAlternativeNames();
     return names != null

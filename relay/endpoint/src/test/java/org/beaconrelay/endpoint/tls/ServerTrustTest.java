@@ -7,8 +7,11 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SNIServerName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.TestCertificates;
 import org.beaconrelay.testing.TestCertificates.Issued;
@@ -20,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ServerTrustTest {
   private final Issued root = TestCertificates.ca(wanted -> wanted.subject = "CN=root");
   private final Issued stranger = TestCertificates.ca(wanted -> wanted.subject = "CN=stranger");
+  private List<SNIServerName> indicated = List.of();
 
   ServerTrustTest() throws Exception {}
 
@@ -30,6 +34,9 @@ final class ServerTrustTest {
   /// @return empty if it is trusted
   private String refusal(ServerTrust.Server server, String host, Issued... chain) throws Exception {
     SSLEngine engine = SSLContext.getDefault().createSSLEngine(host, 443);
+    SSLParameters parameters = engine.getSSLParameters();
+    parameters.setServerNames(indicated);
+    engine.setSSLParameters(parameters);
     ServerTrust trust = new ServerTrust(server, List.of(root.certificate()));
     X509Certificate[] shown =
         Stream.of(chain).map(Issued::certificate).toArray(X509Certificate[]::new);
@@ -53,6 +60,13 @@ final class ServerTrustTest {
     assertThat(refusal(ServerTrust.Server.STORE, "a_b", stranger))
         .contains("--store-ca")
         .doesNotContain("pin");
+  }
+
+  @Test
+  void alsoAcceptsTheNameThatWasSentAsSni() throws Exception {
+    indicated = List.of(new SNIHostName("store"));
+    assertThat(refusal(leaf(root, "store"))).isEmpty();
+    assertThat(refusal(leaf(root, "other"))).contains("is not for");
   }
 
   @Test
