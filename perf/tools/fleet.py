@@ -6,6 +6,7 @@ the steps. Fails if a caller or an open connection does. Needs root and iproute2
 from __future__ import annotations
 
 import argparse
+import contextlib
 import dataclasses
 import math
 import sys
@@ -13,6 +14,7 @@ import time
 from collections.abc import Callable
 
 from lib.callers import EchoService
+from lib.cpu_quota import CpuQuota, cpu_quota
 from lib.fleet import addresses
 from lib.fleet.calls import Tally
 from lib.fleet.results import Result, tables
@@ -51,6 +53,7 @@ def parse() -> argparse.Namespace:
     add("--allow-timeouts", action="store_true", help="a caller may be reset after it has waited for 30 s")
     add("--max-links", type=float, default=math.inf, help="fail if kill-relay takes more links for each broker")
     add("--bridge-mib", type=positive, default=384, help="memory limit of a bridge; default: 384, as in the chart")
+    add("--bridge-percent", type=positive, help="of one core, for all bridges after the start; default: no limit")
     add("--beyond-limit", metavar="TEXT", help="the bridge must serve only some brokers, and say this")
     add("--relay-option", action="append", default=[], metavar="OPTION", help="as --relay-option=--NAME=VALUE")
     add("--bridge-option", action="append", default=[], metavar="OPTION", help="the same for bridges")
@@ -91,7 +94,7 @@ def keep_served(fleet: Fleet, started: Result, message: str) -> Result:
     return dataclasses.replace(started, tally=Tally())
 
 
-def run(fleet: Fleet, options: argparse.Namespace) -> None:
+def run(fleet: Fleet, options: argparse.Namespace, quota: CpuQuota | None) -> None:
     fleet.meter.take()  # the preparation does not count
     results = [measure(fleet, "start", start)]
     try:
@@ -99,6 +102,9 @@ def run(fleet: Fleet, options: argparse.Namespace) -> None:
         for name in options.steps:
             if judged[-1].tally.silent:
                 break  # each further step would only wait for the same brokers
+            if quota:
+                for bridge in fleet.bridges:
+                    quota.add(bridge.process.pid)
             results.append(measure(fleet, name, STEPS[name]))
             judged.append(results[-1])
     finally:
@@ -112,8 +118,9 @@ def main() -> None:
     build(options.beacon)  # in the namespace, Maven could download nothing
     addresses.enter(options.round_trip_ms)
     replicas = options.relays if options.relays > 1 else 0
-    with Site(enrols=True, replicas=replicas, limits=True) as site, EchoService() as service:
-        run(Fleet(site, service.address, options), options)
+    limit = cpu_quota("bridges", options.bridge_percent / 100) if options.bridge_percent else contextlib.nullcontext()
+    with limit as quota, Site(enrols=True, replicas=replicas, limits=True) as site, EchoService() as service:
+        run(Fleet(site, service.address, options), options, quota)
 
 
 if __name__ == "__main__":

@@ -22,6 +22,7 @@ Address = tuple[str, int]
 TIMED_OUT_AFTER_S = 28
 RETRY_AFTER_S = 1
 TICK_S = 0.02
+INTERVAL_S = 5
 
 
 @dataclasses.dataclass
@@ -36,6 +37,7 @@ class Tally:
     silent: set[Address] = dataclasses.field(default_factory=set)  # brokers that have not answered at all
     slowest_s: float = 0
     problems: collections.Counter[str] = dataclasses.field(default_factory=collections.Counter)  # of callers
+    served: collections.Counter[int] = dataclasses.field(default_factory=collections.Counter)  # brokers, by interval
 
     def add(self, other: Tally) -> None:
         self.callers += other.callers
@@ -45,6 +47,7 @@ class Tally:
         self.lost += other.lost
         self.silent |= other.silent
         self.problems += other.problems
+        self.served += other.served
         self.slowest_s = max(self.slowest_s, other.slowest_s)
 
 
@@ -99,7 +102,7 @@ def call_each(brokers: Sequence[Address], patience_s: float) -> Tally:
     with contextlib.closing(Calls()) as calls:
         silent = calls.tally.silent = set(brokers)
         due = collections.deque((0.0, broker) for broker in brokers)
-        progress_s = time.monotonic()
+        begun_s = progress_s = time.monotonic()
         while silent and time.monotonic() < progress_s + patience_s:
             while due and due[0][0] <= time.monotonic():
                 calls.begin(due.popleft()[1])
@@ -107,6 +110,7 @@ def call_each(brokers: Sequence[Address], patience_s: float) -> Tally:
                 if is_answered:
                     silent.remove(broker)
                     progress_s = time.monotonic()
+                    calls.tally.served[int((progress_s - begun_s) / INTERVAL_S)] += 1
                 else:
                     due.append((time.monotonic() + RETRY_AFTER_S, broker))
         return calls.tally

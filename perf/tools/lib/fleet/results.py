@@ -6,7 +6,7 @@ import argparse
 import dataclasses
 from collections.abc import Iterator
 
-from lib.fleet.calls import Tally
+from lib.fleet.calls import INTERVAL_S, Tally
 from lib.fleet.meter import Usage
 from lib.report import table
 
@@ -48,7 +48,9 @@ class Result:
         figures = "; ".join(f"{title}: {cell}" for title, cell in (self.counts() | self.costs()).items())
         messages = (f"  {count} x {message}" for message, count in self.usage.messages.most_common(MOST_MESSAGES))
         problems = (f"  {count} x callers: {problem}" for problem, count in sorted(self.tally.problems.items()))
-        return "\n".join([figures, *problems, *messages])
+        served = [self.tally.served[interval] for interval in range(max(self.tally.served, default=0) + 1)]
+        rate = [f"  brokers that first answered, in each {INTERVAL_S} s: {served}"] if len(served) > 1 else []
+        return "\n".join([figures, *rate, *problems, *messages])
 
     def failures(self, options: argparse.Namespace) -> Iterator[str]:
         tally = self.tally
