@@ -3,7 +3,6 @@ package org.beaconrelay.app.pki;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.BridgeServices;
+import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.StoreOptions;
 import org.beaconrelay.app.pki.NewFiles.NewFile;
@@ -41,7 +41,11 @@ import picocli.CommandLine.ParseResult;
     description = {
       "The files belong into /etc/beacon of these hosts. With --identity-store, it",
       "creates the bridge CA there, in format 2, unless there is one. The relays allow",
-      "only that CA. Existing files are not overwritten."
+      "only that CA. Existing files are not overwritten.",
+      "",
+      "It takes the --store-… options of 'beacon bridge', such as --store-ca. Their",
+      "login serves only this command. Without one, the token is that of BAO_TOKEN,",
+      "VAULT_TOKEN or ~/.vault-token. The bridges read /etc/beacon/store-token."
     },
     exitCodeList = {"0:the files are written", "64:wrong command line", "1:no file was written"},
     footer = {
@@ -49,6 +53,9 @@ import picocli.CommandLine.ParseResult;
       "    --identity-store https://bao.example.com:8200 --service 127.0.0.1:8200"
     })
 public final class SetupCommand implements Subcommand {
+  private static final String FITS_NO_LINE =
+      "cannot be written to a file with a control character or a backslash";
+
   @Option(
       names = "--relay",
       paramLabel = "HOST[:PORT],…",
@@ -129,10 +136,14 @@ public final class SetupCommand implements Subcommand {
 
   private List<String> bridgeOptions(OptionValues values, boolean hasStore) {
     BridgeServices.healthChecks(values, BridgeServices.read(values));
-    if (services.stream().anyMatch(service -> service.matches("(?s).*[\\p{Cntrl}\\\\].*"))) {
-      values.refuse(
-          BridgeOptions.SERVICES,
-          "cannot be written to a file with a control character or a backslash");
+    if (relays == null || relays.isEmpty()) {
+      values.refuse(EndpointOptions.RELAYS, "name at least one relay");
+    }
+    if (!fitsLines(services.stream())) {
+      values.refuse(BridgeOptions.SERVICES, FITS_NO_LINE);
+    }
+    if (!fitsLines(healthChecks.stream().map(String::strip))) {
+      values.refuse(BridgeOptions.HEALTH_CHECKS, FITS_NO_LINE);
     }
     List<String> lines = new ArrayList<>();
     if (hasStore) {
@@ -144,6 +155,11 @@ public final class SetupCommand implements Subcommand {
               StoreOptions.SERVER_NAME)
           .filter(option -> values.find(option) != null)
           .forEach(option -> lines.add(option.key() + "=" + values.find(option)));
+      if (values.isGiven(StoreOptions.MAX_AGE)) {
+        lines.add(
+            "store-max-age="
+                + StoreOptions.MAX_AGE.type().format(values.get(StoreOptions.MAX_AGE)));
+      }
       if (values.find(StoreOptions.CA) != null) {
         lines.add("store-ca=/etc/beacon/" + SetupFiles.STORE_CA);
       }
@@ -154,6 +170,10 @@ public final class SetupCommand implements Subcommand {
     services.forEach(service -> lines.add("service=" + service));
     healthChecks.forEach(check -> lines.add("health-check=" + check.strip()));
     return lines;
+  }
+
+  private static boolean fitsLines(Stream<String> texts) {
+    return texts.noneMatch(text -> text.matches("(?s).*[\\p{Cntrl}\\\\].*"));
   }
 
   /// Before the store is changed.
@@ -186,13 +206,6 @@ public final class SetupCommand implements Subcommand {
   private void write(List<NewFile> files) throws IOException {
     GitIgnore.add(out, "*.key");
     NewFiles.write(out, files);
-    // scp keeps the mode, and a service must read them whatever the umask here is.
-    for (NewFile file : files) {
-      if (!file.secret()) {
-        Files.setPosixFilePermissions(
-            out.resolve(file.name()), PosixFilePermissions.fromString("rw-r--r--"));
-      }
-    }
   }
 
   private static void report(SetupFiles setup, boolean hasStore, Terminal terminal) {

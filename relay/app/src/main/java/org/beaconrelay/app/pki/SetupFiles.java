@@ -75,7 +75,11 @@ final class SetupFiles {
     allow-hash-file=/etc/beacon/hashes
     %s\
     """
-        .formatted(listen, relays.size() == 1 ? "" : clusterConf());
+        .formatted(listen, hosts().size() == 1 ? "" : clusterConf());
+  }
+
+  private List<String> hosts() {
+    return relays.stream().map(HostPort::host).distinct().toList();
   }
 
   private String clusterConf() {
@@ -88,7 +92,7 @@ final class SetupFiles {
     cluster-key=/etc/beacon/replicas.key
     cluster-ca=/etc/beacon/replicas-ca.pem
     """
-        .formatted(relays.stream().map(HostPort::host).collect(Collectors.joining(",")));
+        .formatted(String.join(",", hosts()));
   }
 
   private String bridgeConf() {

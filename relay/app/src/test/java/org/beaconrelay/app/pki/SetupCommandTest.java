@@ -9,6 +9,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import org.beaconrelay.app.Outcome;
+import org.beaconrelay.app.store.StandInStore;
 import org.beaconrelay.testing.StablePorts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +55,31 @@ final class SetupCommandTest {
   }
 
   @Test
+  void aHostWithTwoPortsIsOneReplica() throws IOException {
+    assertThat(setup("--relay=one.test:8443").exitCode()).isZero();
+    assertThat(checkConfig("relay").exitCode()).isZero();
+  }
+
+  @Test
+  void needsARelay() {
+    Outcome outcome = Outcome.of("setup", "--out=" + folder, "--relay=,", "--service=a:1");
+    assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(64);
+    assertThat(folder).isEmptyDirectory();
+  }
+
+  @Test
+  void passesOnTheMaximumAgeOfTheList(@TempDir Path other) throws IOException {
+    try (StandInStore store = new StandInStore(null)) {
+      store.start("127.0.0.1", StandInStore.Role.ACTIVE);
+      setup(
+          "--identity-store=http://127.0.0.1:" + store.port,
+          "--store-token-file=" + Files.writeString(other.resolve("token"), "token"),
+          "--store-max-age=10m");
+    }
+    assertThat(folder.resolve("bridge.conf")).content().contains("\nstore-max-age=10m\n");
+  }
+
+  @Test
   void overwritesNothing() throws IOException {
     Files.writeString(folder.resolve("relay.key"), "mine");
     Outcome outcome = setup();
@@ -69,6 +95,7 @@ final class SetupCommandTest {
         "--service=db",
         "--service=unix:/a\nadmin=0.0.0.0:1",
         "--health-check=ftp://a",
+        "--health-check=,\ndb=http://a",
         "--health-check=bao=http://a",
         "--service=db=a:1",
         "--relay=https://a",
