@@ -6,7 +6,9 @@ metadata:
   labels:
     {{- include "endpoint.labels" . | nindent 4 }}
 spec:
+  {{- if not (kindIs "invalid" .Values.replicas) }}
   replicas: {{ if $single }}{{ min 1 .Values.replicas }}{{ else }}{{ .Values.replicas }}{{ end }}
+  {{- end }}
   selector:
     matchLabels:
       {{- include "endpoint.selector" . | nindent 6 }}

@@ -69,6 +69,15 @@ final class EndpointChartIT {
   }
 
   @Test
+  void leavesTheNumberOfReplicasToOthers() throws IOException {
+    Manifests manifests =
+        Chart.ENDPOINT.render(
+            Yaml.read("{bridge: {beacon: {address: 'a:1'}, services: ['b:1']}, replicas: null}"));
+    assertThat(manifests.the("Deployment").getAsJsonObject("spec").keySet())
+        .doesNotContain("replicas");
+  }
+
+  @Test
   void oneServiceNeedsNoNameBesideOthers() throws IOException {
     Manifests manifests =
         Chart.ENDPOINT.render(
