@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -35,6 +36,9 @@ final class FaultySite implements AutoCloseable {
   final StandInStore.Node node = store.start("127.0.0.1", StandInStore.Role.ACTIVE);
   final AtomicInteger healthStatus = new AtomicInteger(200);
 
+  final Issued ca = TestCertificates.ca(wanted -> wanted.subject = "CN=root");
+  final LoopbackServer expiredService;
+
   private final LoopbackServer service;
   private final LoopbackServer health =
       LoopbackServer.start(
@@ -56,13 +60,9 @@ final class FaultySite implements AutoCloseable {
 
   FaultySite(Path folder) throws Exception {
     this.folder = folder;
-    Issued own =
-        TestCertificates.leaf(
-            TestCertificates.ca(_ -> {}), Role.BRIDGE, wanted -> wanted.dnsNames.add("vault.test"));
-    service = LoopbackServer.startTls(own);
-    Files.setPosixFilePermissions(
-        Files.writeString(folder.resolve("store-token"), "token"),
-        PosixFilePermissions.fromString("rw-------"));
+    service = startService(Duration.ofDays(1));
+    expiredService = startService(Duration.ofMinutes(-1));
+    file("store-token", "token");
     succeed(
         "setup",
         "--out=" + folder,
@@ -91,6 +91,28 @@ final class FaultySite implements AutoCloseable {
       close();
       throw e;
     }
+  }
+
+  private LoopbackServer startService(Duration validFor) throws Exception {
+    return LoopbackServer.startTls(
+        TestCertificates.leaf(
+            ca,
+            Role.BRIDGE,
+            wanted -> {
+              wanted.dnsNames.add("vault.test");
+              wanted.notAfter = Instant.now().plus(validFor);
+            }));
+  }
+
+  /// Writes a file that only its owner can read, and returns its path.
+  String file(String name, String text) throws IOException {
+    Path written = Files.writeString(folder.resolve(name), text);
+    return Files.setPosixFilePermissions(written, PosixFilePermissions.fromString("rw-------"))
+        .toString();
+  }
+
+  String webServer() {
+    return health.address();
   }
 
   static String unusedAddress() {
@@ -127,7 +149,12 @@ final class FaultySite implements AutoCloseable {
     write(part);
   }
 
-  /// Undoes [#set].
+  void remove(String part, String key) throws IOException {
+    optionsOf(part).remove(key);
+    write(part);
+  }
+
+  /// Undoes [#set] or [#remove].
   void reset(String part, String key) throws IOException {
     optionsOf(part).compute(key, (_, _) -> Objects.requireNonNull(original.get(part)).get(key));
     write(part);
@@ -170,6 +197,10 @@ final class FaultySite implements AutoCloseable {
     return process;
   }
 
+  void freeze(String part) throws Exception {
+    Objects.requireNonNull(running.get(part)).signal("STOP");
+  }
+
   void stop(String part) throws InterruptedException {
     BeaconProcess process = running.remove(part);
     if (process != null) {
@@ -204,6 +235,7 @@ final class FaultySite implements AutoCloseable {
     running.values().forEach(BeaconProcess::close);
     store.close();
     service.close();
+    expiredService.close();
     health.close();
   }
 }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.BrokerOptions;
@@ -27,8 +28,9 @@ import org.beaconrelay.endpoint.check.RelayRoute;
 import org.beaconrelay.endpoint.check.ServiceNames;
 import org.beaconrelay.endpoint.enrol.BridgeFolder;
 import org.beaconrelay.endpoint.enrol.StoreSetup;
+import org.beaconrelay.endpoint.enrol.VersionedEntries;
+import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.endpoint.pki.CertificateFile;
-import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.server.HostLimits;
@@ -143,7 +145,7 @@ final class CheckConfig {
         new BridgeCheck.Settings(
             routeOf(config.endpoint()),
             config.endpoint().identities().stream().map(EndpointIdentity::bridgeCa).toList(),
-            hashesOf(config, values.find(EndpointOptions.KEPT_IDENTITY)),
+            hashesOf(config, values),
             services,
             config.newHealthChecks(),
             config.settings().proxyHeader(),
@@ -154,20 +156,25 @@ final class CheckConfig {
         ProcessCheck.of(config.endpoint()));
   }
 
-  private static BridgeCheck.Hashes hashesOf(BridgeConfig config, @Nullable Path directory) {
+  private static BridgeCheck.Hashes hashesOf(BridgeConfig config, OptionValues values) {
+    VersionedEntries store = config.store();
+    Path directory = values.find(EndpointOptions.KEPT_IDENTITY);
+    Duration timeout = values.get(CheckOptions.TIMEOUT);
     return () -> {
-      if (config.store() != null) {
-        return List.of(InfoHash.ofHex(StoreSetup.readInfoHash(config.store())));
+      if (store != null) {
+        // A store that hangs must leave time to the hops, or the first one would get the blame.
+        FutureTask<String> hash = new FutureTask<>(() -> StoreSetup.readInfoHash(store));
+        Thread.ofVirtual().start(hash);
+        return List.of(InfoHash.ofHex(Waits.await(hash, timeout.dividedBy(2))));
+      }
+      if (directory != null && !Files.notExists(directory) && !Files.isReadable(directory)) {
+        throw new IOException("permission denied. Run the check as root");
       }
       if (directory == null || !BridgeFolder.exists(directory)) {
         return config.endpoint().identities().stream().map(EndpointIdentity::infoHash).toList();
       }
-      try {
-        return List.of(
-            InfoHash.ofHex(BridgeFolder.open(directory, InstantSource.system()).infoHash()));
-      } catch (PkiException e) {
-        throw new IOException(e.problem(), e);
-      }
+      return List.of(
+          InfoHash.ofHex(BridgeFolder.open(directory, InstantSource.system()).infoHash()));
     };
   }
 

@@ -11,10 +11,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.beaconrelay.app.report.AdminClient;
 import org.beaconrelay.app.terminal.IoProblems;
+import org.beaconrelay.app.terminal.Quoted;
 import org.beaconrelay.endpoint.check.Hop;
 import org.beaconrelay.endpoint.check.Line;
 import org.beaconrelay.endpoint.check.Line.Status;
 import org.beaconrelay.endpoint.net.Waits;
+import org.beaconrelay.protocol.RejectReason;
 import org.jspecify.annotations.Nullable;
 
 /// The part of `beacon check` that asks the running bridge or broker whether it is ready. That
@@ -40,14 +42,15 @@ record ProcessCheck(String role, InetSocketAddress admin) {
 
   /// @param timeout that of the check
   Line run(Duration timeout) {
-    long endNs = System.nanoTime() + Math.min(PATIENCE.toNanos(), timeout.toNanos() / 2);
+    long patienceNs = Math.min(PATIENCE.toNanos(), timeout.toNanos() / 2);
+    long endNs = System.nanoTime() + patienceNs;
     Line late =
         line(
             Status.FAIL,
-            "the admin port does not answer within --timeout",
+            "the admin port does not answer in time",
             "The %s may hang. Restart it".formatted(role));
     return CompletableFuture.supplyAsync(() -> askUntil(endNs), Thread.ofVirtual()::start)
-        .completeOnTimeout(late, timeout.toMillis(), TimeUnit.MILLISECONDS)
+        .completeOnTimeout(late, 2 * patienceNs, TimeUnit.NANOSECONDS)
         .join();
   }
 
@@ -60,35 +63,56 @@ record ProcessCheck(String role, InetSocketAddress admin) {
   }
 
   private Line ask() {
-    String status;
     try {
-      status = AdminClient.read(admin, "/status.txt");
+      return judge(AdminClient.read(admin, "/status.txt"));
     } catch (ConnectException _) {
       return line(
           Status.WARN,
           "no %s runs at --admin".formatted(role),
           "If it should, start it, or read its log: it may lack rights that this check has");
     } catch (IOException e) {
-      return line(Status.WARN, "the admin port " + IoProblems.text(e), "See `beacon status`");
+      return line(Status.WARN, "the admin port: " + IoProblems.text(e), "See `beacon status`");
     }
+  }
+
+  private Line judge(String status) throws IOException {
     if (values(status, "role").stream().noneMatch(found -> found.startsWith(role))) {
       return line(Status.WARN, "the process at --admin is no " + role, "Give each its own --admin");
     }
     String ready = String.join("", values(status, "ready"));
     if (!ready.equals("yes")) {
-      return line(
-          Status.FAIL,
-          "the running %s is not ready: %s".formatted(role, ready.replaceFirst("^no: ", "")),
-          "The path works with these options. If they have changed, or a relay has refused the %s, restart it"
-              .formatted(role));
+      return failure("is not ready: " + ready.replaceFirst("^no: ", ""));
     }
     List<String> problems = values(status, "problem");
+    String lostService = problems.isEmpty() ? null : AdminClient.firstServiceProblem(admin);
+    if (lostService != null) {
+      return failure("refuses callers: " + Quoted.plain(lostService));
+    }
     return problems.isEmpty()
         ? line(Status.OK, "the running %s is ready".formatted(role), "")
         : line(
             Status.WARN,
             "the running %s has a problem: %s".formatted(role, problems.getFirst()),
             "See `beacon status`");
+  }
+
+  private Line failure(String fault) {
+    String result = "the running %s %s".formatted(role, fault);
+    // Beside a bridge, the check shows no certificate itself.
+    if (role.equals("bridge") && fault.contains(RejectReason.PROOF_INVALID.name())) {
+      return new Line(
+          Hop.PROOF,
+          "",
+          Status.FAIL,
+          0,
+          result,
+          "Compare the clocks of bridge and relay. The bridge tries again within 90 s");
+    }
+    return line(
+        Status.FAIL,
+        result,
+        "The path works with these options. If they have changed, or a relay has refused the %s, restart it"
+            .formatted(role));
   }
 
   /// The lines of `beacon status` that have this name.

@@ -97,7 +97,7 @@ record StoreCheck(VersionedEntries store, @Nullable InetSocketAddress admin) {
     } catch (ConnectException _) {
       return age(Status.SKIP, "No bridge runs at --admin", "");
     } catch (IOException e) {
-      return age(Status.WARN, "the admin port " + IoProblems.text(e), "See `beacon status`");
+      return age(Status.WARN, "the admin port: " + IoProblems.text(e), "See `beacon status`");
     }
     if (!metric.find()) {
       return age(

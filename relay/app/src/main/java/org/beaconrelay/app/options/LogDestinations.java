@@ -1,6 +1,7 @@
 package org.beaconrelay.app.options;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -10,6 +11,7 @@ import org.beaconrelay.app.log.LogReader;
 import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.app.values.ValueType;
+import org.beaconrelay.endpoint.pki.FileRights;
 
 /// Reads the value of `--connection-log` or `--access-log`. Checks that the log can be written, and
 /// changes nothing.
@@ -69,7 +71,7 @@ public final class LogDestinations {
       throw new BadValueException("is a directory: give a file in it");
     }
     if (!Files.exists(folder) && !Files.notExists(folder)) {
-      throw new BadValueException("permission denied for " + folder);
+      throw new BadValueException(FileRights.explain(new AccessDeniedException(named.toString())));
     }
     if (!Files.isDirectory(folder)) {
       throw new BadValueException(

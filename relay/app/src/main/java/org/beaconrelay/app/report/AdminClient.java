@@ -2,6 +2,8 @@ package org.beaconrelay.app.report;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -21,6 +23,7 @@ import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.app.values.HostPorts;
 import org.beaconrelay.endpoint.net.HostPort;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 
 /// An HTTP client for the admin port of a relay, a bridge or a broker.
@@ -92,6 +95,19 @@ public final class AdminClient {
         (address.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : address).getHostAddress();
     try (InputStream answer = get(new HostPort(host, listening.getPort()), path)) {
       return new String(answer.readNBytes(MAX_PAGE_BYTES), UTF_8);
+    }
+  }
+
+  /// Why a listener of a broker leads nowhere; null if all work.
+  public static @Nullable String firstServiceProblem(InetSocketAddress listening)
+      throws IOException {
+    try (JsonParser json = new JsonFactory().createParser(read(listening, "/status"))) {
+      while (json.nextToken() != null) {
+        if (json.isExpectedStartArrayToken() && "service_problems".equals(json.currentName())) {
+          return json.nextTextValue();
+        }
+      }
+      return null;
     }
   }
 

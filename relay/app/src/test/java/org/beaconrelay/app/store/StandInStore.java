@@ -47,7 +47,12 @@ public final class StandInStore implements AutoCloseable {
     }
   }
 
+  public static final String EXPIRED_TOKEN = "expired";
+
   public final int port = StablePorts.next();
+
+  /// Whether the login at `auth/pods` accepts each token, or none.
+  public volatile boolean acceptsPods;
 
   /// The requests that a real store would audit, as method and path.
   public final List<String> audit = new CopyOnWriteArrayList<>();
@@ -140,6 +145,14 @@ public final class StandInStore implements AutoCloseable {
         return Reply.error(307);
       }
       audit.add(request.getRequestMethod() + " " + path);
+      if (EXPIRED_TOKEN.equals(request.getRequestHeaders().getFirst("X-Vault-Token"))) {
+        return Reply.error(403, "permission denied");
+      }
+      if (path.equals("/v1/auth/pods/login")) {
+        return acceptsPods
+            ? new Reply(200, Map.of("auth", Map.of("client_token", "b.pod", "token_type", "batch")))
+            : Reply.error(400, "role could not be found");
+      }
       if (namespace != null && !namespace.equals("team")) {
         return Reply.error(404, "namespace not found");
       }

@@ -18,6 +18,7 @@ import org.beaconrelay.endpoint.dial.DialledLink;
 import org.beaconrelay.endpoint.dial.Replica;
 import org.beaconrelay.endpoint.net.ByteStream;
 import org.beaconrelay.endpoint.net.ErrorText;
+import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.InfoHash;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,9 @@ public final class BridgeCheck {
   /// Reads the info_hashes of the bridge. Blocks.
   public interface Hashes {
     /// @return empty if the bridge has no CA yet
-    List<InfoHash> read() throws IOException;
+    /// @throws IOException if the check cannot reach the identity
+    /// @throws PkiException if a bridge could not use it
+    List<InfoHash> read() throws IOException, PkiException;
   }
 
   /// @param bridgeCas those that are known without the key of a CA
@@ -101,6 +104,13 @@ public final class BridgeCheck {
       }
     } catch (IOException e) {
       why = "The bridge's identity cannot be read: " + ErrorText.of(e);
+    } catch (PkiException e) {
+      lines.fail(
+          new BrokenHop(
+              Hop.CERTIFICATE,
+              e.problem(),
+              "A bridge cannot start with this --identity. Mend its rights, or restore it from a"
+                  + " backup"));
     }
     lines.skipRest(List.of(Hop.CERTIFICATE), why);
     return List.of();

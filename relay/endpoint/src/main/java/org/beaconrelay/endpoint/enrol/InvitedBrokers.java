@@ -22,6 +22,7 @@ import org.beaconrelay.endpoint.bridge.BrokerRules;
 import org.beaconrelay.endpoint.bridge.plan.Guest;
 import org.beaconrelay.endpoint.net.TokenBucket;
 import org.beaconrelay.endpoint.pki.CertificateAuthority;
+import org.beaconrelay.endpoint.pki.FileRights;
 import org.beaconrelay.endpoint.pki.Sha256;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
@@ -201,8 +202,9 @@ public final class InvitedBrokers implements BrokerRules {
   }
 
   private static IOException unwritable(IOException e) {
-    String reason = e instanceof AccessDeniedException ? "permission denied: " : "";
-    return new IOException("cannot write to the list of brokers: " + reason + e.getMessage(), e);
+    String reason =
+        e instanceof AccessDeniedException denied ? FileRights.explain(denied) : e.getMessage();
+    return new IOException("cannot write to the list of brokers: " + reason, e);
   }
 
   // ---- certificates
