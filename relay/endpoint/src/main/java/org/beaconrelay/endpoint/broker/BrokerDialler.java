@@ -114,7 +114,7 @@ final class BrokerDialler implements BrokerCommands, BrokerTunnel.Owner {
     }
     if (listeners.stream().anyMatch(listener -> !offer.has(listener.service()))) {
       new ChannelLoop(tunnel.eventLoop())
-          .schedule(Duration.ofMillis(Timeouts.QUICK_LIST_MS), () -> reportMissing(offer));
+          .schedule(Duration.ofMillis(Timeouts.QUICK_RETRY_MS), () -> reportMissing(offer));
     }
   }
 

@@ -22,11 +22,9 @@ public final class Timeouts {
   /// The same for data that is complete, because a FIN came before the reset.
   public static final long COMPLETE_DATA_MS = 30_000;
 
-  /// A pause of this length counts as the end of an answer.
-  public static final long END_OF_ANSWER_MS = 1_000;
-
-  /// A connection that has moved no data for this long begins its slow start again.
-  public static final long SLOW_START_IDLE_MS = 1_000;
+  /// A connection that has moved no data for this long is idle: its answer counts as complete, and
+  /// its slow start begins again.
+  public static final long IDLE_MS = 1_000;
 
   /// The longest pause between two checks whether the kernel has sent the data before a reset.
   public static final long MAX_FLUSH_POLL_MS = 1_000;
@@ -55,21 +53,18 @@ public final class Timeouts {
   /// A tunnel is dead if nothing arrives for this long after a PING.
   public static final long DEAD_PATH_MS = 5_000;
 
-  /// The longest wait for an answer from a peer that was measured to be slow: to a PING, or in a
-  /// handshake.
+  /// The longest wait for a slow peer: for the answer to a PING, a handshake, or an enrolment.
   public static final long MAX_ANSWER_MS = 10_000;
 
   /// A tunnel remembers the highest bandwidth of its path for one to two such intervals.
   public static final long BANDWIDTH_MS = 1_000;
 
-  /// A path that has a queue all the time is drained this often, to measure its delay without one.
-  public static final long BASE_DELAY_MS = 10_000;
+  /// How long the shortest round trip of a tunnel holds, before it is measured again.
+  public static final long MIN_ROUND_TRIP_MS = 10_000;
 
-  /// The distance of a tunnel is the shortest round trip of one to two such intervals.
-  public static final long DISTANCE_MS = 10_000;
-
-  /// Open connections move to a nearer tunnel when it has lasted this long.
-  public static final long PROVED_TUNNEL_MS = 10_000;
+  /// How long a relay is distrusted after a change. If it has lost a tunnel, it is dialled last,
+  /// because it may be frozen. If it has a new one, open connections do not move there yet.
+  public static final long HOLD_DOWN_MS = 10_000;
 
   /// A tunnel is replaced this long before a certificate expires. If less than twice this time is
   /// left when the tunnel opens, it is replaced after half of what is left.
@@ -100,16 +95,9 @@ public final class Timeouts {
   /// time in which background dials can begin.
   public static final long THREE_RELAYS_MS = 3 * PAIRING_HEAD_START_MS;
 
-  /// How long a broker waits at a relay before it reports that there is no bridge. A busy bridge
-  /// replaces its waiting links faster.
-  public static final long NO_BRIDGE_MS = 1_000;
-
   /// How long the resolved addresses of the relays are cached, and how long a dial waits for a
   /// lookup.
   public static final long LOOKUP_MS = 1_000;
-
-  /// How long they are cached while the broker queues behind many others.
-  public static final long QUEUED_LOOKUP_MS = 10_000;
 
   /// How long a broker waits for the bridge's HELLO.
   public static final long BRIDGE_HELLO_MS = 3_000;
@@ -122,27 +110,18 @@ public final class Timeouts {
   /// access permanently.
   public static final long SLOW_RETRY_MS = 5_000;
 
-  /// The longest pause after a refusal while open connections need a tunnel.
-  public static final long NEEDED_RETRY_MS = 2_000;
-
-  /// For this long after a tunnel was lost, its relay is dialled last: a frozen relay accepts
-  /// connections, but does not answer.
-  public static final long SUSPICION_MS = 10_000;
+  /// How soon a broker dials or asks for lists again, while callers or connections wait.
+  public static final long QUICK_RETRY_MS = 2_000;
 
   /// A bridge counts as gone if only other bridges have answered for this long. That is more than a
   /// bridge's waiting links need to notice a dead path, and to wait at a relay again.
   public static final long BRIDGE_GONE_MS = 15_000;
 
-  /// If one relay does not list such a bridge, the others get this long to list it.
-  public static final long OTHER_LISTS_MS = 3_000;
-
   /// How often a broker with new callers asks the relays which bridges wait.
   public static final long LIST_MS = 20_000;
 
-  /// How often it asks while callers are refused. It also waits this long for the lists.
-  public static final long QUICK_LIST_MS = 2_000;
-
-  /// How long a refused caller waits at most while the broker looks for another bridge.
+  /// How long the relays get to name a bridge, before a caller or connection that needs it is
+  /// reset.
   public static final long SEARCH_MS = 3_000;
 
   /// How often a broker takes waiting connections back from a full bridge while another has room.
@@ -170,9 +149,6 @@ public final class Timeouts {
 
   // ---- the bridge
 
-  /// How long a bridge waits for the broker's HELLO, and how long an enrolment may take.
-  public static final long BROKER_HELLO_MS = 10_000;
-
   /// The minimum time that a handshake gets, however many links are paired after it.
   public static final long HANDSHAKE_GRACE_MS = 2_000;
 
@@ -184,8 +160,7 @@ public final class Timeouts {
   /// A link that is paired within this time has met a queue of brokers, here or at another replica.
   public static final long PAIRED_AT_ONCE_MS = 50;
 
-  /// A longer handshake shows an overload. A broker that knows of no load gives up after three
-  /// seconds.
+  /// A healthy bridge ends a handshake within this time, and so replaces a waiting link.
   public static final long SLOW_HANDSHAKE_MS = 1_000;
 
   /// The longest time over which a bridge lets its brokers spread their background dials.

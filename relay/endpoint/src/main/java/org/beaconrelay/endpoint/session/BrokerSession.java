@@ -149,9 +149,7 @@ public final class BrokerSession extends Session {
   /// every second.
   public void leaveFarTunnels() {
     SessionTunnel near = best();
-    if (near == null
-        || near.carrier.isSilent()
-        || near.carrier.ageMs() < Timeouts.PROVED_TUNNEL_MS) {
+    if (near == null || near.carrier.isSilent() || near.carrier.ageMs() < Timeouts.HOLD_DOWN_MS) {
       return;
     }
     for (SessionTunnel tunnel : List.copyOf(tunnels)) {

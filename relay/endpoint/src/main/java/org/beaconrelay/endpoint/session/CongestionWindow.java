@@ -82,9 +82,9 @@ public final class CongestionWindow implements InFlightLimit {
   @Override
   public int nextTurnBytes(boolean isAlone) {
     long ageMs = clockMs.getAsLong() - probedMs;
-    if (ageMs > Timeouts.BASE_DELAY_MS / 4
+    if (ageMs > Timeouts.MIN_ROUND_TRIP_MS / 4
         && !probe()
-        && ageMs > Timeouts.BASE_DELAY_MS
+        && ageMs > Timeouts.MIN_ROUND_TRIP_MS
         && hasQueue) {
       if (sentBytes > markedBytes) {
         mark(false);

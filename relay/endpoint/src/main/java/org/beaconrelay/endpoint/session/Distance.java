@@ -22,7 +22,7 @@ public final class Distance {
   private int samples;
 
   public void onRoundTrip(long roundTripMs, long nowMs) {
-    if (nowMs - intervalStartMs >= Timeouts.DISTANCE_MS) {
+    if (nowMs - intervalStartMs >= Timeouts.MIN_ROUND_TRIP_MS) {
       intervalStartMs = nowMs;
       ofLastIntervalMs = ofIntervalMs;
       ofIntervalMs = UNKNOWN;

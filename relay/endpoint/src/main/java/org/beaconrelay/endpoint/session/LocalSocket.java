@@ -364,7 +364,7 @@ public final class LocalSocket {
   public void closeAfterAnswer() {
     closesAfterAnswer = true;
     afterSilence(
-        Timeouts.END_OF_ANSWER_MS,
+        Timeouts.IDLE_MS,
         this::transfers,
         () -> latest == Latest.WRITTEN,
         () -> reset(ResetReason.NO_TUNNEL));

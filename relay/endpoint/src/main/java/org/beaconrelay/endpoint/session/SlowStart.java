@@ -28,7 +28,7 @@ final class SlowStart {
 
   /// Records that data moves, and returns whether none has for a while.
   boolean endsPause(long nowMs) {
-    boolean hasPaused = nowMs - lastProgressMs > Timeouts.SLOW_START_IDLE_MS;
+    boolean hasPaused = nowMs - lastProgressMs > Timeouts.IDLE_MS;
     lastProgressMs = nowMs;
     return hasPaused;
   }

@@ -408,7 +408,7 @@ final class BridgePlanTest {
     world.addBridge();
     RawEnd silent = RawEnd.broker(world, SimCertificate.lasting("a"));
     RawEnd greeted = RawEnd.session(world, "a");
-    world.time.run(Timeouts.BROKER_HELLO_MS);
+    world.time.run(Timeouts.MAX_ANSWER_MS);
     assertThat(silent.isEnded()).isTrue();
     assertThat(greeted.isEnded()).isFalse();
   }

@@ -184,7 +184,7 @@ final class FlowControlTest {
       world.time.run(100);
       broker.down.delayUs += stepMs * 1_000L;
     }
-    world.time.run(2 * Timeouts.BASE_DELAY_MS);
+    world.time.run(2 * Timeouts.MIN_ROUND_TRIP_MS);
     assertThat(percentOfLine(broker, download.caller, 10_000)).isGreaterThan(80);
   }
 

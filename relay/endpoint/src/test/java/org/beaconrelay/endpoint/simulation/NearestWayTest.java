@@ -116,7 +116,7 @@ final class NearestWayTest {
     SimRelay changing = world.relays.getFirst();
 
     setDetour(changing.pairs().getFirst(), DETOUR_US);
-    call(broker, (int) (3 * Timeouts.DISTANCE_MS / 100));
+    call(broker, (int) (3 * Timeouts.MIN_ROUND_TRIP_MS / 100));
     assertThat(callersThrough(changing, broker)).isZero();
 
     setDetour(changing.pairs().getFirst(), 0);

@@ -118,7 +118,7 @@ final class RefusalFramesTest {
     RawEnd bridge = RawEnd.bridge(world, SimCertificate.lasting("bridge"));
     bridge.welcome(1, false);
     world.addBridge();
-    world.time.run(Timeouts.QUICK_LIST_MS);
+    world.time.run(Timeouts.QUICK_RETRY_MS);
     return bridge;
   }
 

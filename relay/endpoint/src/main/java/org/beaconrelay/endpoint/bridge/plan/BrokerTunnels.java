@@ -197,7 +197,7 @@ final class BrokerTunnels {
     guest.tunnel().chargeTo(quota.budget);
     guest.link.socket().whenClosed(() -> loop.execute(() -> remove(guest)));
     if (enrols || guest.isShared()) {
-      resetAfter(Timeouts.BROKER_HELLO_MS, guest, () -> guest.session == null);
+      resetAfter(Timeouts.MAX_ANSWER_MS, guest, () -> guest.session == null);
     }
     return true;
   }

@@ -46,7 +46,7 @@ final class BridgeSearch {
 
   /// Asks as soon as that is allowed.
   void askSoon(long nowMs) {
-    dueMs = Math.min(dueMs, askedMs + Timeouts.QUICK_LIST_MS);
+    dueMs = Math.min(dueMs, askedMs + Timeouts.QUICK_RETRY_MS);
     changedMs = nowMs;
   }
 
@@ -130,7 +130,7 @@ final class BridgeSearch {
       hasUselessBridge = false;
       isAwaited = false;
     }
-    long overdueMs = askedMs + Timeouts.QUICK_LIST_MS;
+    long overdueMs = askedMs + Timeouts.QUICK_RETRY_MS;
     boolean waits = nowMs < overdueMs && dials.awaitsList();
     alarm.addDeadline(waits ? overdueMs : Alarm.NEVER);
     return waits;

@@ -342,7 +342,7 @@ public final class BrokerPlan {
           () -> {
             rows.get(index).awaitsSearch = true;
             search.makeUrgent(loop.nowMs());
-            search.askIfOlderThan(Timeouts.QUICK_LIST_MS, loop.nowMs());
+            search.askIfOlderThan(Timeouts.QUICK_RETRY_MS, loop.nowMs());
           });
     }
 
@@ -360,6 +360,7 @@ public final class BrokerPlan {
   // ---- reconciling
 
   private void reconcile(long nowMs) {
+    alarm.cancel(); // each deadline that still holds is added again
     if (phase == Phase.CLOSED) {
       callers.resetWaiting();
       dials.cancelAll();

@@ -14,7 +14,6 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 import org.beaconrelay.client.RejectedException;
 import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.Events;
@@ -176,9 +175,7 @@ final class Dials {
     List<Route> asked =
         routes.ready(Set.of(), nowMs).stream()
             .filter(route -> knowsTags(route, nowMs))
-            .filter(
-                route ->
-                    !runs(dial -> dial.purpose == Dial.Purpose.LIST && dial.route().equals(route)))
+            .filter(route -> !awaitsListOf(route))
             .toList();
     if (!atEach && !asked.isEmpty()) {
       asked = List.of(asked.get(Math.floorMod(singleLists++, asked.size())));
@@ -191,20 +188,32 @@ final class Dials {
     return runs(dial -> dial.purpose == Dial.Purpose.LIST);
   }
 
+  boolean awaitsListOf(Route route) {
+    return runs(dial -> dial.purpose == Dial.Purpose.LIST && dial.route().equals(route));
+  }
+
   boolean seeksAnyBridge() {
     return runs(dial -> dial.target.equals(BridgeTag.NONE));
   }
 
   /// The bridges with a dial that may be slow because of other brokers.
   Set<Integer> busyTags() {
-    return running.stream()
-        .filter(dial -> dial.mayBeHeldUp() && dial.tag().kind() == BridgeTag.Kind.VALUE)
-        .map(dial -> dial.tag().value())
-        .collect(Collectors.toSet());
+    Set<Integer> tags = new HashSet<>();
+    for (Dial dial : running) {
+      if (dial.mayBeHeldUp() && dial.tag().kind() == BridgeTag.Kind.VALUE) {
+        tags.add(dial.tag().value());
+      }
+    }
+    return tags;
   }
 
   boolean runs(Predicate<Dial> which) {
-    return running.stream().anyMatch(which);
+    for (Dial dial : running) {
+      if (which.test(dial)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// Each route has its own limit, so that a silent relay cannot block dials to the others.
@@ -236,7 +245,11 @@ final class Dials {
 
   /// Ends dials that are no longer needed, when they are overdue.
   void cancelOverdue(Predicate<Dial> which, long nowMs) {
-    running.stream().filter(which).toList().forEach(dial -> cancelIfOverdue(dial, nowMs));
+    for (Dial dial : List.copyOf(running)) {
+      if (which.test(dial)) {
+        cancelIfOverdue(dial, nowMs);
+      }
+    }
   }
 
   private void cancelIfOverdue(Dial dial, long nowMs) {
@@ -262,8 +275,8 @@ final class Dials {
   /// Begins a lookup if the routes are old. If the lookup is slow, the old routes are used.
   private boolean hasFreshRoutes(long nowMs) {
     // Thousands of brokers in a queue must not each ask the name server every second.
-    boolean queues = runs(Dial::queues);
-    boolean isOld = nowMs - lookupMs >= (queues ? Timeouts.QUEUED_LOOKUP_MS : Timeouts.LOOKUP_MS);
+    boolean isOld =
+        nowMs - lookupMs >= (runs(Dial::queues) ? pairingMs(nowMs) : Timeouts.LOOKUP_MS);
     if (isOld && !isLookingUp) {
       isLookingUp = true;
       lookupMs = nowMs;
@@ -446,6 +459,9 @@ final class Dials {
   /// When to report that no relay has a bridge. [Alarm#NEVER] unless a link waits at each relay
   /// that can be dialled.
   long noBridgeMs(long nowMs) {
+    if (!isWaiting()) {
+      return Alarm.NEVER;
+    }
     Set<Route> untried = new HashSet<>(routes.ready(Set.of(), nowMs));
     long latestMs = Long.MIN_VALUE;
     for (Dial dial : running) {
@@ -454,7 +470,7 @@ final class Dials {
       }
     }
     return untried.isEmpty() && latestMs != Long.MIN_VALUE
-        ? latestMs + Timeouts.NO_BRIDGE_MS
+        ? latestMs + Timeouts.SLOW_HANDSHAKE_MS
         : Alarm.NEVER;
   }
 }

@@ -281,10 +281,10 @@ final class Dispatcher {
       boolean awaitsService = awaitsService(caller);
       alarm.addDeadline(
           awaitsService
-              ? Math.min(caller.deadlineMs, nowMs + Timeouts.QUICK_LIST_MS)
+              ? Math.min(caller.deadlineMs, nowMs + Timeouts.QUICK_RETRY_MS)
               : caller.dueMs);
       if (awaitsService && nowMs >= nextAskMs) {
-        nextAskMs = nowMs + Timeouts.QUICK_LIST_MS;
+        nextAskMs = nowMs + Timeouts.QUICK_RETRY_MS;
         plan.onServiceMissing();
       } else if (!awaitsService && !isSearching) {
         isSearching = true;

@@ -168,7 +168,7 @@ public final class EnrolmentPlan {
       alarm.addDeadline(dials.routes().nextReadyMs(nowMs));
     } else if (phase == Phase.CHOOSING && dials.askForLists(host, true, nowMs)) {
       phase = Phase.LISTING;
-      stepDueMs = nowMs + Timeouts.QUICK_LIST_MS;
+      stepDueMs = nowMs + Timeouts.QUICK_RETRY_MS;
       listed.clear();
     }
     if (phase == Phase.LISTING && (nowMs >= stepDueMs || !dials.awaitsList())) {

@@ -30,9 +30,11 @@ record LoopReport(
   }
 
   BridgeReport of(int tag) {
-    return bridges.stream()
-        .filter(bridge -> bridge.tag() == tag)
-        .findAny()
-        .orElseGet(() -> BridgeReport.unmet(tag));
+    for (BridgeReport bridge : bridges) {
+      if (bridge.tag() == tag) {
+        return bridge;
+      }
+    }
+    return BridgeReport.unmet(tag);
   }
 }

@@ -1,13 +1,11 @@
 package org.beaconrelay.endpoint.broker.plan;
 
-import static java.util.Objects.requireNonNull;
-
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.protocol.BridgeList;
@@ -19,7 +17,7 @@ import org.beaconrelay.protocol.BridgeTag;
 /// **Thread:** the loop of the plan.
 final class LostBridges {
   /// How often the relays are asked. They list a dead bridge for 10 s after its last link.
-  private static final long CHECK_MS = Timeouts.BRIDGE_GONE_MS - Timeouts.OTHER_LISTS_MS;
+  private static final long CHECK_MS = Timeouts.BRIDGE_GONE_MS - Timeouts.SEARCH_MS;
 
   private enum Verdict {
     /// The relays were asked, and no answer has settled it yet.
@@ -82,12 +80,14 @@ final class LostBridges {
   Reach reconcile(
       LoopSessions loop, List<BridgeReport> bridges, Set<Integer> connected, long nowMs) {
     List<Integer> lost =
-        bridges.stream()
-            .filter(bridge -> bridge.tunnels() == 0 && bridge.connections() > 0)
-            .map(BridgeReport::tag)
-            .filter(_ -> !connected.isEmpty())
-            .toList();
+        connected.isEmpty()
+            ? List.of()
+            : bridges.stream()
+                .filter(bridge -> bridge.tunnels() == 0 && bridge.connections() > 0)
+                .map(BridgeReport::tag)
+                .toList();
     rows.keySet().retainAll(lost);
+    Set<Integer> missing = new HashSet<>();
     for (int tag : lost) {
       Row row = rows.computeIfAbsent(tag, _ -> new Row(nowMs));
       if (row.verdict == Verdict.SUSPECT) {
@@ -98,11 +98,10 @@ final class LostBridges {
         row.verdict = row.verdict == Verdict.MISSING ? Verdict.MISSING : Verdict.UNKNOWN;
       }
       alarm.addDeadline(row.checkMs > nowMs ? row.checkMs : Alarm.NEVER);
+      if (row.verdict == Verdict.MISSING) {
+        missing.add(tag);
+      }
     }
-    Set<Integer> missing =
-        lost.stream()
-            .filter(tag -> requireNonNull(rows.get(tag)).verdict == Verdict.MISSING)
-            .collect(Collectors.toSet());
     return new Reach(connected, dials.busyTags(), missing);
   }
 }

@@ -62,7 +62,7 @@ final class Routes {
         .sorted(
             comparing(
                     (Map.Entry<Route, Row> row) ->
-                        nowMs - row.getValue().lostMs < Timeouts.SUSPICION_MS)
+                        nowMs - row.getValue().lostMs < Timeouts.HOLD_DOWN_MS)
                 .thenComparing(row -> used.contains(row.getKey()))
                 .thenComparingLong(row -> row.getValue().failedMs)
                 .thenComparing(row -> !row.getKey().equals(lastGood)))

@@ -219,7 +219,7 @@ final class SessionRow {
     long dueMs =
         Math.min(
             isLost ? lostSinceMs + Timeouts.BRIDGE_GONE_MS : Alarm.NEVER,
-            isMissing ? missingSinceMs + Timeouts.OTHER_LISTS_MS : Alarm.NEVER);
+            isMissing ? missingSinceMs + Timeouts.SEARCH_MS : Alarm.NEVER);
     if (nowMs < dueMs) {
       return dueMs;
     }

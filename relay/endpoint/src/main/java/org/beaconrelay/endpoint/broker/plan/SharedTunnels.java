@@ -56,7 +56,7 @@ final class SharedTunnels {
 
     /// @param isNeeded whether open connections need the tunnel. They cannot wait for a minute.
     long notBeforeMs(Dial.Purpose purpose, boolean isNeeded) {
-      long pauseMs = isNeeded ? Math.min(refusalPauseMs, Timeouts.NEEDED_RETRY_MS) : refusalPauseMs;
+      long pauseMs = isNeeded ? Math.min(refusalPauseMs, Timeouts.QUICK_RETRY_MS) : refusalPauseMs;
       long dueMs = Math.max(nextDialMs, refusedMs + pauseMs);
       if (purpose == Dial.Purpose.NEARER) {
         dueMs = Math.max(dueMs, nextNearerDialMs);
