@@ -161,6 +161,14 @@ final class FleetTest {
   }
 
   @Test
+  void aSlowListFromTheOnlyRelayOfABusyBridgeCostsNoConnection() {
+    world.addRelay().denies = process -> process == world.bridges.getFirst();
+    List<Exchange> open = queueForASlowBridgeBesideAnother();
+    relay.listDelayMs = 8_000;
+    assertWholeWithin(120_000, open);
+  }
+
+  @Test
   void aRejectionInALongQueueCostsNoConnection() {
     List<Exchange> open = queueForASlowBridgeBesideAnother();
     world.time.run(16_000);

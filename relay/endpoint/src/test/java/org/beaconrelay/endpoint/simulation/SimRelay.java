@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.beaconrelay.client.RejectedException;
 import org.beaconrelay.endpoint.machine.Route;
@@ -76,6 +77,11 @@ final class SimRelay implements Route {
   /// As if bridges met a replica of an earlier version, and brokers one of this version.
   boolean rejectsTagsOfBridges;
 
+  long listDelayMs;
+
+  /// Selects the endpoints that get no tunnel here.
+  Predicate<SimProcess> denies = _ -> false;
+
   /// Whether nothing passes through new pairs.
   boolean losesHandshakes;
 
@@ -140,7 +146,14 @@ final class SimRelay implements Route {
                   .distinct()
                   .toList(),
               listsBusy && hasQueue());
-      link.receive(() -> link.onListed(list));
+      Runnable answer = () -> link.receive(() -> link.onListed(list));
+      if (listDelayMs == 0) {
+        answer.run();
+      } else {
+        time.afterMs(listDelayMs, answer);
+      }
+    } else if (denies.test(link.process)) {
+      end(link, new RejectedException(RejectReason.NOT_ALLOWED, 0));
     } else if (link.isBridge()
         && maxBridgeLinks < Integer.MAX_VALUE
         && bridges.size() + pairs().size() >= maxBridgeLinks) {

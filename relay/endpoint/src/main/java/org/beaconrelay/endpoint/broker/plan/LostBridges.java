@@ -75,6 +75,22 @@ final class LostBridges {
         : Verdict.MISSING;
   }
 
+  /// The relay at which the broker queues for a bridge may be the only one that lists it, and is
+  /// slow to answer. Together with the search, it gets [Timeouts#MAX_ANSWER_MS].
+  private boolean awaitsListOfBusyRelay(int tag, Row row, long nowMs) {
+    long askedMs = row.checkMs - CHECK_MS;
+    long dueMs = askedMs + Timeouts.MAX_ANSWER_MS - Timeouts.SEARCH_MS;
+    boolean awaits =
+        nowMs < dueMs
+            && dials.runs(
+                dial ->
+                    dial.isQueued
+                        && dial.tag().equals(BridgeTag.of(tag))
+                        && dials.awaitsListOf(dial.route()));
+    alarm.addDeadline(awaits ? dueMs : Alarm.NEVER);
+    return awaits;
+  }
+
   /// @param loop for the links
   /// @param connected the bridges to which there is a tunnel
   Reach reconcile(
@@ -98,7 +114,7 @@ final class LostBridges {
         row.verdict = row.verdict == Verdict.MISSING ? Verdict.MISSING : Verdict.UNKNOWN;
       }
       alarm.addDeadline(row.checkMs > nowMs ? row.checkMs : Alarm.NEVER);
-      if (row.verdict == Verdict.MISSING) {
+      if (row.verdict == Verdict.MISSING && !awaitsListOfBusyRelay(tag, row, nowMs)) {
         missing.add(tag);
       }
     }
