@@ -336,6 +336,7 @@ public final class Bridge implements Endpoint {
         List.of(),
         rules::countByName,
         tunnels.values().stream().mapToInt(Integer::intValue).sum(),
+        /* defersDials= */ false,
         tunnels,
         () -> EndToEndTls.countKeyExchanges(rules.tunnels()),
         events.sessions(

@@ -355,6 +355,7 @@ public final class Broker implements Endpoint {
         settings.listen().stream().map(Listener::service).distinct().toList(),
         Collections::emptySortedMap,
         tunnels.size(),
+        plan.defersDials(),
         Relays.count(tunnels),
         () -> EndToEndTls.countKeyExchanges(tunnels),
         events.sessions(

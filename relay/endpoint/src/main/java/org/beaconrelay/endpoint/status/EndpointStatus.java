@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param wantedServices at a broker: the services of its listeners
 /// @param brokerCount see [#brokers]
 /// @param tunnels authenticated tunnels, in use or not
+/// @param defersDials at a broker: whether it lets other brokers dial first, until it has a caller
 /// @param relayTunnels the number of tunnels through each relay
 /// @param keyExchangeCount see [#keyExchanges]
 /// @param outages how often something was lost
@@ -37,6 +38,7 @@ public record EndpointStatus(
     List<String> wantedServices,
     Supplier<SortedMap<String, Integer>> brokerCount,
     int tunnels,
+    boolean defersDials,
     SortedMap<Peer, Integer> relayTunnels,
     Supplier<SortedMap<String, Integer>> keyExchangeCount,
     Sessions sessions,
@@ -153,6 +155,9 @@ public record EndpointStatus(
         .filter(target -> !target.isConnected())
         .findFirst()
         .map(PeerStatus::fault)
-        .orElse(role == Role.BROKER && tunnels == 0 ? "no tunnel to the bridge is open" : "");
+        .orElse(
+            role == Role.BROKER && tunnels == 0 && !defersDials
+                ? "no tunnel to the bridge is open"
+                : "");
   }
 }

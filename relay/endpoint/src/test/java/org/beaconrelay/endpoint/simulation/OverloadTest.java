@@ -172,6 +172,32 @@ final class OverloadTest {
     assertThat(caller.isWhole()).isTrue();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void afterAPlannedStopACallerDoesNotQueueBehindIdleBrokers(boolean isOfRelays) {
+    SimBridge bridge = startSomeOfAThousand(100);
+    if (isOfRelays) {
+      bridge.processor.handshakeUs = 30_000;
+      world.relays.stream().filter(relay -> !relay.pairs().isEmpty()).forEach(SimRelay::drain);
+    } else {
+      world.addBridge().processor.handshakeUs = 30_000;
+      world.time.run(2_000);
+      bridge.stop(30_000);
+    }
+    world.time.run(1_500);
+
+    List<Exchange> callers =
+        world.brokers.stream().filter(broker -> broker.tunnels() == 0).toList().reversed().stream()
+            .limit(5)
+            .map(OverloadTest::request)
+            .toList();
+    world.time.run(1_500);
+    assertThat(callers).hasSize(5).allMatch(Exchange::isWhole);
+
+    world.time.run(SPREAD_MS / 4);
+    assertThat(world.brokers).allMatch(broker -> broker.tunnels() > 0);
+  }
+
   /// The second bridge stops before all brokers have found the successor of the first.
   @Test
   @Tag("system")

@@ -158,6 +158,11 @@ public final class BrokerPlan {
         });
   }
 
+  /// See [DialJitter#defersDials]. Any thread.
+  public boolean defersDials() {
+    return jitter.defersDials(loop.nowMs());
+  }
+
   /// Answers [BrokerCommands#lookUp]. Any thread.
   public void onRoutes(List<? extends Route> routes) {
     post(() -> dials.onRoutes(routes, loop.nowMs()));
@@ -327,6 +332,7 @@ public final class BrokerPlan {
       post(
           () -> {
             known.onStop(tag);
+            jitter.onPlannedStop(loop.nowMs());
             search.askSoon(loop.nowMs()); // at a restart, its successor waits already
           });
     }
@@ -343,6 +349,15 @@ public final class BrokerPlan {
             rows.get(index).awaitsSearch = true;
             search.makeUrgent(loop.nowMs());
             search.askIfOlderThan(Timeouts.QUICK_RETRY_MS, loop.nowMs());
+          });
+    }
+
+    @Override
+    public void onRelayStop(Route route) {
+      post(
+          () -> {
+            dials.routes().onLost(route, loop.nowMs());
+            jitter.onPlannedStop(loop.nowMs());
           });
     }
 
@@ -465,13 +480,13 @@ public final class BrokerPlan {
     boolean isDenied = nowMs < deniedUntilMs;
     alarm.addDeadline(isDenied ? deniedUntilMs : Alarm.NEVER);
     boolean isMissing = singles.reconcile(callers.withoutTunnel(), isDenied, nowMs);
+    boolean keepsReady = limits.ready() > 0 && jitter.allowsIdleTunnel(nowMs);
     int active = singles.areWanted() ? 0 : activeLoops.active().size();
     for (int i = 0; i < rows.size(); i++) {
       LoopReport report = rows.get(i).report;
       // A refused caller is in no session while it waits for another bridge.
       boolean isInUse = rows.get(i).callers > 0 || report.hasConnections();
-      boolean servesCallers =
-          i < active && (limits.ready() > 0 || callers.withoutTunnel() > 0 || isInUse);
+      boolean servesCallers = i < active && (keepsReady || callers.withoutTunnel() > 0 || isInUse);
       isMissing |= rows.get(i).tunnels.reconcile(report, servesCallers, nowMs);
     }
     return isMissing;

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.tunnel.FleetNotice;
 
 /// Delays background dials: those that no caller or connection waits for. A restart makes all
 /// brokers want them at the same moment, and they would hold up the brokers that have no tunnel at
@@ -17,10 +18,14 @@ final class DialJitter {
 
   private static final int SPREADS_BETWEEN_SEARCHES = 8;
 
+  /// Well below the time for which a full bridge keeps the place of a broker.
+  private static final long MAX_DEFERRAL_MS = Timeouts.RESUME_MS / 2;
+
   private final RandomGenerator random;
   private final Alarm alarm;
   private volatile long spreadMs;
   private long opensMs = Alarm.LONG_AGO;
+  private volatile long deferredUntilMs = Alarm.LONG_AGO;
 
   /// @param alarm makes the plan reconcile
   DialJitter(RandomGenerator random, Alarm alarm) {
@@ -48,9 +53,32 @@ final class DialJitter {
     return Math.min(SPREADS_BETWEEN_SEARCHES * spreadMs, Timeouts.MAX_SPREAD_MS);
   }
 
+  /// A relay or bridge stops, so all its brokers need new tunnels. Those without callers spread
+  /// their dials over the time that the bridge needs for them anyway. Then a caller meets no queue.
+  void onPlannedStop(long nowMs) {
+    if (spreadMs > 0 && !defersDials(nowMs)) {
+      long herdMs = Math.min(spreadMs / FleetNotice.HEADROOM, MAX_DEFERRAL_MS);
+      deferredUntilMs = nowMs + random.nextLong(herdMs + 1);
+    }
+  }
+
+  /// Whether even the broker's only tunnel is dialled just for a caller. Any thread.
+  boolean defersDials(long nowMs) {
+    return nowMs < deferredUntilMs;
+  }
+
+  /// Whether the broker may dial a tunnel that is ready for later callers.
+  boolean allowsIdleTunnel(long nowMs) {
+    alarm.addDeadline(defersDials(nowMs) ? deferredUntilMs : Alarm.NEVER);
+    return !defersDials(nowMs);
+  }
+
   /// Whether a background dial may begin. Ask only if one is wanted: the first question begins the
   /// wait.
   boolean allowsDial(long nowMs) {
+    if (!allowsIdleTunnel(nowMs)) {
+      return false;
+    }
     if (spreadMs == 0) {
       return true;
     }

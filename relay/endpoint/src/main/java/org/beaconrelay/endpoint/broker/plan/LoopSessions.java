@@ -44,8 +44,10 @@ final class LoopSessions implements Dial.Host {
   interface Plan {
     void onReport(LoopReport report);
 
-    /// A tunnel through this route has failed, or its relay stops.
+    /// A tunnel through this route has failed.
     void onLost(Route route);
+
+    void onRelayStop(Route route);
 
     void onNotStarted(Call call);
 
@@ -305,7 +307,7 @@ final class LoopSessions implements Dial.Host {
               "retires the tunnel to %s%s".formatted(this, relayStops ? ": the relay stops" : ""));
       if (relayStops && leaveMs == Alarm.NEVER) {
         leaveMs = loop.nowMs() + Timeouts.OTHER_RELAY_MS;
-        plan.onLost(tunnel.route());
+        plan.onRelayStop(tunnel.route());
       }
       reconcileSoon();
     }
