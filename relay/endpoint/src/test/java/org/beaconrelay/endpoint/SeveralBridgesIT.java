@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A broker with two bridges, through a real relay. The simulation has the details.
@@ -134,6 +136,20 @@ final class SeveralBridgesIT {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void anIdleBrokerFindsTheBridgeOfAMissingService() throws Exception {
+    bridge("store", service(1));
+    bridge("db", service(2));
+    Broker broker = broker("store", "mail");
+    brokerSaid.awaitProblem("--listen wants the service \"mail\"");
+
+    bridge("mail", service(3));
+
+    Patience.until(
+        Duration.ofSeconds(50), "it is found", () -> broker.status().serviceFaults().isEmpty());
   }
 
   @Test

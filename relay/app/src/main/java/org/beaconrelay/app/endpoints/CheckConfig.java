@@ -167,7 +167,9 @@ final class CheckConfig {
         Thread.ofVirtual().start(hash);
         return List.of(InfoHash.ofHex(Waits.await(hash, timeout.dividedBy(2))));
       }
-      if (directory != null && !Files.notExists(directory) && !Files.isReadable(directory)) {
+      if (directory != null
+          && BridgeFolder.exists(directory)
+          && !BridgeFolder.isReadable(directory)) {
         throw new IOException("permission denied. Run the check as root");
       }
       if (directory == null || !BridgeFolder.exists(directory)) {

@@ -84,7 +84,10 @@ record ProcessCheck(String role, InetSocketAddress admin) {
       return failure("is not ready: " + ready.replaceFirst("^no: ", ""));
     }
     List<String> problems = values(status, "problem");
-    String lostService = problems.isEmpty() ? null : AdminClient.firstServiceProblem(admin);
+    // With the options of this check, a caller would make the broker find its service.
+    boolean hasOtherOptions =
+        problems.stream().anyMatch(problem -> problem.contains("is not applied"));
+    String lostService = hasOtherOptions ? AdminClient.firstServiceProblem(admin) : null;
     if (lostService != null) {
       return failure("refuses callers: " + Quoted.plain(lostService));
     }

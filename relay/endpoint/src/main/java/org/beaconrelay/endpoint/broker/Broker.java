@@ -173,6 +173,9 @@ public final class Broker implements Endpoint {
             () -> {
               bridge.reportNews();
               relays.reportNews();
+              if (lacksService()) {
+                plan.onListenerWithoutService();
+              }
             },
             NEWS_INTERVAL_S,
             NEWS_INTERVAL_S,
@@ -365,6 +368,12 @@ public final class Broker implements Endpoint {
         events.problems(),
         events.last(),
         dialler.access().endToEnd().expiring());
+  }
+
+  private boolean lacksService() {
+    List<BridgeStatus> bridges = plan.bridges().stream().map(this::statusOf).toList();
+    return settings.listen().stream()
+        .anyMatch(listener -> EndpointStatus.leadsNowhere(listener.service(), bridges));
   }
 
   private BridgeStatus statusOf(BridgeReport bridge) {

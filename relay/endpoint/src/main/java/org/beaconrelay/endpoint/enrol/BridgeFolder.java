@@ -61,6 +61,11 @@ public final class BridgeFolder extends BridgeIdentity {
     return caFile(directory).exists();
   }
 
+  /// Whether this user may read the CA in a directory.
+  public static boolean isReadable(Path directory) {
+    return Files.isReadable(caFile(directory).path());
+  }
+
   /// Opens the identity of a bridge.
   ///
   /// @throws PkiException if there is none, or it cannot be read

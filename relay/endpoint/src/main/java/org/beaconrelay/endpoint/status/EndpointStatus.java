@@ -114,11 +114,14 @@ public record EndpointStatus(
   /// Why listeners of a broker lead nowhere although it has bridges: one sentence for each service.
   public List<String> serviceFaults() {
     return wantedServices.stream()
-        .filter(
-            service ->
-                !bridges.isEmpty() && bridges.stream().noneMatch(bridge -> bridge.reaches(service)))
+        .filter(service -> leadsNowhere(service, bridges))
         .map(this::serviceFault)
         .toList();
+  }
+
+  /// Whether there are bridges, but none reaches this service.
+  public static boolean leadsNowhere(String service, List<BridgeStatus> bridges) {
+    return !bridges.isEmpty() && bridges.stream().noneMatch(bridge -> bridge.reaches(service));
   }
 
   /// Why no bridge leads to this service, if none does.

@@ -177,6 +177,12 @@ public final class BrokerPlan {
     afterCallersChanged();
   }
 
+  /// A listener leads nowhere. Its bridge may have started since the last search, and the status
+  /// must not need a caller to learn that.
+  public void onListenerWithoutService() {
+    search.onCaller(loop.nowMs());
+  }
+
   private void onCallerClosed(Call call) {
     callers.remove(call);
     afterCallersChanged();
