@@ -76,14 +76,11 @@ final class DialJitter {
   /// Whether a background dial may begin. Ask only if one is wanted: the first question begins the
   /// wait.
   boolean allowsDial(long nowMs) {
-    if (!allowsIdleTunnel(nowMs)) {
-      return false;
-    }
     if (spreadMs == 0) {
       return true;
     }
     if (nowMs >= opensMs + Timeouts.THREE_RELAYS_MS) {
-      opensMs = nowMs + random.nextLong(spreadMs);
+      opensMs = Math.max(nowMs + random.nextLong(spreadMs), deferredUntilMs);
     }
     alarm.addDeadline(nowMs < opensMs ? opensMs : Alarm.NEVER);
     return nowMs >= opensMs;
