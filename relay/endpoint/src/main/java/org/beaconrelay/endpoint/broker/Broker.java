@@ -370,6 +370,16 @@ public final class Broker implements Endpoint {
         dialler.access().endToEnd().expiring());
   }
 
+  /// A broker that defers its dials does not know which services it could reach.
+  @Override
+  public EndpointStatus freshStatus(Duration atMost) throws InterruptedException {
+    if (plan.defersDials()) {
+      plan.endDeferral();
+      Waits.until(() -> !plan.bridges().isEmpty() && !lacksService(), atMost);
+    }
+    return status();
+  }
+
   private boolean lacksService() {
     List<BridgeStatus> bridges = plan.bridges().stream().map(this::statusOf).toList();
     return settings.listen().stream()

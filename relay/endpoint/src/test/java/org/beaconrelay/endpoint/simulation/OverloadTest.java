@@ -198,6 +198,20 @@ final class OverloadTest {
     assertThat(world.brokers).allMatch(broker -> broker.tunnels() > 0);
   }
 
+  /// The next process has to reach each service that this one reaches.
+  @Test
+  void aTakeOverEndsTheDeferral() {
+    startSomeOfAThousand(10);
+    world.relays.stream().filter(relay -> !relay.pairs().isEmpty()).forEach(SimRelay::drain);
+    world.time.run(1_500);
+    assertThat(world.brokers).anyMatch(broker -> broker.plan.defersDials());
+
+    world.brokers.forEach(broker -> broker.plan.endDeferral());
+    world.time.run(1_000);
+
+    assertThat(world.brokers).allMatch(broker -> broker.tunnels() > 0);
+  }
+
   /// The second bridge stops before all brokers have found the successor of the first.
   @Test
   @Tag("system")

@@ -163,6 +163,11 @@ public final class BrokerPlan {
     return jitter.defersDials(loop.nowMs());
   }
 
+  /// Dials now, although no caller waits. Any thread.
+  public void endDeferral() {
+    post(jitter::endDeferral);
+  }
+
   /// Answers [BrokerCommands#lookUp]. Any thread.
   public void onRoutes(List<? extends Route> routes) {
     post(() -> dials.onRoutes(routes, loop.nowMs()));

@@ -62,6 +62,10 @@ final class DialJitter {
     }
   }
 
+  void endDeferral() {
+    deferredUntilMs = Alarm.LONG_AGO;
+  }
+
   /// Whether even the broker's only tunnel is dialled just for a caller. Any thread.
   boolean defersDials(long nowMs) {
     return nowMs < deferredUntilMs;
