@@ -254,7 +254,8 @@ final class RandomWorld {
 
   /// A caller that comes now may reach its deadline without a tunnel.
   private void excuseWait(SimBroker broker) {
-    long deadlineMs = time.nowMs() + settings.waitTimeoutMs + SLACK_MS;
+    long acceptedMs = Math.max(time.nowMs(), broker.stalledUntilMs);
+    long deadlineMs = acceptedMs + settings.waitTimeoutMs + SLACK_MS;
     excuses
         .add(at -> at == broker && time.nowMs() <= deadlineMs, deadlineMs, 0)
         .allow(CallerRefusal.NO_BRIDGE);

@@ -167,6 +167,9 @@ abstract class SimProcess implements Events {
   void stall(long ms) {
     world.log(this, "stalls for %d ms".formatted(ms));
     stalledUntilMs = Math.max(stalledUntilMs, time.nowMs() + ms);
+    if (this instanceof SimBridge) {
+      world.onBridgeStall(stalledUntilMs);
+    }
     time.atUs(
         stalledUntilMs * 1_000,
         () -> {

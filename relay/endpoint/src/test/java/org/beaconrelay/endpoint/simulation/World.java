@@ -110,21 +110,33 @@ final class World {
   void revoke(String subject) {
     log(subject, "is revoked");
     revokedMs.putIfAbsent(subject, time.nowMs());
-    time.afterMs(
-        Exchange.REVOCATION_MS,
-        () -> {
-          for (Exchange each : exchanges) {
-            boolean isComplete = each.service.hasSentFin || each.service.hasAborted;
-            time.require(
-                !each.broker.certificate.subject().equals(subject)
-                    || !each.service.isHeldByEndpoint()
-                    || (isComplete && (each.caller.hasSentFin || each.caller.hasAborted))
-                    || each.caller.hasAborted
-                    || each.caller.wasReset(),
-                each,
-                "continues after the revocation");
-          }
-        });
+    bridges.forEach(bridge -> onBridgeStall(bridge.stalledUntilMs));
+    time.afterMs(Exchange.REVOCATION_MS, () -> checkRevoked(subject));
+  }
+
+  /// A stalled bridge cannot act, so the time for a recent revocation begins again afterwards.
+  void onBridgeStall(long untilMs) {
+    revokedMs.replaceAll(
+        (_, ms) -> time.nowMs() <= ms + Exchange.REVOCATION_MS ? Math.max(ms, untilMs) : ms);
+  }
+
+  private void checkRevoked(String subject) {
+    long leftMs = revokedMs.get(subject) + Exchange.REVOCATION_MS - time.nowMs();
+    if (leftMs > 0) {
+      time.afterMs(leftMs, () -> checkRevoked(subject));
+      return;
+    }
+    for (Exchange each : exchanges) {
+      boolean isComplete = each.service.hasSentFin || each.service.hasAborted;
+      time.require(
+          !each.broker.certificate.subject().equals(subject)
+              || !each.service.isHeldByEndpoint()
+              || (isComplete && (each.caller.hasSentFin || each.caller.hasAborted))
+              || each.caller.hasAborted
+              || each.caller.wasReset(),
+          each,
+          "continues after the revocation");
+    }
   }
 
   // ---- its end
