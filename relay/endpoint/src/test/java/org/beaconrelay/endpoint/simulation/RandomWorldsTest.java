@@ -1,6 +1,7 @@
 package org.beaconrelay.endpoint.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import java.util.Arrays;
 import java.util.Queue;
@@ -45,6 +46,12 @@ final class RandomWorldsTest {
           failures.stream().map(Throwable::getMessage).collect(Collectors.joining("\n")),
           failures.peek());
     }
+  }
+
+  /// In this world, a tunnel ends just before the search that a caller waits for.
+  @Test
+  void aCallerOutlastsTheLossOfATunnelAtTheEndOfItsSearch() {
+    assertThatNoException().isThrownBy(() -> RandomWorld.run(-2298700880361519245L));
   }
 
   @Test

@@ -297,6 +297,7 @@ final class Dispatcher {
   /// The broker has a tunnel to every bridge that it can find.
   void onSearchEnd() {
     isSearching = false;
+    noteLostServices(loop.nowMs()); // a tunnel can have ended since the last reconcile
     settle(caller -> !awaitsService(caller));
   }
 
