@@ -70,8 +70,10 @@ final class SimBroker extends SimProcess implements BrokerCommands {
     Exchange exchange = new Exchange(world, this, caller, service);
     TcpEnd end = connectApplication(settings.callerDelayUs);
     SimLoop loop = loops.getFirst();
+    backlog.add(end.peer());
     loop.run(
         () -> {
+          backlog.remove(end.peer());
           ApplicationSocket socket = new ApplicationSocket(this, loop, end.peer());
           plan.onCaller(new Call(socket.local, exchange.request()));
           time.afterMs(settings.waitTimeoutMs + DEADLINE_SLACK_MS, () -> checkServed(socket));

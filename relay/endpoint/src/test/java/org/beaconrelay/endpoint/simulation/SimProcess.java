@@ -37,6 +37,10 @@ abstract class SimProcess implements Events {
   final Set<SimLink> links = new LinkedHashSet<>();
   final SimAllocator allocator;
   final SimProcessor processor;
+
+  /// The connections that its kernel has accepted while it stalls.
+  final List<TcpEnd> backlog = new ArrayList<>();
+
   final MemoryBudget memory;
   final TunnelVersion newest;
 
@@ -137,6 +141,8 @@ abstract class SimProcess implements Events {
     killedMs = Math.min(killedMs, time.nowMs());
     List.copyOf(sockets).forEach(SimSocket::onKilled);
     List.copyOf(links).forEach(SimLink::close);
+    backlog.forEach(end -> end.close(true));
+    backlog.clear();
   }
 
   /// Stops as after SIGTERM: when nothing is left to do, or the time is up.

@@ -67,7 +67,11 @@ final class TunnelSocket extends SimSocket {
 
   @Override
   void onBroken(boolean isReset) {
-    tunnel().fail(new IOException("connection reset by peer"));
+    if (tunnel == null) { // of version 1, whose frames are not simulated
+      closeNow();
+    } else {
+      tunnel.fail(new IOException("connection reset by peer"));
+    }
   }
 
   @Override
