@@ -56,8 +56,12 @@ public final class TlsServer {
   ///
   /// @param asksForCertificate whether the client may show a certificate
   SSLEngine newEngine(boolean asksForCertificate) {
-    SSLEngine engine = context.newEngine(UnpooledByteBufAllocator.DEFAULT);
-    Reference.reachabilityFence(this); // from here on, the engine keeps the context
+    SSLEngine engine;
+    try {
+      engine = context.newEngine(UnpooledByteBufAllocator.DEFAULT);
+    } finally {
+      Reference.reachabilityFence(this); // from here on, the engine keeps the context
+    }
     engine.setWantClientAuth(asksForCertificate);
     // Netty enables tickets for each connection.
     SSL.setOptions(((ReferenceCountedOpenSslEngine) engine).sslPointer(), SSL.SSL_OP_NO_TICKET);
