@@ -121,7 +121,7 @@ final class World {
   }
 
   private void checkRevoked(String subject) {
-    long leftMs = revokedMs.get(subject) + Exchange.REVOCATION_MS - time.nowMs();
+    long leftMs = requireNonNull(revokedMs.get(subject)) + Exchange.REVOCATION_MS - time.nowMs();
     if (leftMs > 0) {
       time.afterMs(leftMs, () -> checkRevoked(subject));
       return;

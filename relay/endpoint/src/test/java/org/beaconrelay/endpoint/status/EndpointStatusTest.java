@@ -3,6 +3,7 @@ package org.beaconrelay.endpoint.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 import org.beaconrelay.endpoint.status.PeerStatus.Peer;
@@ -15,6 +16,7 @@ final class EndpointStatusTest {
     return List.of(new PeerStatus(new Peer(kind, "", ""), state, Instant.EPOCH, 0, ""));
   }
 
+  @SuppressWarnings("NullAway") // a fault depends on no counter and no certificate
   private static String faultWithoutTunnel(State bridge, boolean defersDials) {
     return new EndpointStatus(
             Role.BROKER,
@@ -26,7 +28,7 @@ final class EndpointStatusTest {
             TreeMap::new,
             0,
             defersDials,
-            new TreeMap<>(),
+            Collections.emptySortedMap(),
             TreeMap::new,
             null,
             null,
