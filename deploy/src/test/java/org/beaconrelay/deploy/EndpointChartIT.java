@@ -1,5 +1,6 @@
 package org.beaconrelay.deploy;
 
+import com.google.gson.JsonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
@@ -70,9 +71,9 @@ final class EndpointChartIT {
 
   @Test
   void leavesTheNumberOfReplicasToOthers() throws IOException {
-    Manifests manifests =
-        Chart.ENDPOINT.render(
-            Yaml.read("{bridge: {beacon: {address: 'a:1'}, services: ['b:1']}, replicas: null}"));
+    JsonObject values = Yaml.read("{bridge: {beacon: {address: 'a:1'}, services: ['b:1']}}");
+    values.add("replicas", JsonNull.INSTANCE); // Yaml drops null
+    Manifests manifests = Chart.ENDPOINT.render(values);
     assertThat(manifests.the("Deployment").getAsJsonObject("spec").keySet())
         .doesNotContain("replicas");
   }
