@@ -59,7 +59,8 @@ final class LauncherIT {
                 "JAVA_OPTS_BEACON='-Xshare:on -XX:+UnlockDiagnosticVMOptions -XX:+PrintFlagsFinal' \"$folder/beacon\" %s --help"
                     .formatted(command)))
         .containsPattern("SharedArchiveFile += .*/" + archive)
-        .containsPattern("C1ProfileBranches += " + profiles);
+        .containsPattern("C1ProfileBranches += " + profiles)
+        .containsPattern("C1ProfileInlinedCalls += " + profiles);
   }
 
   /// docker compose writes them for variables that are not set.
