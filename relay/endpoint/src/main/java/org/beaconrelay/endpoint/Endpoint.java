@@ -30,6 +30,13 @@ public interface Endpoint extends AutoCloseable {
     return status();
   }
 
+  /// Looks for missing services without the jitter of a fleet. Repeat it while you wait for them.
+  ///
+  /// @return false if no service is missing, or nothing was delayed
+  default boolean seekServices() {
+    return false;
+  }
+
   /// Whether all event loops respond in time.
   ///
   /// @throws InterruptedException if the thread is interrupted while it waits

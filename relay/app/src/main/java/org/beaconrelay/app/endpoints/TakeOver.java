@@ -128,6 +128,7 @@ final class TakeOver {
       if (System.nanoTime() - endNs > 0) {
         throw new IOException(fault.get());
       }
+      endpoint.seekServices();
     } while (!earlier.awaitEnd(CHECK_INTERVAL));
   }
 }

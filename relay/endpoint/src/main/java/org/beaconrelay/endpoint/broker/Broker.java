@@ -370,14 +370,21 @@ public final class Broker implements Endpoint {
         dialler.access().endToEnd().expiring());
   }
 
-  /// A broker that defers its dials does not know which services it could reach.
+  /// A broker that delays its dials does not know which services it could reach.
   @Override
   public EndpointStatus freshStatus(Duration atMost) throws InterruptedException {
-    if (plan.defersDials()) {
-      plan.endDeferral();
-      Waits.until(() -> !plan.bridges().isEmpty() && !lacksService(), atMost);
-    }
+    Waits.until(() -> !seekServices(), atMost);
     return status();
+  }
+
+  @Override
+  public boolean seekServices() {
+    boolean delaysDials = plan.defersDials() || plan.spreadMs() > 0;
+    boolean seeks = delaysDials && (plan.bridges().isEmpty() || lacksService());
+    if (seeks) {
+      plan.seekServices();
+    }
+    return seeks;
   }
 
   private boolean lacksService() {

@@ -206,7 +206,7 @@ final class OverloadTest {
     world.time.run(1_500);
     assertThat(world.brokers).anyMatch(broker -> broker.plan.defersDials());
 
-    world.brokers.forEach(broker -> broker.plan.endDeferral());
+    world.brokers.forEach(broker -> broker.plan.seekServices());
     world.time.run(1_000);
 
     assertThat(world.brokers).allMatch(broker -> broker.tunnels() > 0);

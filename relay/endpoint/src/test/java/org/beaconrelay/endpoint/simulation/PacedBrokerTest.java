@@ -48,6 +48,31 @@ final class PacedBrokerTest {
     return world.brokers.stream().map(PacedBrokerTest::request).toList();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTakeOverWaitsForNoJitter(boolean bridgesRestart) {
+    world.settings.unseenBrokers = 4_000;
+    List<SimBridge> first = List.of(world.addBridge(), world.addBridge());
+    world.time.run(500);
+    IntStream.range(0, 10).forEach(_ -> world.addBroker());
+    world.time.run(1_000);
+    if (bridgesRestart) {
+      first.forEach(bridge -> bridge.stop(1_000));
+      first.forEach(_ -> world.addBridge());
+    }
+
+    for (int ms = 0; ms < 18_000; ms += 20) {
+      world.brokers.forEach(broker -> broker.plan.seekServices());
+      world.time.run(20);
+    }
+
+    for (SimBroker broker : world.brokers) {
+      assertThat(broker.plan.bridges())
+          .filteredOn(each -> !each.stops() && each.tunnels() > 0)
+          .hasSize(2);
+    }
+  }
+
   /// With several brokers, because the jitter of one can be short by chance.
   @Test
   void callersFindTheSuccessorOfTheOnlyBridgeWithTheirService() {

@@ -739,4 +739,25 @@ final class SeveralBridgesTest {
 
     finishWhole();
   }
+
+  @Test
+  void aCallerWaitsOnIfItsTunnelEndsTogetherWithItsSearch() {
+    SimBroker broker = start(1);
+    SimSocket tunnel = broker.sockets.iterator().next();
+    bridge(0).setService(false);
+    Exchange caller = request(broker);
+    // After the refusal, the only link is the one that asks for the list.
+    assertThat(world.time.runUntil(() -> !broker.links.isEmpty(), 1_000)).isTrue();
+    assertThat(world.time.runUntil(broker.links::isEmpty, 1_000)).isTrue();
+    assertThat(bridge(0).refusals).hasSize(1);
+
+    // Runs after the plan has ended the search, and before the dispatcher hears of it.
+    tunnel.execute(() -> tunnel.onBroken(true));
+    bridge(0).kill();
+    world.time.run(5_000);
+    assertThat(caller.caller.gotReset).isFalse();
+
+    world.addBridge();
+    assertThat(world.time.runUntil(caller::isWhole, 10_000)).isTrue();
+  }
 }

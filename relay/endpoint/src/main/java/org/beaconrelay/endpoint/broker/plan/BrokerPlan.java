@@ -163,9 +163,13 @@ public final class BrokerPlan {
     return jitter.defersDials(loop.nowMs());
   }
 
-  /// Dials now, although no caller waits. Any thread.
-  public void endDeferral() {
-    post(jitter::endDeferral);
+  /// Dials and looks for further bridges as for a caller that waits for its service. Any thread.
+  public void seekServices() {
+    post(
+        () -> {
+          jitter.endDeferral();
+          search.onServiceMissing(loop.nowMs());
+        });
   }
 
   /// Answers [BrokerCommands#lookUp]. Any thread.
