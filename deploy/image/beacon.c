@@ -1,5 +1,5 @@
-// Starts Beacon in the image, which has no shell for the launcher of the other packages. A relay gets its own options
-// for Java.
+// Starts Beacon in the image, which has no shell for the launcher of the other packages. Relay and bridge get their
+// own options for Java.
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,14 +10,20 @@
 #define ROOT "/usr/lib/beacon"
 #define JAVA ROOT "/runtime/bin/java"
 
+static char *options_of(const char *name) {
+  // `prove` passes its options on to its relays.
+  if (strcmp(name, "relay") == 0 || strcmp(name, "prove") == 0) {
+    return "@" ROOT "/lib/image-relay.options";
+  }
+  return strcmp(name, "bridge") == 0 ? "@" ROOT "/lib/image-bridge.options" : "@" ROOT "/lib/image.options";
+}
+
 int main(int count, char **given) {
   // Three more: the file of options, the closing null pointer, and Java's name if `count` is 0.
   char **command = calloc(count + 3, sizeof *command);
   if (command != NULL) {
-    // `prove` passes its options on to its relays.
-    int is_relay = count > 1 && (strcmp(given[1], "relay") == 0 || strcmp(given[1], "prove") == 0);
     command[0] = JAVA;
-    command[1] = is_relay ? "@" ROOT "/lib/image-relay.options" : "@" ROOT "/lib/image.options";
+    command[1] = options_of(count > 1 ? given[1] : "");
     for (int i = 1; i < count; i++) {
       command[i + 1] = given[i];
     }

@@ -96,7 +96,7 @@ final class ReleaseIT {
   /// The image has a launcher of its own, because it has no shell.
   @Test
   @Needs(value = "unshare", root = true)
-  void imageGivesOnlyARelayItsOptions() throws Exception {
+  void imageGivesEachRoleItsOptions() throws Exception {
     String unpack = "tar -xf \"$0\" && tar -xf \"$(ls -S blobs/sha256/* | head -1)\" && mkdir proc";
     run("sh", "-c", unpack, release.image().toString());
     String start =
@@ -108,6 +108,9 @@ final class ReleaseIT {
         .containsPattern("SharedArchiveFile += .*/relay.jsa")
         .containsPattern("C1ProfileBranches += false")
         .contains("beacon relay");
+    assertThat(run("sh", "-c", start, "bridge"))
+        .containsPattern("ProfileMaturityPercentage += 0")
+        .contains("beacon bridge");
     assertThat(run("sh", "-c", start, "broker"))
         .containsPattern("SharedArchiveFile += .*/beacon.jsa")
         .containsPattern("C1ProfileBranches += true")
@@ -182,7 +185,7 @@ final class ReleaseIT {
         .contains("outer TLS on, proofs on")
         .doesNotContain("\033");
     assertThat(run(beacon, "plan", "result.json", "--pairings-per-second=1"))
-        .contains("Deploy 2 replicas", "measured with outer TLS and proofs");
+        .contains("Deploy 3 replicas", "measured with outer TLS and proofs");
   }
 
   /// The run without a relay comes first. After 30 s of it, the JDK has retired its spare carriers

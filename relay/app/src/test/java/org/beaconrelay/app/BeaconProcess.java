@@ -73,6 +73,8 @@ class BeaconProcess implements AutoCloseable {
     boolean isRelay = name.equals("relay") || name.equals("prove");
     if (isRelay) {
       command.add("@" + config.resolve("relay.options"));
+    } else if (name.equals("bridge")) {
+      command.add("@" + config.resolve("bridge.options"));
     }
     // `prove` searches gigabytes of memory, so it needs the optimizing compiler.
     if (!COMPILER.isEmpty() && !name.equals("prove")) {

@@ -51,16 +51,21 @@ final class LauncherIT {
 
   /// Without a profile, bridge and broker would need two thirds more CPU time for a request.
   @ParameterizedTest
-  @CsvSource({"relay, relay.jsa, false", "prove, relay.jsa, false", "broker, beacon.jsa, true"})
-  void givesOnlyARelayItsOptions(String command, String archive, boolean profiles)
-      throws Exception {
+  @CsvSource({
+    "relay, relay.jsa, false, false",
+    "prove, relay.jsa, false, false",
+    "bridge, beacon.jsa, true, false",
+    "broker, beacon.jsa, true, true"
+  })
+  void givesEachRoleItsOptions(
+      String command, String archive, boolean profiles, boolean countsInlined) throws Exception {
     assertThat(
             run(
                 "JAVA_OPTS_BEACON='-Xshare:on -XX:+UnlockDiagnosticVMOptions -XX:+PrintFlagsFinal' \"$folder/beacon\" %s --help"
                     .formatted(command)))
         .containsPattern("SharedArchiveFile += .*/" + archive)
         .containsPattern("C1ProfileBranches += " + profiles)
-        .containsPattern("C1ProfileInlinedCalls += " + profiles);
+        .containsPattern("C1ProfileInlinedCalls += " + countsInlined);
   }
 
   /// docker compose writes them for variables that are not set.
