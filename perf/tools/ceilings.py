@@ -9,6 +9,7 @@ from __future__ import annotations
 import argparse
 import contextlib
 import dataclasses
+import math
 import pathlib
 import resource
 import shlex
@@ -20,6 +21,7 @@ from collections.abc import Mapping
 
 from lib.callers import EchoService
 from lib.cpu_quota import CpuQuota, cpu_quota
+from lib.downloads import download, download_service
 from lib.fleet import addresses
 from lib.fleet.calls import Tally, open_connections, steady_callers
 from lib.fleet.steps import Fleet, start
@@ -81,6 +83,13 @@ RELAY = "relay"
 RELAY_CORES = 0.35
 RELAY_WARM_UP_S = 40
 PAIRINGS_PER_SECOND = 50
+# Python could not delay so many packets. So this case has no distance, and one broker.
+BULK = "bulk"
+BULK_CORES = 0.25
+BULK_WARM_UP_S = 40
+BULK_GBIT = 0.5
+# Downloads that reach less of their rate fall behind.
+LEAST_SHARE_OF_RATE = 0.95
 
 
 def plan_for(question: Mapping[str, object], site: Site, options: argparse.Namespace, *flags: str) -> Plan:
@@ -226,8 +235,35 @@ def run_relay(share: float, options: argparse.Namespace) -> Outcome:
     return Outcome(plan.lowest, f"{rate} pairings/s", failure, limits, f"throttled {throttled:.0%} of the time")
 
 
+def run_bulk(share: float, options: argparse.Namespace) -> Outcome:
+    with cpu_quota("bridge", BULK_CORES) as quota, download_service() as service, Site(enrols=True) as site:
+        question = {"replicas": 1, "bridges": 1, "pods": 1, "cores": 1, "bridge-cores": BULK_CORES,
+                    "network-gbit": 10, "round-trip-ms": 0, "gbit-per-second": BULK_GBIT}  # fmt: skip
+        plan = plan_for(question, site, options)
+        launcher = [options.beacon]
+        site.add_relay(*(f"--{line}" for line in plan.options("replica")), launcher=launcher)
+        settings = (f"--{line}" for line in plan.options("bridge"))
+        bridge = site.add_bridge("--service", service, *settings, launcher=launcher)
+        address = site.address(site.add_broker(launcher=launcher))
+        download(address, math.inf, BULK_WARM_UP_S)
+        quota.add(bridge.process.pid)
+        gbit = share * plan.factor * BULK_GBIT
+        reached = download(address, gbit, CALLS_S)
+        throttled = quota.take_throttled_share()
+    failure = "downloads fall behind" if reached < LEAST_SHARE_OF_RATE * gbit else ""
+    limits = {"bridge: cores"} if throttled > THROTTLED_SHARE else set()
+    figures = f"{reached:.2f} Gbit/s, throttled {throttled:.0%}"
+    return Outcome(plan.lowest, f"{gbit:.2f} Gbit/s", failure, limits, figures)
+
+
+def run(name: str, share: float, options: argparse.Namespace) -> Outcome:
+    if name in CASES:
+        return run_fleet(CASES[name], share, options)
+    return run_relay(share, options) if name == RELAY else run_bulk(share, options)
+
+
 def main() -> None:
-    names = [RELAY, *CASES]
+    names = [RELAY, BULK, *CASES]
     parser = argparse.ArgumentParser(prog="ceilings", description=__doc__)
     parser.add_argument("cases", nargs="*", metavar="CASE", help=f"of {', '.join(names)}; default: all")
     parser.add_argument("--calibration", action="append", default=[], metavar="FILE",
@@ -240,10 +276,10 @@ def main() -> None:
     build(options.beacon)  # in a namespace, Maven could download nothing
     rows, wrong = [["lowest ceiling", "load", "result", "figures", ""]], 0
     for name in options.cases or names:
-        if name != RELAY:
+        if name in CASES:
             addresses.enter(CASES[name].round_trip_ms)
         for share in (BELOW, ABOVE):
-            outcome = run_relay(share, options) if name == RELAY else run_fleet(CASES[name], share, options)
+            outcome = run(name, share, options)
             rows.append(outcome.row(share))
             print(*rows[-1], sep="; ", file=sys.stderr)
             wrong += not outcome.is_right(share)

@@ -60,8 +60,8 @@ COMMANDS = {
         "beacon load idle-pairs",
     ],
     "plan": [
-        "beacon plan --calibrate --clusters 1 --pods 5000 --requests-per-second 20000 --cores 16 --bridges 3"
-        f" --memory-mib 16384 --out {CALIBRATION} --html perf/results/plan.html"
+        "beacon plan --calibrate --clusters 20 --pods 250 --requests-per-second 2000 --gbit-per-second 2"
+        f" --out {CALIBRATION} --html perf/results/plan.html"
     ],
     "ceilings": [f"perf/ceilings --calibration {CALIBRATION}"],
     "startup": ["perf/startup"],
@@ -85,7 +85,7 @@ COMMANDS = {
     "outages": ["perf/outages --relays 1 kill restart"],
     "jmh": [
         "bench/run -f 1 -v SILENT -jvmArgsPrepend --sun-misc-unsafe-memory-access=allow -rf text -rff /dev/stdout"
-        " 'Rendezvous|Deadlines|Counters|Splice'"
+        " 'Handshake|Certificate|Rendezvous|Deadlines|Counters|Splice'"
     ],
 }
 

@@ -3,8 +3,13 @@ package org.beaconrelay.perf;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.beaconrelay.app.terminal.IoProblems;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -28,6 +33,19 @@ public abstract class ToolCommand implements Callable<Integer> {
         || folder == null
         || !Files.isWritable(Files.exists(file) ? file : folder)) {
       throw new IllegalArgumentException(file + " cannot be written: check its folder");
+    }
+  }
+
+  /// The same for all files of a command, which must differ.
+  ///
+  /// @param files null for each that is not wanted
+  protected static void requireOutputs(@Nullable Path... files) {
+    Set<Path> seen = new HashSet<>();
+    for (Path file : Stream.of(files).filter(Objects::nonNull).toList()) {
+      requireWritable(file);
+      if (!seen.add(file.toAbsolutePath().normalize())) {
+        throw new IllegalArgumentException(file + " is named twice: give each output its own file");
+      }
     }
   }
 

@@ -6,6 +6,7 @@ import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.Writer;
 import java.net.StandardSocketOptions;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -17,6 +18,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -26,12 +29,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.beaconrelay.perf.Progress;
 import org.beaconrelay.perf.pairs.PairSockets;
 import org.beaconrelay.perf.pairs.PairSource;
 import org.beaconrelay.perf.results.Figure;
+import org.jspecify.annotations.Nullable;
 
 /// Opens pairs that carry random numbers of bytes and end in different ways, and compares every
 /// byte count of the relay with what was sent and received: in its connection log, in its metrics,
@@ -55,9 +60,29 @@ record Accounting(
 
   record Carried(long fromBridge, long fromBroker) {}
 
+  /// The bytes of one link: at its endpoint, and as the relay has counted them.
+  private record LinkBytes(
+      String pairId, boolean isBridge, long sent, long received, long countedFrom, long countedTo) {
+    static final String CSV_HEADER =
+        "pair_id,role,sent_bytes,logged_bytes_from,received_bytes,logged_bytes_to\n";
+
+    String toCsv() {
+      return String.format(
+          Locale.ROOT,
+          "%s,%s,%d,%d,%d,%d\n",
+          pairId,
+          isBridge ? "bridge" : "broker",
+          sent,
+          countedFrom,
+          received,
+          countedTo);
+    }
+  }
+
+  /// @param csv gets a row for each link
   /// @throws IOException if a count is wrong or missing
   static Map<Figure, Double> check(
-      PairSource source, int pairs, int callers, Path log, String admin)
+      PairSource source, int pairs, int callers, Path log, String admin, @Nullable Path csv)
       throws IOException, InterruptedException {
     // A relay opens its log a moment after it is ready.
     if (!Load.await(LOG_START_TIMEOUT, () -> Files.exists(log))) {
@@ -82,12 +107,25 @@ record Accounting(
     }
     double seconds = (System.nanoTime() - startNs) / 1e9;
     accounting.compareDisclosure(callers);
-    accounting.compare();
-    accounting.compareMetrics(countedBefore);
+    long loggedBytes = accounting.compareLog(csv);
+    long countedBytes = accounting.compareMetrics(countedBefore);
     Map<Figure, Double> figures = new EnumMap<>(Figure.class);
     figures.put(Figure.PER_SECOND, pairs / seconds);
     figures.put(Figure.COUNTED, 2.0 * accounting.carried.size());
+    figures.put(Figure.SENT_BY_BRIDGES, (double) accounting.sum(Carried::fromBridge));
+    figures.put(Figure.SENT_BY_BROKERS, (double) accounting.sum(Carried::fromBroker));
+    figures.put(Figure.SENT, (double) accounting.sentBytes());
+    figures.put(Figure.IN_LOG, (double) loggedBytes);
+    figures.put(Figure.IN_METRICS, (double) countedBytes);
     return figures;
+  }
+
+  private long sum(ToLongFunction<Carried> bytes) {
+    return carried.values().stream().mapToLong(bytes).sum();
+  }
+
+  private long sentBytes() {
+    return sum(Carried::fromBridge) + sum(Carried::fromBroker);
   }
 
   private Void run(SplittableRandom random) throws IOException {
@@ -185,15 +223,16 @@ record Accounting(
         .sum();
   }
 
-  private void compareMetrics(long countedBefore) throws IOException {
-    long sent =
-        carried.values().stream().mapToLong(pair -> pair.fromBridge() + pair.fromBroker()).sum();
+  /// @return the bytes that the metrics have counted since then
+  private long compareMetrics(long countedBefore) throws IOException {
+    long sent = sentBytes();
     long counted = countedBytes() - countedBefore;
     if (counted != sent) {
       throw new IOException(
           "the metrics say %d bytes, but %d were sent. Nobody else may use the relay"
               .formatted(counted, sent));
     }
+    return counted;
   }
 
   private void compareDisclosure(int pairs) throws IOException {
@@ -205,7 +244,7 @@ record Accounting(
       }
       int found = 0;
       for (JsonNode link : new ObjectMapper().readTree(get("/disclose")).get("links")) {
-        found += compare(link) ? 1 : 0;
+        found += compare(link) == null ? 0 : 1;
       }
       if (found != 2 * pairs) {
         throw new IOException("the relay discloses %d of %d links".formatted(found, 2 * pairs));
@@ -217,53 +256,66 @@ record Accounting(
 
   // ---- the log
 
-  private void compare() throws IOException, InterruptedException {
+  /// @return the bytes that the relay has logged
+  private long compareLog(@Nullable Path csv) throws IOException, InterruptedException {
     if (!Load.await(LOG_TIMEOUT, () -> missing() == 0)) {
       throw new IOException("%d links are missing in %s".formatted(missing(), log));
+    }
+    try (Writer rows = csv == null ? Writer.nullWriter() : Files.newBufferedWriter(csv)) {
+      rows.write(LinkBytes.CSV_HEADER);
+      return readLog(rows).getSum();
     }
   }
 
   /// The number of links that are not logged yet.
-  private int missing() throws IOException {
-    int found = 0;
+  private long missing() throws IOException {
+    return 2L * carried.size() - readLog(Writer.nullWriter()).getCount();
+  }
+
+  /// @return the logged bytes from each link
+  private LongSummaryStatistics readLog(Writer rows) throws IOException {
+    LongSummaryStatistics found = new LongSummaryStatistics();
     try (Stream<Path> files = Files.list(log.toAbsolutePath().getParent())) {
       String name = log.getFileName().toString();
       for (Path file :
           files.filter(each -> each.getFileName().toString().startsWith(name)).toList()) {
-        found += compare(file);
-      }
-    }
-    return 2 * carried.size() - found;
-  }
-
-  private int compare(Path file) throws IOException {
-    ObjectMapper json = new ObjectMapper();
-    int found = 0;
-    try (BufferedReader lines = Files.newBufferedReader(file)) {
-      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        if (line.endsWith("}")) { // else the relay is still writing it
-          found += compare(json.readTree(line)) ? 1 : 0;
-        }
+        read(file, found, rows);
       }
     }
     return found;
   }
 
-  /// @return whether this is one of the links
-  private boolean compare(JsonNode link) throws IOException {
+  private void read(Path file, LongSummaryStatistics found, Writer rows) throws IOException {
+    ObjectMapper json = new ObjectMapper();
+    try (BufferedReader lines = Files.newBufferedReader(file)) {
+      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        // The relay can still be writing the last line.
+        LinkBytes link = line.endsWith("}") ? compare(json.readTree(line)) : null;
+        if (link != null) {
+          found.accept(link.countedFrom());
+          rows.write(link.toCsv());
+        }
+      }
+    }
+  }
+
+  /// @return null if this is not one of the links
+  private @Nullable LinkBytes compare(JsonNode link) throws IOException {
     JsonNode id = link.get("pair_id");
     Carried pair = id.isNull() ? null : carried.get(Long.parseUnsignedLong(id.asText(), 16));
     if (pair == null) {
-      return false;
+      return null;
     }
     boolean isBridge = link.get("role").asText().equals("bridge");
     long from = isBridge ? pair.fromBridge() : pair.fromBroker();
     long to = isBridge ? pair.fromBroker() : pair.fromBridge();
-    if (link.get("bytes_from").asLong() != from || link.get("bytes_to").asLong() != to) {
+    long countedFrom = link.get("bytes_from").asLong();
+    long countedTo = link.get("bytes_to").asLong();
+    if (countedFrom != from || countedTo != to) {
       throw new IOException(
           "the relay has counted wrong: %d bytes from this link and %d to it were sent, but it says %s"
               .formatted(from, to, link));
     }
-    return true;
+    return new LinkBytes(id.asText(), isBridge, from, to, countedFrom, countedTo);
   }
 }

@@ -18,13 +18,13 @@ final class IdleLinks {
   private static final int WARMUP_LINKS = 100;
   private static final int SETTLE_MS = 3_000;
 
-  interface Opener {
-    Closeable open() throws IOException;
+  interface Opener<T extends Closeable> {
+    T open() throws IOException;
   }
 
   private IdleLinks() {}
 
-  static Map<Figure, Double> measure(int count, Opener opener, MeasuredProcess relay)
+  static Map<Figure, Double> measure(int count, Opener<Closeable> opener, MeasuredProcess relay)
       throws IOException, InterruptedException {
     // The first links cost more, because code is compiled and the heap grows.
     for (int i = 0; i < count; i += WARMUP_LINKS) {
@@ -62,9 +62,9 @@ final class IdleLinks {
     }
   }
 
-  private static List<Closeable> open(int count, Opener opener, String progress)
+  static <T extends Closeable> List<T> open(int count, Opener<T> opener, String progress)
       throws IOException {
-    List<Closeable> links = new ArrayList<>();
+    List<T> links = new ArrayList<>();
     try {
       while (links.size() < count) {
         if (links.size() % WARMUP_LINKS == 0) {

@@ -16,6 +16,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
+import org.HdrHistogram.Recorder;
+import org.HdrHistogram.ValueRecorder;
 import org.beaconrelay.perf.pairs.LimitException;
 
 /// A running load.
@@ -30,10 +32,9 @@ abstract class Load implements Closeable {
 
   private static final double MIN_SHARE_OF_RATE = 0.9;
   private static final int POLL_MS = 50;
-  private static final int DIGITS = 3;
 
-  private final Histogram latencies = new ConcurrentHistogram(DIGITS);
-  private final Histogram delays = new ConcurrentHistogram(DIGITS);
+  private final Recorder latencies = new Recorder(Timeline.DIGITS);
+  private final Histogram delays = new ConcurrentHistogram(Timeline.DIGITS);
   private final CompletableFuture<Void> failure = new CompletableFuture<>();
   private final Map<String, Long> rejected = new ConcurrentHashMap<>();
   private final AtomicLong done = new AtomicLong();
@@ -77,6 +78,7 @@ abstract class Load implements Closeable {
 
   /// Starts recording, after the warm-up.
   final void measure() {
+    latencies.reset(); // begins the first interval
     measuredFromNs = System.nanoTime();
     measuring = true;
   }
@@ -86,9 +88,10 @@ abstract class Load implements Closeable {
     return failure;
   }
 
-  /// The time from when an operation was due until it was complete, in nanoseconds.
-  final Histogram latencies() {
-    return latencies;
+  /// The time from when an operation was due until it was complete, in nanoseconds, for each that
+  /// has ended since the last call.
+  final Histogram takeLatencies() {
+    return latencies.getIntervalHistogram();
   }
 
   /// How late the generator itself began operations, in nanoseconds. Unless these times are much
@@ -177,7 +180,7 @@ abstract class Load implements Closeable {
     record(delays, dueNs);
   }
 
-  private void record(Histogram times, long dueNs) {
+  private void record(ValueRecorder times, long dueNs) {
     if (measuring && dueNs - measuredFromNs >= 0) {
       times.recordValue(Math.max(0, System.nanoTime() - dueNs));
     }

@@ -47,8 +47,8 @@ public final class LoadCommand extends ToolCommand {
   @Parameters(
       paramLabel = "SCENARIO",
       description =
-          "A file, or the name of a scenario that comes with Beacon, such as messages, pairing or"
-              + " bulk.")
+          "A file, or the name of a scenario that comes with Beacon, such as pairing, keepalive,"
+              + " accounting, messages or bulk.")
   private Path file;
 
   @Option(
@@ -81,8 +81,28 @@ public final class LoadCommand extends ToolCommand {
   @Option(
       names = "--out",
       paramLabel = "FILE",
-      description = "Writes the results to this file as JSON, for beacon plan.")
+      description = "Writes the results to this file as JSON with units. beacon plan reads it.")
   private @Nullable Path out;
+
+  @Option(
+      names = "--html",
+      paramLabel = "FILE",
+      description = "Writes a page with the latency by percentile, and rate and latency over time.")
+  private @Nullable Path page;
+
+  @Option(
+      names = "--histogram-log",
+      paramLabel = "FILE",
+      description =
+          "Writes the latencies, or the times between keepalive probes, as an interval log of"
+              + " HdrHistogram, in nanoseconds.")
+  private @Nullable Path histogramLog;
+
+  @Option(
+      names = "--csv",
+      paramLabel = "FILE",
+      description = "For accounting: writes the bytes of each link, as sent and as logged.")
+  private @Nullable Path csv;
 
   @Mixin private BridgeCas bridgeCas = new BridgeCas();
 
@@ -96,21 +116,38 @@ public final class LoadCommand extends ToolCommand {
     if (relay == null ? pin != null : config != null) {
       throw new IllegalArgumentException("--relay-pin needs --relay, and --config excludes it");
     }
-    if (out != null) {
-      requireWritable(out);
-    }
+    checkOutputs(scenario);
     Map<String, String> facts = MeasuredRuns.facts(commandLine());
-    List<MeasuredRun> runs = relay == null ? runOwn(scenario) : runAt(relay, scenario);
-    Progress.end();
-    MeasuredRuns result = new MeasuredRuns(facts, runs);
-    System.out.print(result.toText());
-    if (out != null) {
-      result.write(out);
+    try (Timeline timeline = new Timeline(histogramLog)) {
+      List<MeasuredRun> runs =
+          relay == null ? runOwn(scenario, timeline) : runAt(relay, scenario, timeline);
+      Progress.end();
+      MeasuredRuns result = new MeasuredRuns(facts, runs);
+      System.out.print(result.toText());
+      if (out != null) {
+        result.write(out);
+      }
+      if (page != null) {
+        Files.writeString(page, new RunPage(scenario, timeline, result).toHtml());
+      }
+      return runs.getLast().carriedAll() ? 0 : 1;
     }
-    return runs.getLast().carriedAll() ? 0 : 1;
   }
 
-  private List<MeasuredRun> runOwn(Scenario scenario) throws IOException, InterruptedException {
+  private void checkOutputs(Scenario scenario) {
+    if (histogramLog != null && !scenario.recordsTimes()) {
+      throw new IllegalArgumentException(
+          "--histogram-log needs a scenario that measures times, such as pairing, messages or"
+              + " keepalive");
+    }
+    if (csv != null && scenario.load() != Scenario.Kind.ACCOUNTING) {
+      throw new IllegalArgumentException("--csv needs a scenario with load=accounting");
+    }
+    requireOutputs(out, page, histogramLog, csv);
+  }
+
+  private List<MeasuredRun> runOwn(Scenario scenario, Timeline timeline)
+      throws IOException, InterruptedException {
     int cas = bridgeCas.count();
     List<String> options = new ArrayList<>(RelayConfiguration.read(config).flags());
     if (scenario.load() != Scenario.Kind.ACCOUNTING) {
@@ -121,7 +158,7 @@ public final class LoadCommand extends ToolCommand {
           scenario.load() == Scenario.Kind.SATURATION ? Math.ceilDiv(2 * cores, 3) : 1;
       try (OwnRelay own = OwnRelay.start(options, generatorCores);
           LoadedRelay loaded = LoadedRelay.of(own, cas)) {
-        return run(scenario, loaded);
+        return run(scenario, loaded, timeline);
       }
     }
     Path folder = Files.createTempDirectory("beacon-load-");
@@ -129,13 +166,13 @@ public final class LoadCommand extends ToolCommand {
     options.add("--connection-log=" + log);
     try (OwnRelay own = OwnRelay.start(options);
         LoadedRelay loaded = LoadedRelay.of(own, cas)) {
-      return run(scenario.with(Map.of("log", log, "admin", own.admin())), loaded);
+      return run(scenario.with(Map.of("log", log, "admin", own.admin())), loaded, timeline);
     } finally {
       Folders.delete(folder);
     }
   }
 
-  private List<MeasuredRun> runAt(String text, Scenario scenario)
+  private List<MeasuredRun> runAt(String text, Scenario scenario, Timeline timeline)
       throws IOException, InterruptedException {
     InetSocketAddress address = address(text);
     RelayTrust trust = trust();
@@ -144,11 +181,11 @@ public final class LoadCommand extends ToolCommand {
       if (process == null) {
         Progress.say("The relay's process cannot be seen: CPU and memory are not measured.");
       }
-      return run(scenario, loaded);
+      return run(scenario, loaded, timeline);
     }
   }
 
-  private static List<MeasuredRun> run(Scenario scenario, LoadedRelay relay)
+  private List<MeasuredRun> run(Scenario scenario, LoadedRelay relay, Timeline timeline)
       throws IOException, InterruptedException {
     List<MeasuredRun> runs = new ArrayList<>();
     Map<String, String> settings = relay.settings(scenario);
@@ -162,7 +199,7 @@ public final class LoadCommand extends ToolCommand {
     Progress.begin(
         "%s, outer TLS %s, proofs %s"
             .formatted(scenario.name(), settings.get("tls"), settings.get("proof")));
-    runs.add(relay.run(scenario));
+    runs.add(relay.run(scenario, timeline, csv));
     return runs;
   }
 

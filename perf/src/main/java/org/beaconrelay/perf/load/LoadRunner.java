@@ -1,5 +1,6 @@
 package org.beaconrelay.perf.load;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,19 +27,27 @@ import org.jspecify.annotations.Nullable;
 /// @param relay null if there is no relay, or if its process cannot be seen from here
 public record LoadRunner(Scenario scenario, PairSource source, @Nullable MeasuredProcess relay) {
   private static final int MAX_RATE = 1_000_000;
-  private static final int MAX_PAIRS = 100_000;
+  static final int MAX_PAIRS = 100_000;
   private static final int MAX_COUNTED_PAIRS = 2_000_000;
   // A pair's request and reply are sent before they are read, so they have to fit into buffers.
   private static final int MAX_MESSAGE_BYTES = 64 << 10;
   private static final Duration SECOND = Duration.ofSeconds(1);
   private static final int MIXED_STREAMS = 4;
 
-  private static final double BYTES_PER_GIB = 1 << 30;
+  static final double BYTES_PER_GIB = 1 << 30;
 
   /// @throws IOException if not everything that was sent has arrived; the message says what is
   ///   wrong
   public Map<Figure, Double> run() throws IOException, InterruptedException {
+    return run(new Timeline(null), null);
+  }
+
+  /// @param timeline gets each second
+  /// @param csv for the byte counts of each link, with `load=accounting`
+  Map<Figure, Double> run(Timeline timeline, @Nullable Path csv)
+      throws IOException, InterruptedException {
     return switch (scenario.load()) {
+      case KEEPALIVE -> KeepaliveCadence.measure(scenario, source, relay, timeline);
       case WAITING -> idleLinks(source::openWaiting);
       case IDLE -> idleLinks(this::openIdlePair);
       case TRANSFERS -> Transfers.oneAtATime(source, scenario);
@@ -49,12 +58,13 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
               scenario.number("pairs", 1, MAX_COUNTED_PAIRS),
               scenario.number("callers", 1, MAX_PAIRS),
               Path.of(scenario.text("log")),
-              scenario.text("admin"));
-      case PAIRING, MESSAGES, SATURATION, BULK, MIXED, REQUESTS -> runLoad();
+              scenario.text("admin"),
+              csv);
+      case PAIRING, MESSAGES, SATURATION, BULK, MIXED, REQUESTS -> runLoad(timeline);
     };
   }
 
-  private Map<Figure, Double> idleLinks(IdleLinks.Opener opener)
+  private Map<Figure, Double> idleLinks(IdleLinks.Opener<Closeable> opener)
       throws IOException, InterruptedException {
     if (relay == null) {
       throw new IOException(
@@ -70,18 +80,15 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
     return pair;
   }
 
-  private Map<Figure, Double> runLoad() throws IOException, InterruptedException {
+  private Map<Figure, Double> runLoad(Timeline timeline) throws IOException, InterruptedException {
     Duration warmup = scenario.duration("warmup");
-    Duration duration = scenario.duration("duration");
-    if (duration.isZero()) {
-      throw new IllegalArgumentException("duration=0s measures nothing");
-    }
+    Duration duration = scenario.measuredDuration();
     List<PairSockets> pairs = new ArrayList<>();
     List<Load> loads = new ArrayList<>();
     try {
       start(loads, pairs);
       Load load = loads.getFirst(); // others only keep the relay busy
-      followSeconds(loads, warmup, "warm-up");
+      followSeconds(loads, warmup, "warm-up", new Timeline(null));
       loads.forEach(Load::measure);
       Duration cpuBefore = relay == null ? Duration.ZERO : relay.cpuTime();
       Map<String, Duration> compilersBefore = relay == null ? Map.of() : relay.compilerTimes();
@@ -92,10 +99,10 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
       Duration ownCpuBefore = MeasuredProcess.ownCpuTime();
       List<Long> doneBefore = loads.stream().map(Load::done).toList();
       long startNs = System.nanoTime();
-      List<Histogram> eachSecond = followSeconds(loads, duration, "measuring");
+      followSeconds(loads, duration, "measuring", timeline);
       if (!scenario.roundTrip().isZero()) {
-        finish(loads);
-        return roundTrips(load.latencies());
+        finish(loads, timeline);
+        return roundTrips(timeline.total());
       }
       double seconds = (System.nanoTime() - startNs) / 1e9;
       List<Double> rates =
@@ -126,14 +133,14 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
       for (int i = 0; i < loads.size(); i++) {
         putMissed(figures, loads.get(i), rates.get(i), seconds, busy);
       }
-      finish(loads);
+      finish(loads, timeline);
       loads.forEach(each -> putRejected(figures, each));
       if (scenario.load() == Scenario.Kind.BULK) {
         figures.put(Figure.GIB_PER_SECOND, rates.getFirst() / BYTES_PER_GIB);
-      } else if (load.latencies().getTotalCount() > 0) {
+      } else if (timeline.total().getTotalCount() > 0) {
         figures.put(Figure.PER_SECOND, rates.getFirst());
-        putLatencies(figures, load);
-        putTypical(figures, eachSecond);
+        putLatencies(figures, load, timeline.total());
+        putTypical(figures, timeline.seconds());
       }
       return figures;
     } finally {
@@ -193,10 +200,12 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
     }
   }
 
-  private static void finish(List<Load> loads) throws IOException, InterruptedException {
+  private static void finish(List<Load> loads, Timeline timeline)
+      throws IOException, InterruptedException {
     for (Load load : loads) {
       load.finish();
     }
+    timeline.add(loads.getFirst().takeLatencies());
   }
 
   /// Says why links were rejected, and how to avoid it.
@@ -292,30 +301,29 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
     }
   }
 
-  /// @return the latencies of each second
-  private static List<Histogram> followSeconds(List<Load> loads, Duration time, String phase)
+  private static void followSeconds(
+      List<Load> loads, Duration time, String phase, Timeline timeline)
       throws IOException, InterruptedException {
     Load load = loads.getFirst();
-    List<Histogram> seconds = new ArrayList<>();
-    Histogram before = load.latencies().copy();
+    long doneBefore = load.done();
+    long beforeNs = System.nanoTime();
     for (Duration left = time; left.isPositive(); left = left.minus(SECOND)) {
       Progress.update("%s, %d s left".formatted(phase, left.toSeconds()));
       follow(loads, left.compareTo(SECOND) < 0 ? left : SECOND);
-      Histogram now = load.latencies().copy();
-      Histogram second = now.copy();
-      second.subtract(before);
-      seconds.add(second);
-      before = now;
+      long done = load.done();
+      long nowNs = System.nanoTime();
+      timeline.addSecond(load.takeLatencies(), done - doneBefore, nowNs - beforeNs);
+      doneBefore = done;
+      beforeNs = nowNs;
     }
-    return seconds;
   }
 
   /// A pause of a virtual machine spoils one second, but not the median of all.
-  private static void putTypical(Map<Figure, Double> figures, List<Histogram> seconds) {
+  private static void putTypical(Map<Figure, Double> figures, List<Timeline.Second> seconds) {
     List<Double> p99 =
         seconds.stream()
-            .filter(second -> second.getTotalCount() > 0)
-            .map(second -> second.getValueAtPercentile(99) / 1e3)
+            .filter(second -> second.count() > 0)
+            .map(second -> second.p99Ns() / 1e3)
             .toList();
     if (!p99.isEmpty()) {
       figures.put(Figure.P99_TYPICAL, FigureSpread.of(p99).median());
@@ -339,8 +347,7 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
     }
   }
 
-  private static void putLatencies(Map<Figure, Double> figures, Load load) {
-    Histogram latencies = load.latencies();
+  private static void putLatencies(Map<Figure, Double> figures, Load load, Histogram latencies) {
     putPercentile(figures, Figure.P50, latencies, 50);
     putPercentile(figures, Figure.P90, latencies, 90);
     putPercentile(figures, Figure.P99, latencies, 99);

@@ -3,6 +3,7 @@ package org.beaconrelay.perf.load;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 import org.beaconrelay.endpoint.tls.RelayTrust;
@@ -48,7 +49,13 @@ public record LoadedRelay(RelayedPairs pairs, @Nullable MeasuredProcess process)
   }
 
   public MeasuredRun run(Scenario scenario) throws IOException, InterruptedException {
-    Map<Figure, Double> figures = new LoadRunner(scenario, pairs, process).run();
+    return run(scenario, new Timeline(null), null);
+  }
+
+  /// See [LoadRunner#run(Timeline, Path)].
+  MeasuredRun run(Scenario scenario, Timeline timeline, @Nullable Path csv)
+      throws IOException, InterruptedException {
+    Map<Figure, Double> figures = new LoadRunner(scenario, pairs, process).run(timeline, csv);
     return new MeasuredRun(scenario.name(), settings(scenario), MeasuredRun.RELAY, figures);
   }
 

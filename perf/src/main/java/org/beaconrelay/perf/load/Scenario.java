@@ -34,6 +34,7 @@ public record Scenario(String name, Kind load, Map<String, String> settings) {
     TRANSFERS("idle interval"),
     BUSY("transfers direction interval warmup duration"),
     ACCOUNTING("pairs callers log admin"),
+    KEEPALIVE("links vanishing duration"),
     WAITING("links"),
     IDLE("links");
 
@@ -134,6 +135,29 @@ public record Scenario(String name, Kind load, Map<String, String> settings) {
   /// Whether a run without a relay shows the limits of the generator itself.
   boolean hasBaseline() {
     return load == Kind.MESSAGES || load == Kind.BULK || load == Kind.REQUESTS;
+  }
+
+  /// Whether its rate is one of bytes, and not of operations.
+  boolean countsBytes() {
+    return load == Kind.BULK
+        || (load == Kind.MIXED && (text("messages") + text("pairings")).matches("0+"));
+  }
+
+  /// Whether it records a histogram: of latencies, or of the times between probes.
+  boolean recordsTimes() {
+    return switch (load) {
+      case PAIRING, MESSAGES, MIXED, REQUESTS, KEEPALIVE -> !countsBytes();
+      case SATURATION, BULK, TRANSFERS, BUSY, ACCOUNTING, WAITING, IDLE -> false;
+    };
+  }
+
+  /// The value of `duration`.
+  Duration measuredDuration() {
+    Duration duration = duration("duration");
+    if (duration.isZero()) {
+      throw new IllegalArgumentException("duration=0s measures nothing");
+    }
+    return duration;
   }
 
   /// The round trip between the ends of a chain; zero without a delay.

@@ -27,12 +27,25 @@ final class Amounts {
     return "%s %s%s".formatted(number, thing, value == 1 ? "" : "s");
   }
 
-  private static String whole(double value) {
+  static String whole(double value) {
     return String.format(Locale.ROOT, "%,.0f", Math.ceil(value));
   }
 
   static String mib(double bytes) {
     return whole(bytes / Figure.BYTES_PER_MIB) + " MiB";
+  }
+
+  /// In MiB or GiB.
+  static String memory(double bytes) {
+    double gib = bytes / (1 << 30);
+    return gib < 1 ? mib(bytes) : number(gib) + " GiB";
+  }
+
+  /// In Mbit/s or Gbit/s.
+  static String bandwidth(double gbit) {
+    return gbit < 1
+        ? whole(Math.max(1, gbit * Demand.MBIT_PER_GBIT)) + " Mbit/s"
+        : number(gbit) + " Gbit/s";
   }
 
   static String of(Demand load) {

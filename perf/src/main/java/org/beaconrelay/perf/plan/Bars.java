@@ -1,72 +1,88 @@
 package org.beaconrelay.perf.plan;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
-import org.beaconrelay.perf.plan.Section.Block;
+import org.beaconrelay.perf.results.Page;
+import org.beaconrelay.perf.results.Section.Block;
 import org.beaconrelay.perf.results.TextTable;
 
-/// A picture of the lowest ceilings. Each bar shows how much of its ceiling the load takes.
-///
-/// @param headroom the share of each bar that has to stay free
-record Bars(List<Ceiling> ceilings, double headroom) {
-  private static final int SHOWN = 6;
-  private static final int COLUMNS = 40;
+/// A picture of what a planner cannot set, and of each other ceiling that is too low. A bar shows
+/// the figures of its row: how much the load needs, of what there is.
+record Bars(List<Ceiling> ceilings) {
+  private static final int COLUMNS = 25;
+
+  private static final List<String> RESOURCES =
+      List.of(
+          RelayPlan.CORES,
+          RelayPlan.MEMORY,
+          RelayPlan.NETWORK,
+          BridgePlan.CORES,
+          BridgePlan.MEMORY,
+          BridgePlan.NETWORK,
+          Recovery.RELAY_CORES,
+          Recovery.BRIDGE_CORES,
+          Recovery.DISTANCE,
+          BridgePlan.STORE);
 
   Block block() {
     return new Block(text(), html());
   }
 
-  private static double share(Ceiling ceiling) {
-    return Math.min(1, 1 / ceiling.factor());
+  private static double length(Usage usage) {
+    return Math.min(1, usage.share());
   }
 
-  private static String percent(Ceiling ceiling) {
-    double percent = Math.ceil(100 / ceiling.factor());
+  private static String percent(Usage usage) {
+    double percent = Math.ceil(100 * usage.share());
     return percent > 999 ? "over 999 %" : String.format(Locale.ROOT, "%.0f %%", percent);
   }
 
   private List<Ceiling> shown() {
-    return ceilings.stream().limit(SHOWN).toList();
+    return ceilings.stream()
+        .filter(each -> !each.isEnough() || RESOURCES.contains(each.usage().name()))
+        .sorted(Comparator.comparingInt(each -> RESOURCES.indexOf(each.usage().name())))
+        .toList();
   }
 
   private String text() {
     int width = shown().stream().mapToInt(each -> each.usage().name().length()).max().orElse(1);
-    String line = "    %-" + width + "s  [%s]  %s\n";
-    return shown().stream()
-            .map(each -> line.formatted(each.usage().name(), textBar(each), percent(each)))
-            .collect(Collectors.joining())
-        + "\n    How much of each ceiling the load takes. The dots are the headroom.\n";
+    String line = "    %-" + width + "s  [%s] %5s  %s\n";
+    StringBuilder text = new StringBuilder();
+    for (Ceiling ceiling : shown()) {
+      Usage usage = ceiling.usage();
+      text.append(
+          line.formatted(usage.name(), textBar(ceiling), percent(usage), Amounts.of(usage)));
+    }
+    return text + "\n    What the load needs, of what there is. The dots add the headroom.\n";
   }
 
-  private String textBar(Ceiling ceiling) {
-    int taken = (int) Math.ceil(COLUMNS * share(ceiling));
-    int usable = Math.max(taken, (int) Math.round(COLUMNS * (1 - headroom)));
-    return "#".repeat(taken) + " ".repeat(usable - taken) + ".".repeat(COLUMNS - usable);
+  private static String textBar(Ceiling ceiling) {
+    int taken = (int) Math.ceil(COLUMNS * length(ceiling.usage()));
+    int wanted = Math.max(taken, (int) Math.ceil(COLUMNS * length(ceiling.withHeadroom())));
+    return "#".repeat(taken) + ".".repeat(wanted - taken) + " ".repeat(COLUMNS - wanted);
   }
 
   private String html() {
-    return shown().stream()
-        .map(this::htmlBar)
-        .collect(
-            Collectors.joining(
-                "",
-                "<figure>\n",
-                "<figcaption>How much of each ceiling the load takes. The hatched part is the"
-                    + " headroom.</figcaption>\n</figure>\n"));
+    return Page.figure(
+        shown().stream().map(Bars::htmlBar).collect(Collectors.joining()),
+        "What the load needs, of what there is. The hatched part adds the headroom.");
   }
 
-  private String htmlBar(Ceiling ceiling) {
+  private static String htmlBar(Ceiling ceiling) {
+    Usage usage = ceiling.usage();
     return String.format(
         Locale.ROOT,
         """
         <div class="bar"><span>%s</span><span class="track"><span class="headroom" style="width: %.1f%%"></span>\
-        <span class="%s" style="width: %.1f%%"></span></span><span>%s</span></div>
+        <span class="%s" style="width: %.1f%%"></span></span><span><b>%s</b> %s</span></div>
         """,
-        TextTable.escape(ceiling.usage().name()),
-        100 * headroom,
+        TextTable.escape(usage.name()),
+        100 * length(ceiling.withHeadroom()),
         ceiling.isEnough() ? "enough" : "short",
-        100 * share(ceiling),
-        percent(ceiling));
+        100 * length(usage),
+        percent(usage),
+        Amounts.of(usage));
   }
 }

@@ -3,7 +3,6 @@ package org.beaconrelay.perf.plan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.beaconrelay.app.endpoints.BufferMemory;
 import org.beaconrelay.app.endpoints.MaxTunnels;
 import org.beaconrelay.app.options.BridgeOptions;
@@ -21,6 +20,9 @@ import org.beaconrelay.perf.plan.Usage.Unit;
 /// store.
 final class BridgePlan {
   static final String CORES = "bridge: cores";
+  static final String MEMORY = "bridge: memory";
+  static final String NETWORK = "bridge: network";
+  static final String STORE = "store: invitations";
 
   /// The options that the ceilings depend on.
   static final List<Option<?>> OPTIONS =
@@ -31,21 +33,14 @@ final class BridgePlan {
           EndpointOptions.MAX_CONNECTIONS,
           EndpointOptions.BUFFER_MEMORY);
 
-  /// With fewer connections, a broker is too far from its limit to show it.
-  private static final int MANY_CONNECTIONS = 100;
-
   /// The limit in the chart.
   private static final long USUAL_MEMORY_BYTES = 384L << 20;
 
   /// What a quiet connection takes in the process and in the kernel (docs/capacity.md).
-  private static final long CONNECTION_BYTES = 13 << 10;
+  static final long CONNECTION_BYTES = 13 << 10;
 
   /// Those of Java, and the waiting links.
   private static final int OWN_FILES = 256;
-
-  /// A request needs its connection for so many round trips between an endpoint and a relay: to the
-  /// other end and back for the answer, and again for the close.
-  private static final int ROUND_TRIPS_PER_REQUEST = 4;
 
   /// A PING and its answer are a third of the messages of a request.
   private static final double REQUESTS_PER_PING = 1.0 / 3;
@@ -83,7 +78,7 @@ final class BridgePlan {
                 Math.min(spareMib, nodes.memoryBytes() >> 21) << 20,
                 EndpointOptions.MIN_BUFFER_MEMORY_BYTES,
                 BufferMemory.DEFAULT_BYTES));
-    double memoryBytes = usedBytes(maxTunnels, connections);
+    double memoryBytes = Math.max(2.0 * bufferBytes, usedBytes(maxTunnels, connections));
     settings =
         new Settings(
             nodes.memoryBytesFor(Math.max(USUAL_MEMORY_BYTES, memoryBytes)),
@@ -110,30 +105,25 @@ final class BridgePlan {
 
   /// One for each broker. Brokers give up their second one if a bridge has no room for it.
   private static double firstTunnels(Workload load) {
-    return load.fleet().brokers() * load.fleet().shareOfBridge();
+    return tunnels(load, 1);
   }
 
   private double allTunnels(Workload load) {
-    return firstTunnels(load) * load.tunnels(replicas);
+    return tunnels(load, load.tunnels(replicas));
+  }
+
+  private static double tunnels(Workload load, int ofBroker) {
+    Fleet fleet = load.fleet();
+    return fleet.brokers() * fleet.shareOfBridge() * ofBroker
+        + load.given().pairs() / fleet.bridgesLeft();
   }
 
   private double tunnelsOfInvitation(Workload load) {
     return load.fleet().podsOfInvitation() * load.fleet().shareOfBridge() * load.tunnels(replicas);
   }
 
-  /// Those that pods keep open, and those of the requests that are under way.
-  private static double allConnections(Workload load) {
-    Fleet fleet = load.fleet();
-    double underWay = fleet.requestsPerSecond() * ROUND_TRIPS_PER_REQUEST * load.roundTripS();
-    return fleet.brokers() * fleet.connections() + underWay;
-  }
-
   private static double connections(Workload load) {
-    return allConnections(load) / load.fleet().busyBridges();
-  }
-
-  private static double connectionsOfBroker(Workload load) {
-    return allConnections(load) / load.fleet().brokers();
+    return load.connections() / load.fleet().busyBridges();
   }
 
   /// Without buffers.
@@ -141,21 +131,20 @@ final class BridgePlan {
     return MaxTunnels.memoryBytesFor((int) Math.ceil(tunnels)) + connections * CONNECTION_BYTES;
   }
 
-  /// With full buffers, which may take half of the memory.
+  /// With full buffers.
   private double usedBytes(double tunnels, double connections) {
-    return bufferBytes + Math.max((double) bufferBytes, linkBytes(tunnels, connections));
+    double bytes = bufferBytes + linkBytes(tunnels, connections);
+    // A bridge gives its buffers at most half of its memory.
+    return 2 * bufferBytes > nodes.memoryBytes() ? Math.max(bytes, 2.0 * bufferBytes) : bytes;
   }
 
   /// What one bridge does.
   Demand demand(Workload load) {
     Fleet fleet = load.fleet();
     double pings = fleet.pingsPerSecond() * fleet.shareOfBridge() * load.tunnels(replicas);
-    return new Demand(
-        Map.of(
-            Work.BRIDGE_REQUESTS,
-            fleet.requestsPerSecond() / fleet.busyBridges() + REQUESTS_PER_PING * pings,
-            Work.BRIDGE_BULK,
-            fleet.gbitPerSecond() / fleet.busyBridges()));
+    return load.ofEndpoints()
+        .times(1 / fleet.busyBridges())
+        .plus(new Demand(Map.of(Work.BRIDGE_REQUESTS, REQUESTS_PER_PING * pings)));
   }
 
   double busyCores(Workload load) {
@@ -193,26 +182,18 @@ final class BridgePlan {
             Remedy.groups("Add bridges, or give them more cores")));
     usages.add(
         new Usage(
-            "bridge: network",
-            demand.of(Work.BRIDGE_BULK),
+            NETWORK,
+            demand.networkGbit(),
             nodes.gbit(),
             Unit.GBIT,
             Basis.RULES,
             Remedy.groups("Add bridges, or give them a faster network (--network-gbit)")));
     addTunnels(usages, load);
     addConnections(usages, load);
-    if (connectionsOfBroker(sizedFor) >= MANY_CONNECTIONS) {
-      usages.add(
-          Usage.count(
-              "broker: --max-connections",
-              connectionsOfBroker(load),
-              Objects.requireNonNull(EndpointOptions.MAX_CONNECTIONS.defaultValue()),
-              Remedy.groups("Divide the connections among more pods")));
-    }
     if (hasStore()) {
       usages.add(
           Usage.count(
-              "store: invitations",
+              STORE,
               load.fleet().invitations(),
               StoreSetup.BROKERS_IN_PAGES,
               Remedy.groups("Let more pods share each invitation")));
@@ -272,13 +253,11 @@ final class BridgePlan {
             tunnels + connections + OWN_FILES,
             (double) settings.openFiles,
             Remedy.groups("Allow more file descriptors (LimitNOFILE, --open-files)")));
-    usages.add(
-        new Usage(
-            "bridge: memory",
+    usages.addAll(
+        nodes.memoryUsages(
+            MEMORY,
             usedBytes(tunnels, connections),
-            (double) settings.memoryBytes,
-            Unit.BYTES,
-            Basis.RULES,
+            settings.memoryBytes,
             Remedy.groups("Give the bridges more memory")));
   }
 }

@@ -3,11 +3,11 @@ package org.beaconrelay.perf.plan;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.beaconrelay.perf.plan.Usage.Remedy;
-import org.beaconrelay.protocol.BridgeList;
 
 /// A deployment for a load: its replicas, its settings, and all its ceilings.
 final class CapacityPlan {
@@ -23,10 +23,31 @@ final class CapacityPlan {
   ///
   /// @param replicas empty if the plan chooses their number
   /// @param headroom the share of each ceiling that stays free
+  /// @param open what else the plan chooses, in place of the values here
   record Question(
-      Workload workload, Nodes relays, Nodes bridges, OptionalInt replicas, double headroom) {
-    Question withBridges(int count) {
-      return new Question(workload.withBridges(count), relays, bridges, replicas, headroom);
+      Workload workload,
+      Nodes relays,
+      Nodes bridges,
+      OptionalInt replicas,
+      double headroom,
+      Set<Sizing.Choice> open) {
+    Question withLoad(Workload load) {
+      return new Question(load, relays, bridges, replicas, headroom, open);
+    }
+
+    Question withNodes(Nodes ofRelays, Nodes ofBridges) {
+      return new Question(workload, ofRelays, ofBridges, replicas, headroom, open);
+    }
+
+    Question withOpen(Set<Sizing.Choice> choices) {
+      return new Question(workload, relays, bridges, replicas, headroom, choices);
+    }
+
+    /// The network that the user has named, which brokers have too.
+    OptionalDouble networkGbit() {
+      return open.contains(Sizing.Choice.BRIDGE_NETWORK)
+          ? OptionalDouble.empty()
+          : OptionalDouble.of(bridges.gbit());
     }
 
     /// The multiple of the load that each ceiling has to reach.
@@ -44,6 +65,7 @@ final class CapacityPlan {
   final Costs costs;
   final RelayPlan relays;
   final BridgePlan bridges;
+  final BrokerPlan brokers;
 
   private CapacityPlan(Question question, Costs costs, Replicas replicas) {
     this(question, costs, replicas, question.sizedFactor());
@@ -55,28 +77,31 @@ final class CapacityPlan {
     Workload sizedFor = question.workload().times(sizedFactor);
     this.relays = new RelayPlan(replicas, question.relays(), costs, sizedFor);
     this.bridges = new BridgePlan(replicas, question.bridges(), costs, sizedFor);
+    this.brokers = new BrokerPlan(costs, sizedFor);
   }
 
   /// Chooses the fewest replicas that carry the load when one has failed, or else the largest
   /// group.
-  ///
-  /// @throws IllegalArgumentException if no number of these nodes can carry it
   static CapacityPlan of(Question question, Costs costs) {
-    return smallestGroup(question, costs).orElseGet(() -> largestGroup(question, costs));
-  }
-
-  private static Optional<CapacityPlan> smallestGroup(Question question, Costs costs) {
     if (question.replicas().isPresent()) {
-      return Optional.of(
-          new CapacityPlan(question, costs, new Replicas(question.replicas().getAsInt())));
+      return new CapacityPlan(question, costs, new Replicas(question.replicas().getAsInt()));
     }
-    return IntStream.rangeClosed(2, Replicas.MAX)
+    return IntStream.range(Replicas.USUAL, Replicas.MAX)
         .mapToObj(count -> new CapacityPlan(question, costs, new Replicas(count)))
         .filter(CapacityPlan::hasEnoughReplicas)
-        .findFirst();
+        .findFirst()
+        .orElseGet(() -> new CapacityPlan(question, costs, new Replicas(Replicas.MAX)));
   }
 
-  private static CapacityPlan largestGroup(Question question, Costs costs) {
+  CapacityPlan withSameReplicas(Question other) {
+    return new CapacityPlan(other, costs, relays.replicas);
+  }
+
+  /// @throws IllegalArgumentException if the plan chooses the replicas, and no number is enough
+  void requireUsableNodes() {
+    if (question.replicas().isPresent() || hasEnoughReplicas()) {
+      return;
+    }
     for (Usage usage : new CapacityPlan(question, costs, new Replicas(ANY_REPLICAS)).wanted()) {
       if (!usage.fits() && List.of(RelayPlan.CORES, RelayPlan.MEMORY).contains(usage.name())) {
         throw new IllegalArgumentException(
@@ -84,7 +109,6 @@ final class CapacityPlan {
                 + (usage.name().equals(RelayPlan.CORES) ? "cores" : "memory"));
       }
     }
-    return new CapacityPlan(question, costs, new Replicas(Replicas.MAX));
   }
 
   /// Whether the largest group would have all that replicas can give.
@@ -92,18 +116,9 @@ final class CapacityPlan {
     return new CapacityPlan(question, costs, new Replicas(Replicas.MAX)).hasEnoughReplicas();
   }
 
-  /// The fewest bridges, more than in the question, with which the answer is yes.
-  OptionalInt enoughBridges() {
-    Workload load = question.workload();
-    // With one more than a relay lists, the last is the spare one.
-    int most = load.hasFleet() ? BridgeList.MAX_TAGS + 1 : 0;
-    return IntStream.rangeClosed(load.fleet().bridges() + 1, most)
-        .filter(
-            count ->
-                smallestGroup(question.withBridges(count), costs)
-                    .filter(plan -> plan.wanted().stream().allMatch(Usage::fits))
-                    .isPresent())
-        .findFirst();
+  /// Whether the answer is yes.
+  boolean isEnough() {
+    return wanted().stream().allMatch(Usage::fits);
   }
 
   /// Whether the same nodes carry a quarter more than this multiple, with higher settings.
@@ -118,7 +133,7 @@ final class CapacityPlan {
   }
 
   /// The usages with headroom.
-  private List<Usage> wanted() {
+  List<Usage> wanted() {
     return usages(question.wantedFactor());
   }
 
@@ -128,6 +143,7 @@ final class CapacityPlan {
     List<Usage> usages = new ArrayList<>(relays.usages(load));
     if (load.hasFleet()) {
       usages.addAll(bridges.usages(load));
+      usages.addAll(brokers.usages(load, question.networkGbit()));
     }
     usages.addAll(new Recovery(relays, bridges, costs).usages(load));
     return usages;
@@ -139,7 +155,7 @@ final class CapacityPlan {
     List<Usage> wanted = wanted();
     return IntStream.range(0, planned.size())
         .filter(index -> planned.get(index).needed() > 0)
-        .mapToObj(index -> new Ceiling(planned.get(index), factor(index), wanted.get(index).fits()))
+        .mapToObj(index -> new Ceiling(planned.get(index), factor(index), wanted.get(index)))
         .sorted(Comparator.comparing(Ceiling::isEnough).thenComparingDouble(Ceiling::factor))
         .toList();
   }

@@ -4,8 +4,12 @@ package org.beaconrelay.perf.plan;
 ///
 /// @param usage at the planned load
 /// @param factor at most [#MAX_FACTOR]
-/// @param isEnough whether the planned load leaves the headroom free
-record Ceiling(Usage usage, double factor, boolean isEnough) {
+/// @param withHeadroom at the multiple of the load that the headroom is for
+record Ceiling(Usage usage, double factor, Usage withHeadroom) {
   /// No estimate holds that far, so the search ends here.
   static final double MAX_FACTOR = 1_000;
+
+  boolean isEnough() {
+    return withHeadroom.fits();
+  }
 }

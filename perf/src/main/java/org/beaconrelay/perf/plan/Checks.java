@@ -5,10 +5,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.beaconrelay.perf.plan.Section.Block;
 import org.beaconrelay.perf.results.Figure;
 import org.beaconrelay.perf.results.FigureSpread;
 import org.beaconrelay.perf.results.MeasuredRun;
+import org.beaconrelay.perf.results.Section;
+import org.beaconrelay.perf.results.Section.Block;
 import org.beaconrelay.perf.results.TextTable;
 
 /// Compares the costs with mixed loads that they are not based on.

@@ -4,13 +4,16 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.BiFunction;
 
-/// The load of all replicas together, or of one replica.
+/// The load of one process, or of several together.
 ///
 /// @param parts there is none without load
 /// @param pairs those that stay open. Like waiting links, they only take memory and descriptors
 /// @param waitingLinks at each replica
 record Demand(Map<Work, Double> parts, double pairs, double waitingLinks) {
   static final double MBIT_PER_GBIT = 1_000;
+
+  /// The headers of Ethernet, IP, TCP, TLS and the tunnel.
+  private static final int MESSAGE_OVERHEAD_BYTES = 120;
 
   Demand {
     Map<Work, Double> sorted = new EnumMap<>(Work.class);
@@ -35,6 +38,14 @@ record Demand(Map<Work, Double> parts, double pairs, double waitingLinks) {
 
   double of(Work work) {
     return parts.getOrDefault(work, 0.0);
+  }
+
+  /// What comes in, with the headers of its messages. As much goes out.
+  double networkGbit() {
+    double messages = of(Work.MESSAGES) + Fleet.MESSAGES_PER_REQUEST * of(Work.BRIDGE_REQUESTS);
+    return of(Work.BULK)
+        + of(Work.BRIDGE_BULK)
+        + messages * MESSAGE_OVERHEAD_BYTES * Byte.SIZE / 1e9;
   }
 
   boolean isEmpty() {

@@ -10,10 +10,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.beaconrelay.app.terminal.Quoted;
 import org.beaconrelay.perf.load.HostTime;
-import org.beaconrelay.perf.plan.Section.Block;
 import org.beaconrelay.perf.results.Figure;
 import org.beaconrelay.perf.results.FigureSpread;
 import org.beaconrelay.perf.results.MeasuredRuns;
+import org.beaconrelay.perf.results.Section;
+import org.beaconrelay.perf.results.Section.Block;
 import org.beaconrelay.perf.results.TextTable;
 import org.beaconrelay.server.HeapNeeds;
 

@@ -26,12 +26,12 @@ record Fleet(
 
   /// Of a request on a new connection: its opening with the request, the answer, and an end and a
   /// confirmation each way.
-  private static final int MESSAGES_PER_REQUEST = 6;
+  static final int MESSAGES_PER_REQUEST = 6;
 
   /// Up to so many brokers of a small bridge, each sends a PING more often (decision 47).
   private static final int QUICK_BROKERS = 256;
 
-  /// Up to so many brokers, each asks all replicas for the bridges, and more often.
+  /// Up to so many, it has no spread: each asks all replicas for the bridges, and more often.
   private static final int FEW_BROKERS = 32;
 
   /// A fleet grows by pods or by clusters. Each figure takes what is worse for it.

@@ -5,16 +5,16 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
-import java.util.stream.Stream;
-import org.beaconrelay.app.doctor.Host;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.OptionValues;
@@ -23,6 +23,8 @@ import org.beaconrelay.perf.RelayConfiguration;
 import org.beaconrelay.perf.ToolCommand;
 import org.beaconrelay.perf.results.MeasuredRun;
 import org.beaconrelay.perf.results.MeasuredRuns;
+import org.beaconrelay.perf.results.Page;
+import org.beaconrelay.perf.results.Section;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -34,12 +36,12 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "beacon plan",
     description =
-        "Says whether a deployment carries a load, up to which ceiling, and with which settings.",
+        "Says which relays and bridges a load needs, up to which ceiling, and with which settings.",
     sortOptions = false,
     footer = {
       "",
       "Examples:",
-      "  beacon plan --clusters 1 --pods 5000 --requests-per-second 20000 --cores 16",
+      "  beacon plan --clusters 20 --pods 250 --requests-per-second 2000 --gbit-per-second 2",
       "  beacon plan --calibrate --clusters 200 --requests-per-second 2000 --html plan.html"
     })
 public final class PlanCommand extends ToolCommand {
@@ -48,6 +50,7 @@ public final class PlanCommand extends ToolCommand {
   private static final double MAX_BROKERS = 1e8;
   private static final int MAX_PORTS = 65_535;
   private static final int MIN_OPEN_FILES = 1_024;
+  private static final int USUAL_PODS = 2;
 
   @Spec private @Nullable CommandSpec command;
 
@@ -72,14 +75,17 @@ public final class PlanCommand extends ToolCommand {
       description = "The configuration of your bridges.")
   private @Nullable Path bridgeConfig;
 
-  @Option(names = "--clusters", paramLabel = "N", description = "Clusters with brokers.")
-  private int clusters;
+  @Option(
+      names = "--clusters",
+      paramLabel = "N",
+      description = "Clusters with brokers. Default with --pods: 1")
+  private @Nullable Integer clusters;
 
   @Option(
       names = "--pods",
       paramLabel = "N",
       description = "Pods with a broker in each cluster. Default: 2")
-  private int pods = 2;
+  private @Nullable Integer pods;
 
   @Option(
       names = "--invitation-per-pod",
@@ -95,14 +101,16 @@ public final class PlanCommand extends ToolCommand {
   @Option(
       names = "--replicas",
       paramLabel = "N",
-      description = "Replicas of the relay. Default: as many as the load needs, and a spare one")
+      description =
+          "Replicas of the relay. Default: 3, or as many as the load needs with a spare one")
   private @Nullable Integer replicas;
 
   @Option(
       names = "--bridges",
       paramLabel = "N",
-      description = "Bridges that the brokers use. Default: 2")
-  private int bridges = 2;
+      description =
+          "Bridges that the brokers use. Default: 2, or as many as the load needs with a spare one")
+  private @Nullable Integer bridges;
 
   @Option(
       names = "--requests-per-second",
@@ -135,7 +143,7 @@ public final class PlanCommand extends ToolCommand {
       paramLabel = "PERCENT",
       description =
           "Share of pairs whose ends are at different replicas: 0 if endpoints dial each replica."
-              + " Default: as behind a load balancer")
+              + " Default: as behind a load balancer, or 0 if the load needs that")
   private @Nullable Double crossing;
 
   @Option(names = "--pairs", paramLabel = "N", description = "Pairs that are open at once.")
@@ -165,13 +173,13 @@ public final class PlanCommand extends ToolCommand {
   @Option(
       names = "--cores",
       paramLabel = "N",
-      description = "Cores of a node. Default: those of this host")
-  private double cores = Runtime.getRuntime().availableProcessors();
+      description = "Cores of a node. Default: 2 to 16, as the load needs")
+  private @Nullable Double cores;
 
   @Option(
       names = "--memory-mib",
       paramLabel = "N",
-      description = "Memory of a node. Default: that of this host")
+      description = "Memory of a node. Default: 1 to 64 GiB, as the load needs")
   private @Nullable Long memoryMib;
 
   @Option(
@@ -189,8 +197,8 @@ public final class PlanCommand extends ToolCommand {
   @Option(
       names = "--network-gbit",
       paramLabel = "N",
-      description = "Bandwidth of a node, in each direction. Default: 10")
-  private double networkGbit = 10;
+      description = "Bandwidth of a node, in each direction. Default: 1 to 25, as the load needs")
+  private @Nullable Double networkGbit;
 
   @Option(
       names = "--open-files",
@@ -275,16 +283,27 @@ public final class PlanCommand extends ToolCommand {
     require(
         replicas == null || (replicas >= 1 && replicas <= Replicas.MAX),
         "--replicas is 1 to %d: for more, plan several groups".formatted(Replicas.MAX));
-    long mib = memoryMib == null ? Host.read().limits().memoryBytes() >> 20 : memoryMib;
+    Double coresOfBridge = bridgeCores == null ? cores : bridgeCores;
+    Long mibOfBridge = bridgeMemoryMib == null ? memoryMib : bridgeMemoryMib;
+    Set<Sizing.Choice> open = EnumSet.allOf(Sizing.Choice.class);
+    open.removeIf(
+        choice ->
+            switch (choice) {
+              case BRIDGES -> bridges != null;
+              case CROSSING -> crossing != null;
+              case RELAY_CORES -> cores != null;
+              case BRIDGE_CORES -> coresOfBridge != null;
+              case RELAY_MEMORY -> memoryMib != null;
+              case BRIDGE_MEMORY -> mibOfBridge != null;
+              case RELAY_NETWORK, BRIDGE_NETWORK -> networkGbit != null;
+            });
     return new CapacityPlan.Question(
         workload,
-        nodes(cores, mib, relay),
-        nodes(
-            Objects.requireNonNullElse(bridgeCores, cores),
-            Objects.requireNonNullElse(bridgeMemoryMib, mib),
-            bridge),
+        nodes(cores, memoryMib, relay),
+        nodes(coresOfBridge, mibOfBridge, bridge),
         replicas == null ? OptionalInt.empty() : OptionalInt.of(replicas),
-        headroom / 100.0);
+        headroom / 100.0,
+        open);
   }
 
   private static void require(boolean holds, String rule) {
@@ -305,7 +324,7 @@ public final class PlanCommand extends ToolCommand {
                 pairings,
                 messages,
                 gbit,
-                clusters,
+                clusters(),
                 connections,
                 requests,
                 requestKib,
@@ -313,46 +332,61 @@ public final class PlanCommand extends ToolCommand {
             .allMatch(amount -> amount == 0 || isAmount(amount)),
         "each part of the load is 0, or a number from 0.0001 to 100 million");
     require(
-        pods >= 1 && bridges >= 1 && (crossing == null || (crossing >= 0 && crossing <= 100)),
+        pods() >= 1
+            && (bridges == null || bridges >= 1)
+            && (crossing == null || (crossing >= 0 && crossing <= 100)),
         "--pods and --bridges are 1 or more, and --crossing 0 to 100 percent");
-    require((double) clusters * pods <= MAX_BROKERS, "a plan has at most 100 million brokers");
+    require((double) clusters() * pods() <= MAX_BROKERS, "a plan has at most 100 million brokers");
     require(
         recoveryS >= 1 && recoveryS <= Recovery.MAX_S,
         "--recovery-seconds is 1 to %.0f: open connections can be reset after that"
             .formatted(Recovery.MAX_S));
-    require(requests == 0 || clusters > 0, "--requests-per-second needs --clusters");
+    require(requests == 0 || clusters() > 0, "--requests-per-second needs --clusters or --pods");
     Demand given =
         new Demand(
             Map.of(Work.PAIRINGS, pairings, Work.MESSAGES, messages, Work.BULK, gbit),
             pairs,
             waiting);
     require(
-        clusters > 0 || !given.isEmpty(),
+        clusters() > 0 || !given.isEmpty(),
         "name the load to plan for, such as --clusters 50 --requests-per-second 1000");
     return new Workload(
         given,
-        clusters == 0 ? Fleet.NONE : fleet(),
+        clusters() == 0 ? Fleet.NONE : fleet(),
         crossing == null ? OptionalDouble.empty() : OptionalDouble.of(crossing / 100),
         pool,
         roundTripMs / 1e3,
         recoveryS);
   }
 
+  private int clusters() {
+    return Objects.requireNonNullElse(clusters, pods == null ? 0 : 1);
+  }
+
+  private int pods() {
+    return Objects.requireNonNullElse(pods, USUAL_PODS);
+  }
+
   private Fleet fleet() {
     return new Fleet(
-        clusters,
-        pods,
-        invitationPerPod ? (double) clusters * pods : clusters,
-        invitationPerPod ? 1 : pods,
-        bridges,
+        clusters(),
+        pods(),
+        invitationPerPod ? (double) clusters() * pods() : clusters(),
+        invitationPerPod ? 1 : pods(),
+        Objects.requireNonNullElse(bridges, Sizing.USUAL_BRIDGES),
         connections,
         requests,
         requestKib * (1 << 10));
   }
 
-  private Nodes nodes(double ownCores, long mib, OptionValues ownConfig) {
+  /// An open size is 1 until [Sizing] replaces it.
+  private Nodes nodes(
+      @Nullable Double givenCores, @Nullable Long givenMib, OptionValues ownConfig) {
+    double ownCores = Objects.requireNonNullElse(givenCores, 1.0);
+    long mib = Objects.requireNonNullElse(givenMib, 1L);
+    double gbitOfNode = Objects.requireNonNullElse(networkGbit, 1.0);
     require(
-        isAmount(ownCores) && isAmount((double) mib) && isAmount(networkGbit),
+        isAmount(ownCores) && isAmount((double) mib) && isAmount(gbitOfNode),
         "the cores, the memory and the network of a node are more than 0, up to 100 million");
     require(
         openFiles == null || openFiles >= MIN_OPEN_FILES,
@@ -363,7 +397,7 @@ public final class PlanCommand extends ToolCommand {
     return new Nodes(
         ownCores,
         mib << 20,
-        networkGbit,
+        gbitOfNode,
         openFiles == null ? OptionalLong.empty() : OptionalLong.of(openFiles),
         localPorts,
         ownConfig);
@@ -377,7 +411,7 @@ public final class PlanCommand extends ToolCommand {
     require(
         randomChecks >= 0 && (calibrate || (randomChecks == 0 && out == null)),
         "--checks is 0 or more. It needs --calibrate, and so does --out");
-    Stream.of(out, page).filter(Objects::nonNull).forEach(ToolCommand::requireWritable);
+    requireOutputs(out, page);
   }
 
   private static List<MeasuredRun> read(List<Path> files) throws IOException {
@@ -398,14 +432,14 @@ public final class PlanCommand extends ToolCommand {
 
   private void report(CapacityPlan.Question question, Evidence evidence, List<MeasuredRun> others)
       throws IOException {
-    CapacityPlan plan = CapacityPlan.of(question, evidence.costs());
-    List<Section> all = new ArrayList<>(new PlanText(plan, evidence).sections());
-    all.addAll(new Checks(others, plan.costs).sections());
+    Sizing sizing = new Sizing(question, evidence.costs());
+    List<Section> all = new ArrayList<>(new PlanText(sizing, evidence).sections());
+    all.addAll(new Checks(others, sizing.costs()).sections());
     PrintWriter printed = Objects.requireNonNull(command).commandLine().getOut();
     printed.print(all.stream().map(Section::toString).collect(Collectors.joining("\n")));
     printed.flush();
     if (page != null) {
-      Files.writeString(page, PlanPage.of(all));
+      Files.writeString(page, Page.of("Capacity of Beacon Relay", all));
     }
   }
 }

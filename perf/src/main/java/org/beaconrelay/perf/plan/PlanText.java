@@ -1,15 +1,15 @@
 package org.beaconrelay.perf.plan;
 
 import static org.beaconrelay.perf.plan.Amounts.count;
-import static org.beaconrelay.perf.plan.Amounts.mib;
 import static org.beaconrelay.perf.plan.Amounts.number;
-import static org.beaconrelay.perf.plan.Section.Block.paragraph;
+import static org.beaconrelay.perf.results.Section.Block.paragraph;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalInt;
-import org.beaconrelay.perf.plan.Section.Block;
+import java.util.Optional;
 import org.beaconrelay.perf.plan.Usage.Remedy;
+import org.beaconrelay.perf.results.Section;
+import org.beaconrelay.perf.results.Section.Block;
 import org.beaconrelay.perf.results.TextTable;
 
 /// A [CapacityPlan] in words and tables: the answer first, and then its reasons.
@@ -17,20 +17,22 @@ final class PlanText {
   private final CapacityPlan plan;
   private final Workload load;
   private final List<Ceiling> ceilings;
-  private final OptionalInt enoughBridges;
+  private final Optional<CapacityPlan> otherLayout;
   private final Evidence evidence;
 
-  PlanText(CapacityPlan plan, Evidence evidence) {
-    this.plan = plan;
+  /// @throws IllegalArgumentException if no number of these nodes can carry the load
+  PlanText(Sizing sizing, Evidence evidence) {
+    this.plan = sizing.plan();
+    plan.requireUsableNodes();
     this.load = plan.question.workload();
     this.ceilings = plan.ceilings();
-    this.enoughBridges = lacking().isEmpty() ? OptionalInt.empty() : plan.enoughBridges();
+    this.otherLayout = plan.isEnough() ? Optional.empty() : sizing.otherLayout();
     this.evidence = evidence;
   }
 
   List<Section> sections() {
     List<Section> sections = new ArrayList<>(List.of(answer(), question(), ceilings()));
-    sections.addAll(new SettingsText(plan, lacking().isEmpty()).sections());
+    sections.addAll(new SettingsText(plan).sections());
     sections.add(evidence.section(plan));
     return sections;
   }
@@ -41,11 +43,12 @@ final class PlanText {
 
   private Section answer() {
     List<Block> blocks = new ArrayList<>();
-    blocks.add(paragraph(lacking().isEmpty() ? yes() : no()));
-    blocks.add(new Bars(ceilings, plan.question.headroom()).block());
-    if (!lacking().isEmpty()) {
-      blocks.addAll(remedies());
-    }
+    DeploymentText nodes = new DeploymentText(plan);
+    blocks.add(paragraph(plan.isEnough() ? yes() : no()));
+    blocks.add(nodes.table());
+    blocks.add(new Bars(ceilings).block());
+    blocks.addAll(plan.isEnough() ? List.of(paragraph(lowestCeiling())) : remedies());
+    blocks.add(nodes.reasons());
     evidence.warnings(plan).forEach(warning -> blocks.add(paragraph(warning)));
     return new Section("Answer", blocks);
   }
@@ -56,10 +59,14 @@ final class PlanText {
   }
 
   private String yes() {
+    return "Yes. Deploy %s, with the settings below.%s"
+        .formatted(deployment(), load.isDirect() ? " Let endpoints dial each replica." : "");
+  }
+
+  private String lowestCeiling() {
     Ceiling lowest = ceilings.getFirst();
-    return "Yes. Deploy %s, with the settings below. The lowest ceiling is at %s times this load (%s).%s"
+    return "The lowest ceiling is at %s times this load (%s).%s"
         .formatted(
-            deployment(),
             Amounts.factor(lowest),
             lowest.usage().name(),
             plan.couldCarryMore(lowest.factor())
@@ -85,9 +92,17 @@ final class PlanText {
     if (helpMoreReplicas()) {
       return count(plan.relays.replicas.deployed(), "replica");
     }
-    return enoughBridges.isPresent()
-        ? count(load.fleet().bridges(), "bridge")
-        : "one group of replicas on these nodes";
+    return otherLayout
+        .map(
+            other ->
+                hasOtherBridges(other)
+                    ? count(load.fleet().bridges(), "bridge")
+                    : "a load balancer")
+        .orElse("one group of replicas on these nodes");
+  }
+
+  private boolean hasOtherBridges(CapacityPlan other) {
+    return other.question.workload().fleet().bridges() != load.fleet().bridges();
   }
 
   private String no() {
@@ -119,9 +134,15 @@ final class PlanText {
     if (helpMoreReplicas()) {
       return "Or add replicas.";
     }
-    return enoughBridges.isPresent()
-        ? "With --bridges %d, the answer is yes.".formatted(enoughBridges.getAsInt())
-        : groups() + ".";
+    return otherLayout.map(this::offer).orElseGet(() -> groups() + ".");
+  }
+
+  private String offer(CapacityPlan other) {
+    Workload layout = other.question.workload();
+    return "With%s%s, the answer is yes."
+        .formatted(
+            hasOtherBridges(other) ? " --bridges " + layout.fleet().bridges() : "",
+            layout.isDirect() && !load.isDirect() ? " --crossing 0" : "");
   }
 
   private String groups() {
@@ -140,10 +161,8 @@ final class PlanText {
 
   private Section question() {
     List<String> parts = new ArrayList<>();
-    String hosts = "Each relay has %s.".formatted(host(plan.question.relays()));
     if (load.hasFleet()) {
       parts.add(fleet());
-      hosts += " Each bridge has %s.".formatted(host(plan.question.bridges()));
     }
     if (!load.given().isEmpty()) {
       parts.add(Amounts.of(load.given()));
@@ -152,10 +171,8 @@ final class PlanText {
         "Question",
         paragraph("What carries %s?".formatted(String.join(", and also ", parts))),
         paragraph(
-            "%s The network has %s Gbit/s, and a round trip of %s ms. Endpoints dial %s."
+            "The round trip to a relay takes %s ms. Endpoints dial %s."
                 .formatted(
-                    hosts,
-                    number(plan.question.relays().gbit()),
                     number(load.roundTripS() * 1e3),
                     load.isDirect() ? "each replica" : "a load balancer")));
   }
@@ -171,11 +188,6 @@ final class PlanText {
             count(fleet.connections(), "open connection"),
             number(fleet.requestsPerSecond()),
             number(fleet.requestBytes() / (1 << 10)));
-  }
-
-  private static String host(Nodes nodes) {
-    return "%s and up to %s"
-        .formatted(count(nodes.cores(), "core"), mib((double) nodes.memoryBytes()));
   }
 
   private Section ceilings() {
@@ -194,7 +206,7 @@ final class PlanText {
     return new Section(
         "Ceilings",
         paragraph(
-            "A ceiling is the multiple of the load at which something runs out. With %.0f %% headroom, %s is enough. %s Recovery is the time until all callers are served again after a restart of all replicas. The plan does not size your service, or the cores of a broker."
+            "A ceiling is the multiple of the load at which something runs out. With %.0f %% headroom, %s is enough. %s Recovery is the time until all callers are served again after a restart of all replicas. The plan does not size your service."
                 .formatted(
                     100 * plan.question.headroom(),
                     number(plan.question.wantedFactor()),

@@ -16,6 +16,7 @@ import org.beaconrelay.perf.plan.Usage.Unit;
 record Recovery(RelayPlan relays, BridgePlan bridges, Costs costs) {
   static final String RELAY_CORES = "recovery: cores of the relays";
   static final String BRIDGE_CORES = "recovery: cores of the bridges";
+  static final String DISTANCE = "recovery: round trips of the bridges";
 
   /// A waiting link that was used is replaced after so many round trips (decision 47).
   private static final int ROUND_TRIPS = 4;
@@ -83,7 +84,7 @@ record Recovery(RelayPlan relays, BridgePlan bridges, Costs costs) {
   }
 
   private void addBridges(List<Usage> usages, Workload load) {
-    double tunnels = tunnels(load) / load.fleet().bridgesLeft();
+    double tunnels = (tunnels(load) + load.given().pairs()) / load.fleet().bridgesLeft();
     Demand handshakes = new Demand(Map.of(Work.BRIDGE_TUNNELS, tunnels));
     usages.add(
         time(
@@ -94,7 +95,7 @@ record Recovery(RelayPlan relays, BridgePlan bridges, Costs costs) {
             Remedy.groups("Add bridges, or give them more cores" + orWait(load))));
     usages.add(
         time(
-            "recovery: round trips of the bridges",
+            DISTANCE,
             turns(tunnels, load.pool()) * ROUND_TRIPS * load.roundTripS(),
             load,
             Basis.RULES,

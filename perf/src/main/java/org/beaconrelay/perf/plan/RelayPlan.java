@@ -17,6 +17,7 @@ import org.beaconrelay.server.HostLimits;
 final class RelayPlan {
   static final String CORES = "relay: cores";
   static final String MEMORY = "relay: memory";
+  static final String NETWORK = "relay: network";
 
   /// The options that the ceilings depend on.
   static final List<Option<?>> OPTIONS =
@@ -35,9 +36,6 @@ final class RelayPlan {
 
   /// The limit in the chart.
   private static final long USUAL_MEMORY_BYTES = 512L << 20;
-
-  /// The headers of Ethernet, IP, TCP, TLS and the tunnel.
-  private static final int MESSAGE_OVERHEAD_BYTES = 120;
 
   /// A pair that needs less is too far from its limit to show it.
   private static final double BUSY_PAIR_CORES = 0.1;
@@ -108,11 +106,11 @@ final class RelayPlan {
     return costs.busyCores(load.perReplica(replicas));
   }
 
-  /// 0 if the question has no pairs.
+  /// 0 if the question names no pairs: a busy broker adds tunnels.
   private double coresOfPair(Workload load) {
-    Demand given = load.given();
-    Demand traffic = new Demand(given.parts((work, amount) -> work == Work.PAIRINGS ? 0 : amount));
-    return given.pairs() == 0 ? 0 : costs.busyCores(traffic) / given.pairs();
+    Demand total = load.total(replicas);
+    Demand traffic = new Demand(total.parts((work, amount) -> work == Work.PAIRINGS ? 0 : amount));
+    return load.given().pairs() == 0 ? 0 : costs.busyCores(traffic) / total.pairs();
   }
 
   /// In its process and in the kernel, with full pipes.
@@ -172,14 +170,8 @@ final class RelayPlan {
               costs.basis(load),
               Remedy.groups("Divide the traffic among more pairs")));
     }
-    usages.add(
-        new Usage(
-            MEMORY,
-            usedBytes(load, settings.memoryBytes),
-            (double) settings.memoryBytes,
-            Unit.BYTES,
-            Basis.RULES,
-            moreMemory));
+    long limitBytes = settings.memoryBytes;
+    usages.addAll(nodes.memoryUsages(MEMORY, usedBytes(load, limitBytes), limitBytes, moreMemory));
     usages.add(
         Usage.count(
             "relay: descriptors for links",
@@ -218,11 +210,10 @@ final class RelayPlan {
   }
 
   private void addNetwork(List<Usage> usages, Workload workload, Demand load) {
-    double headersGbit = load.of(Work.MESSAGES) * MESSAGE_OVERHEAD_BYTES * Byte.SIZE / 1e9;
     usages.add(
         new Usage(
-            "relay: network",
-            load.of(Work.BULK) + headersGbit,
+            NETWORK,
+            load.networkGbit(),
             nodes.gbit(),
             Unit.GBIT,
             Basis.RULES,

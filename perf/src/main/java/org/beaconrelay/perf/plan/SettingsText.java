@@ -2,20 +2,19 @@ package org.beaconrelay.perf.plan;
 
 import static org.beaconrelay.perf.plan.Amounts.mib;
 import static org.beaconrelay.perf.plan.Amounts.number;
-import static org.beaconrelay.perf.plan.Section.Block.paragraph;
+import static org.beaconrelay.perf.results.Section.Block.paragraph;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.beaconrelay.app.options.BrokerOptions;
-import org.beaconrelay.perf.plan.Section.Block;
+import org.beaconrelay.perf.results.Section;
+import org.beaconrelay.perf.results.Section.Block;
 import org.beaconrelay.perf.results.TextTable;
 
 /// The settings of a plan, ready to paste: lines of a configuration file, and values of a chart.
-///
-/// @param isEnough whether the plan carries its load
-record SettingsText(CapacityPlan plan, boolean isEnough) {
+record SettingsText(CapacityPlan plan) {
   /// The least that a chart asks for.
   private static final int MIN_MILLICORES = 100;
 
@@ -54,7 +53,7 @@ record SettingsText(CapacityPlan plan, boolean isEnough) {
         paragraph(
             "%sThe limits have room for %s times the load, as far as the nodes and your files allow. Run beacon doctor on each node to check the kernel's settings.%s"
                 .formatted(
-                    isEnough
+                    plan.isEnough()
                         ? ""
                         : "The answer is no, so change the deployment and ask again before you use"
                             + " these settings. ",

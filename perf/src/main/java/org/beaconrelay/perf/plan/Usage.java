@@ -67,6 +67,14 @@ record Usage(String name, double needed, double available, Unit unit, Basis basi
     return new Usage(name, needed, available, Unit.COUNT, Basis.RULES, remedy);
   }
 
+  static Usage bytes(String name, double needed, long available, Remedy remedy) {
+    return new Usage(name, needed, (double) available, Unit.BYTES, Basis.RULES, remedy);
+  }
+
+  double share() {
+    return needed / available;
+  }
+
   boolean fits() {
     return needed <= available;
   }

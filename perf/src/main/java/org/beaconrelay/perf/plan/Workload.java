@@ -1,10 +1,11 @@
 package org.beaconrelay.perf.plan;
 
+import java.util.Map;
 import java.util.OptionalDouble;
 
 /// The load that is planned for.
 ///
-/// @param given what was named in the terms of a relay
+/// @param given what was named in the terms of a relay. It passes the endpoints too
 /// @param crossingShare the share of pairs whose ends are at different replicas; empty if each end
 ///   comes to a random one
 /// @param pool the `--pool` of each bridge
@@ -17,6 +18,10 @@ record Workload(
     int pool,
     double roundTripS,
     double recoveryS) {
+  /// A request needs its connection for so many round trips between an endpoint and a relay: to the
+  /// other end and back for the answer, and again for the close.
+  private static final int ROUND_TRIPS_PER_REQUEST = 4;
+
   Workload times(double factor) {
     return new Workload(
         given.times(factor), fleet.times(factor), crossingShare, pool, roundTripS, recoveryS);
@@ -25,6 +30,26 @@ record Workload(
   Workload withBridges(int count) {
     return new Workload(
         given, fleet.withBridges(count), crossingShare, pool, roundTripS, recoveryS);
+  }
+
+  Workload withCrossing(OptionalDouble share) {
+    return new Workload(given, fleet, share, pool, roundTripS, recoveryS);
+  }
+
+  /// The traffic of all bridges together, which is also that of all brokers.
+  Demand ofEndpoints() {
+    return new Demand(
+        Map.of(
+            Work.BRIDGE_TUNNELS, given.of(Work.PAIRINGS),
+            Work.BRIDGE_REQUESTS,
+                fleet.requestsPerSecond() + given.of(Work.MESSAGES) / Fleet.MESSAGES_PER_REQUEST,
+            Work.BRIDGE_BULK, fleet.gbitPerSecond() + given.of(Work.BULK)));
+  }
+
+  /// Those that pods keep open, and those of the requests that are under way.
+  double connections() {
+    double underWay = fleet.requestsPerSecond() * ROUND_TRIPS_PER_REQUEST * roundTripS;
+    return fleet.brokers() * fleet.connections() + underWay;
   }
 
   boolean hasFleet() {

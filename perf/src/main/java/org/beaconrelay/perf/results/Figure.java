@@ -14,6 +14,22 @@ public enum Figure {
   MISSED("left out", "%.0f"),
   /// Links whose byte counts the relay has logged correctly.
   COUNTED("links counted correctly", "%.0f"),
+  /// What the generator has sent, and what the relay says of that.
+  SENT_BY_BRIDGES("sent by bridges, bytes", "%.0f"),
+  SENT_BY_BROKERS("sent by brokers, bytes", "%.0f"),
+  SENT("sent by both, bytes", "%.0f"),
+  IN_LOG("in the connection log, bytes", "%.0f"),
+  IN_METRICS("in the metrics, bytes", "%.0f"),
+  /// Of the keepalive probes of one link.
+  PROBE_INTERVAL_MIN("time between probes min, ms", "%.0f"),
+  PROBE_INTERVAL_P50("time between probes p50, ms", "%.0f"),
+  PROBE_INTERVAL_P99("time between probes p99, ms", "%.0f"),
+  PROBE_INTERVAL_MAX("time between probes max, ms", "%.0f"),
+  PROBE_PACKETS("probes and answers, packets/s", "%.0f"),
+  /// From when a peer vanishes until the relay's kernel gives it up.
+  NOTICED_MIN("vanished peer noticed min, s", "%.1f"),
+  NOTICED_P50("vanished peer noticed p50, s", "%.1f"),
+  NOTICED_MAX("vanished peer noticed max, s", "%.1f"),
   CPU_EACH("CPU each, us", "%.1f"),
   /// CPU time of the relay for each second.
   BUSY_CORES("busy cores", "%.3f"),
@@ -77,6 +93,15 @@ public enum Figure {
   /// Name and unit.
   public String label() {
     return label;
+  }
+
+  String unit() {
+    return switch (this) {
+      case GIB_PER_SECOND -> label;
+      case PER_SECOND -> "1/s";
+      case BUSY_CORES, COMPILER_CORES, GENERATOR_CORES, OTHER_CORES -> "cores";
+      default -> label.contains(", ") ? label.substring(label.lastIndexOf(", ") + 2) : "count";
+    };
   }
 
   public String format(double value) {

@@ -1,5 +1,7 @@
 package org.beaconrelay.perf.results;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -8,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +19,7 @@ import org.beaconrelay.app.version.BuildInfo;
 /// The results of a tool, stored as JSON.
 ///
 /// @param facts the machine and the command, for readers
+@JsonIgnoreProperties(value = "units", allowGetters = true)
 public record MeasuredRuns(Map<String, String> facts, List<MeasuredRun> runs) {
   private static final ObjectMapper JSON =
       new ObjectMapper()
@@ -38,6 +42,14 @@ public record MeasuredRuns(Map<String, String> facts, List<MeasuredRun> runs) {
       // Its message would name classes of this program.
     }
     throw new IOException(name + " is not a result of beacon load --out");
+  }
+
+  /// The unit of each figure that was measured, for readers of the file.
+  @JsonProperty
+  Map<Figure, String> units() {
+    Map<Figure, String> units = new EnumMap<>(Figure.class);
+    runs.forEach(run -> run.figures().keySet().forEach(each -> units.put(each, each.unit())));
+    return units;
   }
 
   public void write(Path file) throws IOException {
@@ -64,6 +76,11 @@ public record MeasuredRuns(Map<String, String> facts, List<MeasuredRun> runs) {
             .map(line -> line.substring(line.indexOf(':') + 1).strip())
             .toList();
     return models.isEmpty() ? "unknown" : models.size() + " x " + models.getFirst();
+  }
+
+  /// The figures of one scenario.
+  public TextTable table(String scenario) {
+    return RunTables.of(this, scenario).figures();
   }
 
   public String toText() {

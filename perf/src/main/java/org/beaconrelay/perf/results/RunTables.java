@@ -14,16 +14,20 @@ record RunTables(String scenario, List<MeasuredRun> runs, List<String> targets) 
     StringBuilder text = new StringBuilder();
     all.facts().forEach((name, fact) -> text.append("%-9s%s%n".formatted(name, fact)));
     for (String scenario : all.runs().stream().map(MeasuredRun::scenario).distinct().toList()) {
-      List<MeasuredRun> runs =
-          all.runs().stream().filter(run -> run.scenario().equals(scenario)).toList();
-      List<String> targets = runs.stream().map(MeasuredRun::target).distinct().toList();
-      RunTables tables = new RunTables(scenario, runs, targets);
+      RunTables tables = of(all, scenario);
       text.append('\n').append(tables.figures()).append(tables.ratios());
     }
     return text.toString();
   }
 
-  private String figures() {
+  static RunTables of(MeasuredRuns all, String scenario) {
+    List<MeasuredRun> runs =
+        all.runs().stream().filter(run -> run.scenario().equals(scenario)).toList();
+    return new RunTables(
+        scenario, runs, runs.stream().map(MeasuredRun::target).distinct().toList());
+  }
+
+  TextTable figures() {
     TextTable table = new TextTable(row(scenario, targets));
     for (Figure figure : Figure.values()) {
       List<String> cells =
@@ -32,7 +36,7 @@ record RunTables(String scenario, List<MeasuredRun> runs, List<String> targets) 
         table.add(row(figure.label(), cells));
       }
     }
-    return table.toString();
+    return table;
   }
 
   private String ratios() {

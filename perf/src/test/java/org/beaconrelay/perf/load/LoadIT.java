@@ -2,6 +2,7 @@ package org.beaconrelay.perf.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -12,12 +13,14 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.HdrHistogram.HistogramLogProcessor;
 import org.beaconrelay.app.prove.Program;
 import org.beaconrelay.app.prove.RelayRun;
 import org.beaconrelay.perf.MeasuredProcess;
@@ -27,6 +30,7 @@ import org.beaconrelay.perf.compare.Contender;
 import org.beaconrelay.perf.results.Figure;
 import org.beaconrelay.perf.results.MeasuredRun;
 import org.beaconrelay.perf.results.MeasuredRuns;
+import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.RotatedLog;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -74,7 +78,7 @@ final class LoadIT {
     for (String change : changes) {
       all.put(change.split("=", 2)[0], change.split("=", 2)[1]);
     }
-    if (!scenario.contains("-") && !scenario.equals("accounting")) {
+    if (!scenario.contains("-") && !scenario.equals("keepalive")) {
       all.putIfAbsent("warmup", "0.5s");
       all.putIfAbsent("duration", "2s");
     }
@@ -166,8 +170,124 @@ final class LoadIT {
     Path log = folder.resolve("log");
     String admin = "127.0.0.1:29443"; // Linux never selects this port by itself
     restartRelay(folder, admin, "--connection-log '%s'".formatted(log));
-    assertThat(run("accounting", "pairs=1000", "callers=10", "log=" + log, "admin=" + admin))
-        .containsEntry(Figure.COUNTED, 2020.0);
+    Path csv = folder.resolve("links.csv");
+
+    MeasuredRun run =
+        measure(
+            folder,
+            "accounting",
+            "--set=pairs=1000",
+            "--set=callers=10",
+            "--set=log=" + log,
+            "--set=admin=" + admin,
+            "--csv=" + csv);
+
+    List<String[]> rows =
+        Files.readAllLines(csv).stream().skip(1).map(row -> row.split(",", -1)).toList();
+    assertThat(rows).hasSize(2020).allMatch(row -> row[2].equals(row[3]) && row[4].equals(row[5]));
+    assertThat(run.figure(Figure.COUNTED)).isEqualTo(2020);
+    assertThat(run.figure(Figure.SENT))
+        .isPositive()
+        .isEqualTo(run.figure(Figure.IN_LOG))
+        .isEqualTo(run.figure(Figure.IN_METRICS))
+        .isEqualTo(rows.stream().mapToDouble(row -> Double.parseDouble(row[2])).sum());
+  }
+
+  private MeasuredRun measure(Path folder, String... arguments) throws IOException {
+    Path result = folder.resolve("result.json");
+    assertThat(
+            load(
+                Stream.concat(Stream.of(arguments), Stream.of("--out=" + result))
+                    .toArray(String[]::new)))
+        .isZero();
+    return MeasuredRuns.read(result).runs().getLast();
+  }
+
+  /// What the library's own tool reads from a log, in ms: p50, p90, p99, p99.9, p99.99 and max.
+  private static double[] percentilesOf(Path log) throws IOException, InterruptedException {
+    Path out = log.resolveSibling("processed");
+    Thread processor =
+        new HistogramLogProcessor(
+            new String[] {"-csv", "-i", log.toString(), "-o", out.toString()});
+    processor.start();
+    processor.join();
+    return Stream.of(Files.readAllLines(out).getLast().split(",", -1))
+        .skip(6)
+        .mapToDouble(Double::parseDouble)
+        .toArray();
+  }
+
+  @Test
+  void logAndPageHaveThePrintedPercentiles(@TempDir Path folder) throws Exception {
+    Path log = folder.resolve("latency.hlog");
+    Path page = folder.resolve("<b>.html");
+
+    MeasuredRun run =
+        measure(
+            folder,
+            "pairing",
+            "--set=rate=50",
+            "--set=warmup=1s",
+            "--set=duration=2.5s",
+            "--histogram-log=" + log,
+            "--html=" + page);
+
+    double[] printedMs =
+        Stream.of(Figure.P50, Figure.P90, Figure.P99, Figure.P99_9, Figure.MAX, Figure.MAX)
+            .mapToDouble(figure -> run.figure(figure) / 1e3)
+            .toArray();
+    assertThat(percentilesOf(log)).containsExactly(printedMs, within(0.001));
+    assertThat(Files.readString(page))
+        .containsSubsequence(
+            "<svg", ">percentile<", "<svg", "per second", "<svg", ">p99<", "<table>")
+        .contains(String.format(Locale.ROOT, "median is %,.3f ms", printedMs[0]), "&lt;b>")
+        .doesNotContain("NaN", "http", "src=", "<b>");
+    assertThat(Files.readString(folder.resolve("result.json")))
+        .contains("\"P50\" : \"us\"", "\"PER_SECOND\" : \"1/s\"");
+  }
+
+  @Test
+  void seesEachKeepaliveProbe(@TempDir Path folder) throws Exception {
+    restartRelay(folder, "--keepalive 1s,1s,1");
+    Path log = folder.resolve("probes.hlog");
+
+    MeasuredRun run =
+        measure(
+            folder,
+            "keepalive",
+            "--set=links=20",
+            "--set=vanishing=0",
+            "--set=duration=4s",
+            "--histogram-log=" + log);
+
+    assertThat(percentilesOf(log)[0])
+        .isPositive()
+        .isCloseTo(run.figure(Figure.PROBE_INTERVAL_P50), within(0.001));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "--keepalive 60s,1s,1 | fewer than two probes",
+        "--keepalive 1s,60s,3 | has not given up 2 vanished peers"
+      })
+  @Needs(root = true)
+  void aKeepaliveThatDoesNotShowInTimeFails(String options, String message, @TempDir Path folder)
+      throws Exception {
+    restartRelay(folder, options);
+    assertThatThrownBy(() -> run("keepalive", "links=2", "vanishing=2", "duration=4s"))
+        .hasMessageContaining(message);
+  }
+
+  @Test
+  void refusesAnOutputThatItCannotFill(@TempDir Path folder) throws IOException {
+    Path file = Files.writeString(folder.resolve("file"), "earlier");
+    assertThat(load("bulk", "--histogram-log=" + file)).isEqualTo(64);
+    assertThat(load("pairing", "--csv=" + file)).isEqualTo(64);
+    assertThat(load("pairing", "--html=" + file, "--out=" + file)).isEqualTo(64);
+    assertThat(load("pairing", "--histogram-log=" + file, "--set=rate=0")).isEqualTo(64);
+    assertThat(file).hasContent("earlier");
   }
 
   @Test
@@ -237,7 +357,7 @@ final class LoadIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"pairing", "messages", "saturation", "bulk"})
+  @ValueSource(strings = {"pairing", "messages", "saturation", "bulk", "keepalive"})
   void failsWhenTheRelayEnds(String scenario) {
     CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS)
         .execute(relay.process().main()::destroyForcibly);

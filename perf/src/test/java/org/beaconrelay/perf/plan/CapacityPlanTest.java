@@ -31,7 +31,8 @@ import picocli.CommandLine;
 
 /// Reports for a host with round costs.
 final class CapacityPlanTest {
-  private static final String PODS = "--clusters=1 --pods=5000 --requests-per-second=20000";
+  private static final String PODS =
+      "--pods=5000 --requests-per-second=20000 --replicas=2 --bridges=2";
 
   @TempDir private Path folder;
   private final List<MeasuredRun> runs = new ArrayList<>();
@@ -97,14 +98,14 @@ final class CapacityPlanTest {
     assertThat(report(PODS + " --bridge-cores=6 --recovery-seconds=60"))
         .startsWith("## Answer Yes. Deploy 2 replicas and 2 bridges")
         .containsSubsequence(
-            "(bridge: cores)", "bridge: cores [####", "## Question", "| --- | | bridge: cores |");
+            "bridge: cores [####", "(bridge: cores)", "## Question", "| --- | | bridge: cores |");
   }
 
   @Test
   void promisesMoreOnlyIfSettingsAreTheCeiling() throws Exception {
     String more = "carry more with higher settings";
     assertThat(report("--clusters=1 --pods=100 --connections=50")).contains("Yes.", more);
-    assertThat(report("--messages-per-second=100000 --cores=4"))
+    assertThat(report("--messages-per-second=100000 --cores=4 --replicas=2 --memory-mib=512"))
         .contains("at 4 times this load (relay: cores)")
         .doesNotContain(more);
   }
@@ -119,14 +120,14 @@ final class CapacityPlanTest {
 
   @Test
   void aSlowRecoveryIsANo() throws Exception {
-    assertThat(report("--clusters=50 --pods=100 --bridge-cores=1"))
+    assertThat(report("--clusters=50 --pods=100 --bridge-cores=1 --bridges=2"))
         .contains("No, not with 2 bridges", "With --bridges 4, the answer is yes")
         .containsPattern("recovery: cores of the bridges \\| 0.59\\d \\| no \\| 50.\\d of 30 s");
   }
 
   @Test
   void aRelayThatHasJustStartedIsSlow() throws Exception {
-    assertThat(report("--clusters=1 --pods=100 --cores=1"))
+    assertThat(report("--clusters=1 --pods=100 --cores=1 --replicas=2"))
         .containsPattern("recovery: cores of the relays [^a-z]*yes \\| 6.6\\d* of 30 s");
   }
 
@@ -158,10 +159,68 @@ final class CapacityPlanTest {
   }
 
   @Test
-  void aHundredThousandPodsNeedSeveralGroups() throws Exception {
-    assertThat(report("--clusters=100 --pods=1000 --requests-per-second=20000"))
-        .contains("No, not with one group of replicas", "Or divide the load among 7 such groups");
+  void aHundredThousandPodsGetTheLayoutThatWorks() throws Exception {
+    String fleet = "--clusters=100 --pods=1000 --requests-per-second=20000";
+    assertThat(report(fleet))
+        .contains("Yes.", "must dial each replica (--crossing 0)", "bridge: ports to the relay")
+        .contains("This load needs more replicas and bridges");
+    assertThat(report(fleet + " --bridges=2 --crossing=50"))
+        .contains("No, not with 2 bridges")
+        .containsPattern("With --bridges \\d+ --crossing 0, the answer is yes");
   }
+
+  @Test
+  void aMillionPodsNeedSeveralGroups() throws Exception {
+    assertThat(report("--clusters=1000 --pods=1000"))
+        .contains("No, not with one group of replicas", "Or divide the load among");
+  }
+
+  // ---- what to buy
+
+  /// The report if no size of a node is named.
+  private String sized(String question) throws Exception {
+    Path file = folder.resolve("result.json");
+    new MeasuredRuns(Map.of(), runs).write(file);
+    return run(List.of((file + " " + question).split(" ", -1))).replaceAll("\\s+", " ");
+  }
+
+  @Test
+  void aSmallFleetGetsTheLayoutOfTheGuideOnTheSmallestNodes() throws Exception {
+    assertThat(sized("--pods=50"))
+        .startsWith("## Answer Yes. Deploy 3 replicas and 2 bridges")
+        .containsSubsequence(
+            "| relay | 3 | 2 | 1 GiB | 1 Gbit/s | 6 cores, 3 GiB |",
+            "| bridge | 2 | 2 | 1 GiB | 1 Gbit/s |",
+            "| broker | 50 | 0.05 | 128 MiB |",
+            "relay: cores [",
+            "The plan has sized the nodes",
+            "1 cluster with 50 brokers");
+  }
+
+  @Test
+  void bulkDataPassesRelaysBridgesAndBrokers() throws Exception {
+    assertThat(sized("--pods=4 --gbit-per-second=8"))
+        .contains(
+            "| bridge | 2 | 4 | 1 GiB | 25 Gbit/s |", "1.86 of 4 cores", "| broker | 4 | 0.72 |");
+    assertThat(sized("--pods=4 --gbit-per-second=8 --cores=2 --bridges=2"))
+        .contains("No, not with 2 bridges", "(bridge: cores)");
+    assertThat(sized("--gbit-per-second=8"))
+        .contains("only for the relays. The load also takes 1.86 cores at the bridges");
+  }
+
+  @Test
+  void pairsAndPairingsAreTunnelsOfTheBridges() throws Exception {
+    assertThat(report("--pods=1 --pairs=999 --pairings-per-second=200"))
+        .containsPattern("its reserve [^a-z]*yes \\| 1,000 of")
+        .containsPattern("bridge: cores [^a-z]*yes \\| 2 of 16");
+  }
+
+  @Test
+  void countsTheMemoryOfAllBrokers() throws Exception {
+    assertThat(sized("--pods=5000")).contains("| 250 cores, 625 GiB |");
+  }
+
+  // ---- ceilings
 
   @ParameterizedTest
   @CsvSource(
@@ -204,11 +263,13 @@ final class CapacityPlanTest {
         "--replicas=2 --open-files=16384                             | relay: descriptors for"
             + " links",
         "--replicas=2 --network-gbit=1                               | relay: network",
+        "--pods=1 --bridges=9 --replicas=10 --network-gbit=1 | broker: network",
         "--bridge-cores=3 --pods=9                                   | bridge: cores",
         "--bridge-memory-mib=256                                     | bridge: memory",
         "--pods=1 --connections=15000                                | broker: --max-connections",
         "--pods=1 --round-trip-ms=200 --bridges=3 | broker: --max-connections",
-        "--pairs=1 --messages-per-second=200000 | relay: one core for each pair",
+        "--clusters=0 --requests-per-second=0 --pairs=1 --messages-per-second=200000 | relay: one"
+            + " core for each pair",
         "--bridges=65                                                | relay: waiting links of one"
             + " bridge CA",
         "--local-ports=7000                                          | bridge: ports to the"
@@ -235,7 +296,9 @@ final class CapacityPlanTest {
 
   @Test
   void aRelayUsesNoMoreCoresThanItHasEventLoops() throws Exception {
-    assertThat(report("--messages-per-second=100000", config("--config", "event-loops=3")))
+    assertThat(
+            report(
+                "--messages-per-second=100000 --replicas=2", config("--config", "event-loops=3")))
         .contains("| relay: cores | 3 | yes | 1 of 3 cores |");
   }
 

@@ -1,17 +1,25 @@
 package org.beaconrelay.perf.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.Option;
@@ -20,6 +28,8 @@ import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.RelayOptions;
 import org.beaconrelay.perf.plan.CapacityPlan.Question;
 import org.beaconrelay.perf.results.MeasuredRuns;
+import org.beaconrelay.perf.results.Page;
+import org.beaconrelay.perf.results.Section;
 import org.beaconrelay.server.DescriptorPlan;
 import org.beaconrelay.testing.Seeded;
 import org.junit.jupiter.api.Test;
@@ -29,6 +39,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(Seeded.class)
 final class PlanPropertiesTest {
   private static final int CASES = Seeded.cases(300);
+  private static final int REPORTS = Seeded.cases(80);
 
   private final Evidence evidence;
 
@@ -118,18 +129,166 @@ final class PlanPropertiesTest {
                 BridgeOptions.MAX_TUNNELS_PER_BROKER,
                 EndpointOptions.MAX_CONNECTIONS)),
         random.nextBoolean() ? OptionalInt.empty() : OptionalInt.of(random.nextInt(1, 11)),
-        random.nextInt(60) / 100.0);
+        random.nextInt(60) / 100.0,
+        Stream.of(Sizing.Choice.values())
+            .filter(_ -> random.nextBoolean())
+            .collect(Collectors.toSet()));
   }
 
   private CapacityPlan plan(Question question, double factor, OptionalInt replicas) {
     Workload load = question.workload().times(factor);
     return CapacityPlan.of(
-        new Question(load, question.relays(), question.bridges(), replicas, question.headroom()),
+        new Question(
+            load,
+            question.relays(),
+            question.bridges(),
+            replicas,
+            question.headroom(),
+            question.open()),
         evidence.costs());
   }
 
-  private static boolean isYes(CapacityPlan plan) {
-    return plan.usages(plan.question.wantedFactor()).stream().allMatch(Usage::fits);
+  private Sizing sizing(Question question) {
+    return new Sizing(question, evidence.costs());
+  }
+
+  private List<Section> sections(Question question) {
+    return new PlanText(sizing(question), evidence).sections();
+  }
+
+  /// The same question with other requests, and with more load in the terms of a relay.
+  private static Question restated(Question question, double requests, double bytes, Demand more) {
+    Workload load = question.workload();
+    Fleet fleet = load.fleet();
+    return question.withLoad(
+        new Workload(
+            load.given().plus(more),
+            new Fleet(
+                fleet.clusters(),
+                fleet.pods(),
+                fleet.invitations(),
+                fleet.podsOfInvitation(),
+                fleet.bridges(),
+                fleet.connections(),
+                requests,
+                bytes),
+            load.crossingShare(),
+            load.pool(),
+            load.roundTripS(),
+            load.recoveryS()));
+  }
+
+  @Test
+  void bytesGetTheSameAnswerAsRequestsAndAsBulkData(Random random) {
+    for (int i = 0; i < REPORTS; i++) {
+      Question asRequests = question(random);
+      Fleet fleet = asRequests.workload().fleet();
+      Demand bulk = new Demand(Map.of(Work.BULK, fleet.gbitPerSecond()));
+      Question asBulk = restated(asRequests, fleet.requestsPerSecond(), 0, bulk);
+
+      assertThat(sections(asBulk).getFirst()).isEqualTo(sections(asRequests).getFirst());
+    }
+  }
+
+  /// Only requests say how many connections they need, and let brokers ask for the bridges.
+  @Test
+  void theMessagesOfRequestsCostAsMuchAsOthers(Random random) {
+    for (int i = 0; i < CASES; i++) {
+      Question asRequests = question(random);
+      Fleet fleet = asRequests.workload().fleet();
+      Demand traffic =
+          new Demand(
+              Map.of(
+                  Work.BULK, fleet.gbitPerSecond(), Work.MESSAGES, 6 * fleet.requestsPerSecond()));
+      CapacityPlan plan = CapacityPlan.of(asRequests, evidence.costs());
+      CapacityPlan other = plan.withSameReplicas(restated(asRequests, 0, 0, traffic));
+
+      for (String name :
+          List.of(BridgePlan.CORES, BridgePlan.NETWORK, RelayPlan.NETWORK, "broker: network")) {
+        assertThat(needed(other, name)).as(name).isCloseTo(needed(plan, name), within(1e-9));
+      }
+    }
+  }
+
+  private static double needed(CapacityPlan plan, String name) {
+    return plan.usages(1).stream()
+        .filter(usage -> usage.name().equals(name))
+        .mapToDouble(Usage::needed)
+        .sum();
+  }
+
+  @Test
+  void eachBarEqualsItsRow(Random random) {
+    Pattern inText =
+        Pattern.compile(
+            "(?m)^ {4}(\\S.*?) +\\[(#*)[. ]*] +(?:over )?(\\d+) %  (([\\d,.]+) of ([\\d,.]+).*)");
+    for (int i = 0; i < REPORTS; i++) {
+      List<Section> sections = sections(question(random));
+      String report = sections.toString();
+      String rows = report.replaceAll(" +", " ");
+      String page = Page.of("", sections);
+      List<MatchResult> bars = inText.matcher(report).results().toList();
+
+      assertThat(bars).isNotEmpty().hasSize(page.split("class=\"bar\"", -1).length - 1);
+      for (MatchResult bar : bars) {
+        String name = Pattern.quote(bar.group(1));
+        String figures = Pattern.quote(bar.group(4));
+        String enough =
+            find(rows, "\\| %s \\|[^|]*\\| (yes|no) \\| %s \\|".formatted(name, figures));
+        String width =
+            find(
+                page,
+                ">%s<.*\"%s\" style=\"width: ([\\d.]+).*</b> %s<"
+                    .formatted(name, enough.equals("yes") ? "enough" : "short", figures));
+        double percent = Math.min(999, 100 * decimal(bar.group(5)) / decimal(bar.group(6)));
+
+        // Each figure is rounded.
+        assertThat(decimal(bar.group(3)))
+            .as(report)
+            .isCloseTo(percent, within(1.2 + percent / 100));
+        assertThat(decimal(width)).isCloseTo(Math.min(100, percent), within(1.2));
+        assertThat(4.0 * bar.group(2).length()).isCloseTo(decimal(width), within(4.1));
+        assertThat(bar.group(1).contains("--") && enough.equals("yes")).as("a setting").isFalse();
+      }
+    }
+  }
+
+  private static String find(String text, String pattern) {
+    Matcher found = Pattern.compile(pattern).matcher(text);
+    assertThat(found.find()).as("%s in %s", pattern, text).isTrue();
+    return found.group(1);
+  }
+
+  private static double decimal(String text) {
+    return Double.parseDouble(text.replace(",", ""));
+  }
+
+  @Test
+  void theLayoutThatIsOfferedGetsAYes(Random random) {
+    Pattern offers =
+        Pattern.compile("With(?: --bridges (\\d+))?( --crossing 0)?, the answer is yes");
+    int offered = 0;
+    for (int i = 0; i < REPORTS || (offered == 0 && i < 20 * REPORTS); i++) {
+      Question question = question(random);
+      Matcher offer = offers.matcher(sections(question).toString());
+      if (offer.find()) {
+        Workload load = question.workload();
+        Set<Sizing.Choice> open = new HashSet<>(question.open());
+        if (offer.group(1) != null) {
+          load = load.withBridges(Integer.parseInt(offer.group(1)));
+          open.remove(Sizing.Choice.BRIDGES);
+        }
+        if (offer.group(2) != null) {
+          load = load.withCrossing(OptionalDouble.of(0));
+          open.remove(Sizing.Choice.CROSSING);
+        }
+        assertThat(sizing(question.withLoad(load).withOpen(open)).plan().isEnough())
+            .as("%s of %s", offer.group(), question)
+            .isTrue();
+        offered++;
+      }
+    }
+    assertThat(offered).isPositive();
   }
 
   @Test
@@ -137,15 +296,15 @@ final class PlanPropertiesTest {
     List<Boolean> answers = new ArrayList<>();
     for (int i = 0; i < CASES; i++) {
       Question question = question(random);
-      CapacityPlan plan = CapacityPlan.of(question, evidence.costs());
-      List<Section> sections = new PlanText(plan, evidence).sections();
+      CapacityPlan plan = sizing(question).plan();
+      List<Section> sections = sections(question);
       String report = sections.toString();
       boolean isYes = report.contains("Yes. Deploy");
 
       assertThat(report.contains("| no  ")).as(report).isEqualTo(!isYes);
       assertThat(report.contains("No, not with")).as(report).isEqualTo(!isYes);
-      assertThat(isYes(plan)).as(report).isEqualTo(isYes);
-      assertThat(report + PlanPage.of(sections)).doesNotContain("NaN", "Infinity");
+      assertThat(plan.isEnough()).as(report).isEqualTo(isYes);
+      assertThat(report + Page.of("", sections)).doesNotContain("NaN", "Infinity");
       for (Ceiling ceiling : plan.ceilings()) {
         assertThat(ceiling.factor() >= question.wantedFactor())
             .as(report)
@@ -169,21 +328,19 @@ final class PlanPropertiesTest {
       assertThat(more.relays.replicas.deployed()).isGreaterThanOrEqualTo(replicas);
 
       CapacityPlan onSame = plan(question, factor, OptionalInt.of(replicas));
-      assertThat(isYes(onSame) && !isYes(less)).as("yes only to more of %s", question).isFalse();
+      assertThat(onSame.isEnough() && !less.isEnough())
+          .as("yes only to more of %s", question)
+          .isFalse();
       assertNoLess(onSame.relays.settings, less.relays.settings);
       assertNoLess(onSame.bridges.settings, less.bridges.settings);
       List<Usage> before = less.usages(1);
       List<Usage> after = less.usages(factor);
       for (int row = 0; row < before.size(); row++) {
-        assertThat(share(after.get(row)))
+        assertThat(after.get(row).share())
             .as(before.get(row).name())
-            .isGreaterThanOrEqualTo(share(before.get(row)) * (1 - 1e-12));
+            .isGreaterThanOrEqualTo(before.get(row).share() * (1 - 1e-12));
       }
     }
-  }
-
-  private static double share(Usage usage) {
-    return usage.needed() / usage.available();
   }
 
   private static void assertNoLess(Settings more, Settings less) {
@@ -206,7 +363,7 @@ final class PlanPropertiesTest {
   @Test
   void theProductAcceptsEachSetting(Random random) {
     for (int i = 0; i < CASES; i++) {
-      CapacityPlan plan = CapacityPlan.of(question(random), evidence.costs());
+      CapacityPlan plan = sizing(question(random)).plan();
       OptionValues relay = read(RelayOptions.ALL, plan.relays.settings, RelayPlan.OPTIONS);
       read(BridgeOptions.ALL, plan.bridges.settings, BridgePlan.OPTIONS);
       int eventLoops = (int) Math.ceil(plan.relays.cores());
@@ -230,7 +387,7 @@ final class PlanPropertiesTest {
   void settingsThatThePlanChoosesAreNeverTheReasonForANo(Random random) {
     for (int i = 0; i < CASES; i++) {
       Question question = question(random);
-      CapacityPlan plan = CapacityPlan.of(question, evidence.costs());
+      CapacityPlan plan = sizing(question).plan();
       for (Usage usage : plan.usages(question.wantedFactor())) {
         if (!usage.fits() && usage.remedy().kind() == Usage.Remedy.Kind.CONFIGURATION) {
           String key = usage.name().replaceAll(".*--([a-z-]+).*", "$1");

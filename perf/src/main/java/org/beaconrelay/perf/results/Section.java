@@ -1,20 +1,19 @@
-package org.beaconrelay.perf.plan;
+package org.beaconrelay.perf.results;
 
 import java.util.List;
 import java.util.stream.Collectors;
-import org.beaconrelay.perf.results.TextTable;
 
-/// A part of the report, as Markdown or as HTML.
-record Section(String title, List<Block> blocks) {
+/// A part of a report, as Markdown or as HTML.
+public record Section(String title, List<Block> blocks) {
   private static final int COLUMNS = 100;
 
   /// A paragraph, a list, a table, a picture, or lines to copy.
-  record Block(String text, String html) {
-    static Block paragraph(String text) {
+  public record Block(String text, String html) {
+    public static Block paragraph(String text) {
       return new Block(wrap(text, COLUMNS), "<p>%s</p>\n".formatted(toHtml(text)));
     }
 
-    static Block list(List<String> items) {
+    public static Block list(List<String> items) {
       return new Block(
           items.stream()
               .map(item -> "- " + wrap(item, COLUMNS - 2).strip().replace("\n", "\n  ") + "\n")
@@ -33,11 +32,11 @@ record Section(String title, List<Block> blocks) {
       return text.replaceAll("(.{1,%d})(?: +|$)".formatted(columns), "$1\n");
     }
 
-    static Block table(TextTable table) {
+    public static Block table(TextTable table) {
       return new Block(table.toString(), table.toHtml());
     }
 
-    static Block code(String language, List<String> lines) {
+    public static Block code(String language, List<String> lines) {
       String text = String.join("\n", lines);
       return new Block(
           "```%s\n%s\n```\n".formatted(language, text),
@@ -45,7 +44,7 @@ record Section(String title, List<Block> blocks) {
     }
   }
 
-  Section(String title, Block... blocks) {
+  public Section(String title, Block... blocks) {
     this(title, List.of(blocks));
   }
 

@@ -1,0 +1,126 @@
+package org.beaconrelay.perf.load;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
+import org.HdrHistogram.Histogram;
+import org.beaconrelay.perf.load.Timeline.Second;
+import org.beaconrelay.perf.results.Figure;
+import org.beaconrelay.perf.results.LineChart;
+import org.beaconrelay.perf.results.LineChart.Line;
+import org.beaconrelay.perf.results.LineChart.Point;
+import org.beaconrelay.perf.results.MeasuredRuns;
+import org.beaconrelay.perf.results.Page;
+import org.beaconrelay.perf.results.Section;
+import org.beaconrelay.perf.results.Section.Block;
+
+/// A run as a page: its times by percentile, its rate and times over time, and all its figures.
+record RunPage(Scenario scenario, Timeline timeline, MeasuredRuns result) {
+  private static final int POINTS_PER_NINE = 40;
+  private static final double NS_PER_MS = 1e6;
+
+  String toHtml() {
+    List<Section> sections = new ArrayList<>();
+    boolean hasTimes = timeline.total().getTotalCount() > 0;
+    if (!result.runs().getLast().carriedAll()) {
+      sections.add(
+          new Section(
+              "The load was too high",
+              Block.paragraph(
+                  "Operations were rejected or left out. The pictures show only the others.")));
+    }
+    if (hasTimes) {
+      sections.add(new Section("By percentile", byPercentile()));
+    }
+    if (!timeline.seconds().isEmpty()) {
+      sections.add(new Section("Over time", hasTimes ? List.of(rate(), times()) : List.of(rate())));
+    }
+    sections.add(new Section("Figures", Block.table(result.table(scenario.name()))));
+    sections.add(
+        new Section("Method", list(result.facts()), list(result.runs().getLast().settings())));
+    return Page.of("beacon load " + scenario.name(), sections);
+  }
+
+  private static Block list(Map<String, String> values) {
+    return Block.list(
+        values.entrySet().stream().map(each -> each.getKey() + ": " + each.getValue()).toList());
+  }
+
+  private String timesTitle() {
+    return scenario.load() == Scenario.Kind.KEEPALIVE ? "time between probes, ms" : "latency, ms";
+  }
+
+  /// Each further nine gets the same width, which shows the tail.
+  private Block byPercentile() {
+    Histogram total = timeline.total();
+    int nines = (int) Math.log10((double) total.getTotalCount()) + 1;
+    NavigableMap<Double, String> ticks = new TreeMap<>(Map.of(0.0, "0", Math.log10(2), "50"));
+    for (int i = 1; i <= nines; i++) {
+      ticks.put(
+          (double) i, String.format(Locale.ROOT, "%." + Math.max(0, i - 2) + "f", percentile(i)));
+    }
+    List<Point> points =
+        IntStream.rangeClosed(0, nines * POINTS_PER_NINE)
+            .mapToDouble(step -> (double) step / POINTS_PER_NINE)
+            .mapToObj(x -> new Point(x, total.getValueAtPercentile(percentile(x)) / NS_PER_MS))
+            .toList();
+    return new LineChart("percentile", ticks, timesTitle(), List.of(new Line("", points)))
+        .block(
+            String.format(
+                Locale.ROOT,
+                "Of %,d measured times, the median is %,.3f ms, and the 99th percentile %,.3f ms.",
+                total.getTotalCount(),
+                total.getValueAtPercentile(50) / NS_PER_MS,
+                total.getValueAtPercentile(99) / NS_PER_MS));
+  }
+
+  private static double percentile(double nines) {
+    return 100 - 100 / Math.pow(10, nines);
+  }
+
+  private Block rate() {
+    double unit = scenario.countsBytes() ? LoadRunner.BYTES_PER_GIB : 1;
+    String ofOperations =
+        scenario.load() == Scenario.Kind.KEEPALIVE
+            ? "probes per second"
+            : Figure.PER_SECOND.label();
+    return overTime(
+            scenario.countsBytes() ? Figure.GIB_PER_SECOND.label() : ofOperations,
+            line("", second -> second.perSecond() / unit))
+        .block("The rate in each second.");
+  }
+
+  private Block times() {
+    return overTime(
+            timesTitle(),
+            timeLine("median", Second::p50Ns),
+            timeLine("p99", Second::p99Ns),
+            timeLine("max", Second::maxNs))
+        .block("The times that have ended in each second. A second without any leaves a gap.");
+  }
+
+  private LineChart overTime(String yTitle, Line... lines) {
+    // A run ends a little after its duration, which should not add a tick.
+    double endS = 0.99 * timeline.seconds().getLast().endS();
+    return new LineChart(
+        "seconds of the measurement", LineChart.ticks(endS), yTitle, List.of(lines));
+  }
+
+  private Line timeLine(String name, ToDoubleFunction<Second> ns) {
+    return line(
+        name, second -> second.count() == 0 ? Double.NaN : ns.applyAsDouble(second) / NS_PER_MS);
+  }
+
+  private Line line(String name, ToDoubleFunction<Second> y) {
+    return new Line(
+        name,
+        timeline.seconds().stream()
+            .map(each -> new Point(each.endS(), y.applyAsDouble(each)))
+            .toList());
+  }
+}

@@ -1,0 +1,77 @@
+package org.beaconrelay.perf.plan;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalDouble;
+import org.beaconrelay.app.endpoints.BufferMemory;
+import org.beaconrelay.app.options.EndpointOptions;
+import org.beaconrelay.perf.plan.Usage.Basis;
+import org.beaconrelay.perf.plan.Usage.Remedy;
+import org.beaconrelay.perf.plan.Usage.Unit;
+import org.beaconrelay.perf.results.Figure;
+
+/// What each broker needs, if all share the load evenly. A broker moves bytes with the code of a
+/// bridge, so it has the same costs.
+///
+/// @param sizedFor the load that the settings are chosen for
+record BrokerPlan(Costs costs, Workload sizedFor) {
+  /// The requests in the chart. They cover a broker with little to do, whose code Java has not
+  /// compiled.
+  private static final double USUAL_CORES = 0.05;
+
+  private static final long USUAL_MEMORY_BYTES = 128L << 20;
+
+  /// With fewer connections, a broker is too far from its limit to show it.
+  private static final int MANY_CONNECTIONS = 100;
+
+  private static Demand demand(Workload load) {
+    return load.ofEndpoints().times(1 / load.fleet().brokers());
+  }
+
+  private static double connections(Workload load) {
+    return load.connections() / load.fleet().brokers();
+  }
+
+  /// @param factor the multiple of its share that it has to carry
+  double cores(Workload load, double factor) {
+    return Math.round(100 * (USUAL_CORES + factor * costs.busyCores(demand(load)))) / 100.0;
+  }
+
+  /// With the bytes that are under way. Stalled readers can take more, up to `--buffer-memory`.
+  static long memoryBytes(Workload load, double factor) {
+    double underWayBytes = gbit(load) * 1e9 / Byte.SIZE * 2 * load.roundTripS();
+    double bytes =
+        Math.min(BufferMemory.DEFAULT_BYTES, factor * underWayBytes)
+            + factor * connections(load) * BridgePlan.CONNECTION_BYTES;
+    return USUAL_MEMORY_BYTES + (Math.round(bytes / Figure.BYTES_PER_MIB) << 20);
+  }
+
+  static double gbit(Workload load) {
+    return demand(load).networkGbit();
+  }
+
+  /// @param networkGbit empty if the user has not named it
+  List<Usage> usages(Workload load, OptionalDouble networkGbit) {
+    List<Usage> usages = new ArrayList<>();
+    if (connections(sizedFor) >= MANY_CONNECTIONS) {
+      usages.add(
+          Usage.count(
+              "broker: --max-connections",
+              connections(load),
+              Objects.requireNonNull(EndpointOptions.MAX_CONNECTIONS.defaultValue()),
+              Remedy.groups("Divide the connections among more pods")));
+    }
+    if (networkGbit.isPresent()) {
+      usages.add(
+          new Usage(
+              "broker: network",
+              gbit(load),
+              networkGbit.getAsDouble(),
+              Unit.GBIT,
+              Basis.RULES,
+              Remedy.groups("Divide the traffic among more pods")));
+    }
+    return usages;
+  }
+}

@@ -1,0 +1,144 @@
+package org.beaconrelay.perf.plan;
+
+import static org.beaconrelay.perf.plan.Amounts.count;
+import static org.beaconrelay.perf.plan.Amounts.number;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalDouble;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.beaconrelay.perf.plan.Sizing.Choice;
+import org.beaconrelay.perf.results.Section.Block;
+import org.beaconrelay.perf.results.TextTable;
+
+/// What to buy: the nodes of a plan, and why its layout is as it is.
+record DeploymentText(CapacityPlan plan) {
+  /// With less bulk data, one connection is too far from its limit to name it.
+  private static final double NOTABLE_BULK_CORES = 0.1;
+
+  private Workload load() {
+    return plan.question.workload();
+  }
+
+  private boolean isChosen(Choice choice) {
+    return plan.question.open().contains(choice);
+  }
+
+  Block table() {
+    TextTable table =
+        new TextTable(
+            List.of("part", "count", "cores each", "memory each", "network each", "all together"));
+    table.add(row("relay", plan.relays.replicas.deployed(), plan.relays.nodes));
+    if (load().hasFleet()) {
+      double factor = plan.question.wantedFactor();
+      table.add(row("bridge", load().fleet().bridges(), plan.bridges.nodes));
+      table.add(
+          row(
+              "broker",
+              load().fleet().brokers(),
+              plan.brokers.cores(load(), factor),
+              BrokerPlan.memoryBytes(load(), factor),
+              factor * BrokerPlan.gbit(load())));
+    }
+    return Block.table(table);
+  }
+
+  private static List<String> row(String part, int count, Nodes nodes) {
+    return row(part, count, nodes.cores(), nodes.memoryBytes(), nodes.gbit());
+  }
+
+  private static List<String> row(
+      String part, double count, double cores, long bytes, double gbit) {
+    return List.of(
+        part,
+        Amounts.whole(count),
+        number(cores),
+        Amounts.memory((double) bytes),
+        Amounts.bandwidth(gbit),
+        count(count * cores, "core") + ", " + Amounts.memory(count * bytes));
+  }
+
+  Block reasons() {
+    return Block.list(
+        Stream.of(sizes(), counts(), route(), endpoints(), oneConnection())
+            .filter(reason -> !reason.isEmpty())
+            .toList());
+  }
+
+  private String sizes() {
+    List<String> options = new ArrayList<>();
+    if (isChosen(Choice.RELAY_CORES)) {
+      options.add("--cores");
+    }
+    if (isChosen(Choice.RELAY_MEMORY)) {
+      options.add("--memory-mib");
+    }
+    if (isChosen(Choice.RELAY_NETWORK)) {
+      options.add("--network-gbit");
+    }
+    return options.isEmpty()
+        ? ""
+        : "The plan has sized the nodes for this load. For nodes that you have, set %s."
+            .formatted(String.join(", ", options));
+  }
+
+  private String counts() {
+    List<String> more = new ArrayList<>();
+    if (plan.question.replicas().isEmpty() && plan.relays.replicas.deployed() > Replicas.USUAL) {
+      more.add("replicas");
+    }
+    if (isChosen(Choice.BRIDGES) && load().fleet().bridges() > Sizing.USUAL_BRIDGES) {
+      more.add("bridges");
+    }
+    return "The guide to production has %d replicas and %d bridges. %s."
+        .formatted(
+            Replicas.USUAL,
+            Sizing.USUAL_BRIDGES,
+            more.isEmpty()
+                ? "With a third replica, one can fail while you upgrade another"
+                : "This load needs more " + String.join(" and ", more));
+  }
+
+  private String route() {
+    if (!isChosen(Choice.CROSSING) || plan.relays.replicas.deployed() == 1) {
+      return "";
+    }
+    if (!load().isDirect()) {
+      return "Endpoints dial a load balancer, as in the guide for Kubernetes. In that for hosts,"
+          + " they dial each replica: ask with --crossing 0.";
+    }
+    Workload balanced = load().withCrossing(OptionalDouble.empty());
+    return plan.withSameReplicas(plan.question.withLoad(balanced)).wanted().stream()
+        .filter(usage -> !usage.fits())
+        .map(Usage::name)
+        .collect(
+            Collectors.joining(
+                "; ",
+                "Endpoints must dial each replica (--crossing 0), as in the guide for hosts. Behind"
+                    + " a load balancer, ceilings would be too low (",
+                ")."));
+  }
+
+  private String endpoints() {
+    if (load().hasFleet()) {
+      return "Brokers run in your pods, and are assumed to share the load evenly. Their figures"
+          + " are the chart's requests, plus that share with headroom.";
+    }
+    double cores = plan.costs.busyCores(load().ofEndpoints());
+    return "This answer is only for the relays.%s To size bridges and brokers, add --pods."
+        .formatted(
+            cores == 0
+                ? ""
+                : " The load also takes %s at the bridges, and as many at the brokers."
+                    .formatted(count(cores, "core")));
+  }
+
+  private String oneConnection() {
+    double coresPerGbit = plan.costs.of(Work.BRIDGE_BULK).each();
+    return load().ofEndpoints().of(Work.BRIDGE_BULK) * coresPerGbit < NOTABLE_BULK_CORES
+        ? ""
+        : "One connection, such as that of a backup, uses one core of its bridge and of its broker. So it carries at most %s, and less over a long distance."
+            .formatted(Amounts.bandwidth(1 / coresPerGbit));
+  }
+}
