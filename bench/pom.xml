@@ -17,6 +17,13 @@
       <groupId>org.beaconrelay</groupId>
       <artifactId>beacon-server</artifactId>
     </dependency>
+    <!-- Provided: bench/run has beacon.jar and its libraries on the class path. -->
+    <dependency>
+      <groupId>org.beaconrelay</groupId>
+      <artifactId>beacon-app</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>

@@ -1,0 +1,97 @@
+package org.beaconrelay.server.transport;
+
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.SslContext;
+import io.netty.util.ReferenceCountUtil;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.security.cert.Certificate;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult.HandshakeStatus;
+import javax.net.ssl.SSLException;
+import org.beaconrelay.bench.CertificateBenchmark;
+import org.beaconrelay.endpoint.pki.CertificateAuthority;
+import org.beaconrelay.endpoint.pki.KeyedCertificate;
+import org.beaconrelay.endpoint.pki.PkiException;
+import org.beaconrelay.endpoint.tls.CachedKeys;
+import org.beaconrelay.endpoint.tls.RelayTrust;
+import org.beaconrelay.endpoint.tls.TlsContexts;
+import org.openjdk.jmh.annotations.Benchmark;
+import org.openjdk.jmh.annotations.BenchmarkMode;
+import org.openjdk.jmh.annotations.Fork;
+import org.openjdk.jmh.annotations.Measurement;
+import org.openjdk.jmh.annotations.Mode;
+import org.openjdk.jmh.annotations.OutputTimeUnit;
+import org.openjdk.jmh.annotations.Scope;
+import org.openjdk.jmh.annotations.State;
+import org.openjdk.jmh.annotations.Warmup;
+
+/// The handshake of a link's outer TLS, with the endpoint's certificate and without sockets. The
+/// time is that of both sides together.
+///
+/// Run: `bench/run Handshake`
+@State(Scope.Thread)
+@BenchmarkMode(Mode.AverageTime)
+@OutputTimeUnit(TimeUnit.MICROSECONDS)
+@Fork(3)
+@Warmup(iterations = 5, time = 1)
+@Measurement(iterations = 5, time = 1)
+public class HandshakeBenchmark {
+  private final ByteBuffer toRelay = ByteBuffer.allocateDirect(TlsRecords.MAX_LENGTH);
+  private final ByteBuffer toEndpoint = ByteBuffer.allocateDirect(TlsRecords.MAX_LENGTH);
+  private final ByteBuffer plaintext = ByteBuffer.allocateDirect(TlsRecords.MAX_LENGTH);
+  private final ByteBuffer nothing = ByteBuffer.allocateDirect(0);
+  private final TlsServer server;
+  private final SslContext client;
+
+  public HandshakeBenchmark() {
+    try {
+      CertificateAuthority ca = CertificateAuthority.create("bench", InstantSource.system());
+      KeyedCertificate ofRelay = ca.issueBridge(Duration.ofDays(1));
+      RelayTrust pin = new RelayTrust.Pins(Set.of(RelayTrust.fingerprint(ofRelay.certificate())));
+      server = new TlsServer(CachedKeys.of(ofRelay.keyManager()));
+      client = Objects.requireNonNull(TlsContexts.forRelay(pin, CertificateBenchmark.broker(ca)));
+    } catch (GeneralSecurityException | IOException | PkiException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /// @return the endpoint's certificates, as the relay has got them
+  @Benchmark
+  public Certificate[] bothSides() throws SSLException {
+    SSLEngine relay = server.newEngine(true);
+    SSLEngine endpoint = client.newEngine(ByteBufAllocator.DEFAULT);
+    try {
+      toRelay.clear();
+      toEndpoint.clear();
+      relay.beginHandshake();
+      endpoint.beginHandshake();
+      while (relay.getHandshakeStatus() != HandshakeStatus.NOT_HANDSHAKING) {
+        step(endpoint, toEndpoint, toRelay);
+        step(relay, toRelay, toEndpoint);
+      }
+      return relay.getSession().getPeerCertificates();
+    } finally {
+      ReferenceCountUtil.release(relay);
+      ReferenceCountUtil.release(endpoint);
+    }
+  }
+
+  private void step(SSLEngine engine, ByteBuffer input, ByteBuffer output) throws SSLException {
+    if (engine.getHandshakeStatus() == HandshakeStatus.NEED_TASK) {
+      Objects.requireNonNull(engine.getDelegatedTask()).run();
+      engine.wrap(nothing, output); // continues the handshake, although the status asks for input
+    } else if (engine.getHandshakeStatus() == HandshakeStatus.NEED_WRAP) {
+      engine.wrap(nothing, output);
+    } else if (input.position() > 0) {
+      engine.unwrap(input.flip(), plaintext);
+      input.compact();
+    }
+  }
+}
