@@ -16,7 +16,7 @@ def measure(links: int, idle_s: int, interval_s: int, count: int) -> dict[str, f
     with tempfile.TemporaryDirectory() as folder:
         config, result = pathlib.Path(folder, "relay.conf"), pathlib.Path(folder, "result.json")
         config.write_text(f"tls=off\nrequire-proof=off\nkeepalive={idle_s}s,{interval_s}s,{count}\n")
-        duration_s = max(3 * idle_s, 2 * (idle_s + interval_s * count))
+        duration_s = max(3 * idle_s, 3 * interval_s, 2 * (idle_s + interval_s * count))
         command = [LAUNCHER, "load", "keepalive", f"--config={config}", f"--out={result}",
                    f"--set=links={links}", f"--set=duration={duration_s}s"]  # fmt: skip
         if subprocess.run(command, cwd=folder, stdout=subprocess.DEVNULL).returncode != 0:

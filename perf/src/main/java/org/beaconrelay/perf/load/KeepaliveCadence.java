@@ -9,7 +9,6 @@ import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Queue;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
@@ -39,7 +38,8 @@ final class KeepaliveCadence {
   private static final class AnsweringLink {
     private final ProbedSocket socket;
     private int segments;
-    private OptionalLong probedNs = OptionalLong.empty();
+    private int probes;
+    private long probedNs;
 
     AnsweringLink(ProbedSocket socket) throws IOException {
       this.socket = socket;
@@ -78,12 +78,11 @@ final class KeepaliveCadence {
       Thread.sleep(SETTLE_MS);
       KeepaliveCadence cadence = new KeepaliveCadence(ProbedSocket.of(links), vanishing);
       Duration cpuBefore = relay == null ? Duration.ZERO : relay.cpuTime();
-      cadence.watch(duration.toNanos(), timeline);
+      long elapsedNs = cadence.watch(duration.toNanos(), timeline);
       Map<Figure, Double> figures = cadence.figures(timeline.total());
       if (relay != null) {
         figures.put(
-            Figure.BUSY_CORES,
-            (double) relay.cpuTime().minus(cpuBefore).toNanos() / duration.toNanos());
+            Figure.BUSY_CORES, (double) relay.cpuTime().minus(cpuBefore).toNanos() / elapsedNs);
       }
       return figures;
     } finally {
@@ -91,7 +90,8 @@ final class KeepaliveCadence {
     }
   }
 
-  private void watch(long durationNs, Timeline timeline) throws IOException, InterruptedException {
+  /// @return the time that it has taken
+  private long watch(long durationNs, Timeline timeline) throws IOException, InterruptedException {
     long startNs = System.nanoTime();
     long nowNs = startNs;
     while (nowNs - startNs < durationNs) {
@@ -107,6 +107,7 @@ final class KeepaliveCadence {
       }
       timeline.addSecond(intervalsNs.getIntervalHistogram(), probes, nowNs - secondNs);
     }
+    return nowNs - startNs;
   }
 
   /// @param share of the vanishing peers that should be gone by now
@@ -132,9 +133,11 @@ final class KeepaliveCadence {
       if (arrived > 0) {
         long nowNs = System.nanoTime();
         // Several arrive between two polls only if the generator has stalled.
-        link.probedNs.ifPresent(
-            lastNs -> intervalsNs.recordValueWithCount((nowNs - lastNs) / arrived, arrived));
-        link.probedNs = OptionalLong.of(nowNs);
+        if (link.probes > 0) {
+          intervalsNs.recordValueWithCount((nowNs - link.probedNs) / arrived, arrived);
+        }
+        link.probedNs = nowNs;
+        link.probes += arrived;
         link.segments += arrived;
         probes += arrived;
       }
@@ -145,7 +148,8 @@ final class KeepaliveCadence {
   private static int segmentsOfOpen(ProbedSocket socket) throws IOException {
     int segments = socket.emptySegments();
     if (segments < 0) {
-      throw new IOException("the relay has closed a waiting link whose peer answers");
+      throw new IOException(
+          "the relay has closed a waiting link whose peer answers: check its log");
     }
     return segments;
   }
@@ -162,16 +166,17 @@ final class KeepaliveCadence {
 
   private Map<Figure, Double> figures(Histogram allNs) throws IOException {
     String advice = "check the relay's --keepalive, or set a longer duration";
-    if (allNs.getTotalCount() == 0
-        || answering.stream().anyMatch(link -> link.probedNs.isEmpty())) {
-      throw new IOException("links have got fewer than two probes: " + advice);
+    long latestNs = System.nanoTime() - 2 * allNs.getMaxValue();
+    if (answering.stream().anyMatch(link -> link.probes < 2 || link.probedNs - latestNs < 0)) {
+      throw new IOException("links have got fewer than two probes, or none any more: " + advice);
     }
     if (!vanished.isEmpty()) {
       throw new IOException(
-          "the relay has not given up %d vanished peers: %s".formatted(vanished.size(), advice));
+          "the relay has not closed the links of %d vanished peers: %s"
+              .formatted(vanished.size(), advice));
     }
     Map<Figure, Double> figures = new EnumMap<>(Figure.class);
-    figures.put(Figure.LINKS, (double) answering.size());
+    figures.put(Figure.LINKS, (double) answering.size() + vanishing);
     figures.put(Figure.PROBE_INTERVAL_MIN, allNs.getMinValue() / 1e6);
     figures.put(Figure.PROBE_INTERVAL_P50, allNs.getValueAtPercentile(50) / 1e6);
     figures.put(Figure.PROBE_INTERVAL_P99, allNs.getValueAtPercentile(99) / 1e6);

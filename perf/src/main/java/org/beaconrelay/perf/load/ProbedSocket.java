@@ -87,7 +87,7 @@ final class ProbedSocket {
       ProbedSocket found =
           open.get(new Ports(channel.socket().getLocalPort(), channel.socket().getPort()));
       if (found == null) {
-        throw new IOException("the relay has reset a waiting link");
+        throw new IOException("the relay has reset a waiting link: check its log");
       }
       sockets.add(found);
     }

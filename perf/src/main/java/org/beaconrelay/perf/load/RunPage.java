@@ -101,7 +101,7 @@ record RunPage(Scenario scenario, Timeline timeline, MeasuredRuns result) {
             timeLine("median", Second::p50Ns),
             timeLine("p99", Second::p99Ns),
             timeLine("max", Second::maxNs))
-        .block("The times that have ended in each second. A second without any leaves a gap.");
+        .block("Each point covers the samples of one second. A second without any leaves a gap.");
   }
 
   private LineChart overTime(String yTitle, Line... lines) {

@@ -35,7 +35,7 @@ record Bars(List<Ceiling> ceilings) {
   }
 
   private static String percent(Usage usage) {
-    double percent = Math.ceil(100 * usage.share());
+    double percent = Math.max(usage.fits() ? 0 : 101, Math.rint(100 * usage.share()));
     return percent > 999 ? "over 999 %" : String.format(Locale.ROOT, "%.0f %%", percent);
   }
 
@@ -55,7 +55,10 @@ record Bars(List<Ceiling> ceilings) {
       text.append(
           line.formatted(usage.name(), textBar(ceiling), percent(usage), Amounts.of(usage)));
     }
-    return text + "\n    What the load needs, of what there is. The dots add the headroom.\n";
+    return text
+        + "\n"
+        + "    Each bar is the share of a resource that the load uses. The dots add the"
+        + " headroom.\n";
   }
 
   private static String textBar(Ceiling ceiling) {
@@ -67,7 +70,8 @@ record Bars(List<Ceiling> ceilings) {
   private String html() {
     return Page.figure(
         shown().stream().map(Bars::htmlBar).collect(Collectors.joining()),
-        "What the load needs, of what there is. The hatched part adds the headroom.");
+        "Each bar is the share of a resource that the load uses. The hatched part adds the"
+            + " headroom.");
   }
 
   private static String htmlBar(Ceiling ceiling) {

@@ -10,6 +10,7 @@ import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.StoreOptions;
+import org.beaconrelay.endpoint.bridge.plan.LinkPool;
 import org.beaconrelay.endpoint.bridge.plan.TunnelLimit;
 import org.beaconrelay.endpoint.enrol.StoreSetup;
 import org.beaconrelay.perf.plan.Usage.Basis;
@@ -119,7 +120,13 @@ final class BridgePlan {
   }
 
   private double tunnelsOfInvitation(Workload load) {
-    return load.fleet().podsOfInvitation() * load.fleet().shareOfBridge() * load.tunnels(replicas);
+    return load.hasFleet() ? load.fleet().podsOfInvitation() * tunnelsOfBroker(load) : 0;
+  }
+
+  private double tunnelsOfBroker(Workload load) {
+    Fleet fleet = load.fleet();
+    return fleet.shareOfBridge() * load.tunnels(replicas)
+        + load.given().pairs() / fleet.brokers() / fleet.bridgesLeft();
   }
 
   private static double connections(Workload load) {
@@ -188,6 +195,12 @@ final class BridgePlan {
             Unit.GBIT,
             Basis.RULES,
             Remedy.groups("Add bridges, or give them a faster network (--network-gbit)")));
+    usages.add(
+        Usage.count(
+            "bridge: dials for new pairs",
+            demand.of(Work.BRIDGE_TUNNELS) * Recovery.pendingS(load),
+            LinkPool.CONCURRENT_DIALS,
+            Remedy.groups("Add bridges, or move the relays nearer to them")));
     addTunnels(usages, load);
     addConnections(usages, load);
     if (hasStore()) {

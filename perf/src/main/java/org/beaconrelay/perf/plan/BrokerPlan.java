@@ -3,7 +3,6 @@ package org.beaconrelay.perf.plan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.OptionalDouble;
 import org.beaconrelay.app.endpoints.BufferMemory;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.perf.plan.Usage.Basis;
@@ -14,13 +13,17 @@ import org.beaconrelay.perf.results.Figure;
 /// What each broker needs, if all share the load evenly. A broker moves bytes with the code of a
 /// bridge, so it has the same costs.
 ///
+/// @param node the largest that a broker can get
 /// @param sizedFor the load that the settings are chosen for
-record BrokerPlan(Costs costs, Workload sizedFor) {
+record BrokerPlan(Nodes node, Costs costs, Workload sizedFor) {
   /// The requests in the chart. They cover a broker with little to do, whose code Java has not
   /// compiled.
   private static final double USUAL_CORES = 0.05;
 
   private static final long USUAL_MEMORY_BYTES = 128L << 20;
+
+  /// See docs/capacity.md.
+  private static final long TUNNEL_BYTES = 35 << 10;
 
   /// With fewer connections, a broker is too far from its limit to show it.
   private static final int MANY_CONNECTIONS = 100;
@@ -43,7 +46,8 @@ record BrokerPlan(Costs costs, Workload sizedFor) {
     double underWayBytes = gbit(load) * 1e9 / Byte.SIZE * 2 * load.roundTripS();
     double bytes =
         Math.min(BufferMemory.DEFAULT_BYTES, factor * underWayBytes)
-            + factor * connections(load) * BridgePlan.CONNECTION_BYTES;
+            + factor * connections(load) * BridgePlan.CONNECTION_BYTES
+            + factor * load.given().pairs() / load.fleet().brokers() * TUNNEL_BYTES;
     return USUAL_MEMORY_BYTES + (Math.round(bytes / Figure.BYTES_PER_MIB) << 20);
   }
 
@@ -51,8 +55,12 @@ record BrokerPlan(Costs costs, Workload sizedFor) {
     return demand(load).networkGbit();
   }
 
-  /// @param networkGbit empty if the user has not named it
-  List<Usage> usages(Workload load, OptionalDouble networkGbit) {
+  /// Whether the requests of the chart are too low.
+  boolean needsMore(Workload load, double factor) {
+    return cores(load, factor) > USUAL_CORES || memoryBytes(load, factor) > USUAL_MEMORY_BYTES;
+  }
+
+  List<Usage> usages(Workload load) {
     List<Usage> usages = new ArrayList<>();
     if (connections(sizedFor) >= MANY_CONNECTIONS) {
       usages.add(
@@ -62,16 +70,18 @@ record BrokerPlan(Costs costs, Workload sizedFor) {
               Objects.requireNonNull(EndpointOptions.MAX_CONNECTIONS.defaultValue()),
               Remedy.groups("Divide the connections among more pods")));
     }
-    if (networkGbit.isPresent()) {
-      usages.add(
-          new Usage(
-              "broker: network",
-              gbit(load),
-              networkGbit.getAsDouble(),
-              Unit.GBIT,
-              Basis.RULES,
-              Remedy.groups("Divide the traffic among more pods")));
-    }
+    Demand demand = demand(load);
+    Remedy divide = Remedy.groups("Divide the traffic among more pods");
+    usages.add(
+        new Usage(
+            "broker: cores",
+            costs.busyCores(demand),
+            node.cores(),
+            Unit.CORES,
+            costs.basis(demand),
+            divide));
+    usages.add(
+        new Usage("broker: network", gbit(load), node.gbit(), Unit.GBIT, Basis.RULES, divide));
     return usages;
   }
 }

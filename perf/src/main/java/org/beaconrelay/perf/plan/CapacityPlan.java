@@ -3,7 +3,6 @@ package org.beaconrelay.perf.plan;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -43,13 +42,6 @@ final class CapacityPlan {
       return new Question(workload, relays, bridges, replicas, headroom, choices);
     }
 
-    /// The network that the user has named, which brokers have too.
-    OptionalDouble networkGbit() {
-      return open.contains(Sizing.Choice.BRIDGE_NETWORK)
-          ? OptionalDouble.empty()
-          : OptionalDouble.of(bridges.gbit());
-    }
-
     /// The multiple of the load that each ceiling has to reach.
     double wantedFactor() {
       return 1 / (1 - headroom);
@@ -77,7 +69,7 @@ final class CapacityPlan {
     Workload sizedFor = question.workload().times(sizedFactor);
     this.relays = new RelayPlan(replicas, question.relays(), costs, sizedFor);
     this.bridges = new BridgePlan(replicas, question.bridges(), costs, sizedFor);
-    this.brokers = new BrokerPlan(costs, sizedFor);
+    this.brokers = new BrokerPlan(Sizing.onLargestNodes(question).relays(), costs, sizedFor);
   }
 
   /// Chooses the fewest replicas that carry the load when one has failed, or else the largest
@@ -143,7 +135,7 @@ final class CapacityPlan {
     List<Usage> usages = new ArrayList<>(relays.usages(load));
     if (load.hasFleet()) {
       usages.addAll(bridges.usages(load));
-      usages.addAll(brokers.usages(load, question.networkGbit()));
+      usages.addAll(brokers.usages(load));
     }
     usages.addAll(new Recovery(relays, bridges, costs).usages(load));
     return usages;

@@ -61,7 +61,7 @@ record DeploymentText(CapacityPlan plan) {
 
   Block reasons() {
     return Block.list(
-        Stream.of(sizes(), counts(), route(), endpoints(), oneConnection())
+        Stream.of(sizes(), replicas(), bridges(), route(), endpoints(), oneConnection())
             .filter(reason -> !reason.isEmpty())
             .toList());
   }
@@ -79,25 +79,44 @@ record DeploymentText(CapacityPlan plan) {
     }
     return options.isEmpty()
         ? ""
-        : "The plan has sized the nodes for this load. For nodes that you have, set %s."
+        : "The plan has sized the nodes for this load. To plan for existing nodes, set %s."
             .formatted(String.join(", ", options));
   }
 
-  private String counts() {
-    List<String> more = new ArrayList<>();
-    if (plan.question.replicas().isEmpty() && plan.relays.replicas.deployed() > Replicas.USUAL) {
-      more.add("replicas");
+  private String replicas() {
+    int count = plan.relays.replicas.deployed();
+    if (plan.question.replicas().isPresent()) {
+      return "";
     }
-    if (isChosen(Choice.BRIDGES) && load().fleet().bridges() > Sizing.USUAL_BRIDGES) {
-      more.add("bridges");
+    return count == Replicas.USUAL
+        ? "The plan has three replicas, as the guide to production does. So one is left if a second"
+            + " fails during an upgrade."
+        : "This load needs more replicas than the three of the guide to production.";
+  }
+
+  private String bridges() {
+    int count = load().fleet().bridges();
+    if (!isChosen(Choice.BRIDGES) || count <= Sizing.USUAL_BRIDGES) {
+      return "";
     }
-    return "The guide to production has %d replicas and %d bridges. %s."
-        .formatted(
-            Replicas.USUAL,
-            Sizing.USUAL_BRIDGES,
-            more.isEmpty()
-                ? "With a third replica, one can fail while you upgrade another"
-                : "This load needs more " + String.join(" and ", more));
+    return shortagesWith(load().withBridges(count - 1))
+        .map(
+            usage ->
+                " With fewer, a ceiling is too low (%s). %s."
+                    .formatted(usage.name(), usage.remedy().text()))
+        .limit(1)
+        .collect(
+            Collectors.joining("", "This load needs more bridges than the two of the guide.", ""));
+  }
+
+  /// Those that only the other layout has, even on the largest nodes.
+  private Stream<Usage> shortagesWith(Workload layout) {
+    List<String> own =
+        plan.wanted().stream().filter(usage -> !usage.fits()).map(Usage::name).toList();
+    return CapacityPlan.of(Sizing.onLargestNodes(plan.question.withLoad(layout)), plan.costs)
+        .wanted()
+        .stream()
+        .filter(usage -> !usage.fits() && !own.contains(usage.name()));
   }
 
   private String route() {
@@ -105,19 +124,17 @@ record DeploymentText(CapacityPlan plan) {
       return "";
     }
     if (!load().isDirect()) {
-      return "Endpoints dial a load balancer, as in the guide for Kubernetes. In that for hosts,"
-          + " they dial each replica: ask with --crossing 0.";
+      return "Endpoints dial a load balancer, as in the guide for Kubernetes. If they dial each"
+          + " replica, as in the guide for hosts, add --crossing 0.";
     }
-    Workload balanced = load().withCrossing(OptionalDouble.empty());
-    return plan.withSameReplicas(plan.question.withLoad(balanced)).wanted().stream()
-        .filter(usage -> !usage.fits())
-        .map(Usage::name)
+    return shortagesWith(load().withCrossing(OptionalDouble.empty()))
+        .map(usage -> " Behind a load balancer, a ceiling is too low (%s).".formatted(usage.name()))
+        .limit(1)
         .collect(
             Collectors.joining(
-                "; ",
-                "Endpoints must dial each replica (--crossing 0), as in the guide for hosts. Behind"
-                    + " a load balancer, ceilings would be too low (",
-                ")."));
+                "",
+                "Endpoints must dial each replica (--crossing 0), as in the guide for hosts.",
+                ""));
   }
 
   private String endpoints() {
@@ -126,7 +143,7 @@ record DeploymentText(CapacityPlan plan) {
           + " are the chart's requests, plus that share with headroom.";
     }
     double cores = plan.costs.busyCores(load().ofEndpoints());
-    return "This answer is only for the relays.%s To size bridges and brokers, add --pods."
+    return "To size bridges and brokers, add --pods.%s"
         .formatted(
             cores == 0
                 ? ""
@@ -136,9 +153,14 @@ record DeploymentText(CapacityPlan plan) {
 
   private String oneConnection() {
     double coresPerGbit = plan.costs.of(Work.BRIDGE_BULK).each();
-    return load().ofEndpoints().of(Work.BRIDGE_BULK) * coresPerGbit < NOTABLE_BULK_CORES
+    double cores = load().ofEndpoints().of(Work.BRIDGE_BULK) * coresPerGbit;
+    return cores < NOTABLE_BULK_CORES
         ? ""
-        : "One connection, such as that of a backup, uses one core of its bridge and of its broker. So it carries at most %s, and less over a long distance."
-            .formatted(Amounts.bandwidth(1 / coresPerGbit));
+        : "One connection, such as that of a backup, uses one core of its bridge and of its broker. So it carries at most %s, and less over a long distance.%s"
+            .formatted(
+                Amounts.bandwidth(1 / coresPerGbit),
+                cores > 1
+                    ? " This load needs at least %s at once.".formatted(Amounts.whole(cores))
+                    : "");
   }
 }

@@ -15,6 +15,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.OptionValues;
@@ -78,7 +79,7 @@ public final class PlanCommand extends ToolCommand {
   @Option(
       names = "--clusters",
       paramLabel = "N",
-      description = "Clusters with brokers. Default with --pods: 1")
+      description = "Clusters with brokers. Default with --pods or --bridges: 1")
   private @Nullable Integer clusters;
 
   @Option(
@@ -360,7 +361,9 @@ public final class PlanCommand extends ToolCommand {
   }
 
   private int clusters() {
-    return Objects.requireNonNullElse(clusters, pods == null ? 0 : 1);
+    boolean namesEndpoints =
+        Stream.of(pods, bridges, bridgeCores, bridgeMemoryMib).anyMatch(Objects::nonNull);
+    return Objects.requireNonNullElse(clusters, namesEndpoints ? 1 : 0);
   }
 
   private int pods() {

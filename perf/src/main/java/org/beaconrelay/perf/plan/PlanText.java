@@ -59,8 +59,11 @@ final class PlanText {
   }
 
   private String yes() {
-    return "Yes. Deploy %s, with the settings below.%s"
-        .formatted(deployment(), load.isDirect() ? " Let endpoints dial each replica." : "");
+    return "Yes. Deploy %s, with the settings below.%s%s"
+        .formatted(
+            deployment(),
+            load.isDirect() ? " Let endpoints dial each replica." : "",
+            load.hasFleet() ? "" : " This answer is only for the relays.");
   }
 
   private String lowestCeiling() {

@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import org.beaconrelay.app.endpoints.BufferMemory;
 import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.perf.results.Section;
 import org.beaconrelay.perf.results.Section.Block;
@@ -28,17 +30,32 @@ record SettingsText(CapacityPlan plan) {
     List<Section> sections = new ArrayList<>(List.of(relays(load)));
     if (load.hasFleet()) {
       sections.add(bridges(load));
-      long waitS = (long) Math.ceil(load.recoveryS());
-      if (waitS > Objects.requireNonNull(BrokerOptions.WAIT_TIMEOUT.defaultValue()).toSeconds()) {
-        Map<String, String> lines = Map.of(BrokerOptions.WAIT_TIMEOUT.key(), waitS + "s");
-        sections.add(
-            new Section(
-                "Settings of each broker",
-                file("broker", lines),
-                chart("beacon-endpoint", options(lines, ""))));
-      }
+      brokers(load).ifPresent(sections::add);
     }
     return sections;
+  }
+
+  /// @return empty if the defaults do
+  private Optional<Section> brokers(Workload load) {
+    List<Block> blocks = new ArrayList<>();
+    List<String> values = new ArrayList<>();
+    long waitS = (long) Math.ceil(load.recoveryS());
+    if (waitS > Objects.requireNonNull(BrokerOptions.WAIT_TIMEOUT.defaultValue()).toSeconds()) {
+      Map<String, String> lines = Map.of(BrokerOptions.WAIT_TIMEOUT.key(), waitS + "s");
+      blocks.add(file("broker", lines));
+      values.addAll(options(lines, ""));
+    }
+    double factor = plan.question.wantedFactor();
+    if (plan.brokers.needsMore(load, factor)) {
+      long bytes = BrokerPlan.memoryBytes(load, factor);
+      long limitBytes = BufferMemory.DEFAULT_BYTES + Math.max(BufferMemory.DEFAULT_BYTES, bytes);
+      values.addAll(
+          resourceLines(Math.round(1_000 * plan.brokers.cores(load, factor)), bytes, limitBytes));
+    }
+    blocks.add(chart("beacon-endpoint", values));
+    return values.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Section("Settings of each broker", blocks));
   }
 
   private Section relays(Workload load) {
@@ -146,13 +163,17 @@ record SettingsText(CapacityPlan plan) {
             .max()
             .orElse(0);
     long millicores = (long) Math.ceil(share * cores * 1_000 / MIN_MILLICORES) * MIN_MILLICORES;
-    String memory = "    memory: %dMi".formatted(settings.memoryBytes >> 20);
+    return resourceLines(
+        Math.max(MIN_MILLICORES, millicores), settings.memoryBytes, settings.memoryBytes);
+  }
+
+  private static List<String> resourceLines(long millicores, long requestBytes, long limitBytes) {
     return List.of(
         "resources:",
         "  requests:",
-        "    cpu: %dm".formatted(Math.max(MIN_MILLICORES, millicores)),
-        memory,
+        "    cpu: %dm".formatted(millicores),
+        "    memory: %dMi".formatted(requestBytes >> 20),
         "  limits:",
-        memory);
+        "    memory: %dMi".formatted(limitBytes >> 20));
   }
 }

@@ -60,16 +60,20 @@ record Sizing(Question question, Costs costs) {
     };
   }
 
+  /// The same question with the largest value for each open size.
+  static Question onLargestNodes(Question asked) {
+    Question largest = asked;
+    for (Choice choice : asked.open()) {
+      List<Integer> sizes = sizes(choice);
+      largest = sizes.isEmpty() ? largest : withSize(largest, choice, sizes.getLast());
+    }
+    return largest;
+  }
+
   /// @return if nothing carries the load, the deployment with the fewest shortages
   CapacityPlan plan() {
-    List<Choice> openSizes =
-        question.open().stream().filter(choice -> !sizes(choice).isEmpty()).sorted().toList();
-    Question largest = question;
-    for (Choice choice : openSizes) {
-      largest = withSize(largest, choice, sizes(choice).getLast());
-    }
-    CapacityPlan plan = bestLayout(largest);
-    for (Choice choice : openSizes) {
+    CapacityPlan plan = bestLayout(onLargestNodes(question));
+    for (Choice choice : question.open().stream().sorted().toList()) {
       plan = smallest(plan, choice);
     }
     return plan;

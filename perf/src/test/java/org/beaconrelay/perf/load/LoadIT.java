@@ -270,7 +270,7 @@ final class LoadIT {
       delimiter = '|',
       value = {
         "--keepalive 60s,1s,1 | fewer than two probes",
-        "--keepalive 1s,60s,3 | has not given up 2 vanished peers"
+        "--keepalive 1s,1s,9 | has not closed the links of 2 vanished peers"
       })
   @Needs(root = true)
   void aKeepaliveThatDoesNotShowInTimeFails(String options, String message, @TempDir Path folder)

@@ -163,10 +163,16 @@ final class CapacityPlanTest {
     String fleet = "--clusters=100 --pods=1000 --requests-per-second=20000";
     assertThat(report(fleet))
         .contains("Yes.", "must dial each replica (--crossing 0)", "bridge: ports to the relay")
-        .contains("This load needs more replicas and bridges");
+        .contains("needs more replicas", "needs more bridges");
     assertThat(report(fleet + " --bridges=2 --crossing=50"))
         .contains("No, not with 2 bridges")
         .containsPattern("With --bridges \\d+ --crossing 0, the answer is yes");
+  }
+
+  @Test
+  void saysWhyItTakesManyBridges() throws Exception {
+    assertThat(report("--pods=100000"))
+        .contains("Yes.", "(bridge: --max-tunnels-per-broker). Use more invitations");
   }
 
   @Test
@@ -201,18 +207,28 @@ final class CapacityPlanTest {
   void bulkDataPassesRelaysBridgesAndBrokers() throws Exception {
     assertThat(sized("--pods=4 --gbit-per-second=8"))
         .contains(
-            "| bridge | 2 | 4 | 1 GiB | 25 Gbit/s |", "1.86 of 4 cores", "| broker | 4 | 0.72 |");
+            "| bridge | 2 | 4 | 1 GiB | 25 Gbit/s |",
+            "1.86 of 4 cores",
+            "| broker | 4 | 0.72 |",
+            "cpu: 720m");
     assertThat(sized("--pods=4 --gbit-per-second=8 --cores=2 --bridges=2"))
         .contains("No, not with 2 bridges", "(bridge: cores)");
     assertThat(sized("--gbit-per-second=8"))
-        .contains("only for the relays. The load also takes 1.86 cores at the bridges");
+        .contains("only for the relays", "The load also takes 1.86 cores at the bridges");
+    assertThat(sized("--gbit-per-second=8 --bridges=2 --bridge-cores=1"))
+        .contains("No,", "(bridge: cores)");
+    assertThat(sized("--pods=2 --gbit-per-second=20 --cores=2")).contains("No,", "(broker: cores)");
+    assertThat(sized("--pods=1 --gbit-per-second=40")).contains("No,", "(broker: network)");
   }
 
   @Test
   void pairsAndPairingsAreTunnelsOfTheBridges() throws Exception {
     assertThat(report("--pods=1 --pairs=999 --pairings-per-second=200"))
         .containsPattern("its reserve [^a-z]*yes \\| 1,000 of")
-        .containsPattern("bridge: cores [^a-z]*yes \\| 2 of 16");
+        .containsPattern("bridge: cores [^a-z]*yes \\| 2 of 16")
+        .containsPattern("per-broker [^y]*yes \\| 1,000 of");
+    assertThat(report("--bridges=2 --pairings-per-second=300 --round-trip-ms=200"))
+        .contains("No,", "(bridge: dials for new pairs)");
   }
 
   @Test
