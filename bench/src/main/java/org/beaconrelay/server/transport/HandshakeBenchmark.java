@@ -43,6 +43,8 @@ import org.openjdk.jmh.annotations.Warmup;
 @Warmup(iterations = 5, time = 1)
 @Measurement(iterations = 5, time = 1)
 public class HandshakeBenchmark {
+  private static final int MAX_STEPS = 100;
+
   private final ByteBuffer toRelay = ByteBuffer.allocateDirect(TlsRecords.MAX_LENGTH);
   private final ByteBuffer toEndpoint = ByteBuffer.allocateDirect(TlsRecords.MAX_LENGTH);
   private final ByteBuffer plaintext = ByteBuffer.allocateDirect(TlsRecords.MAX_LENGTH);
@@ -72,7 +74,10 @@ public class HandshakeBenchmark {
       toEndpoint.clear();
       relay.beginHandshake();
       endpoint.beginHandshake();
-      while (relay.getHandshakeStatus() != HandshakeStatus.NOT_HANDSHAKING) {
+      for (int steps = 0; relay.getHandshakeStatus() != HandshakeStatus.NOT_HANDSHAKING; steps++) {
+        if (steps == MAX_STEPS) {
+          throw new SSLException("the handshake is stuck: " + endpoint.getHandshakeStatus());
+        }
         step(endpoint, toEndpoint, toRelay);
         step(relay, toRelay, toEndpoint);
       }
@@ -84,14 +89,13 @@ public class HandshakeBenchmark {
   }
 
   private void step(SSLEngine engine, ByteBuffer input, ByteBuffer output) throws SSLException {
-    if (engine.getHandshakeStatus() == HandshakeStatus.NEED_TASK) {
-      Objects.requireNonNull(engine.getDelegatedTask()).run();
-      engine.wrap(nothing, output); // continues the handshake, although the status asks for input
-    } else if (engine.getHandshakeStatus() == HandshakeStatus.NEED_WRAP) {
-      engine.wrap(nothing, output);
-    } else if (input.position() > 0) {
+    if (input.position() > 0) {
       engine.unwrap(input.flip(), plaintext);
       input.compact();
     }
+    if (engine.getHandshakeStatus() == HandshakeStatus.NEED_TASK) {
+      Objects.requireNonNull(engine.getDelegatedTask()).run();
+    }
+    engine.wrap(nothing, output); // also continues a handshake whose status asks for input
   }
 }
