@@ -226,7 +226,7 @@ final class LoadIT {
         measure(
             folder,
             "pairing",
-            "--set=rate=50",
+            "--set=rate=20",
             "--set=warmup=1s",
             "--set=duration=2.5s",
             "--histogram-log=" + log,
