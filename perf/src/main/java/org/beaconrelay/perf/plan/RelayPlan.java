@@ -2,6 +2,7 @@ package org.beaconrelay.perf.plan;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.RelayOptions;
@@ -108,9 +109,11 @@ final class RelayPlan {
 
   /// 0 if the question names no pairs: a busy broker adds tunnels.
   private double coresOfPair(Workload load) {
-    Demand total = load.total(replicas);
-    Demand traffic = new Demand(total.parts((work, amount) -> work == Work.PAIRINGS ? 0 : amount));
-    return load.given().pairs() == 0 ? 0 : costs.busyCores(traffic) / total.pairs();
+    Demand calls = load.ofEndpoints();
+    double messages = Fleet.MESSAGES_PER_REQUEST * calls.of(Work.BRIDGE_REQUESTS);
+    Demand traffic =
+        new Demand(Map.of(Work.MESSAGES, messages, Work.BULK, calls.of(Work.BRIDGE_BULK)));
+    return load.given().pairs() == 0 ? 0 : costs.busyCores(traffic) / load.total(replicas).pairs();
   }
 
   /// In its process and in the kernel, with full pipes.
