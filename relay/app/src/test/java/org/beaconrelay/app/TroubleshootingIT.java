@@ -328,7 +328,10 @@ final class TroubleshootingIT {
             () -> {
               site.stop(BROKER);
               applying(RELAY, "deny-from", "127.0.0.0/8").run();
+              // A further link could be cut before its rejection, and would soon try again.
+              site.set(BRIDGE, "pool", "1");
               site.start(BRIDGE, List.of()).awaitErr("NOT_ALLOWED");
+              site.reset(BRIDGE, "pool");
               undoing(RELAY, "deny-from").run();
               site.start(BROKER, List.of());
             }));
