@@ -5,8 +5,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /// Polls for conditions that send no notification.
+///
+/// The pause between two polls grows with the wait. Many conditions read a log or ask a process, so
+/// fast polls take the processors from the work that the test waits for.
 public final class Patience {
-  private static final Duration POLL = Duration.ofMillis(1);
+  private static final long MIN_PAUSE_NS = Duration.ofMillis(1).toNanos();
+  private static final long MAX_PAUSE_NS = Duration.ofMillis(50).toNanos();
 
   private Patience() {}
 
@@ -17,10 +21,11 @@ public final class Patience {
   public static void until(Duration atMost, String wanted, BooleanSupplier condition) {
     long startNs = System.nanoTime();
     while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - startNs > atMost.toNanos()) {
+      long waitedNs = System.nanoTime() - startNs;
+      if (waitedNs > atMost.toNanos()) {
         throw new AssertionError("not within " + atMost + ": " + wanted);
       }
-      LockSupport.parkNanos(POLL.toNanos());
+      LockSupport.parkNanos(Math.clamp(waitedNs / 20, MIN_PAUSE_NS, MAX_PAUSE_NS));
     }
   }
 }
