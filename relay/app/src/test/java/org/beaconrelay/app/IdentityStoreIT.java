@@ -312,6 +312,7 @@ final class IdentityStoreIT {
         "it is renewed",
         () -> {
           try {
+            Thread.sleep(Duration.ofSeconds(1)); // each lookup is a process
             return vault("token lookup " + token).contains("last_renewal");
           } catch (Exception e) {
             throw new AssertionError("the token has ended", e);
