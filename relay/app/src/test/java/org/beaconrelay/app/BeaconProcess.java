@@ -126,6 +126,10 @@ class BeaconProcess implements AutoCloseable {
     return Objects.requireNonNull(ready);
   }
 
+  boolean isAlive() {
+    return process.isAlive();
+  }
+
   /// The process as the kernel sees it.
   ProcessFigures figures() {
     return new ProcessFigures(process.pid());
