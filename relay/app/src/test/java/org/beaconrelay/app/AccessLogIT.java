@@ -16,12 +16,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.beaconrelay.app.log.LogReader;
 import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.Patience;
@@ -42,51 +40,33 @@ final class AccessLogIT {
   private static final int KILLS = 3;
 
   @TempDir private Path folder;
-  private final List<BeaconProcess> started = new CopyOnWriteArrayList<>();
+  private Processes processes;
+  private Processes.Command relayCommand;
+  private Processes.Command bridgeCommand;
   private CountingService service;
   private List<String> launcher = List.of();
-
-  private BeaconProcess start(List<String> first, String... more) throws IOException {
-    BeaconProcess process =
-        BeaconProcess.start(
-            launcher, folder, Stream.concat(first.stream(), Stream.of(more)).toList());
-    started.add(process);
-    return process;
-  }
-
-  private final int relayPort = StablePorts.next();
 
   @BeforeEach
   void startService() throws IOException {
     service = new CountingService();
+    processes = new Processes(folder);
+    String relay = "127.0.0.1:" + StablePorts.next();
+    relayCommand = processes.command("relay", "--tls=off", "--listen=" + relay);
+    bridgeCommand =
+        processes.command(
+            "bridge",
+            "--relay=" + relay,
+            "--relay-tls=off",
+            identity(),
+            "--service=app=" + service.address(),
+            "--access-log=" + folder.resolve("access.log"),
+            "--drain-timeout=1s");
   }
 
   @AfterEach
   void stop() throws IOException {
-    started.forEach(BeaconProcess::close);
+    processes.close();
     service.close();
-  }
-
-  private BeaconProcess startRelay() throws IOException {
-    BeaconProcess relay = start(List.of("relay", "--tls=off", "--listen=127.0.0.1:" + relayPort));
-    relay.awaitReady();
-    return relay;
-  }
-
-  private BeaconProcess startBridge(String... options) throws IOException {
-    BeaconProcess bridge =
-        start(
-            List.of(
-                "bridge",
-                "--relay=127.0.0.1:" + relayPort,
-                "--relay-tls=off",
-                identity(),
-                "--service=app=" + service.address(),
-                "--access-log=" + folder.resolve("access.log"),
-                "--drain-timeout=1s"),
-            options);
-    bridge.awaitReady();
-    return bridge;
   }
 
   private String identity() {
@@ -96,12 +76,10 @@ final class AccessLogIT {
   private InetSocketAddress startBroker(String name, String wanted) throws IOException {
     String invitation = Outcome.of("invite", name, "--services=app,down", identity()).out();
     int port = StablePorts.next();
-    start(
-            List.of(
-                "broker",
-                "--invite=" + invitation,
-                "--listen=127.0.0.1:%d=%s".formatted(port, wanted)))
-        .awaitReady();
+    processes
+        .command("broker", "--invite=" + invitation)
+        .launchedBy(launcher)
+        .startReady("--listen=127.0.0.1:%d=%s".formatted(port, wanted));
     return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
   }
 
@@ -134,8 +112,8 @@ final class AccessLogIT {
   @Test
   @Tag("long")
   void hasEveryConnectionAndByteWhileRelaysAreKilled() throws Exception {
-    BeaconProcess relay = startRelay();
-    BeaconProcess bridge = startBridge();
+    BeaconProcess relay = relayCommand.startReady();
+    BeaconProcess bridge = bridgeCommand.startReady();
     InetSocketAddress broker = startBroker("cluster", "app");
     try (ExecutorService callers = Executors.newFixedThreadPool(32)) {
       List<Future<?>> calls = new ArrayList<>();
@@ -151,7 +129,7 @@ final class AccessLogIT {
       for (int kill = 1; kill <= KILLS; kill++) {
         calls.get(kill * CONNECTIONS / (KILLS + 1)).get();
         relay.kill();
-        relay = startRelay();
+        relay = relayCommand.startReady();
       }
       for (Future<?> call : calls) {
         call.get();
@@ -188,9 +166,9 @@ final class AccessLogIT {
 
   @Test
   void addsUpTheLinesOfABrokerThatIsOverItsLimit() throws Exception {
-    startRelay();
+    relayCommand.startReady();
     String admin = "127.0.0.1:" + StablePorts.next();
-    BeaconProcess bridge = startBridge("--max-log-lines-per-broker=11", "--admin=" + admin);
+    BeaconProcess bridge = bridgeCommand.startReady("--max-log-lines-per-broker=11", "--admin=" + admin);
     InetSocketAddress noisy = startBroker("noisy", "app");
     for (int i = 0; i < 50; i++) {
       call(noisy, 10);
@@ -216,13 +194,14 @@ final class AccessLogIT {
   @Test
   @Needs(value = "setpriv", root = true)
   void aGroupReadsOnAfterRotationsIfTheBridgeIsAMember() throws Exception {
-    startRelay();
+    relayCommand.startReady();
     Path log = Files.createFile(folder.resolve("access.log"));
     Files.setAttribute(log, "unix:gid", 4242);
     Files.setAttribute(log, "unix:mode", 0640);
     String script = "umask 077; exec setpriv --groups=4242 --bounding-set=-chown \"$@\"";
     launcher = List.of("sh", "-c", script, "sh");
-    BeaconProcess bridge = startBridge("--retention=10m"); // a file for each second
+    bridgeCommand = bridgeCommand.launchedBy(launcher);
+    BeaconProcess bridge = bridgeCommand.startReady("--retention=10m"); // a file for each second
     InetSocketAddress broker = startBroker("cluster", "app");
     Patience.until(PATIENCE, "a rotation", () -> !rotatedFiles().isEmpty());
     int before = rotatedFiles().size();
@@ -236,7 +215,7 @@ final class AccessLogIT {
         .isEqualTo(0100600);
 
     Files.setAttribute(log, "unix:gid", 4243);
-    bridge = startBridge("--retention=10m");
+    bridge = bridgeCommand.startReady("--retention=10m");
     call(broker, 1);
     bridge.awaitErr("group 4243 can no longer read the log");
     assertThat(Files.getAttribute(log, "unix:mode")).isEqualTo(0100600);
@@ -248,9 +227,9 @@ final class AccessLogIT {
 
   @Test
   void saysWhoWasRefusedAndHowConnectionsEnded() throws Exception {
-    startRelay();
+    relayCommand.startReady();
     BeaconProcess bridge =
-        startBridge(
+        bridgeCommand.startReady(
             "--service=db=" + service.address(), "--service=down=127.0.0.1:" + StablePorts.next());
     for (String wanted : List.of("db", "typo", "down")) {
       try (Socket caller = CountingService.connect(startBroker("for-" + wanted, wanted))) {
