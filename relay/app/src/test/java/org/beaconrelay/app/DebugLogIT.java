@@ -7,10 +7,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.beaconrelay.testing.StablePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,7 +25,8 @@ final class DebugLogIT {
   private static final String SECRET = "[0-9a-fA-F]{16}|[A-Za-z0-9+/_-]{40}";
 
   @TempDir private Path folder;
-  private final List<BeaconProcess> started = new ArrayList<>();
+  private Processes processes;
+  private Processes.Command bridgeCommand;
   private final String relay = "127.0.0.1:" + StablePorts.next();
   private final int brokerPort = StablePorts.next();
   private CountingService service;
@@ -35,49 +34,33 @@ final class DebugLogIT {
   @BeforeEach
   void startRelayAndService() throws IOException {
     service = new CountingService();
-    start(List.of("relay", "--tls=off", "--listen=" + relay));
+    processes = new Processes(folder);
+    processes.command("relay", "--tls=off", "--listen=" + relay).startReady();
+    bridgeCommand =
+        processes.command(
+            "bridge",
+            "--relay=" + relay,
+            "--relay-tls=off",
+            identity(),
+            "--service=app=" + service.address(),
+            "--service=billing=" + service.address());
   }
 
   @AfterEach
   void stop() throws IOException {
-    started.forEach(BeaconProcess::close);
+    processes.close();
     service.close();
-  }
-
-  private BeaconProcess start(List<String> first, String... more) throws IOException {
-    BeaconProcess process =
-        BeaconProcess.start(
-            List.of(), folder, Stream.concat(first.stream(), Stream.of(more)).toList());
-    started.add(process);
-    process.awaitReady();
-    return process;
   }
 
   private String identity() {
     return "--identity=" + folder.resolve("bridge");
   }
 
-  private BeaconProcess startBridge(String... options) throws IOException {
-    return start(
-        List.of(
-            "bridge",
-            "--relay=" + relay,
-            "--relay-tls=off",
-            identity(),
-            "--service=app=" + service.address(),
-            "--service=billing=" + service.address()),
-        options);
-  }
-
   /// Starts a broker that may use only the service `app`.
   private BeaconProcess startBroker(String wanted, String... options) throws IOException {
     String invitation = Outcome.of("invite", "shop", "--services=app", identity()).out();
-    return start(
-        List.of(
-            "broker",
-            "--invite=" + invitation,
-            "--listen=127.0.0.1:%d=%s".formatted(brokerPort, wanted)),
-        options);
+    String listen = "--listen=127.0.0.1:%d=%s".formatted(brokerPort, wanted);
+    return processes.command("broker", "--invite=" + invitation, listen).startReady(options);
   }
 
   private Socket call() throws IOException {
@@ -100,7 +83,7 @@ final class DebugLogIT {
 
   @Test
   void theBrokerExplainsAFailover() throws Exception {
-    BeaconProcess firstBridge = startBridge();
+    BeaconProcess firstBridge = bridgeCommand.startReady();
     BeaconProcess broker = startBroker("app", DEBUG);
     String first;
     int callerPort;
@@ -109,7 +92,7 @@ final class DebugLogIT {
       broker.awaitErr("gives a caller to ");
       first = chosenBy(broker).getFirst();
       callerPort = caller.getLocalPort();
-      BeaconProcess secondBridge = startBridge();
+      BeaconProcess secondBridge = bridgeCommand.startReady();
       firstBridge.kill();
       broker.awaitErr("the tunnel to %s through relay %s has ended: ".formatted(first, relay));
       try (Socket next = call()) {
@@ -138,7 +121,7 @@ final class DebugLogIT {
 
   @Test
   void theBridgeExplainsARefusal() throws Exception {
-    BeaconProcess bridge = startBridge(DEBUG);
+    BeaconProcess bridge = bridgeCommand.startReady(DEBUG);
     startBroker("billing");
 
     try (Socket caller = call()) {
