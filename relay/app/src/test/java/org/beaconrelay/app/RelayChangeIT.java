@@ -10,8 +10,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -32,42 +30,29 @@ final class RelayChangeIT {
   private static final String WRONG_PIN = "12".repeat(32);
 
   @TempDir private Path folder;
-  private final List<BeaconProcess> started = new ArrayList<>();
+  private Processes processes;
+  private Processes.Command bridgeCommand;
   private SteadyRequests requests;
-  private String address;
-  private String pin;
+  private RelayJar relay;
 
   @BeforeEach
   void startRelay() throws Exception {
     requests = SteadyRequests.open();
-    RelayJar relay = RelayJar.readyWithTls(folder);
-    started.add(relay);
-    address = "127.0.0.1:" + relay.address().getPort();
-    pin = relay.readyLine().certificateSha256();
+    processes = new Processes(folder);
+    relay = processes.startRelay();
+    bridgeCommand =
+        processes.command(
+            "bridge", "--identity=" + folder.resolve("bridge"), "--service=" + requests.service());
   }
 
   @AfterEach
   void stop() throws Exception {
-    for (BeaconProcess process : started) {
-      process.kill();
-    }
+    processes.close();
     requests.close();
   }
 
-  private BeaconProcess start(String role, String... options) throws IOException {
-    List<String> arguments = new ArrayList<>(List.of(role, "--identity=" + folder.resolve(role)));
-    arguments.addAll(List.of(options));
-    started.add(BeaconProcess.start(List.of(), folder, arguments));
-    return started.getLast();
-  }
-
-  private BeaconProcess startBridge(String pins) throws IOException {
-    return start(
-        "bridge", "--relay=" + address, "--relay-pin=" + pins, "--service=" + requests.service());
-  }
-
   private BeaconProcess startBroker(Invitation invitation) throws IOException {
-    return start("broker", "--invite=" + invitation.toText(), "--listen=127.0.0.1:0");
+    return processes.startBroker(invitation.toText(), "--identity=" + folder.resolve("broker"));
   }
 
   private BridgeFolder bridgeFolder() throws Exception {
@@ -90,19 +75,20 @@ final class RelayChangeIT {
 
   @Test
   void aBridgePublishesOnlyOptionsThatHaveConnected() throws Exception {
-    startBridge(pin).awaitReady();
-    startBridge(WRONG_PIN).awaitErr("no connection to relay");
-    assertThat(invite().relay()).containsEntry("relay-pin", pin);
+    bridgeCommand.through(relay).startReady();
+    bridgeCommand
+        .start("--relay=127.0.0.1:" + relay.address().getPort(), "--relay-pin=" + WRONG_PIN)
+        .awaitErr("no connection to relay");
+    assertThat(invite().relay()).containsEntry("relay-pin", relay.readyLine().certificateSha256());
   }
 
   @Test
   void aBrokerKeepsItsOptionsUntilTheNewOnesWork() throws Exception {
-    startBridge(pin).awaitReady();
+    bridgeCommand.through(relay).startReady();
     Invitation invitation = invite();
-    RelayJar next = RelayJar.readyWithTls(folder);
-    started.add(next);
-    address = "127.0.0.1:" + next.address().getPort();
-    pin = next.readyLine().certificateSha256();
+    RelayJar next = processes.startRelay();
+    String address = "127.0.0.1:" + next.address().getPort();
+    String pin = next.readyLine().certificateSha256();
     // No bridge is there yet. Earlier versions publish such options.
     Map<String, String> moved = Map.of("relay", address, "relay-pin", pin);
     bridgeFolder().setRelay(moved);
@@ -113,8 +99,8 @@ final class RelayChangeIT {
     BeaconProcess again = startBroker(invitation);
     assertServes(again);
 
-    started.getFirst().kill();
-    startBridge(pin);
+    relay.kill();
+    bridgeCommand.through(next).start();
     again.awaitErr("the new relay options work");
     assertServes(again);
     assertThat(BrokerMembership.open(folder.resolve("broker"), null, Instant.now()).relay())
