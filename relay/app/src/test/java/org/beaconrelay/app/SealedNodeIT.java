@@ -2,7 +2,6 @@ package org.beaconrelay.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,43 +25,33 @@ final class SealedNodeIT {
   private static final int CALLERS = 20;
 
   @TempDir private Path folder;
-  private final List<BeaconProcess> started = new ArrayList<>();
+  private Processes processes;
+  private Processes.Command bridgeCommand;
+  private Processes.Command brokerCommand;
   private VaultCluster vault;
-  private RelayJar relay;
-  private EndpointFiles files;
 
   @BeforeEach
   void startStoreAndRelay() throws Exception {
+    processes = new Processes(folder);
     vault = new VaultCluster(folder);
     vault.start();
     Files.copy(folder.resolve("ca.pem"), folder.resolve("ca-of-vault.pem"));
-    files = EndpointFiles.make(folder);
-    relay = RelayJar.readyWithTls(folder);
-    started.add(relay);
+    EndpointFiles files = EndpointFiles.make(folder);
+    RelayJar relay = processes.startRelay();
+    bridgeCommand = processes.command("bridge").with(files.options("bridge")).through(relay);
+    brokerCommand = processes.command("broker").with(files.options("broker")).through(relay);
   }
 
   @AfterEach
   void stop() {
-    started.forEach(BeaconProcess::close);
+    processes.close();
     vault.close();
   }
 
-  private BeaconProcess start(String role, String... options) throws IOException {
-    List<String> arguments = new ArrayList<>(List.of(role));
-    arguments.addAll(files.options(role));
-    arguments.add("--relay=127.0.0.1:" + relay.address().getPort());
-    arguments.add("--relay-pin=" + relay.readyLine().certificateSha256());
-    arguments.addAll(List.of(options));
-    BeaconProcess process = BeaconProcess.start(List.of(), folder, arguments);
-    started.add(process);
-    process.awaitReady();
-    return process;
-  }
-
-  private BeaconProcess startBridge(int node) throws IOException {
+  private Processes.Command bridgeBeside(int node) {
     String address = "127.0.0.%d:%d".formatted(node, vault.port);
-    return start(
-        "bridge", "--service=vault=" + address, "--health-check=https://" + address + HEALTH);
+    return bridgeCommand.with(
+        "--service=vault=" + address, "--health-check=https://" + address + HEALTH);
   }
 
   /// The status codes of requests, each on a new connection.
@@ -111,17 +100,17 @@ final class SealedNodeIT {
 
   @Test
   void callersAvoidASealedNodeUnlessAllAre() throws Exception {
-    startBridge(3);
-    BeaconProcess ofSealed = startBridge(4);
+    bridgeBeside(3).startReady();
+    BeaconProcess ofSealed = bridgeBeside(4).startReady();
     int admin = StablePorts.next();
-    BeaconProcess broker = start("broker", "--listen=127.0.0.1:0", "--admin=127.0.0.1:" + admin);
+    BeaconProcess broker = brokerCommand.startReady("--listen=127.0.0.1:0", "--admin=127.0.0.1:" + admin);
     awaitAtBroker(admin, 2);
 
     seal(4);
     Patience.until(PATIENCE, "the bridge says why", () -> ofSealed.err().contains("status 503"));
     awaitAtBroker(admin, 1);
     assertThat(call(broker)).containsOnly("200");
-    assertThat(call(start("broker", "--listen=127.0.0.1:0")))
+    assertThat(call(brokerCommand.startReady("--listen=127.0.0.1:0")))
         .as("a new broker")
         .containsOnly("200");
 
