@@ -46,7 +46,8 @@ final class InvitationIT {
   private static final int ROUNDS = Integer.getInteger("beacon.rounds", 4);
 
   @TempDir private Path folder;
-  private final List<BeaconProcess> started = new ArrayList<>();
+  private Processes processes;
+  private Processes.Command bridgeCommand;
   private final List<String> invitations = new ArrayList<>();
   private final StringBuilder logs = new StringBuilder();
 
@@ -55,40 +56,23 @@ final class InvitationIT {
 
   @BeforeEach
   void startRelay() throws Exception {
-    relay = RelayJar.readyWithTls(folder);
+    processes = new Processes(folder);
+    relay = processes.startRelay();
     requests = SteadyRequests.open();
+    bridgeCommand =
+        processes
+            .command("bridge", "--service=" + requests.service(), identity("bridge"))
+            .through(relay);
   }
 
   @AfterEach
   void stop() throws IOException {
-    started.forEach(BeaconProcess::close);
+    processes.close();
     requests.close();
-    relay.close();
-  }
-
-  private BeaconProcess start(String... arguments) throws IOException {
-    BeaconProcess process = BeaconProcess.start(List.of(), folder, List.of(arguments));
-    started.add(process);
-    return process;
   }
 
   private String identity(String name) {
     return "--identity=" + folder.resolve(name);
-  }
-
-  private BeaconProcess startBridge(String... options) throws IOException {
-    List<String> arguments =
-        new ArrayList<>(
-            List.of(
-                "bridge",
-                "--relay=127.0.0.1:" + relay.address().getPort(),
-                "--relay-pin=" + relay.readyLine().certificateSha256(),
-                "--service=" + requests.service(),
-                identity("bridge")));
-    arguments.addAll(List.of(options));
-    BeaconProcess bridge = start(arguments.toArray(String[]::new));
-    bridge.awaitReady();
-    return bridge;
   }
 
   /// Runs a command on the identity of the bridge.
@@ -109,13 +93,6 @@ final class InvitationIT {
     assertThat(outcome.exitCode()).as(outcome.err()).isZero();
     invitations.add(outcome.out());
     return outcome.out();
-  }
-
-  private BeaconProcess startBroker(String invitation, String... options) throws IOException {
-    List<String> arguments =
-        new ArrayList<>(List.of("broker", "--invite=" + invitation, "--listen=127.0.0.1:0"));
-    arguments.addAll(List.of(options));
-    return start(arguments.toArray(String[]::new));
   }
 
   /// Asks the service something that it answers at once.
@@ -142,10 +119,7 @@ final class InvitationIT {
 
   /// Ends all processes.
   private void assertNoSecretIsLogged() throws Exception {
-    for (BeaconProcess process : started) {
-      logs.append(process.killAndReadAll());
-    }
-    logs.append(relay.killAndReadAll());
+    logs.append(processes.killAndReadAll());
     List<String> secrets = new ArrayList<>(invitations);
     for (String invitation : invitations) {
       byte[] key = Invitation.parse(invitation).key().getEncoded();
@@ -157,15 +131,15 @@ final class InvitationIT {
 
   @Test
   void oneLineConnectsTwoSites() throws Exception {
-    BeaconProcess bridge = startBridge();
+    BeaconProcess bridge = bridgeCommand.startReady();
     String invitation = invite("cluster-eu-1");
-    BeaconProcess broker = startBroker(invitation, identity("broker"));
+    BeaconProcess broker = processes.startBroker(invitation, identity("broker"));
     assertThat(ask(broker.awaitReady().address())).isEqualTo("done");
     bridge.awaitErr("broker cluster-eu-1 has a certificate until ");
     assertThat(run("brokers").out()).containsPattern("cluster-eu-1 +enrolled ");
 
     broker.kill();
-    BeaconProcess again = startBroker(invitation, identity("broker"));
+    BeaconProcess again = processes.startBroker(invitation, identity("broker"));
     assertThat(ask(again.awaitReady().address())).isEqualTo("done");
 
     assertThat(run("revoke", "cluster-eu-1").exitCode()).isZero();
@@ -181,8 +155,8 @@ final class InvitationIT {
   void rootActsAsTheOwnerOfTheIdentity() throws Exception {
     Path bridge = Files.createDirectory(folder.resolve("bridge"));
     Files.setAttribute(bridge, "unix:uid", SERVICE_USER);
-    startBridge();
-    BeaconProcess broker = startBroker(invite("cluster"), identity("broker"));
+    bridgeCommand.startReady();
+    BeaconProcess broker = processes.startBroker(invite("cluster"), identity("broker"));
     assertThat(ask(broker.awaitReady().address())).isEqualTo("done");
     try (Stream<Path> files = Files.walk(bridge)) {
       assertThat(files)
@@ -204,7 +178,7 @@ final class InvitationIT {
   @Test
   @Needs(value = "setpriv", root = true)
   void saysThatTheIdentityMayNotBeRead() throws Exception {
-    startBridge();
+    bridgeCommand.startReady();
     Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
     List<String> somebody = List.of("setpriv", "--reuid=" + SERVICE_USER, "--clear-groups");
     for (String command : List.of("brokers", "invite a", "revoke a")) {
@@ -219,11 +193,11 @@ final class InvitationIT {
 
   @Test
   void anInvitationThatIsUsedTwiceLocksBothOut() throws Exception {
-    BeaconProcess bridge = startBridge();
+    BeaconProcess bridge = bridgeCommand.startReady();
     String invitation = invite("cluster");
-    BeaconProcess first = startBroker(invitation);
+    BeaconProcess first = processes.startBroker(invitation);
     assertThat(ask(first.awaitReady().address())).isEqualTo("done");
-    BeaconProcess thief = startBroker(invitation);
+    BeaconProcess thief = processes.startBroker(invitation);
     thief.awaitErr("denies access to this broker: its invitation was used with two keys");
     first.awaitErr("denies access to this broker: its invitation was used with two keys");
     bridge.awaitErr("denies access to broker cluster: its invitation was used with two keys");
@@ -232,11 +206,11 @@ final class InvitationIT {
 
   @Test
   void aLockedOutBrokerDoesNotBlameTheClocksWhenItsCertificateEnds() throws Exception {
-    startBridge("--certificate-lifetime=10s");
+    bridgeCommand.startReady("--certificate-lifetime=10s");
     String invitation = invite("cluster");
-    BeaconProcess broker = startBroker(invitation, "--admin=127.0.0.1:0");
+    BeaconProcess broker = processes.startBroker(invitation, "--admin=127.0.0.1:0");
     assertThat(ask(broker.awaitReady().address())).isEqualTo("done");
-    startBroker(invitation);
+    processes.startBroker(invitation);
 
     broker.awaitErr("the certificate has expired, so callers fail");
     broker.awaitErr("The certificate of this endpoint has expired");
@@ -247,8 +221,8 @@ final class InvitationIT {
 
   @Test
   void openConnectionsEndWithAReusableInvitation() throws Exception {
-    BeaconProcess bridge = startBridge();
-    BeaconProcess broker = startBroker(invite("pods", "--reusable", "--valid=25s"));
+    BeaconProcess bridge = bridgeCommand.startReady();
+    BeaconProcess broker = processes.startBroker(invite("pods", "--reusable", "--valid=25s"));
     InetSocketAddress address = broker.awaitReady().address();
     assertThat(ask(address)).isEqualTo("done");
     assertThat(ask(address, Duration.ofHours(1))).endsWith("Connection reset");
@@ -258,10 +232,10 @@ final class InvitationIT {
 
   @Test
   void anExtendedInvitationKeepsOpenConnectionsBeyondItsFirstEnd() throws Exception {
-    URI bridgeAdmin = adminOf(startBridge("--admin=127.0.0.1:0"));
+    URI bridgeAdmin = adminOf(bridgeCommand.startReady("--admin=127.0.0.1:0"));
     Path file = folder.resolve("invitation");
     Files.writeString(file, invite("pods", "--reusable", "--valid=25s"));
-    BeaconProcess broker = startBroker("@" + file, "--admin=127.0.0.1:0");
+    BeaconProcess broker = processes.startBroker("@" + file, "--admin=127.0.0.1:0");
     InetSocketAddress address = broker.awaitReady().address();
     String metric = "beacon_endpoint_invitation_expiry_timestamp_seconds{broker=\"%s\"}";
     double firstEndS = Metrics.read(adminOf(broker)).get(metric.formatted(""));
@@ -282,7 +256,7 @@ final class InvitationIT {
   void statusAndMetricsShowABridgeCaThatExpiresWithinWeeks() throws Exception {
     Instant created = Instant.now().minus(Duration.ofDays(3600));
     Instant end = BridgeFolder.openOrCreate(folder.resolve("bridge"), () -> created).caEnd();
-    BeaconProcess bridge = startBridge("--admin=127.0.0.1:0");
+    BeaconProcess bridge = bridgeCommand.startReady("--admin=127.0.0.1:0");
 
     assertThat(Outcome.of("status", "--admin=" + bridge.readyLine().value("admin")).out())
         .containsPattern("problem +the bridge CA expires at " + end);
@@ -298,19 +272,19 @@ final class InvitationIT {
 
   @Test
   void anInvitationThatIsIssuedAgainRevokesNothing() throws Exception {
-    startBridge();
-    BeaconProcess first = startBroker(invite("pods", "--reusable"));
-    BeaconProcess second = startBroker(invite("pods", "--again"));
+    bridgeCommand.startReady();
+    BeaconProcess first = processes.startBroker(invite("pods", "--reusable"));
+    BeaconProcess second = processes.startBroker(invite("pods", "--again"));
     assertThat(ask(second.awaitReady().address())).isEqualTo("done");
     assertThat(ask(first.awaitReady().address())).isEqualTo("done");
   }
 
   @Test
   void aBrokerCanGoBackToItsEarlierInvitation() throws Exception {
-    startBridge();
+    bridgeCommand.startReady();
     String first = invite("first");
     for (String invitation : List.of(first, invite("second"), first)) {
-      BeaconProcess broker = startBroker(invitation, identity("broker"));
+      BeaconProcess broker = processes.startBroker(invitation, identity("broker"));
       assertThat(ask(broker.awaitReady().address())).isEqualTo("done");
       broker.terminate();
       broker.awaitEnd();
@@ -319,8 +293,8 @@ final class InvitationIT {
 
   @Test
   void renewsCertificatesWithoutAFailedRequest() throws Exception {
-    startBridge("--certificate-lifetime=20s");
-    BeaconProcess broker = startBroker(invite("cluster"), identity("broker"));
+    bridgeCommand.startReady("--certificate-lifetime=20s");
+    BeaconProcess broker = processes.startBroker(invite("cluster"), identity("broker"));
     InetSocketAddress address = broker.awaitReady().address();
     assertThat(ask(address)).isEqualTo("done");
     requests.startThrough(address);
@@ -330,8 +304,8 @@ final class InvitationIT {
 
   @Test
   void tellsBrokersWhereTheRelayIsNow() throws Exception {
-    BeaconProcess bridge = startBridge("--certificate-lifetime=10s");
-    BeaconProcess broker = startBroker(invite("cluster"), identity("broker"));
+    BeaconProcess bridge = bridgeCommand.startReady("--certificate-lifetime=10s");
+    BeaconProcess broker = processes.startBroker(invite("cluster"), identity("broker"));
     InetSocketAddress address = broker.awaitReady().address();
     assertThat(ask(address)).isEqualTo("done");
 
@@ -339,10 +313,7 @@ final class InvitationIT {
       bridge.terminate();
       bridge.awaitEnd();
       String nextAddress = "127.0.0.1:" + next.address().getPort();
-      startBridge(
-          "--certificate-lifetime=10s",
-          "--relay=" + nextAddress,
-          "--relay-pin=" + next.readyLine().certificateSha256());
+      bridgeCommand.through(next).startReady("--certificate-lifetime=10s");
       // The first certificate can come before the bridge has connected to the next relay.
       broker.awaitErr(
           "are in use: 127.0.0.1:%d,%s".formatted(relay.address().getPort(), nextAddress));
@@ -353,15 +324,15 @@ final class InvitationIT {
 
   @Test
   void continuesWhereverItIsKilled() throws Exception {
-    startBridge("--certificate-lifetime=10s");
+    bridgeCommand.startReady("--certificate-lifetime=10s");
     String invitation = invite("cluster");
     Random random = new Random(1);
     for (int round = 0; round < ROUNDS; round++) {
-      BeaconProcess broker = startBroker(invitation, identity("broker"));
+      BeaconProcess broker = processes.startBroker(invitation, identity("broker"));
       Thread.sleep(500 + random.nextInt(2_000));
       broker.kill();
     }
-    InetSocketAddress address = startBroker(invitation, identity("broker")).awaitReady().address();
+    InetSocketAddress address = processes.startBroker(invitation, identity("broker")).awaitReady().address();
     Patience.until(PATIENCE, "the broker is back", () -> ask(address).equals("done"));
   }
 }
