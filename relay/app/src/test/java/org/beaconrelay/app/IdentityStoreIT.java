@@ -12,7 +12,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -49,16 +48,9 @@ final class IdentityStoreIT {
   private static final int CHANGES = 20;
 
   @TempDir private Path folder;
-  private final List<BeaconProcess> started = new CopyOnWriteArrayList<>();
+  private Processes processes;
+  private Processes.Command bridgeCommand;
   private CountingService service;
-
-  private BeaconProcess start(List<String> first, String... more) throws IOException {
-    BeaconProcess process =
-        BeaconProcess.start(
-            List.of(), folder, Stream.concat(first.stream(), Stream.of(more)).toList());
-    started.add(process);
-    return process;
-  }
 
   private final List<String> said = new CopyOnWriteArrayList<>();
   private final int port = StablePorts.next();
@@ -70,7 +62,9 @@ final class IdentityStoreIT {
   @BeforeEach
   void startAll() throws Exception {
     service = new CountingService();
-    relay = RelayJar.readyWithTls(folder);
+    processes = new Processes(folder);
+    relay = processes.startRelay();
+    bridgeCommand = withBridgeOptions(withStore("bridge"));
     Path log = folder.resolve("vault.log");
     vault =
         new ProcessBuilder(
@@ -96,13 +90,10 @@ final class IdentityStoreIT {
   @AfterEach
   void stop() throws Exception {
     try {
-      for (BeaconProcess process : started) {
-        said.add(process.killAndReadAll());
-      }
+      said.add(processes.killAndReadAll());
     } finally {
-      started.forEach(BeaconProcess::close);
+      processes.close();
       vault.destroyForcibly();
-      relay.close();
       service.close();
     }
     Secrets.assertHidden(String.join("", said), List.of(token, "PRIVATE KEY"));
@@ -152,19 +143,11 @@ final class IdentityStoreIT {
     return outcome.out();
   }
 
-  private BeaconProcess startBridge(List<String> command, String... more) throws IOException {
-    List<String> all = new ArrayList<>(command);
-    all.addAll(
-        List.of(
-            "--relay=127.0.0.1:" + relay.address().getPort(),
-            "--relay-pin=" + relay.readyLine().certificateSha256(),
-            "--service=" + service.address(),
-            "--drain-timeout=1s"));
-    return start(all, more);
-  }
-
-  private BeaconProcess startBroker(String invitation) throws IOException {
-    return start(List.of("broker", "--invite=" + invitation, "--listen=127.0.0.1:0"));
+  private Processes.Command withBridgeOptions(List<String> arguments) {
+    return processes
+        .command(arguments)
+        .through(relay)
+        .with("--service=" + service.address(), "--drain-timeout=1s");
   }
 
   private static void atOnce(List<Runnable> tasks) throws Exception {
@@ -190,9 +173,9 @@ final class IdentityStoreIT {
     int admin = StablePorts.next();
     List<BeaconProcess> bridges =
         List.of(
-            startBridge(withStore("bridge"), "--admin=127.0.0.1:" + admin),
-            startBridge(withStore("bridge")),
-            startBridge(withStore("bridge")));
+            bridgeCommand.start("--admin=127.0.0.1:" + admin),
+            bridgeCommand.start(),
+            bridgeCommand.start());
     bridges.getFirst().awaitErr("there is no bridge CA");
     assertThat(List.of(probe(admin, "/livez"), probe(admin, "/readyz"))).containsExactly(200, 503);
     Set<String> hashes = ConcurrentHashMap.newKeySet();
@@ -217,7 +200,7 @@ final class IdentityStoreIT {
     assertThat(list).filteredOn(line -> line.contains(" revoked ")).hasSize(CHANGES);
     assertThat(list).filteredOn(line -> line.contains(" invited ")).hasSize(CHANGES);
 
-    BeaconProcess broker = startBroker(succeed("invite", "cluster"));
+    BeaconProcess broker = processes.startBroker(succeed("invite", "cluster"));
     try (Socket open = CountingService.connect(broker.awaitReady().address())) {
       assertThat(CountingService.answers(open, 1)).isTrue();
       vault("operator seal");
@@ -259,7 +242,7 @@ final class IdentityStoreIT {
     succeed("store", "create");
     String health = "--health-check=http://127.0.0.1:%d/v1/sys/health".formatted(port);
 
-    Outcome outcome = startBridge(withStore("check", "--json"), health).awaitEnd();
+    Outcome outcome = withBridgeOptions(withStore("check", "--json")).start(health).awaitEnd();
     assertReadsTheStore(CheckResult.of(outcome), "health");
   }
 
@@ -275,9 +258,8 @@ final class IdentityStoreIT {
     succeed("store", "create");
     int admin = StablePorts.next();
     BeaconProcess bridge =
-        startBridge(withStore("bridge"), "--admin=127.0.0.1:" + admin, "--store-max-age=15s");
-    bridge.awaitReady();
-    BeaconProcess broker = startBroker(succeed("invite", "cluster"));
+        bridgeCommand.startReady("--admin=127.0.0.1:" + admin, "--store-max-age=15s");
+    BeaconProcess broker = processes.startBroker(succeed("invite", "cluster"));
     InetSocketAddress address = broker.awaitReady().address();
     try (Socket open = CountingService.connect(address)) {
       assertThat(CountingService.answers(open, 1)).isTrue();
@@ -303,7 +285,7 @@ final class IdentityStoreIT {
 
   @Test
   void aBridgeRenewsItsTokenAlsoWhileItWaits() throws Exception {
-    BeaconProcess bridge = startBridge(withStore("bridge"));
+    BeaconProcess bridge = bridgeCommand.start();
     bridge.awaitErr("is renewed only up to its maximum age");
     token = vault("token create -policy=beacon -period=15s -field=token").strip();
     Files.writeString(folder.resolve("token"), token);
@@ -324,13 +306,13 @@ final class IdentityStoreIT {
   @Test
   void aBrokerEnrolsAtAnotherBridgeIfOneIsCutOffFromTheStore() throws Exception {
     succeed("store", "create");
-    startBridge(withStore("bridge")).awaitReady();
+    bridgeCommand.startReady();
     String invitation = succeed("invite", "pods", "--reusable");
     Files.writeString(folder.resolve("other"), token);
     BeaconProcess cutOff = startAsService("other");
     cutOff.awaitReady();
     Files.writeString(folder.resolve("other"), "withdrawn");
-    try (Socket caller = CountingService.connect(startBroker(invitation).awaitReady().address())) {
+    try (Socket caller = CountingService.connect(processes.startBroker(invitation).awaitReady().address())) {
       assertThat(CountingService.answers(caller, 1)).isTrue();
     }
     cutOff.awaitErr("cannot issue a certificate");
@@ -339,9 +321,8 @@ final class IdentityStoreIT {
   @Test
   void aRevocationPassesAnExhaustedRateLimitAndOutlivesARollback() throws Exception {
     succeed("store", "create");
-    BeaconProcess bridge = startBridge(withStore("bridge"));
-    bridge.awaitReady();
-    startBroker(succeed("invite", "cluster")).awaitReady();
+    BeaconProcess bridge = bridgeCommand.startReady();
+    processes.startBroker(succeed("invite", "cluster")).awaitReady();
     String version =
         find("current_version +(\\d+)", vault("kv metadata get beacon/identity/brokers"));
     assertThat(run("revoke", "cluster").err()).contains("Each bridge that can read the store");
@@ -398,23 +379,10 @@ final class IdentityStoreIT {
   }
 
   private BeaconProcess startAsService(String tokenFile) throws IOException {
-    List<String> arguments =
-        new ArrayList<>(
-            List.of(
-                "bridge",
-                "--identity-store=http://127.0.0.1:" + port,
-                "--store-token-file=" + folder.resolve(tokenFile),
-                "--relay=127.0.0.1:" + relay.address().getPort(),
-                "--relay-pin=" + relay.readyLine().certificateSha256(),
-                "--service=" + service.address(),
-                "--drain-timeout=1s"));
-    BeaconProcess process =
-        BeaconProcess.start(
-            List.of("env", "RUNTIME_DIRECTORY=" + Files.createDirectories(folder.resolve("run"))),
-            folder,
-            arguments);
-    started.add(process);
-    return process;
+    Path runtime = Files.createDirectories(folder.resolve("run"));
+    return withBridgeOptions(List.of("bridge", "--identity-store=http://127.0.0.1:" + port))
+        .launchedBy(List.of("env", "RUNTIME_DIRECTORY=" + runtime))
+        .start("--store-token-file=" + folder.resolve(tokenFile));
   }
 
   @Test
@@ -425,7 +393,7 @@ final class IdentityStoreIT {
     BeaconProcess earlier = startAsService("old");
     earlier.awaitReady();
     try (Socket open =
-        CountingService.connect(startBroker(succeed("invite", "cluster")).awaitReady().address())) {
+        CountingService.connect(processes.startBroker(succeed("invite", "cluster")).awaitReady().address())) {
       assertThat(CountingService.answers(open, 1)).isTrue();
       assertThat(startAsService("missing").awaitEnd().err())
           .contains("the earlier process goes on");
@@ -441,21 +409,22 @@ final class IdentityStoreIT {
   @Test
   void aDirectoryMovesThereAndNoOtherMountGetsItsKey() throws Exception {
     String directory = folder.resolve("bridge").toString();
-    BeaconProcess before = startBridge(List.of("bridge", "--identity=" + directory));
-    before.awaitReady();
+    Processes.Command fromDirectory =
+        withBridgeOptions(List.of("bridge", "--identity=" + directory));
+    BeaconProcess before = fromDirectory.startReady();
     InetSocketAddress broker =
-        startBroker(Outcome.of("invite", "cluster", "--identity=" + directory).out())
+        processes.startBroker(Outcome.of("invite", "cluster", "--identity=" + directory).out())
             .awaitReady()
             .address();
     succeed("store", "import", directory);
     assertThat(succeed("ca")).isEqualTo(Outcome.of("ca", "--identity=" + directory).out());
     assertThat(Outcome.of("revoke", "cluster", "--identity=" + directory).err())
         .contains("imported", "still has access");
-    Outcome refused = startBridge(List.of("bridge", "--identity=" + directory)).awaitEnd();
+    Outcome refused = fromDirectory.start().awaitEnd();
     assertThat(refused.exitCode()).isEqualTo(78);
     assertThat(refused.err()).contains("--identity-store", "delete the file `imported`");
     before.awaitErr("revocations there do not arrive here");
-    startBridge(withStore("bridge")).awaitReady();
+    bridgeCommand.startReady();
     before.terminate();
     before.awaitExitCode();
     try (Socket caller = CountingService.connect(broker)) {
