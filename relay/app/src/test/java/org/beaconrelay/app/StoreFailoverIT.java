@@ -21,7 +21,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.endpoint.pki.CertificateAuthority;
 import org.beaconrelay.testing.Needs;
@@ -45,7 +44,7 @@ final class StoreFailoverIT {
   private static final int CALLERS = 8;
 
   @TempDir private Path folder;
-  private final List<BeaconProcess> started = new ArrayList<>();
+  private Processes processes;
   private final List<BeaconProcess> bridges = new ArrayList<>();
   private final List<Integer> adminPorts = new ArrayList<>();
   private final Queue<String> failures = new ConcurrentLinkedQueue<>();
@@ -63,7 +62,8 @@ final class StoreFailoverIT {
   @BeforeEach
   void startAll() throws Exception {
     service = new CountingService();
-    relay = RelayJar.readyWithTls(folder);
+    processes = new Processes(folder);
+    relay = processes.startRelay();
     vault = new VaultCluster(folder);
     vault.start();
     Files.writeString(folder.resolve("policy"), IdentityStoreIT.policyOfManual());
@@ -78,16 +78,15 @@ final class StoreFailoverIT {
     replace("token", newToken());
     replaceJwt();
     command("store", "create");
-    startBridge("--store-token-file=" + folder.resolve("token"));
-    startBridge("--store-role=bridge", "--store-login=jwt", "--store-jwt-file=" + folder + "/jwt");
+    addBridge("--store-token-file=" + folder.resolve("token"));
+    addBridge("--store-role=bridge", "--store-login=jwt", "--store-jwt-file=" + folder + "/jwt");
   }
 
   @AfterEach
   void stop() throws IOException {
     isOver = true;
-    started.forEach(BeaconProcess::close);
+    processes.close();
     vault.close();
-    relay.close();
     service.close();
   }
 
@@ -127,56 +126,39 @@ final class StoreFailoverIT {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
   }
 
-  private BeaconProcess start(List<String> arguments) throws IOException {
-    BeaconProcess process =
-        BeaconProcess.start(
-            List.of("env", "JAVA_TOOL_OPTIONS=-Djdk.net.hosts.file=" + folder.resolve("hosts")),
-            folder,
-            arguments);
-    started.add(process);
-    return process;
+  private Processes.Command withHostsFile(String... arguments) {
+    String hosts = "JAVA_TOOL_OPTIONS=-Djdk.net.hosts.file=" + folder.resolve("hosts");
+    return processes.command(arguments).launchedBy(List.of("env", hosts));
   }
 
-  private List<String> withStore(List<String> first, String... more) {
-    return Stream.of(
-            first,
-            List.of(more),
-            List.of(
-                "--identity-store=https://%s:%d".formatted(VaultCluster.NAME, vault.port),
-                "--store-ca=" + folder.resolve("all-ca.pem")))
-        .flatMap(List::stream)
-        .toList();
+  private Processes.Command withStore(String... arguments) {
+    return withHostsFile(arguments)
+        .with(
+            "--identity-store=https://%s:%d".formatted(VaultCluster.NAME, vault.port),
+            "--store-ca=" + folder.resolve("all-ca.pem"));
   }
 
   private String command(String... arguments) throws Exception {
     Outcome outcome =
-        start(withStore(List.of(arguments), "--store-token-file=" + folder.resolve("operator")))
-            .awaitEnd();
+        withStore(arguments).start("--store-token-file=" + folder.resolve("operator")).awaitEnd();
     assertThat(outcome.exitCode()).as(outcome.err()).isZero();
     return outcome.out();
   }
 
-  private void startBridge(String... login) throws IOException {
+  private void addBridge(String... login) throws IOException {
     adminPorts.add(StablePorts.next());
     bridges.add(
-        start(
-            withStore(
-                List.of(
-                    "bridge",
-                    "--relay=127.0.0.1:" + relay.address().getPort(),
-                    "--relay-pin=" + relay.readyLine().certificateSha256(),
-                    "--service=" + service.address(),
-                    "--admin=127.0.0.1:" + adminPorts.getLast(),
-                    "--certificate-lifetime=2m"),
-                login)));
-    bridges.getLast().awaitReady();
+        withStore("bridge", "--service=" + service.address(), "--certificate-lifetime=2m")
+            .through(relay)
+            .with("--admin=127.0.0.1:" + adminPorts.getLast())
+            .startReady(login));
   }
 
   /// Waits until it has a tunnel to each bridge.
   private BeaconProcess startBroker(String name) throws Exception {
     BeaconProcess broker =
-        start(List.of("broker", "--invite=" + command("invite", name), "--listen=127.0.0.1:0"));
-    broker.awaitReady();
+        withHostsFile("broker", "--invite=" + command("invite", name), "--listen=127.0.0.1:0")
+            .startReady();
     for (int admin : adminPorts) {
       Patience.until(
           PATIENCE,
