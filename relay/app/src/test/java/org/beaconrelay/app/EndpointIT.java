@@ -14,7 +14,6 @@ import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -46,9 +45,11 @@ final class EndpointIT {
 
   private EndpointFiles files;
   private ServerSocket service;
+  private Processes processes;
 
   @BeforeEach
   void makeCertificatesAndService() throws Exception {
+    processes = new Processes(folder);
     files = EndpointFiles.make(folder);
     service = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     service.setSoTimeout(TIMEOUT_MS);
@@ -56,6 +57,7 @@ final class EndpointIT {
 
   @AfterEach
   void closeService() throws IOException {
+    processes.close();
     service.close();
   }
 
@@ -63,28 +65,19 @@ final class EndpointIT {
     return address.getAddress().getHostAddress() + ":" + address.getPort();
   }
 
-  private BeaconProcess start(String role, String ca, InetSocketAddress relay, String... options)
-      throws IOException {
-    List<String> arguments =
-        new ArrayList<>(List.of(role, "--relay", hostPort(relay), "--ca", files.path(ca)));
-    arguments.addAll(
-        List.of("--cert", files.path(role + ".pem"), "--key", files.path(role + ".key")));
-    arguments.addAll(List.of(options));
-    return BeaconProcess.start(List.of(), folder, arguments);
+  private Processes.Command endpoint(String role, String ca, InetSocketAddress relay) {
+    return processes
+        .command(role, "--relay", hostPort(relay), "--ca", files.path(ca))
+        .with("--cert", files.path(role + ".pem"), "--key", files.path(role + ".key"));
   }
 
-  private BeaconProcess startBridge(InetSocketAddress relay, String... options) throws IOException {
-    List<String> arguments =
-        new ArrayList<>(
-            List.of("--service", hostPort((InetSocketAddress) service.getLocalSocketAddress())));
-    arguments.addAll(List.of(options));
-    return start("bridge", "ca.pem", relay, arguments.toArray(String[]::new));
+  private Processes.Command bridgeAt(InetSocketAddress relay) {
+    return endpoint("bridge", "ca.pem", relay)
+        .with("--service", hostPort((InetSocketAddress) service.getLocalSocketAddress()));
   }
 
-  private BeaconProcess startBroker(InetSocketAddress relay, String... options) throws IOException {
-    List<String> arguments = new ArrayList<>(List.of("--listen", "127.0.0.1:0"));
-    arguments.addAll(List.of(options));
-    return start("broker", "ca.pem", relay, arguments.toArray(String[]::new));
+  private Processes.Command brokerAt(InetSocketAddress relay) {
+    return endpoint("broker", "ca.pem", relay).with("--listen", "127.0.0.1:0");
   }
 
   private static Socket connect(BeaconProcess broker) throws IOException {
@@ -128,8 +121,8 @@ final class EndpointIT {
   @Test
   void carriesBytesExactlyAndDrainsOnSigterm() throws Exception {
     try (RelayJar relay = RelayJar.readyWithTls(folder);
-        BeaconProcess bridge = startBridge(relay.address(), "--relay-pin", pinOf(relay));
-        BeaconProcess broker = startBroker(relay.address(), "--relay-pin", pinOf(relay))) {
+        BeaconProcess bridge = bridgeAt(relay.address()).start("--relay-pin", pinOf(relay));
+        BeaconProcess broker = brokerAt(relay.address()).start("--relay-pin", pinOf(relay))) {
       assertThat(bridge.awaitReady().text())
           .isEqualTo(
               "ready relay=%s service=%s"
@@ -176,8 +169,8 @@ final class EndpointIT {
       "--drain-timeout=off"
     };
     try (RelayJar relay = RelayJar.ready(folder);
-        BeaconProcess bridge = startBridge(relay.address(), "--relay-tls", "off");
-        BeaconProcess broker = startBroker(relay.address(), options);
+        BeaconProcess bridge = bridgeAt(relay.address()).start("--relay-tls", "off");
+        BeaconProcess broker = brokerAt(relay.address()).start(options);
         Socket caller = connect(broker);
         Socket callee = accept()) {
       assertMoved(randomBytes(1), callee, caller);
@@ -205,17 +198,14 @@ final class EndpointIT {
   @Test
   @Needs("prlimit")
   void connectionsLeaveTheBridgeSomeDescriptors() throws Exception {
-    List<String> arguments =
-        new ArrayList<>(
-            List.of("bridge", "--relay-tls=off", "--service=127.0.0.1:" + service.getLocalPort()));
-    arguments.addAll(files.options("bridge"));
     int limit = 160 + 4 * Runtime.getRuntime().availableProcessors();
     List<Socket> sockets = new CopyOnWriteArrayList<>();
     try (RelayJar relay = RelayJar.ready(folder)) {
-      arguments.add("--relay=" + hostPort(relay.address()));
       try (BeaconProcess bridge =
-              BeaconProcess.start(List.of("prlimit", "--nofile=" + limit), folder, arguments);
-          BeaconProcess broker = startBroker(relay.address(), "--relay-tls=off")) {
+              bridgeAt(relay.address())
+                  .launchedBy(List.of("prlimit", "--nofile=" + limit))
+                  .start("--relay-tls=off");
+          BeaconProcess broker = brokerAt(relay.address()).start("--relay-tls=off")) {
         Thread.ofVirtual()
             .start(
                 new FutureTask<>(
@@ -250,9 +240,9 @@ final class EndpointIT {
   @Test
   void resetsConnectionsAfterTheDrainTimeout() throws Exception {
     try (RelayJar relay = RelayJar.ready(folder, "--require-proof", "on");
-        BeaconProcess bridge = startBridge(relay.address(), "--relay-tls", "off");
+        BeaconProcess bridge = bridgeAt(relay.address()).start("--relay-tls", "off");
         BeaconProcess broker =
-            startBroker(relay.address(), "--relay-tls", "off", "--drain-timeout", "100ms")) {
+            brokerAt(relay.address()).start("--relay-tls", "off", "--drain-timeout", "100ms")) {
       bridge.awaitReady();
       try (Socket caller = connect(broker);
           Socket callee = accept()) {
@@ -269,13 +259,13 @@ final class EndpointIT {
   void retriesUntilTheRelayIsUp() throws Exception {
     InetSocketAddress later =
         new InetSocketAddress(InetAddress.getLoopbackAddress(), StablePorts.next());
-    try (BeaconProcess bridge = startBridge(later, "--relay-tls", "off")) {
+    try (BeaconProcess bridge = bridgeAt(later).start("--relay-tls", "off")) {
       bridge.awaitErr("no connection to relay %s: connection refused\n".formatted(hostPort(later)));
       try (RelayJar relay =
           RelayJar.start(folder, "--listen", hostPort(later), "--require-proof", "on")) {
         relay.awaitReady();
         bridge.awaitReady();
-        try (BeaconProcess broker = startBroker(later, "--relay-tls", "off");
+        try (BeaconProcess broker = brokerAt(later).start("--relay-tls", "off");
             Socket caller = connect(broker);
             Socket callee = accept()) {
           assertMoved(randomBytes(1), caller, callee);
@@ -296,8 +286,8 @@ final class EndpointIT {
                 files.path("relay.pem"),
                 "--tls-key",
                 files.path("relay.key"));
-        BeaconProcess right = startBridge(relay.address(), "--relay-ca", files.path("relay.pem"));
-        BeaconProcess wrong = startBridge(relay.address(), "--relay-ca", files.path("other.pem"))) {
+        BeaconProcess right = bridgeAt(relay.address()).start("--relay-ca", files.path("relay.pem"));
+        BeaconProcess wrong = bridgeAt(relay.address()).start("--relay-ca", files.path("other.pem"))) {
       right.awaitReady();
       wrong.awaitErr("no connection to relay %s: ".formatted(hostPort(relay.address())));
       assertNeverReady(wrong);
@@ -308,7 +298,7 @@ final class EndpointIT {
   void rejectsARelayWithAnotherPin() throws Exception {
     String other = "5a".repeat(32);
     try (RelayJar relay = RelayJar.readyWithTls(folder);
-        BeaconProcess bridge = startBridge(relay.address(), "--relay-pin", other)) {
+        BeaconProcess bridge = bridgeAt(relay.address()).start("--relay-pin", other)) {
       bridge.awaitErr(
           "relay %s: the relay's certificate has the SHA-256 %s, but the pin is %s\n"
               .formatted(hostPort(relay.address()), pinOf(relay), other));
@@ -329,10 +319,10 @@ final class EndpointIT {
     CertificateAuthority other = CertificateAuthority.create("other", InstantSource.system());
     Files.writeString(folder.resolve("other.pem"), other.own().certificatePem());
     try (RelayJar relay = RelayJar.ready(folder, "--require-proof", "on");
-        BeaconProcess bridge = startBridge(relay.address(), "--relay-tls", "off")) {
+        BeaconProcess bridge = bridgeAt(relay.address()).start("--relay-tls", "off")) {
       bridge.awaitReady();
       try (BeaconProcess refused =
-          start("broker", "other.pem", relay.address(), "--listen", "127.0.0.1:0")) {
+          endpoint("broker", "other.pem", relay.address()).start("--listen", "127.0.0.1:0")) {
         Outcome outcome = refused.awaitEnd();
         assertThat(outcome.err())
             .contains(": is not issued by this bridge CA itself")
@@ -341,11 +331,7 @@ final class EndpointIT {
       }
       files.write("broker", other.issueBroker(Validity.LEAF));
       try (BeaconProcess broker =
-              start(
-                  "broker",
-                  "other.pem",
-                  relay.address(),
-                  "--relay-tls=off",
+              endpoint("broker", "other.pem", relay.address()).start("--relay-tls=off",
                   "--listen=127.0.0.1:0",
                   "--wait-timeout=1s");
           Socket caller = connect(broker)) {
@@ -362,9 +348,9 @@ final class EndpointIT {
     TestPki.create(folder)
         .issue("bridge", "extendedKeyUsage=serverAuth", "subjectAltName=DNS:store.prod.svc");
     try (RelayJar relay = RelayJar.ready(folder, "--require-proof", "on");
-        BeaconProcess silent = startBridge(relay.address(), "--relay-tls", "off");
+        BeaconProcess silent = bridgeAt(relay.address()).start("--relay-tls", "off");
         BeaconProcess open =
-            startBridge(relay.address(), "--relay-tls", "off", "--show-names", "on")) {
+            bridgeAt(relay.address()).start("--relay-tls", "off", "--show-names", "on")) {
       silent.awaitErr("beacon: warning: the certificate of --cert contains names");
       silent.awaitErr(
           "no connection to relay %s: the relay demands a proof, but this end's certificate contains names"
@@ -377,7 +363,7 @@ final class EndpointIT {
   @Test
   void saysThatThePortIsInUse() throws Exception {
     InetSocketAddress taken = (InetSocketAddress) service.getLocalSocketAddress();
-    try (BeaconProcess broker = start("broker", "ca.pem", taken, "--listen", hostPort(taken))) {
+    try (BeaconProcess broker = endpoint("broker", "ca.pem", taken).start("--listen", hostPort(taken))) {
       Outcome outcome = broker.awaitEnd();
       assertThat(outcome.err())
           .startsWith(
