@@ -43,11 +43,13 @@ final class Deployment implements AutoCloseable {
   private final Networks networks;
   private final EndpointFiles files;
   private final String[] relayOptions;
+  private final Processes processes;
   private final Map<Party, BeaconProcess> beacons = new EnumMap<>(Party.class);
   private @Nullable Process service;
 
   private Deployment(Path folder, Networks networks, EndpointFiles files, String... relayOptions) {
     this.folder = folder;
+    this.processes = new Processes(folder);
     this.networks = networks;
     this.files = files;
     this.relayOptions = relayOptions;
@@ -142,12 +144,8 @@ final class Deployment implements AutoCloseable {
 
   private void start(Party party, String host, List<String> common, String... options)
       throws Exception {
-    List<String> arguments = new ArrayList<>(List.of(command(party)));
-    arguments.addAll(common);
-    arguments.addAll(List.of(options));
-    BeaconProcess process = BeaconProcess.start(networks.at(host), folder, arguments);
-    beacons.put(party, process);
-    process.awaitReady();
+    Processes.Command line = processes.command(command(party)).with(common);
+    beacons.put(party, line.launchedBy(networks.at(host)).startReady(options));
   }
 
   private static String command(Party party) {
@@ -240,7 +238,7 @@ final class Deployment implements AutoCloseable {
 
   @Override
   public void close() throws Exception {
-    beacons.values().forEach(BeaconProcess::close);
+    processes.close();
     if (service != null) {
       service.destroyForcibly();
     }

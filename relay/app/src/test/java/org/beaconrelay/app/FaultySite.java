@@ -56,10 +56,12 @@ final class FaultySite implements AutoCloseable {
   private final Map<String, Map<String, String>> options = new HashMap<>();
   private final Map<String, Map<String, String>> original = new HashMap<>();
   private final Map<String, BeaconProcess> running = new HashMap<>();
+  private final Processes processes;
   private int invitations;
 
   FaultySite(Path folder) throws Exception {
     this.folder = folder;
+    processes = new Processes(folder);
     service = startService(Duration.ofDays(1));
     expiredService = startService(Duration.ofMinutes(-1));
     file("store-token", "token");
@@ -191,8 +193,10 @@ final class FaultySite implements AutoCloseable {
   BeaconProcess start(String part, List<String> launcher) throws Exception {
     stop(part);
     BeaconProcess process =
-        BeaconProcess.start(
-            launcher, folder, List.of(part, configOf(part), "--admin", option(part, "admin")));
+        processes
+            .command(part, configOf(part), "--admin", option(part, "admin"))
+            .launchedBy(launcher)
+            .start();
     running.put(part, process);
     return process;
   }
@@ -232,7 +236,7 @@ final class FaultySite implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    running.values().forEach(BeaconProcess::close);
+    processes.close();
     store.close();
     service.close();
     expiredService.close();

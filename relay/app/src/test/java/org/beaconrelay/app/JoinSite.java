@@ -10,9 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.beaconrelay.app.log.JsonLine;
 import org.beaconrelay.testing.Patience;
@@ -31,10 +29,11 @@ final class JoinSite implements AutoCloseable {
   final RelayJar relay;
   final String audience;
   private final Process vault;
-  private final List<BeaconProcess> started = new CopyOnWriteArrayList<>();
+  private final Processes processes;
 
   JoinSite(Path folder) throws Exception {
     this.folder = folder;
+    processes = new Processes(folder);
     vault =
         new ProcessBuilder(
                 Tools.find("vault"),
@@ -47,7 +46,7 @@ final class JoinSite implements AutoCloseable {
             .redirectErrorStream(true)
             .redirectOutput(folder.resolve("vault.log").toFile())
             .start();
-    relay = RelayJar.readyWithTls(folder);
+    relay = processes.startRelay();
     Files.writeString(folder.resolve("policy"), IdentityStoreIT.policyOfManual());
     Files.writeString(
         folder.resolve("bridge.conf"),
@@ -133,20 +132,13 @@ final class JoinSite implements AutoCloseable {
   }
 
   BeaconProcess start(List<String> arguments) throws IOException {
-    BeaconProcess process = BeaconProcess.start(List.of(), folder, arguments);
-    started.add(process);
-    return process;
+    return processes.command(arguments).start();
   }
 
   BeaconProcess startBridge(String lifetime) throws IOException {
-    BeaconProcess bridge =
-        start(
-            configured(
-                "bridge",
-                "--certificate-lifetime=" + lifetime,
-                "--access-log=" + folder.resolve("access.log")));
-    bridge.awaitReady();
-    return bridge;
+    return processes
+        .command(configured("bridge", "--certificate-lifetime=" + lifetime))
+        .startReady("--access-log=" + folder.resolve("access.log"));
   }
 
   /// The lines of the access log with this value in a field.
@@ -169,14 +161,11 @@ final class JoinSite implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    started.forEach(BeaconProcess::close);
+    processes.close();
     vault.destroyForcibly();
-    relay.close();
     service.close();
-    String said = started.stream().map(BeaconProcess::allErr).collect(Collectors.joining());
     assertThat(
-            said
-                + relay.allErr()
+            processes.allErr()
                 + accesses("event", "certified").toList()
                 + accesses("event", "denied").toList())
         .doesNotContain("eyJ", "beaconjoin1_", "hvs.", "hvb.", audience);
