@@ -33,18 +33,19 @@ final class NotAppliedIT {
   @TempDir private Path runtime;
 
   private final URI admin = URI.create("http://127.0.0.1:" + StablePorts.next());
-  private final List<BeaconProcess> started = new ArrayList<>();
+  private Processes processes;
   private Path config;
 
   @BeforeEach
   void prepare() throws Exception {
+    processes = new Processes(folder);
     EndpointFiles.make(folder);
     config = folder.resolve("conf");
   }
 
   @AfterEach
   void close() {
-    started.forEach(BeaconProcess::close);
+    processes.close();
   }
 
   /// @param launcher see [BeaconProcess#start]
@@ -58,8 +59,7 @@ final class NotAppliedIT {
       arguments.addAll(List.of("--relay-tls=off", "--relay=127.0.0.1:" + StablePorts.next()));
       arguments.addAll(new EndpointFiles(folder).options(role));
     }
-    BeaconProcess process = BeaconProcess.start(launcher, folder, arguments);
-    started.add(process);
+    BeaconProcess process = processes.command(arguments).launchedBy(launcher).start();
     process.awaitLine("start");
     awaitAdminPort();
     return process;

@@ -191,13 +191,12 @@ final class SuccessionIT extends TakeOverFixture {
     options.addAll(Replicas.clusterOptions(folder, 0));
     InetSocketAddress address = first.readyLine().address();
     try (TestPair _ = TestPair.open(address)) { // lets the first one drain for a while
-      startReady("relay", options.toArray(String[]::new));
+      BeaconProcess next = startReady("relay", options.toArray(String[]::new));
       first.signal("STOP");
       assertThat(status(admin)).contains("finishes 1 connections");
       assertIsNotShared(relayPort);
 
-      Patience.until(
-          Duration.ofSeconds(60), "its end", () -> started.getLast().err().contains("which hangs"));
+      next.awaitErr("which hangs");
     }
   }
 
@@ -215,15 +214,10 @@ final class SuccessionIT extends TakeOverFixture {
     startReady("bridge", "--service", "vault=" + requests.service());
     Path socket = folder.resolve("callers");
     String tcp = "127.0.0.1:" + brokerPort;
-    startReady(
-        "broker",
-        "--listen",
-        "unix:%s=vault,%s=vault".formatted(socket, tcp),
-        "--socket-mode",
-        "600");
+    String listen = "unix:%s=vault,%s=vault".formatted(socket, tcp);
+    BeaconProcess first = startReady("broker", "--listen", listen, "--socket-mode", "600");
     requests.startThrough(new InetSocketAddress(LOOPBACK, brokerPort));
-    Patience.until(
-        PATIENCE, "a bridge", () -> started.getLast().err().contains("connected to bridge"));
+    Patience.until(PATIENCE, "a bridge", () -> first.err().contains("connected to bridge"));
 
     String busy = "127.0.0.1:" + relayPort;
     BeaconProcess inUse =

@@ -22,7 +22,7 @@ abstract class TakeOverFixture {
 
   @TempDir Path folder;
 
-  final List<BeaconProcess> started = new ArrayList<>();
+  private Processes processes;
   final int relayPort = StablePorts.next();
   final int brokerPort = StablePorts.next();
   String relay = "127.0.0.1:" + relayPort;
@@ -33,13 +33,14 @@ abstract class TakeOverFixture {
 
   @BeforeEach
   void prepare() throws Exception {
+    processes = new Processes(folder);
     EndpointFiles.make(folder);
     requests = SteadyRequests.open();
   }
 
   @AfterEach
   void close() throws IOException {
-    started.forEach(BeaconProcess::close);
+    processes.close();
     requests.close();
   }
 
@@ -71,12 +72,9 @@ abstract class TakeOverFixture {
         arguments.addAll(new EndpointFiles(folder).options(role));
       }
     }
-    arguments.addAll(List.of(more));
     List<String> launcher = new ArrayList<>(List.of("env", "RUNTIME_DIRECTORY=" + runtime));
     launcher.addAll(wrapper);
-    BeaconProcess process = BeaconProcess.start(launcher, folder, arguments);
-    started.add(process);
-    return process;
+    return processes.command(arguments).launchedBy(launcher).start(more);
   }
 
   final BeaconProcess startReady(String role, String... more) throws IOException {
