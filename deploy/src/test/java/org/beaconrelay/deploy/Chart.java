@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.beaconrelay.testing.MarkdownPage;
 
 /// A Helm chart of this project, used through a real helm.
 record Chart(Path folder) {
@@ -115,10 +115,9 @@ record Chart(Path folder) {
 
   /// The blocks of values in its README that begin with this key.
   List<JsonObject> valuesOfReadme(String key) throws IOException {
-    return Pattern.compile("(?s)```yaml\n(" + key + ":.*?)```")
-        .matcher(Files.readString(folder.resolve("README.md")))
-        .results()
-        .map(block -> Yaml.read(block.group(1)))
+    return MarkdownPage.of(folder.resolve("README.md").toString()).code("yaml").stream()
+        .filter(block -> block.startsWith(key + ":"))
+        .map(Yaml::read)
         .toList();
   }
 }

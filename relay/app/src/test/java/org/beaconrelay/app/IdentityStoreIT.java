@@ -26,6 +26,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.beaconrelay.testing.MarkdownPage;
 import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.StablePorts;
@@ -339,7 +340,7 @@ final class IdentityStoreIT {
   @Test
   void afterAnUpgradeARevocationNamesABridgeThatHasNotConfirmed() throws Exception {
     succeed("store", "create");
-    String rights = find("(?s)```hcl\n(.*?) *```", manual());
+    String rights = MarkdownPage.of("docs/identity-store.md").code("hcl").getFirst();
     Files.writeString(folder.resolve("policy"), rights.replaceAll(".*/(bridges|pages).*", ""));
     vault("policy write bridge policy");
     String least = vault("token create -policy=bridge -field=token");

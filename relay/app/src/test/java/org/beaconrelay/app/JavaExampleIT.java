@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
+import org.beaconrelay.testing.MarkdownPage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,13 +46,9 @@ final class JavaExampleIT {
           "sh",
           role);
     }
-    Files.write(
+    Files.writeString(
         folder.resolve("Hello.java"),
-        ProjectFiles.lines("docs/java-library.md").stream()
-            .dropWhile(line -> !line.equals("```java"))
-            .skip(1)
-            .takeWhile(line -> !line.equals("```"))
-            .toList());
+        MarkdownPage.of("docs/java-library.md").code("java").getFirst());
     try (RelayJar relay = RelayJar.readyWithTls(folder)) {
       FutureTask<String> bridge = new FutureTask<>(() -> run("bridge", relay));
       Thread.ofPlatform().start(bridge);

@@ -10,9 +10,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.beaconrelay.app.log.JsonLine;
+import org.beaconrelay.testing.MarkdownPage;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.StablePorts;
 import org.beaconrelay.testing.Tools;
@@ -108,10 +108,7 @@ final class JoinSite implements AutoCloseable {
   /// The block of commands in the manual that contains the text.
   static String manual(String text) throws IOException {
     List<String> blocks =
-        Pattern.compile("(?s)```sh\n(.*?)```")
-            .matcher(Files.readString(ProjectFiles.root().resolve("docs/join.md")))
-            .results()
-            .map(match -> match.group(1))
+        MarkdownPage.of("docs/join.md").code("sh").stream()
             .filter(block -> block.contains(text))
             .toList();
     assertThat(blocks).hasSize(1);

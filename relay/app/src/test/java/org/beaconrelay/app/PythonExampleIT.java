@@ -4,8 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
+import org.beaconrelay.testing.MarkdownPage;
 import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -13,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The endpoint in Python at the end of docs/protocol.md, as it is printed there.
 @Needs("python3")
 final class PythonExampleIT {
-  private static final List<String> CONVERSATION =
+  private static final String CONVERSATION =
       """
 
       import sys, threading
@@ -30,24 +29,15 @@ final class PythonExampleIT {
       link, _ = meet(2, "broker")
       link.sendall(b"question")
       print(link.recv(100).decode())
-      """
-          .lines()
-          .toList();
+      """;
 
   @TempDir private Path folder;
 
   @Test
   void meetsItsCounterpartAtARelayThatDemandsProof() throws Exception {
     EndpointFiles.make(folder);
-    List<String> program =
-        new ArrayList<>(
-            ProjectFiles.lines("docs/protocol.md").stream()
-                .dropWhile(line -> !line.equals("```python"))
-                .skip(1)
-                .takeWhile(line -> !line.equals("```"))
-                .toList());
-    program.addAll(CONVERSATION);
-    Files.write(folder.resolve("endpoint.py"), program);
+    String example = MarkdownPage.of("docs/protocol.md").code("python").getFirst();
+    Files.writeString(folder.resolve("endpoint.py"), example + CONVERSATION);
     try (RelayJar relay = RelayJar.readyWithTls(folder)) {
       String port = String.valueOf(relay.address().getPort());
       String pin = relay.readyLine().certificateSha256();

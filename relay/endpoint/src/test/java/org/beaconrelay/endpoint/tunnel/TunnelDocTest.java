@@ -11,24 +11,20 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.DuplexEmbeddedChannel;
 import org.beaconrelay.endpoint.tunnel.shared.SharedBridgeTunnel;
 import org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel;
+import org.beaconrelay.testing.MarkdownPage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Compares a tunnel with its example in docs/protocol.md.
 final class TunnelDocTest {
-  private static final Path PAGE = Path.of("../../docs/protocol.md");
-
   @Test
   void aBridgeAnswersAsInTheExample() throws Exception {
     List<OpenRequest> requests = new ArrayList<>();
@@ -110,16 +106,6 @@ final class TunnelDocTest {
 
   /// The bytes of an example, without its comments.
   private static byte[] example(String name) throws IOException {
-    List<String> lines = Files.readAllLines(PAGE);
-    int start = lines.indexOf("```hex " + name) + 1;
-    assertThat(start).as(name).isPositive();
-    StringBuilder hex = new StringBuilder();
-    for (String line : lines.subList(start, lines.size())) {
-      if (line.equals("```")) {
-        break;
-      }
-      hex.append(line.replaceAll("#.*|\\s", ""));
-    }
-    return HexFormat.of().parseHex(hex);
+    return MarkdownPage.of("docs/protocol.md").hex(name);
   }
 }

@@ -1,4 +1,4 @@
-package org.beaconrelay.protocol;
+package org.beaconrelay.testing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -6,14 +6,19 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /// Reads the tables and fenced blocks of a documentation page, for tests that compare it with the
 /// code.
-final class MarkdownPage {
-  private static final String FENCE = "```";
+public final class MarkdownPage {
+  private static final Pattern BLOCK = Pattern.compile("(?ms)^ *```(\\w*) *([^\n]*)\n(.*?)^ *```");
+
+  /// @param name follows the language in the first line; may be empty
+  private record Block(String name, String text) {}
 
   private final Path file;
   private final List<String> lines;
@@ -25,7 +30,7 @@ final class MarkdownPage {
 
   /// Opens the page at `path` in the nearest parent folder that has it. Tests run in the folder of
   /// their module, and the documents are in the root of the checkout.
-  static MarkdownPage of(String path) throws IOException {
+  public static MarkdownPage of(String path) throws IOException {
     Path start = Path.of("").toAbsolutePath();
     for (Path folder = start; folder != null; folder = folder.getParent()) {
       Path file = folder.resolve(path);
@@ -38,7 +43,7 @@ final class MarkdownPage {
 
   /// Returns the rows of the only table with these columns. Each maps columns to cells without
   /// back-ticks.
-  List<Map<String, String>> table(String... columns) {
+  public List<Map<String, String>> table(String... columns) {
     List<String> wanted = List.of(columns);
     List<Map<String, String>> rows = new ArrayList<>();
     boolean found = false;
@@ -82,23 +87,31 @@ final class MarkdownPage {
     return cells;
   }
 
-  /// Returns the text of each fenced block that begins with "language name", by name, in the order
-  /// of the page.
-  Map<String, String> blocks(String language) {
-    Map<String, String> blocks = new LinkedHashMap<>();
-    String opening = FENCE + language + " ";
-    for (int i = 0; i < lines.size(); i++) {
-      if (lines.get(i).startsWith(opening)) {
-        String name = lines.get(i).substring(opening.length()).strip();
-        StringBuilder text = new StringBuilder();
-        while (!lines.get(++i).equals(FENCE)) {
-          text.append(lines.get(i)).append('\n');
-        }
-        if (blocks.put(name, text.toString()) != null) {
-          throw new AssertionError(file + ": two blocks " + name);
-        }
-      }
+  /// Returns the text of each fenced block in a language, in the order of the page.
+  public List<String> code(String language) {
+    return blocks(language).stream().map(Block::text).toList();
+  }
+
+  /// Returns the names of the blocks that begin with "hex NAME".
+  public List<String> hexNames() {
+    return blocks("hex").stream().map(Block::name).toList();
+  }
+
+  /// Returns the bytes of the only block "hex NAME", without its comments.
+  public byte[] hex(String name) {
+    List<Block> found = blocks("hex").stream().filter(block -> block.name().equals(name)).toList();
+    if (found.size() != 1) {
+      throw new AssertionError(file + ": " + found.size() + " blocks " + name);
     }
-    return blocks;
+    return HexFormat.of().parseHex(found.getFirst().text().replaceAll("#.*|\\s", ""));
+  }
+
+  private List<Block> blocks(String language) {
+    return BLOCK
+        .matcher(String.join("\n", lines))
+        .results()
+        .filter(match -> match.group(1).equals(language))
+        .map(match -> new Block(match.group(2), match.group(3)))
+        .toList();
   }
 }

@@ -23,11 +23,14 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.beaconrelay.testing.MarkdownPage;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /// Compares the code with docs/protocol.md, which other implementations are built from.
+///
+/// It is in this module because the module `protocol` cannot depend on [MarkdownPage].
 class ProtocolDocTest {
   private static final InfoHash HASH =
       InfoHash.ofHex("000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f");
@@ -300,7 +303,7 @@ class ProtocolDocTest {
             "proof-binding",
             "proof-signature-in-tls"));
 
-    assertThat(page.blocks("hex").keySet())
+    assertThat(page.hexNames())
         .filteredOn(name -> !name.startsWith("tunnel-")) // TunnelDocTest has them
         .containsExactlyInAnyOrderElementsOf(checked);
   }
@@ -376,8 +379,7 @@ class ProtocolDocTest {
   }
 
   private byte[] example(String name) {
-    String text = cell(page.blocks("hex"), name);
-    return HexFormat.of().parseHex(text.replaceAll("#.*", "").replaceAll("\\s", ""));
+    return page.hex(name);
   }
 
   private List<Map<String, String>> announceTable() {
