@@ -11,11 +11,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
 import java.net.SocketException;
-import java.security.DigestInputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
@@ -113,27 +111,22 @@ final class BridgeBrokerIT {
     byte[] piece = new byte[MIB + 1];
     random.nextBytes(piece);
     int pieces = 64;
-    CompletableFuture<byte[]> atService = new CompletableFuture<>();
+    CompletableFuture<Integer> atService = new CompletableFuture<>();
     try (RelayFixture relay = RelayFixture.start(tls);
         TestServer service =
             TestServer.start(
                 socket -> {
                   Thread sender = Thread.ofVirtual().start(() -> send(socket, piece, pieces));
-                  atService.complete(digestOf(socket));
+                  atService.complete(countPieces(socket, piece));
                   join(sender);
                 });
         EndpointFixture rig = start(relay, service);
         Socket caller = rig.call()) {
       Thread sender = Thread.ofVirtual().start(() -> send(caller, piece, pieces));
-      byte[] atCaller = digestOf(caller);
+      int atCaller = countPieces(caller, piece);
       sender.join();
-      MessageDigest expected = MessageDigest.getInstance("SHA-256");
-      for (int i = 0; i < pieces; i++) {
-        expected.update(piece);
-      }
-      byte[] digest = expected.digest();
-      assertThat(atCaller).isEqualTo(digest);
-      assertThat(atService.get()).isEqualTo(digest);
+      assertThat(atCaller).isEqualTo(pieces);
+      assertThat(atService.get()).isEqualTo(pieces);
     }
   }
 
@@ -149,14 +142,18 @@ final class BridgeBrokerIT {
     }
   }
 
-  private static byte[] digestOf(Socket socket) throws IOException {
-    try {
-      DigestInputStream in =
-          new DigestInputStream(socket.getInputStream(), MessageDigest.getInstance("SHA-256"));
-      in.transferTo(OutputStream.nullOutputStream());
-      return in.getMessageDigest().digest();
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError(e);
+  /// Reads to the end of the stream.
+  ///
+  /// @return how often it repeats the piece, or -1 if it has any other bytes
+  private static int countPieces(Socket socket, byte[] piece) throws IOException {
+    byte[] received = new byte[piece.length];
+    boolean isIntact = true;
+    for (int count = 0; ; count++) {
+      int length = socket.getInputStream().readNBytes(received, 0, received.length);
+      if (length == 0) {
+        return isIntact ? count : -1;
+      }
+      isIntact &= length == piece.length && Arrays.equals(received, piece);
     }
   }
 
