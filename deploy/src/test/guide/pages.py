@@ -17,8 +17,9 @@ class Block:
 
 
 class Page:
-    def __init__(self, name: str, until: str | None = None) -> None:
+    def __init__(self, name: str, since: str = "", until: str | None = None) -> None:
         text = (DOCS / name).read_text()
+        text = text[text.index(since) :]
         if until:
             text = text[: text.index(until)]
         self.blocks = []
