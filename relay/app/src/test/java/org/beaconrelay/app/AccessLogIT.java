@@ -168,7 +168,8 @@ final class AccessLogIT {
   void addsUpTheLinesOfABrokerThatIsOverItsLimit() throws Exception {
     relayCommand.startReady();
     String admin = "127.0.0.1:" + StablePorts.next();
-    BeaconProcess bridge = bridgeCommand.startReady("--max-log-lines-per-broker=11", "--admin=" + admin);
+    BeaconProcess bridge =
+        bridgeCommand.startReady("--max-log-lines-per-broker=11", "--admin=" + admin);
     InetSocketAddress noisy = startBroker("noisy", "app");
     for (int i = 0; i < 50; i++) {
       call(noisy, 10);

@@ -286,8 +286,10 @@ final class EndpointIT {
                 files.path("relay.pem"),
                 "--tls-key",
                 files.path("relay.key"));
-        BeaconProcess right = bridgeAt(relay.address()).start("--relay-ca", files.path("relay.pem"));
-        BeaconProcess wrong = bridgeAt(relay.address()).start("--relay-ca", files.path("other.pem"))) {
+        BeaconProcess right =
+            bridgeAt(relay.address()).start("--relay-ca", files.path("relay.pem"));
+        BeaconProcess wrong =
+            bridgeAt(relay.address()).start("--relay-ca", files.path("other.pem"))) {
       right.awaitReady();
       wrong.awaitErr("no connection to relay %s: ".formatted(hostPort(relay.address())));
       assertNeverReady(wrong);
@@ -331,9 +333,8 @@ final class EndpointIT {
       }
       files.write("broker", other.issueBroker(Validity.LEAF));
       try (BeaconProcess broker =
-              endpoint("broker", "other.pem", relay.address()).start("--relay-tls=off",
-                  "--listen=127.0.0.1:0",
-                  "--wait-timeout=1s");
+              endpoint("broker", "other.pem", relay.address())
+                  .start("--relay-tls=off", "--listen=127.0.0.1:0", "--wait-timeout=1s");
           Socket caller = connect(broker)) {
         assertThatExceptionOfType(SocketException.class)
             .isThrownBy(() -> caller.getInputStream().read());
@@ -363,7 +364,8 @@ final class EndpointIT {
   @Test
   void saysThatThePortIsInUse() throws Exception {
     InetSocketAddress taken = (InetSocketAddress) service.getLocalSocketAddress();
-    try (BeaconProcess broker = endpoint("broker", "ca.pem", taken).start("--listen", hostPort(taken))) {
+    try (BeaconProcess broker =
+        endpoint("broker", "ca.pem", taken).start("--listen", hostPort(taken))) {
       Outcome outcome = broker.awaitEnd();
       assertThat(outcome.err())
           .startsWith(

@@ -313,7 +313,8 @@ final class IdentityStoreIT {
     BeaconProcess cutOff = startAsService("other");
     cutOff.awaitReady();
     Files.writeString(folder.resolve("other"), "withdrawn");
-    try (Socket caller = CountingService.connect(processes.startBroker(invitation).awaitReady().address())) {
+    try (Socket caller =
+        CountingService.connect(processes.startBroker(invitation).awaitReady().address())) {
       assertThat(CountingService.answers(caller, 1)).isTrue();
     }
     cutOff.awaitErr("cannot issue a certificate");
@@ -394,7 +395,8 @@ final class IdentityStoreIT {
     BeaconProcess earlier = startAsService("old");
     earlier.awaitReady();
     try (Socket open =
-        CountingService.connect(processes.startBroker(succeed("invite", "cluster")).awaitReady().address())) {
+        CountingService.connect(
+            processes.startBroker(succeed("invite", "cluster")).awaitReady().address())) {
       assertThat(CountingService.answers(open, 1)).isTrue();
       assertThat(startAsService("missing").awaitEnd().err())
           .contains("the earlier process goes on");
@@ -414,7 +416,8 @@ final class IdentityStoreIT {
         withBridgeOptions(List.of("bridge", "--identity=" + directory));
     BeaconProcess before = fromDirectory.startReady();
     InetSocketAddress broker =
-        processes.startBroker(Outcome.of("invite", "cluster", "--identity=" + directory).out())
+        processes
+            .startBroker(Outcome.of("invite", "cluster", "--identity=" + directory).out())
             .awaitReady()
             .address();
     succeed("store", "import", directory);

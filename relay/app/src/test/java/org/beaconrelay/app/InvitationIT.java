@@ -332,7 +332,8 @@ final class InvitationIT {
       Thread.sleep(500 + random.nextInt(2_000));
       broker.kill();
     }
-    InetSocketAddress address = processes.startBroker(invitation, identity("broker")).awaitReady().address();
+    InetSocketAddress address =
+        processes.startBroker(invitation, identity("broker")).awaitReady().address();
     Patience.until(PATIENCE, "the broker is back", () -> ask(address).equals("done"));
   }
 }

@@ -103,7 +103,8 @@ final class SealedNodeIT {
     bridgeBeside(3).startReady();
     BeaconProcess ofSealed = bridgeBeside(4).startReady();
     int admin = StablePorts.next();
-    BeaconProcess broker = brokerCommand.startReady("--listen=127.0.0.1:0", "--admin=127.0.0.1:" + admin);
+    BeaconProcess broker =
+        brokerCommand.startReady("--listen=127.0.0.1:0", "--admin=127.0.0.1:" + admin);
     awaitAtBroker(admin, 2);
 
     seal(4);
