@@ -3,10 +3,14 @@ package org.beaconrelay.app.log;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.SecureDirectoryStream;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 record GroupAccess(int gid) {
   private static final int GROUP_READS = 0b000_100_000;
   private static final int OTHERS_READ = 0b000_000_100;
-  private static final int MODE = 0b110_100_000;
 
   /// @return null if the file is missing or private. Also if all users can read it: that comes from
   ///   a `touch`, and says nothing about its group
@@ -46,17 +49,27 @@ record GroupAccess(int gid) {
       return;
     }
     try {
-      // The group first, so that no other group can read in between.
-      if (!Files.getAttribute(file, "unix:gid", NOFOLLOW_LINKS).equals(gid)) {
-        Files.setAttribute(file, "unix:gid", gid, NOFOLLOW_LINKS);
-      }
-      Files.setAttribute(file, "unix:mode", MODE, NOFOLLOW_LINKS);
+      grant(file);
     } catch (IOException e) {
       problems.add(
           ("group %d can no longer read the log. Add this user to that group, then run chgrp and"
                   + " chmod 640 on %s. Cannot give the file to the group")
               .formatted(gid, file),
           e);
+    }
+  }
+
+  /// Follows no symbolic link: the owner of the directory can have replaced the new file by one.
+  void grant(Path file) throws IOException {
+    // The group first, so that no other group can read in between.
+    if (!Files.getAttribute(file, "unix:gid", NOFOLLOW_LINKS).equals(gid)) {
+      Files.setAttribute(file, "unix:gid", gid, NOFOLLOW_LINKS);
+    }
+    // Given a path, Java 25 changes the mode of a link's target in spite of NOFOLLOW_LINKS.
+    try (DirectoryStream<Path> directory = Files.newDirectoryStream(file.resolveSibling("."))) {
+      ((SecureDirectoryStream<Path>) directory)
+          .getFileAttributeView(file.getFileName(), PosixFileAttributeView.class, NOFOLLOW_LINKS)
+          .setPermissions(PosixFilePermissions.fromString("rw-r-----"));
     }
   }
 }

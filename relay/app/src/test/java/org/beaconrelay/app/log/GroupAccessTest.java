@@ -2,6 +2,7 @@ package org.beaconrelay.app.log;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -70,6 +71,14 @@ final class GroupAccessTest {
     write(Instant.parse("2026-11-26T08:30:00Z"));
     assertThat(modeOf(file)).isEqualTo(expected);
     assertThat(modeOf(folder.resolve("log.20261126T080000Z"))).as("late").isEqualTo(expected);
+  }
+
+  @Test
+  void isNotGrantedThroughALink() throws IOException {
+    Path link = Files.createSymbolicLink(folder.resolve("link"), file);
+    GroupAccess access = new GroupAccess((Integer) Files.getAttribute(file, "unix:gid"));
+    assertThatThrownBy(() -> access.grant(link)).isInstanceOf(IOException.class);
+    assertThat(modeOf(file)).isEqualTo("rw-------");
   }
 
   @Test

@@ -3,6 +3,7 @@ package org.beaconrelay.endpoint.pki;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
@@ -21,8 +22,16 @@ public final class GitIgnore {
     if (present.lines().anyMatch(pattern::equals)) {
       return file;
     }
+    // In a shared directory, anyone can have made the link.
+    if (Files.isSymbolicLink(file)) {
+      throw new IOException(".gitignore is a symbolic link, which git ignores. Make it a file");
+    }
     String separator = present.isEmpty() || present.endsWith("\n") ? "" : "\n";
     return Files.writeString(
-        file, separator + pattern + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        file,
+        separator + pattern + "\n",
+        StandardOpenOption.CREATE,
+        StandardOpenOption.APPEND,
+        LinkOption.NOFOLLOW_LINKS);
   }
 }

@@ -139,6 +139,13 @@ final class ForeignDirectoryTest {
     assertVictimIsUntouched();
   }
 
+  @Test
+  void gitIgnoreIsALinkInADirectoryOfRoot() throws Exception {
+    give(Files.createSymbolicLink(folder.resolve(".gitignore"), victim));
+    assertThatThrownBy(() -> GitIgnore.add(folder, "*.key")).hasMessageContaining("symbolic link");
+    assertVictimIsUntouched();
+  }
+
   /// The service replaces each new file as soon as it appears.
   @Test
   void theTemporaryFileBecomesALink() throws Exception {
