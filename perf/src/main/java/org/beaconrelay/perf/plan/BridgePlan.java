@@ -120,13 +120,8 @@ final class BridgePlan {
   }
 
   private double tunnelsOfInvitation(Workload load) {
-    return load.hasFleet() ? load.fleet().podsOfInvitation() * tunnelsOfBroker(load) : 0;
-  }
-
-  private double tunnelsOfBroker(Workload load) {
     Fleet fleet = load.fleet();
-    return fleet.shareOfBridge() * load.tunnels(replicas)
-        + load.given().pairs() / fleet.brokers() / fleet.bridgesLeft();
+    return load.hasFleet() ? allTunnels(load) * fleet.podsOfInvitation() / fleet.brokers() : 0;
   }
 
   private static double connections(Workload load) {

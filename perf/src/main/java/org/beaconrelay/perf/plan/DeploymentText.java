@@ -100,10 +100,7 @@ record DeploymentText(CapacityPlan plan) {
       return "";
     }
     return shortagesWith(load().withBridges(count - 1))
-        .map(
-            usage ->
-                " With fewer, a ceiling is too low (%s). %s."
-                    .formatted(usage.name(), usage.remedy().text()))
+        .map(usage -> " With fewer, a ceiling is too low (%s).".formatted(usage.name()))
         .limit(1)
         .collect(
             Collectors.joining("", "This load needs more bridges than the two of the guide.", ""));
