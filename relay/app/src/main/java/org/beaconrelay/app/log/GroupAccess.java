@@ -3,16 +3,14 @@ package org.beaconrelay.app.log;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.SecureDirectoryStream;
-import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.Objects;
+import org.beaconrelay.endpoint.pki.HeldFile;
 import org.jspecify.annotations.Nullable;
 
 /// The permission of a group to read a log. The operator gives it to one file, and each new file
@@ -40,8 +38,6 @@ record GroupAccess(int gid) {
 
   /// Creates a file that the group can read, unless it exists. If the group cannot be given the
   /// file, it stays private and the log goes on.
-  ///
-  /// Call it before the file is locked: changing the mode opens and closes the file.
   void create(Path file, LogProblems problems) throws IOException {
     try {
       Files.createFile(file, OpenFile.OWNER_ONLY);
@@ -59,17 +55,13 @@ record GroupAccess(int gid) {
     }
   }
 
-  /// Follows no symbolic link: the owner of the directory can have replaced the new file by one.
   void grant(Path file) throws IOException {
-    // The group first, so that no other group can read in between.
-    if (!Files.getAttribute(file, "unix:gid", NOFOLLOW_LINKS).equals(gid)) {
-      Files.setAttribute(file, "unix:gid", gid, NOFOLLOW_LINKS);
-    }
-    // Given a path, Java 25 changes the mode of a link's target in spite of NOFOLLOW_LINKS.
-    try (DirectoryStream<Path> directory = Files.newDirectoryStream(file.resolveSibling("."))) {
-      ((SecureDirectoryStream<Path>) directory)
-          .getFileAttributeView(file.getFileName(), PosixFileAttributeView.class, NOFOLLOW_LINKS)
-          .setPermissions(PosixFilePermissions.fromString("rw-r-----"));
+    try (HeldFile held = HeldFile.of(file)) {
+      // The group first, so that no other group can read in between.
+      if (!Files.getAttribute(held.path(), "unix:gid").equals(gid)) {
+        Files.setAttribute(held.path(), "unix:gid", gid);
+      }
+      Files.setPosixFilePermissions(held.path(), PosixFilePermissions.fromString("rw-r-----"));
     }
   }
 }

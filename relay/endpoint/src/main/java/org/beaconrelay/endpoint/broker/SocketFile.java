@@ -20,6 +20,7 @@ import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import org.beaconrelay.endpoint.pki.HeldFile;
 import org.jspecify.annotations.Nullable;
 
 /// The file of a Unix domain socket on which this process listens. Other programs' files are left
@@ -107,7 +108,10 @@ final class SocketFile {
     if (access.equals(SocketAccess.DEFAULT)) {
       return;
     }
-    Files.setPosixFilePermissions(path, Files.getPosixFilePermissions(path)); // only its owner may
+    try (HeldFile held = HeldFile.of(path)) {
+      // Only its owner may do this.
+      Files.setPosixFilePermissions(held.path(), Files.getPosixFilePermissions(held.path()));
+    }
     if (access.group() != null) {
       Path trial = Files.createFile(unusedBeside(path));
       try {
@@ -174,20 +178,24 @@ final class SocketFile {
   }
 
   private void apply(SocketAccess access) throws IOException {
-    PosixFileAttributeView view = Files.getFileAttributeView(first, PosixFileAttributeView.class);
-    if (access.group() != null) {
-      try {
+    if (access.equals(SocketAccess.DEFAULT)) {
+      return;
+    }
+    try (HeldFile held = HeldFile.of(first)) {
+      PosixFileAttributeView view =
+          Files.getFileAttributeView(held.path(), PosixFileAttributeView.class);
+      if (access.group() != null) {
         view.setGroup(
             first
                 .getFileSystem()
                 .getUserPrincipalLookupService()
                 .lookupPrincipalByGroupName(access.group()));
-      } catch (UserPrincipalNotFoundException e) {
-        throw new IOException("there is no group \"%s\"".formatted(access.group()), e);
       }
-    }
-    if (access.mode() != null) {
-      view.setPermissions(access.mode());
+      if (access.mode() != null) {
+        view.setPermissions(access.mode());
+      }
+    } catch (UserPrincipalNotFoundException e) {
+      throw new IOException("there is no group \"%s\"".formatted(access.group()), e);
     }
   }
 

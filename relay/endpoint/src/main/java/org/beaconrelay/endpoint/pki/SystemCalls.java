@@ -11,7 +11,7 @@ import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 import java.util.List;
 
-/// The system calls that change the user of one thread, and those that hold a directory.
+/// The system calls that change the user of one thread, and those that hold a file.
 ///
 /// They are made directly, because the C library's `setresuid` and `setgroups` change all threads
 /// of the process (nptl(7)).
@@ -31,6 +31,7 @@ final class SystemCalls {
   private static final int AT_FDCWD = -100;
   private static final int O_PATH = 0x200000;
   private static final int O_CLOEXEC = 0x80000;
+  private static final int O_NOFOLLOW = IS_ARM ? 0x8000 : 0x20000;
   private static final int UNCHANGED = -1;
 
   private static final MethodHandle SYSCALL =
@@ -55,9 +56,18 @@ final class SystemCalls {
   ///
   /// @return the descriptor, or -1
   static int open(Path path) {
+    return openPath(path, 0);
+  }
+
+  /// The same, but opens a symbolic link itself.
+  static int openWithoutFollowing(Path path) {
+    return openPath(path, O_NOFOLLOW);
+  }
+
+  private static int openPath(Path path, int flags) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment name = arena.allocateFrom(path.toString());
-      return (int) call(OPENAT, AT_FDCWD, name.address(), O_PATH | O_CLOEXEC);
+      return (int) call(OPENAT, AT_FDCWD, name.address(), O_PATH | O_CLOEXEC | flags);
     }
   }
 

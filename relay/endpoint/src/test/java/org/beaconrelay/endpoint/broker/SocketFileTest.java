@@ -62,6 +62,22 @@ final class SocketFileTest {
   }
 
   @Test
+  void changesNoFileThroughALink() throws Exception {
+    Path victim = Files.createTempFile(folder, "private", "");
+    SocketAccess open = new SocketAccess(PosixFilePermissions.fromString("rw-rw-rw-"), null);
+    SocketFile file = SocketFile.at(path);
+    Files.createSymbolicLink(file.first(), victim);
+    assertThatThrownBy(() -> file.publish(open)).hasMessageContaining("by a symbolic link");
+    Files.createSymbolicLink(path, victim);
+    assertThatThrownBy(() -> SocketFile.tryAccess(path, open))
+        .hasMessageContaining("by a symbolic link");
+    assertThatThrownBy(() -> SocketFile.adopt(path, open))
+        .hasMessageContaining("by a symbolic link");
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(victim)))
+        .isEqualTo("rw-------");
+  }
+
+  @Test
   void keepsAFileThatIsNoSocket() throws Exception {
     Files.writeString(path, "precious");
     assertThatThrownBy(() -> listen(SocketAccess.DEFAULT))

@@ -146,6 +146,13 @@ final class ForeignDirectoryTest {
     assertVictimIsUntouched();
   }
 
+  @Test
+  void gitIgnoreIsALinkOfRoot() throws Exception {
+    Files.createSymbolicLink(folder.resolve(".gitignore"), Path.of("patterns"));
+    GitIgnore.add(folder, "*.key");
+    assertThat(folder.resolve("patterns")).hasContent("*.key");
+  }
+
   /// The service replaces each new file as soon as it appears.
   @Test
   void theTemporaryFileBecomesALink() throws Exception {
