@@ -100,7 +100,10 @@ record DeploymentText(CapacityPlan plan) {
       return "";
     }
     return shortagesWith(load().withBridges(count - 1))
-        .map(usage -> " With fewer, a ceiling is too low (%s).".formatted(usage.name()))
+        .map(
+            usage ->
+                " With fewer, a ceiling is too low (%s). %s."
+                    .formatted(usage.name(), usage.remedy().text()))
         .limit(1)
         .collect(
             Collectors.joining("", "This load needs more bridges than the two of the guide.", ""));
