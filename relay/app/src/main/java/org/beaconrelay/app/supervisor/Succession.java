@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.ServiceAddresses;
+import org.beaconrelay.endpoint.pki.HeldFile;
 import org.beaconrelay.server.linux.DescriptorSocket;
 import org.beaconrelay.server.linux.Errno;
 import org.beaconrelay.server.linux.ErrnoException;
@@ -162,7 +163,9 @@ public final class Succession {
       Files.deleteIfExists(first);
       DescriptorSocket opened = DescriptorSocket.listen(first);
       try {
-        Files.setPosixFilePermissions(first, PosixFilePermissions.fromString("rw-------"));
+        try (HeldFile held = HeldFile.of(first)) {
+          Files.setPosixFilePermissions(held.path(), PosixFilePermissions.fromString("rw-------"));
+        }
         Files.move(first, file, StandardCopyOption.ATOMIC_MOVE);
       } catch (IOException e) {
         opened.close();

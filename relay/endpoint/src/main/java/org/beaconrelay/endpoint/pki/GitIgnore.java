@@ -12,27 +12,19 @@ public final class GitIgnore {
   private GitIgnore() {}
 
   /// Adds a pattern to the `.gitignore` of a directory, unless it is there. See [OwnerRights].
+  ///
+  /// A symbolic link stays as it is: git does not read it, and another user may have made it.
   public static void add(Path directory, String pattern) throws IOException {
-    OwnerRights.use(directory, held -> addTo(fileIn(held), pattern));
-  }
-
-  /// Follows only a link of root or of the directory's owner: others can write to a shared one.
-  private static Path fileIn(Path directory) throws IOException {
-    Path file = directory.resolve(".gitignore");
-    if (!Files.isSymbolicLink(file)) {
-      return file;
-    }
-    int owner = OwnerRights.ownerOf(file, LinkOption.NOFOLLOW_LINKS);
-    if (owner != ThreadIds.ROOT && owner != OwnerRights.ownerOf(directory)) {
-      throw new IOException(".gitignore is a symbolic link of another user. Remove it");
-    }
-    return file.resolveSibling(Files.readSymbolicLink(file));
+    OwnerRights.use(directory, held -> addTo(held.resolve(".gitignore"), pattern));
   }
 
   private static Path addTo(Path file, String pattern) throws IOException {
+    boolean exists = Files.exists(file, LinkOption.NOFOLLOW_LINKS);
+    if (exists && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+      return file;
+    }
     // ISO 8859-1 accepts every byte.
-    String present =
-        Files.isRegularFile(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+    String present = exists ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
     if (present.lines().anyMatch(pattern::equals)) {
       return file;
     }

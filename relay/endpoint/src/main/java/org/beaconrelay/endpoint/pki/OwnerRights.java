@@ -88,7 +88,7 @@ final class OwnerRights {
     return new Way(path.normalize(), ThreadIds.ROOT);
   }
 
-  static int ownerOf(Path path, LinkOption... options) throws IOException {
+  private static int ownerOf(Path path, LinkOption... options) throws IOException {
     return (int) Files.getAttribute(path, "unix:uid", options);
   }
 

@@ -135,22 +135,15 @@ final class ForeignDirectoryTest {
   @Test
   void gitIgnoreIsALink() throws Exception {
     link(".gitignore", victim);
-    assertThatThrownBy(() -> GitIgnore.add(identity, "relay.pem")).isInstanceOf(IOException.class);
+    GitIgnore.add(identity, "relay.pem");
     assertVictimIsUntouched();
   }
 
   @Test
   void gitIgnoreIsALinkInADirectoryOfRoot() throws Exception {
     give(Files.createSymbolicLink(folder.resolve(".gitignore"), victim));
-    assertThatThrownBy(() -> GitIgnore.add(folder, "*.key")).hasMessageContaining("symbolic link");
-    assertVictimIsUntouched();
-  }
-
-  @Test
-  void gitIgnoreIsALinkOfRoot() throws Exception {
-    Files.createSymbolicLink(folder.resolve(".gitignore"), Path.of("patterns"));
     GitIgnore.add(folder, "*.key");
-    assertThat(folder.resolve("patterns")).hasContent("*.key");
+    assertVictimIsUntouched();
   }
 
   /// The service replaces each new file as soon as it appears.
