@@ -86,7 +86,8 @@ PAIRINGS_PER_SECOND = 50
 # Python could not delay so many packets. So this case has no distance, and one broker.
 BULK = "bulk"
 BULK_CORES = 0.25
-BULK_WARM_UP_S = 40
+# Java compiles parts again after the first ends of connections, so the warm-up has several rounds.
+BULK_WARM_UP_S = (5, 15, 20)
 BULK_GBIT = 0.5
 # Downloads that reach less of their rate fall behind.
 LEAST_SHARE_OF_RATE = 0.95
@@ -245,7 +246,8 @@ def run_bulk(share: float, options: argparse.Namespace) -> Outcome:
         settings = (f"--{line}" for line in plan.options("bridge"))
         bridge = site.add_bridge("--service", service, *settings, launcher=launcher)
         address = site.address(site.add_broker(launcher=launcher))
-        download(address, math.inf, BULK_WARM_UP_S)
+        for seconds in BULK_WARM_UP_S:
+            download(address, math.inf, seconds)
         quota.add(bridge.process.pid)
         gbit = share * plan.factor * BULK_GBIT
         reached = download(address, gbit, CALLS_S)

@@ -40,6 +40,10 @@ final class BridgePlan {
   /// What a quiet connection takes in the process and in the kernel (docs/capacity.md).
   static final long CONNECTION_BYTES = 13 << 10;
 
+  /// What Java's compiler takes beside the load for minutes, because a bridge optimizes its code
+  /// late. It does not grow with the cores, so it matters only on a fraction of one.
+  private static final double COMPILER_CORES = 0.05;
+
   /// Those of Java, and the waiting links.
   private static final int OWN_FILES = 256;
 
@@ -177,7 +181,7 @@ final class BridgePlan {
     usages.add(
         new Usage(
             CORES,
-            costs.busyCores(demand),
+            COMPILER_CORES + costs.busyCores(demand),
             nodes.cores(),
             Unit.CORES,
             costs.basis(demand),

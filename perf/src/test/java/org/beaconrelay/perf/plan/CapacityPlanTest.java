@@ -135,7 +135,14 @@ final class CapacityPlanTest {
   void aFewBrokersDoNotUseAllBridges() throws Exception {
     assertThat(
             report("--clusters=1 --pods=1 --bridges=33 --requests-per-second=8000 --request-kib=0"))
-        .containsPattern("bridge: cores [^a-z]*yes \\| 0.1 of 16 cores");
+        .containsPattern("bridge: cores [^a-z]*yes \\| 0.15 of 16 cores");
+  }
+
+  @Test
+  void aBridgeNeedsTimeForJavasCompiler() throws Exception {
+    String question = "--pods=1 --bridges=1 --gbit-per-second=0.25 --bridge-cores=";
+    assertThat(report(question + 0.1)).contains("No,", "(bridge: cores)");
+    assertThat(report(question + 0.15)).contains("Yes.");
   }
 
   @Test
@@ -225,7 +232,7 @@ final class CapacityPlanTest {
   void pairsAndPairingsAreTunnelsOfTheBridges() throws Exception {
     assertThat(report("--pods=1 --pairs=999 --pairings-per-second=200"))
         .containsPattern("its reserve [^a-z]*yes \\| 1,000 of")
-        .containsPattern("bridge: cores [^a-z]*yes \\| 2 of 16")
+        .containsPattern("bridge: cores [^a-z]*yes \\| 2.05 of 16")
         .containsPattern("per-broker [^y]*yes \\| 1,000 of");
     assertThat(report("--bridges=2 --pairings-per-second=300 --round-trip-ms=200"))
         .contains("No,", "(bridge: dials for new pairs)");
