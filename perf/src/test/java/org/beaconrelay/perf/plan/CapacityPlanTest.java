@@ -215,7 +215,7 @@ final class CapacityPlanTest {
     assertThat(sized("--pods=4 --gbit-per-second=8"))
         .contains(
             "| bridge | 2 | 4 | 1 GiB | 25 Gbit/s |",
-            "1.86 of 4 cores",
+            "1.91 of 4 cores",
             "| broker | 4 | 0.72 |",
             "cpu: 720m");
     assertThat(sized("--pods=4 --gbit-per-second=8 --cores=2 --bridges=2"))
