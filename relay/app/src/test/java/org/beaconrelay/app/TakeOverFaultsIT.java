@@ -308,6 +308,16 @@ final class TakeOverFaultsIT extends TakeOverFixture {
   }
 
   @Test
+  void aFirstStartNamesTheOptionThatIsWrong() throws Exception {
+    Path file = folder.resolve("callers");
+    assertFails(
+        start("broker", "--listen", unix(file), "--socket-group", "no-such-group"),
+        "with --socket-group");
+    Files.createFile(file);
+    assertFails(start("broker", "--listen", unix(file)), "with --listen");
+  }
+
+  @Test
   @Needs("mkfifo")
   void socketAccessChangesOnlyWithTheTakeOver() throws Exception {
     Path file = folder.resolve("callers");

@@ -21,6 +21,7 @@ import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.endpoint.broker.SocketAccess;
+import org.beaconrelay.endpoint.broker.SocketGroupException;
 import org.beaconrelay.endpoint.enrol.BrokerMembership;
 import org.beaconrelay.endpoint.enrol.Invitation;
 import org.beaconrelay.endpoint.pki.PkiException;
@@ -125,10 +126,13 @@ record BrokerConfig(
     try {
       return Broker.start(settings, observer, inherited);
     } catch (IOException e) {
+      String addresses = BrokerOptions.LISTEN.type().format(settings.listen());
+      String remedy =
+          e.getCause() instanceof SocketGroupException
+              ? "Choose one of this user's groups with --socket-group"
+              : "Choose another address with --listen";
       throw new IOException(
-          "cannot listen on %s: %s. Choose another address with --listen"
-              .formatted(BrokerOptions.LISTEN.type().format(settings.listen()), e.getMessage()),
-          e);
+          "cannot listen on %s: %s. %s".formatted(addresses, e.getMessage(), remedy), e);
     }
   }
 

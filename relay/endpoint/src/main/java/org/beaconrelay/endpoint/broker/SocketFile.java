@@ -20,6 +20,7 @@ import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import org.beaconrelay.endpoint.net.ErrorText;
 import org.beaconrelay.endpoint.pki.HeldFile;
 import org.jspecify.annotations.Nullable;
 
@@ -185,17 +186,23 @@ final class SocketFile {
       PosixFileAttributeView view =
           Files.getFileAttributeView(held.path(), PosixFileAttributeView.class);
       if (access.group() != null) {
-        view.setGroup(
-            first
-                .getFileSystem()
-                .getUserPrincipalLookupService()
-                .lookupPrincipalByGroupName(access.group()));
+        setGroup(view, access.group());
       }
       if (access.mode() != null) {
         view.setPermissions(access.mode());
       }
+    }
+  }
+
+  private void setGroup(PosixFileAttributeView view, String group) throws SocketGroupException {
+    try {
+      view.setGroup(
+          first.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByGroupName(group));
     } catch (UserPrincipalNotFoundException e) {
-      throw new IOException("there is no group \"%s\"".formatted(access.group()), e);
+      throw new SocketGroupException("there is no group \"%s\"".formatted(group), e);
+    } catch (IOException e) {
+      throw new SocketGroupException(
+          "the socket cannot get the group \"%s\": %s".formatted(group, ErrorText.of(e)), e);
     }
   }
 
