@@ -6,7 +6,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 
-/// A file or socket under a name that nobody can replace, for changing its mode or group.
+/// A file, socket or directory under a name that nobody can replace.
 ///
 /// The owner of its directory could put a symbolic link in its place. Java 25 then changes the mode
 /// of the link's target, even with `NOFOLLOW_LINKS`.
@@ -36,6 +36,16 @@ public final class HeldFile implements AutoCloseable {
       held.close();
       throw e;
     }
+  }
+
+  /// Follows symbolic links, so the caller must check where they have led.
+  static HeldFile ofDirectory(Path directory) throws IOException {
+    int descriptor = SystemCalls.open(directory);
+    if (descriptor < 0) {
+      Files.getOwner(directory); // throws with the usual causes
+      throw new IOException("the directory cannot be opened");
+    }
+    return new HeldFile(descriptor);
   }
 
   /// Valid until [#close].

@@ -50,13 +50,8 @@ final class OwnerRights {
       return task.run(directory);
     }
     Way way = follow(directory.toAbsolutePath());
-    int descriptor = SystemCalls.open(way.path());
-    if (descriptor < 0) {
-      ownerOf(way.path()); // throws if there is no such directory
-      throw new IOException("the directory cannot be opened");
-    }
-    try {
-      Path held = Path.of("/proc/self/fd/" + descriptor);
+    try (HeldFile file = HeldFile.ofDirectory(way.path())) {
+      Path held = file.path();
       int uid = way.linkOwner();
       if (uid == ThreadIds.ROOT) {
         if (!Files.readSymbolicLink(held).equals(way.path())) {
@@ -65,8 +60,6 @@ final class OwnerRights {
         uid = ownerCounts ? ownerOf(held) : uid;
       }
       return uid == ThreadIds.ROOT ? task.run(held) : runAs(uid, held, task);
-    } finally {
-      SystemCalls.close(descriptor);
     }
   }
 
