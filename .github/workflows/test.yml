@@ -5,6 +5,10 @@ on:
     branches: ["**"]
   pull_request:
   workflow_call:
+    inputs:
+      system:
+        description: Run the third tier, which needs x86_64, in place of the second.
+        type: boolean
 permissions: {}
 
 jobs:
@@ -12,15 +16,17 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        runner: [ubuntu-24.04, ubuntu-24.04-arm]
+        runner: ${{ fromJSON(inputs.system && '["ubuntu-24.04"]' || '["ubuntu-24.04", "ubuntu-24.04-arm"]') }}
     runs-on: ${{ matrix.runner }}
-    timeout-minutes: 60
+    timeout-minutes: ${{ inputs.system && 300 || 60 }}
     permissions:
       contents: read
     container:
       image: debian:12
       # Tests create namespaces, mount file systems and boot a Debian.
       options: --privileged --init --ulimit nofile=20000:20000
+      # Container engines cannot put their overlays on the overlay of this container.
+      volumes: [/tmp, /var/lib/containers]
     steps:
       - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends git ca-certificates
       - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
@@ -32,4 +38,4 @@ jobs:
           distribution: temurin
           java-version: 25
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
-      - run: git config --global --add safe.directory "$PWD" && .ci/run
+      - run: git config --global --add safe.directory "$PWD" && .ci/run ${{ inputs.system && 'system' || '' }}
