@@ -67,8 +67,8 @@ public final class BridgeOptions {
               ValueType.time(Duration.ofSeconds(10), Duration.ofDays(365)),
               Duration.ofDays(7))
           .help(
-              "How long the certificates are valid that this bridge issues to itself and its"
-                  + " brokers. They are renewed at half of that.");
+              "The lifetime of the certificates that this bridge issues to itself and its"
+                  + " brokers. They are renewed when half of it is over.");
 
   public static final Option<Integer> MAX_TUNNELS =
       ALL.addDerived(
