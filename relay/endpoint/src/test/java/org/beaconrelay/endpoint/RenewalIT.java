@@ -12,6 +12,7 @@ import java.security.cert.Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.endpoint.dial.DialledLink;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
@@ -114,6 +115,26 @@ final class RenewalIT {
                         throw new IllegalStateException("a bridge was found");
                       }))
           .hasMessage("a bridge was found");
+    }
+  }
+
+  @Test
+  void aResetDuringARequestForACertificateIsNamedInPlainWords() throws Exception {
+    try (RelayFixture relay = RelayFixture.start(true);
+        TestServer service = TestServer.start(TestServer::echo);
+        EndpointFixture rig =
+            EndpointFixture.ofFirstVersion(
+                EndpointFixture.bridge(
+                    List.of(relay.address()), relay.trust(), service.address(), 2),
+                EndpointFixture.broker(List.of(relay.address()), relay.trust()))) {
+      Broker.Request request =
+          _ -> {
+            relay.relay().close();
+            return new byte[1];
+          };
+      assertThatThrownBy(
+              () -> rig.broker.certify(IDENTITIES.brokerIdentity(), relay.trust(), request))
+          .hasMessageMatching("the request got no answer: [a-z ]+");
     }
   }
 

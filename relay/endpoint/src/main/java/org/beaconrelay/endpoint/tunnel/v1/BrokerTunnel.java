@@ -6,11 +6,13 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.io.EOFException;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.net.ErrorText;
 import org.beaconrelay.endpoint.session.LocalSocket;
 import org.beaconrelay.endpoint.session.ProtocolException;
 import org.beaconrelay.endpoint.session.RefuseReason;
@@ -321,7 +323,10 @@ public final class BrokerTunnel extends Tunnel implements SingleTunnel {
     Throwable problem = failure();
     Throwable why = problem == null ? new EOFException("the bridge closed the tunnel") : problem;
     offer.completeExceptionally(why);
-    certificates.completeExceptionally(why);
+    certificates.completeExceptionally(
+        why instanceof DeniedException
+            ? why
+            : new IOException("the request got no answer: " + ErrorText.of(why), why));
     if (call != null && !answered) {
       owner.onProblem("a connection ended before the service sent anything. See the bridge's log.");
     }
