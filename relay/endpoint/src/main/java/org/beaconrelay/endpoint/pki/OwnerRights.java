@@ -2,6 +2,7 @@ package org.beaconrelay.endpoint.pki;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -30,6 +31,9 @@ final class OwnerRights {
   /// Its owner is the effective user of the calling thread. That costs one stat(2), and no parsing.
   private static final Path THIS_THREAD = Path.of("/proc/thread-self");
 
+  /// As many as Linux follows in one path: path_resolution(7).
+  private static final int MAX_LINKS = 40;
+
   private OwnerRights() {}
 
   /// Works in a directory with the rights of its owner.
@@ -49,7 +53,7 @@ final class OwnerRights {
     if (ownerOf(THIS_THREAD) != ThreadIds.ROOT) {
       return task.run(directory);
     }
-    Way way = follow(directory.toAbsolutePath());
+    Way way = follow(directory.toAbsolutePath(), MAX_LINKS);
     try (HeldFile file = HeldFile.ofDirectory(way.path())) {
       Path held = file.path();
       int uid = way.linkOwner();
@@ -64,7 +68,7 @@ final class OwnerRights {
   }
 
   /// Follows the links of root in an absolute path, up to a link of another user.
-  private static Way follow(Path path) throws IOException {
+  private static Way follow(Path path, int linksLeft) throws IOException {
     Path root = Objects.requireNonNull(path.getRoot());
     int names = path.getNameCount();
     for (int i = 1; i <= names; i++) {
@@ -74,8 +78,11 @@ final class OwnerRights {
         if (owner != ThreadIds.ROOT) {
           return new Way(path, owner);
         }
+        if (linksLeft == 0) {
+          throw new FileSystemException(null, null, "too many levels of symbolic links");
+        }
         Path target = part.resolveSibling(Files.readSymbolicLink(part));
-        return follow(i == names ? target : target.resolve(path.subpath(i, names)));
+        return follow(i == names ? target : target.resolve(path.subpath(i, names)), linksLeft - 1);
       }
     }
     return new Way(path.normalize(), ThreadIds.ROOT);

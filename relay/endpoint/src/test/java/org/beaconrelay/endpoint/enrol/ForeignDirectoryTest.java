@@ -92,6 +92,21 @@ final class ForeignDirectoryTest {
   }
 
   @Test
+  void followsAsManyLinksOfRootAsLinuxDoes() throws Exception {
+    for (int i = 0; i < 40; i++) {
+      identity = Files.createSymbolicLink(folder.resolve("link-" + i), identity);
+    }
+    invite("broker");
+    assertThat(open().all()).hasSize(1);
+  }
+
+  @Test
+  void namesACircleOfLinks() throws Exception {
+    identity = Files.createSymbolicLink(folder.resolve("circle"), Path.of("circle"));
+    assertThatThrownBy(this::open).hasMessageContaining("too many levels of symbolic links");
+  }
+
+  @Test
   void theLockIsALink() throws Exception {
     link("lock", victim);
     assertThatThrownBy(() -> invite("broker")).isInstanceOf(IOException.class);
