@@ -85,7 +85,7 @@ record ConfigCheck(int exitCode, List<String> lines) {
   }
 
   /// A secret of the chart, or one that cert-manager or the user creates.
-  private static void writeSecret(Manifests manifests, JsonObject source, Path target)
+  static void writeSecret(Manifests manifests, JsonObject source, Path target)
       throws IOException, InterruptedException {
     String name = source.get("secretName").getAsString();
     Optional<JsonObject> secret = find(manifests, "Secret", name);

@@ -2,7 +2,10 @@ package org.beaconrelay.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
@@ -91,13 +94,30 @@ final class ImageIT {
     assertDownloaded();
   }
 
-  /// Runs a single relay with a self-signed certificate, because podman 4.3 does not decode
-  /// secrets.
+  /// Replaces each secret by a folder with its files, because podman 4.3 does not decode secrets.
+  private static JsonObject podWithFolders(Manifests manifests)
+      throws IOException, InterruptedException {
+    JsonObject pod = manifests.pod().deepCopy();
+    int group = Manifests.at(pod, "spec", "securityContext").get("fsGroup").getAsInt();
+    for (JsonElement element : Manifests.at(pod, "spec").getAsJsonArray("volumes")) {
+      JsonObject volume = element.getAsJsonObject();
+      Path secret = Files.createDirectory(folder.resolve(volume.get("name").getAsString()));
+      ConfigCheck.writeSecret(manifests, volume.remove("secret").getAsJsonObject(), secret);
+      try (DirectoryStream<Path> files = Files.newDirectoryStream(secret)) {
+        for (Path file : files) {
+          Files.setAttribute(file, "unix:gid", group);
+        }
+      }
+      volume.add("hostPath", Yaml.read("{path: '%s'}".formatted(secret)));
+    }
+    return pod;
+  }
+
   @Test
   void podOfTheChartRuns() throws IOException, InterruptedException {
     Manifests manifests =
         Chart.RELAY.render(Yaml.read("{beacon: {replicas: 1, options: {tls: self-signed}}}"));
-    Path pod = Files.writeString(folder.resolve("pod.yaml"), manifests.pod().toString());
+    Path pod = Files.writeString(folder.resolve("pod.yaml"), podWithFolders(manifests).toString());
     podman.run("kube", "play", pod.toString());
     connect("beacon-relay");
 
