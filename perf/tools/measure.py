@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
-"""Measures every figure that the manual publishes, and writes the results to perf/results. All of it takes over two
-hours, and needs root and the programs that perf/README.md names. Nothing else should run on the machine.
+"""Measures the figures that the manual publishes, except those of perf/million, and writes the results to
+perf/results. All of it takes over two hours, and needs root and the programs that perf/README.md names. Nothing else
+should run on the machine.
 """
 from __future__ import annotations
 
