@@ -127,7 +127,11 @@ final class StoreAnswer {
 
   /// Whether another node may do better: this one is sealed, has no leader, or redirects to it.
   boolean isOfUnfitNode() {
-    return status >= SERVER_ERROR || status / 100 == 3;
+    return status >= SERVER_ERROR || isRedirect();
+  }
+
+  boolean isRedirect() {
+    return status / 100 == 3;
   }
 
   /// Status and error, for a message.

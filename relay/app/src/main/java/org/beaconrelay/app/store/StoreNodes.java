@@ -139,6 +139,7 @@ final class StoreNodes {
     private @Nullable Answered winner;
     private @Nullable Answered secondBest;
     private @Nullable StoreAnswer unfit;
+    private @Nullable StoreAnswer redirect;
     private @Nullable IOException problem;
 
     Race(Request request, Predicate<StoreAnswer> isWanted) {
@@ -161,7 +162,9 @@ final class StoreNodes {
               return keep(answered);
             }
             running--;
-            if (answered.answer().isOfUnfitNode()) {
+            if (answered.answer().isRedirect()) {
+              redirect = answered.answer();
+            } else if (answered.answer().isOfUnfitNode()) {
               unfit = answered.answer();
             } else if (secondBest == null) {
               secondBest = answered;
@@ -173,17 +176,29 @@ final class StoreNodes {
           }
         }
       }
-      if (secondBest != null) {
-        return keep(secondBest);
-      }
+      return secondBest != null ? keep(secondBest) : withoutFitNode();
+    }
+
+    /// A redirect says least, because a standby also sends it if its active node has failed.
+    private StoreAnswer withoutFitNode() throws IOException {
       if (unfit != null) {
         return unfit;
       }
-      throw problem != null
-          ? problem
-          : new StoreOutageException(
-              "the store does not answer within %d s".formatted(timeout.toSeconds()),
-              new SocketTimeoutException());
+      if (redirect != null && problem == null && running == 0) {
+        return redirect;
+      }
+      IOException cause =
+          problem != null
+              ? problem
+              : new StoreOutageException(
+                  "the store does not answer within %d s".formatted(timeout.toSeconds()),
+                  new SocketTimeoutException());
+      if (redirect != null && cause instanceof StoreOutageException) {
+        throw new StoreOutageException(
+            "a standby only redirects, and the active node was not reached: " + cause.getMessage(),
+            cause);
+      }
+      throw cause;
     }
 
     private StoreAnswer keep(Answered answered) {

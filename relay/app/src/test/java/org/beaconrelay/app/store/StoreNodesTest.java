@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The client against several nodes that fail as a test says. StoreFailoverIT has real ones.
@@ -180,6 +181,30 @@ final class StoreNodesTest {
     assertThatThrownBy(() -> engine("127.0.0.2", "127.0.0.3").read("x"))
         .isInstanceOf(StoreOutageException.class)
         .hasMessageContaining("503");
+  }
+
+  /// A standby redirects while its active node restores a snapshot, is sealed, or is down. Another
+  /// address would not help.
+  @ParameterizedTest
+  @CsvSource({"503,503", "0,does not answer", ",redirects"})
+  void aRedirectDoesNotHideWhyTheActiveNodeFails(Integer failure, String cause) throws Exception {
+    if (failure != null) {
+      new Node("127.0.0.2").fail(failure, Integer.MAX_VALUE);
+    }
+    new Node("127.0.0.3").fail(307, Integer.MAX_VALUE);
+    Duration timeout = Objects.equals(failure, SILENT) ? Duration.ofSeconds(3) : PATIENCE;
+    assertThatThrownBy(() -> engine("https", timeout, "127.0.0.2", "127.0.0.3").read("x"))
+        .isInstanceOf(StoreOutageException.class)
+        .hasMessageContaining(cause);
+  }
+
+  @Test
+  void asksForTheActiveNodeIfAllRedirect() throws Exception {
+    new Node("127.0.0.2").fail(307, Integer.MAX_VALUE);
+    new Node("127.0.0.3").fail(307, Integer.MAX_VALUE);
+    assertThatThrownBy(() -> engine("127.0.0.2", "127.0.0.3").read("x"))
+        .isNotInstanceOf(StoreOutageException.class)
+        .hasMessageContaining("Give the address of its active node");
   }
 
   @Test
