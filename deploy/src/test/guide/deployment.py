@@ -70,4 +70,6 @@ class Deployment:
 
     def print_journals(self) -> None:
         for host in self.servers():
-            print(f"---- {host.name}\n{host.attempt('journalctl --lines 40 --unit beacon-*').stdout}")
+            for unit in "beacon-*", "bao":
+                journal = host.attempt(f"journalctl --quiet --lines 40 --unit '{unit}'")
+                print(f"---- {host.name}, {unit}\n{journal.stdout}")
