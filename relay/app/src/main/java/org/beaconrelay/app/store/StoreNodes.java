@@ -195,7 +195,8 @@ final class StoreNodes {
                   new SocketTimeoutException());
       if (redirect != null && cause instanceof StoreOutageException) {
         throw new StoreOutageException(
-            "a standby only redirects, and the active node was not reached: " + cause.getMessage(),
+            "%s, and another attempt got a redirect. Check that the active node runs, and is among the store's addresses"
+                .formatted(cause.getMessage()),
             cause);
       }
       throw cause;

@@ -186,7 +186,7 @@ final class StoreNodesTest {
   /// A standby redirects while its active node restores a snapshot, is sealed, or is down. Another
   /// address would not help.
   @ParameterizedTest
-  @CsvSource({"503,503", "0,does not answer", ",redirects"})
+  @CsvSource({"503,503", "0,does not answer", ",cannot connect"})
   void aRedirectDoesNotHideWhyTheActiveNodeFails(Integer failure, String cause) throws Exception {
     if (failure != null) {
       new Node("127.0.0.2").fail(failure, Integer.MAX_VALUE);
