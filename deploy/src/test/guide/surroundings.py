@@ -21,6 +21,8 @@ listener "tcp" {
 storage "raft" {
   path = "/srv"
   node_id = "NAME"
+  # So the standby gets no vote. With two voters, a short stall of one during a restore seals the other.
+  autopilot_reconcile_interval = "24h"
   retry_join { leader_api_addr = "https://bao1.example.com:8200" }
 }
 """
@@ -46,17 +48,9 @@ def start_store(workstation: Host, nodes: list[Host]) -> None:
     local = "BAO_ADDR=https://127.0.0.1:8200 bao"
     nodes[0].wait_for(f"{local} operator init -key-shares 1 -key-threshold 1 -format json >/srv/secrets")
     secrets = json.loads((nodes[0].root / "srv/secrets").read_text())
-
-    def unseal(node: Host) -> None:
+    for node in nodes:
         node.wait_for(f"{local} operator unseal {secrets['unseal_keys_hex'][0]}")
         node.wait_for("curl --fail https://127.0.0.1:8200/v1/sys/health?standbyok=true")
-
-    active, standby = nodes
-    unseal(active)
-    # The standby gets no vote. With two voters, a short stall of one during a restore seals the other.
-    no_vote = "operator raft autopilot set-config -server-stabilization-time 24h"
-    active.wait_for(f"BAO_TOKEN={secrets['root_token']} {local} {no_vote}")
-    unseal(standby)
     (workstation.root / "root/.vault-token").write_text(secrets["root_token"])
 
 
