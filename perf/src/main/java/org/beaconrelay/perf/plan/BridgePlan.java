@@ -37,7 +37,7 @@ final class BridgePlan {
   /// The limit in the chart.
   private static final long USUAL_MEMORY_BYTES = 384L << 20;
 
-  /// What a quiet connection takes in the process and in the kernel (docs/capacity.md).
+  /// The most that a quiet connection was measured to take, in the process and in the kernel.
   static final long CONNECTION_BYTES = 13 << 10;
 
   /// What Java's compiler takes beside the load for minutes, because a bridge optimizes its code
