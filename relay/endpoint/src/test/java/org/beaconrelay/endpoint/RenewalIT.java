@@ -122,11 +122,7 @@ final class RenewalIT {
   void aResetDuringARequestForACertificateIsNamedInPlainWords() throws Exception {
     try (RelayFixture relay = RelayFixture.start(true);
         TestServer service = TestServer.start(TestServer::echo);
-        EndpointFixture rig =
-            EndpointFixture.ofFirstVersion(
-                EndpointFixture.bridge(
-                    List.of(relay.address()), relay.trust(), service.address(), 2),
-                EndpointFixture.broker(List.of(relay.address()), relay.trust()))) {
+        EndpointFixture rig = EndpointFixture.start(relay, service, 2, Versions.BRIDGE_V1)) {
       Broker.Request request =
           _ -> {
             relay.relay().close();
