@@ -100,7 +100,13 @@ public final class BrokerTunnel extends Tunnel implements SingleTunnel {
   /// @return fails with a [DeniedException] if the bridge refuses
   public CompletableFuture<byte[]> certify(byte[] request) {
     send(FrameType.CERTIFY, request);
-    return certificates;
+    return certificates.exceptionallyCompose(why -> CompletableFuture.failedFuture(explain(why)));
+  }
+
+  private static IOException explain(Throwable why) {
+    return why instanceof DeniedException denied
+        ? denied
+        : new IOException("the request got no answer: " + ErrorText.of(why), why);
   }
 
   @Override
@@ -323,10 +329,7 @@ public final class BrokerTunnel extends Tunnel implements SingleTunnel {
     Throwable problem = failure();
     Throwable why = problem == null ? new EOFException("the bridge closed the tunnel") : problem;
     offer.completeExceptionally(why);
-    certificates.completeExceptionally(
-        why instanceof DeniedException
-            ? why
-            : new IOException("the request got no answer: " + ErrorText.of(why), why));
+    certificates.completeExceptionally(why);
     if (call != null && !answered) {
       owner.onProblem("a connection ended before the service sent anything. See the bridge's log.");
     }
