@@ -227,7 +227,8 @@ final class HostileTunnelIT {
             Broker.start(EndpointFixture.broker(List.of(relay.address()), relay.trust()), said);
         Socket caller = new Socket(broker.address().getAddress(), broker.address().getPort());
         DialledLink link = pair(relay, Role.BRIDGE)) {
-      BridgeTunnel tunnel = new BridgeTunnel(link.channel(), (_, _, _) -> sendInvalidBytes(link));
+      BridgeTunnel tunnel =
+          new BridgeTunnel(link.channel(), Runnable::run, (_, _, _) -> sendInvalidBytes(link));
       secure(link, Role.BRIDGE, tunnel);
       tunnel.offer(new ServiceOffer(List.of("")));
       said.awaitProblem("ended a tunnel: the peer sent bytes that are no frame");

@@ -22,6 +22,7 @@ public record RawTunnel(Socket socket, DataInputStream in, DataOutputStream out)
   public static final int PING = 7;
   public static final int PONG = 8;
   public static final int SERVICES = 9;
+  public static final int CERTIFY = 10;
 
   /// A request for the only service, on behalf of an unknown caller.
   private static final byte[] REQUEST = {0, 0};

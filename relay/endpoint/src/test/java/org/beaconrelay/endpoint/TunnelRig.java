@@ -92,7 +92,8 @@ final class TunnelRig implements BrokerTunnel.Owner, AutoCloseable {
                   @Override
                   protected void initChannel(Channel link) {
                     prepare(link);
-                    BridgeTunnel tunnel = new BridgeTunnel(link, TunnelRig.this::connectToService);
+                    BridgeTunnel tunnel =
+                        new BridgeTunnel(link, Runnable::run, TunnelRig.this::connectToService);
                     link.pipeline().addLast(new GracefulClose(), tunnel);
                     tunnel.offer(new ServiceOffer(List.of("")));
                     bridges.add(tunnel);

@@ -120,6 +120,8 @@ final class BridgeLink implements BridgeCommands.Dialling {
     return secured.version().isShared()
         ? new SharedTunnelHandler(plan.onSharedTunnel(secured, broker))
         : plan.onSingleTunnel(
-            secured, broker, guest -> new BridgeTunnel(channel, rules.servicesOf(guest)));
+            secured,
+            broker,
+            guest -> new BridgeTunnel(channel, RuleChecks.CERTIFIER, rules.servicesOf(guest)));
   }
 }

@@ -8,6 +8,7 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.beaconrelay.endpoint.bridge.plan.AccessListener;
@@ -27,6 +28,9 @@ import org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel;
 ///
 /// **Thread:** any.
 final class RuleChecks {
+  static final Executor CERTIFIER =
+      task -> Thread.ofVirtual().name("beacon-bridge-certificate").start(task);
+
   private final BrokerRules rules;
   private final EventRecord events;
   private final AccessListener accesses;

@@ -117,7 +117,8 @@ public final class FramesFuzz {
     return switch (end) {
       case SINGLE_BRIDGE -> {
         BridgeTunnel tunnel =
-            new BridgeTunnel(link, (_, _, answer) -> answer.onConnected(newApplication()));
+            new BridgeTunnel(
+                link, Runnable::run, (_, _, answer) -> answer.onConnected(newApplication()));
         link.pipeline().addLast(tunnel);
         tunnel.chargeTo(shared.budget);
         yield tunnel::failure;
@@ -172,7 +173,7 @@ public final class FramesFuzz {
     public void onEnd(BrokerTunnel tunnel) {}
   }
 
-  /// A short connection for each tunnel.
+  /// A short connection for each tunnel, and a request for certificates.
   public static List<byte[]> seeds() {
     return List.of(
         input(
@@ -213,7 +214,8 @@ public final class FramesFuzz {
             RawPeer.frame(RawPeer.NOTICE, 1, (byte) 1, (byte) 1, (byte) 'a'),
             RawPeer.frame(RawPeer.NOTICE, 2, (byte) 1, (byte) 'a'),
             RawPeer.frame(RawPeer.NOTICE, 3, 4_096, (byte) 1),
-            RawPeer.frame(RawPeer.NOTICE, 9)));
+            RawPeer.frame(RawPeer.NOTICE, 9)),
+        input(End.SINGLE_BRIDGE, RawPeer.frame(RawTunnel.CERTIFY, 0, 7)));
   }
 
   private static byte[] input(End end, byte[]... frames) {

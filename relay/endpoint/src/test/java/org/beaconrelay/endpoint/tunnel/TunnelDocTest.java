@@ -33,6 +33,7 @@ final class TunnelDocTest {
     BridgeTunnel tunnel =
         new BridgeTunnel(
             link,
+            Runnable::run,
             (request, _, answer) -> {
               requests.add(request);
               answer.onConnected(EmbeddedEnds.localSocket(service));

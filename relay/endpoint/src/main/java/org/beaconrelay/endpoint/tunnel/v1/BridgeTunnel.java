@@ -7,6 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.Executor;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.net.ErrorText;
@@ -54,14 +55,17 @@ public final class BridgeTunnel extends Tunnel implements AcceptedTunnel {
   private static final int MAX_EARLY_BYTES = 1 << 17;
 
   private final Services services;
+  private final Executor certifier;
   private @Nullable ByteBuf early;
   private boolean earlyEnd;
   private boolean asked;
   private int attempts;
   private boolean certifying;
 
-  public BridgeTunnel(Channel channel, Services services) {
+  /// @param certifier runs [Services#certify]
+  public BridgeTunnel(Channel channel, Executor certifier, Services services) {
     super(channel);
+    this.certifier = certifier;
     this.services = services;
   }
 
@@ -100,18 +104,16 @@ public final class BridgeTunnel extends Tunnel implements AcceptedTunnel {
       throw new ProtocolException("the broker asked for several certificates");
     }
     certifying = true;
-    Thread.ofVirtual()
-        .name("beacon-bridge-certificate")
-        .start(
-            () -> {
-              try {
-                send(FrameType.CERTIFICATES, services.certify(request));
-              } catch (DeniedException e) {
-                deny(e.reason());
-              } catch (IOException e) {
-                channel().close(); // the broker tries again
-              }
-            });
+    certifier.execute(
+        () -> {
+          try {
+            send(FrameType.CERTIFICATES, services.certify(request));
+          } catch (DeniedException e) {
+            deny(e.reason());
+          } catch (IOException e) {
+            channel().close(); // the broker tries again
+          }
+        });
   }
 
   // ---- a new connection

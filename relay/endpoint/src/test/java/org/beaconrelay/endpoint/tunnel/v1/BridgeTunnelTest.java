@@ -28,7 +28,8 @@ final class BridgeTunnelTest {
   void connectsNoServiceBehindAForbiddenFrame() throws Exception {
     List<OpenRequest> requests = new ArrayList<>();
     EmbeddedChannel link = new EmbeddedChannel();
-    BridgeTunnel tunnel = new BridgeTunnel(link, (request, _, _) -> requests.add(request));
+    BridgeTunnel tunnel =
+        new BridgeTunnel(link, Runnable::run, (request, _, _) -> requests.add(request));
     link.pipeline().addLast(tunnel);
     ChannelHandlerContext context = link.pipeline().context(tunnel);
     ByteBuf dataWithoutConnection = bytes("020000010000000141");
@@ -45,10 +46,27 @@ final class BridgeTunnelTest {
     assertThat(open.refCnt()).isZero();
   }
 
+  /// The fuzzer relies on it: an [EmbeddedChannel] breaks if a second thread uses it.
+  @Test
+  void certifiesOnlyOnTheGivenExecutor() {
+    List<Runnable> tasks = new ArrayList<>();
+    EmbeddedChannel link = new EmbeddedChannel();
+    link.pipeline().addLast(new BridgeTunnel(link, tasks::add, (_, _, _) -> {}));
+
+    link.writeInbound(FrameHeader.write(Unpooled.buffer(), FrameType.CERTIFY, 0, 0));
+    assertThat(tasks).hasSize(1);
+    assertThat(link.isOpen()).isTrue();
+
+    tasks.getFirst().run();
+    link.runPendingTasks();
+    assertThat(link.isOpen()).as("open after the denial").isFalse();
+    link.finishAndReleaseAll();
+  }
+
   @Test
   void itsFailureHasNoReceivedBytes() {
     EmbeddedChannel link = new EmbeddedChannel();
-    BridgeTunnel tunnel = new BridgeTunnel(link, (_, _, _) -> {});
+    BridgeTunnel tunnel = new BridgeTunnel(link, Runnable::run, (_, _, _) -> {});
     link.pipeline().addLast(tunnel);
 
     link.pipeline().fireExceptionCaught(new NotSslRecordException("not an SSL/TLS record: 5345"));
@@ -60,7 +78,7 @@ final class BridgeTunnelTest {
   @Test
   void readsFramesAfterTheEndOfTheChannel() throws Exception {
     EmbeddedChannel link = new EmbeddedChannel();
-    BridgeTunnel tunnel = new BridgeTunnel(link, (_, _, _) -> {});
+    BridgeTunnel tunnel = new BridgeTunnel(link, Runnable::run, (_, _, _) -> {});
     link.pipeline().addLast(tunnel);
     ChannelHandlerContext context = link.pipeline().context(tunnel);
     link.close();
@@ -73,7 +91,7 @@ final class BridgeTunnelTest {
   @Test
   void earlyDataKeepsNoLargerBufferAndCountsTowardsTheBudget() {
     EmbeddedChannel link = new EmbeddedChannel();
-    BridgeTunnel tunnel = new BridgeTunnel(link, (_, _, _) -> {});
+    BridgeTunnel tunnel = new BridgeTunnel(link, Runnable::run, (_, _, _) -> {});
     link.pipeline().addLast(tunnel);
     PeerBudget budget = new PeerBudget(new MemoryBudget(1 << 14), 1);
     tunnel.chargeTo(budget);
