@@ -6,10 +6,14 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 
-/// A channel without a socket that can be half-closed.
+/// A channel without a socket that can be half-closed. Its time passes only when a test says so.
 public final class DuplexEmbeddedChannel extends EmbeddedChannel implements DuplexChannel {
   private boolean inputShutdown;
   private boolean outputShutdown;
+
+  public DuplexEmbeddedChannel() {
+    freezeTime();
+  }
 
   /// The peer sends a FIN.
   public void endInput() {

@@ -44,6 +44,7 @@ final class EmbeddedEnds {
   private boolean hasQuit;
 
   EmbeddedEnds(EmbeddedChannel channel, TunnelVersion version) {
+    channel.freezeTime(); // or a pause of the test would fire timers, which send frames
     this.channel = channel;
     this.loop = new ChannelLoop(channel.eventLoop());
     this.link =

@@ -7,6 +7,7 @@ import java.nio.channels.ClosedChannelException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.beaconrelay.endpoint.RawPeer;
 import org.beaconrelay.endpoint.RawTunnel;
@@ -31,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 public final class FramesFuzz {
   /// Longer than any frame. No type is 0, so these bytes end every tunnel.
   private static final int ZEROS = FrameHeader.MAX_DATA_BYTES + 100;
+
+  /// Short timers fire between reads, at the same points each time that an input runs.
+  private static final int READ_INTERVAL_US = 100;
 
   /// This bit of the first byte makes a shared tunnel speak `beacon-tunnel/3`.
   static final int THIRD_VERSION = 4;
@@ -82,6 +86,7 @@ public final class FramesFuzz {
   /// Unlike a real channel, this one removes its handlers in the middle of a close. So the error of
   /// a later frame of the same read reaches no handler.
   private void read(ByteBuf bytes) {
+    link.advanceTimeBy(READ_INTERVAL_US, TimeUnit.MICROSECONDS);
     try {
       link.writeInbound(bytes);
     } catch (Exception e) {
