@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import org.beaconrelay.app.endpoints.MaxTunnels;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.BrokerOptions;
@@ -21,6 +20,7 @@ import org.beaconrelay.perf.RelayConfiguration;
 import org.beaconrelay.perf.results.Figure;
 import org.beaconrelay.perf.results.MeasuredRun;
 import org.beaconrelay.perf.results.MeasuredRuns;
+import org.beaconrelay.testing.MarkdownPage;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -365,16 +365,16 @@ final class CapacityPlanTest {
   @Test
   void theProductReadsThePrintedLines() throws Exception {
     String report = lines(PODS + " --recovery-seconds=45");
+    MarkdownPage page =
+        MarkdownPage.of(Files.writeString(folder.resolve("plan.md"), report).toString());
     Map<String, OptionSet> roles =
         Map.of("relay", RelayOptions.ALL, "bridge", BridgeOptions.ALL, "broker", BrokerOptions.ALL);
     for (Map.Entry<String, OptionSet> role : roles.entrySet()) {
       String file =
-          Pattern.compile("```ini\n(# [^\n]*/%s.conf\n[^`]+)".formatted(role.getKey()))
-              .matcher(report)
-              .results()
+          page.code("ini").stream()
+              .filter(block -> block.contains("/%s.conf\n".formatted(role.getKey())))
               .findFirst()
-              .orElseThrow()
-              .group(1);
+              .orElseThrow();
       assertThat(
               RelayConfiguration.read(role.getValue(), Files.writeString(folder.resolve("f"), file))
                   .warnings())
