@@ -372,7 +372,7 @@ final class CapacityPlanTest {
     for (Map.Entry<String, OptionSet> role : roles.entrySet()) {
       String file =
           page.code("ini").stream()
-              .filter(block -> block.contains("/%s.conf\n".formatted(role.getKey())))
+              .filter(block -> block.matches("# [^\n]*/%s.conf\n[^`]+".formatted(role.getKey())))
               .findFirst()
               .orElseThrow();
       assertThat(
