@@ -85,13 +85,13 @@ final class PodsAtTheLimitTest {
   }
 
   @Test
-  void aLeakThatGoesOnDoesNotDelayEachConnectionOfTheOthers() {
+  void aLeakThatGoesOnDelaysTheOthersButServesThem() {
     SimBroker sibling = pod("a");
     call(pod("a"), 5 * LIMIT, LEAK_MS);
-    call(sibling, 1, 0);
-    world.time.run(Timeouts.DISPLACE_MS);
-    for (int i = 0; i < 10; i++) {
-      assertThat(call(sibling, 2, 0)).allMatch(Exchange::isWhole);
+    for (int i = 0; i < 4; i++) {
+      List<Exchange> served = call(sibling, 2, 0);
+      world.time.run(Timeouts.DISPLACE_MS);
+      assertThat(served).allMatch(Exchange::isWhole);
     }
   }
 
@@ -176,22 +176,6 @@ final class PodsAtTheLimitTest {
     }
     assertThat(late).singleElement().matches(Exchange::isWhole);
     assertThat(bridge.resets).isEmpty();
-  }
-
-  @Test
-  void noConnectionStartsThatWouldBeDisplacedAtOnce() {
-    SimBroker large = pod("a");
-    SimBroker busy = pod("a");
-    call(large, LIMIT, LEAK_MS);
-    call(busy, 1, 0);
-    world.time.run(Timeouts.DISPLACE_MS);
-    for (int second = 0; second < 12; second++) {
-      for (int i = 0; i < 20; i++) {
-        busy.call(Script.sending(1), Script.answering(1).idleFor(SOON_MS / 2));
-      }
-      call(large, second == 1 ? 3 : 0, LEAK_MS);
-    }
-    assertThat(bridge.resets).hasSize(7); // until it has no more than twice as many
   }
 
   @Test
@@ -286,24 +270,12 @@ final class PodsAtTheLimitTest {
     assertThat(full.resets).isEmpty();
   }
 
-  @Test
-  void connectionsWaitAgainSomeTimeAfterALeak() {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 8})
+  void eachCallerWaitsBeforeItDisplacesAConnection(int own) {
     SimBroker sibling = pod("a");
-    call(pod("a"), LIMIT, LEAK_MS);
-    call(sibling, 1, LEAK_MS);
-    world.time.run(Timeouts.DISPLACE_MS + Timeouts.DISPLACE_AT_ONCE_MS / 2);
-    call(sibling, 1, LEAK_MS);
-    assertThat(bridge.resets).hasSize(2);
-    world.time.run(Timeouts.DISPLACE_AT_ONCE_MS / 2);
-    call(sibling, 1, 0);
-    assertThat(bridge.resets).hasSize(2);
-  }
-
-  @Test
-  void aProcessWithHalfAsManyConnectionsAlwaysWaitsFirst() {
-    SimBroker sibling = pod("a");
-    call(pod("a"), 13, LEAK_MS);
-    call(sibling, 8, LEAK_MS);
+    call(pod("a"), LIMIT + 1 - own, LEAK_MS);
+    call(sibling, own, LEAK_MS);
     world.time.run(Timeouts.DISPLACE_MS);
     call(sibling, 1, LEAK_MS);
     assertThat(bridge.resets).hasSize(1);

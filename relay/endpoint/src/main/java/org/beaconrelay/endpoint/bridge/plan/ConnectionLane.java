@@ -12,7 +12,6 @@ import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.session.LocalSocket;
 import org.jspecify.annotations.Nullable;
@@ -76,9 +75,6 @@ final class ConnectionLane {
 
   /// Whether the loop of a waiting connection is being asked if its caller is still there.
   boolean isAsking;
-
-  /// Until then, a process with few connections displaces one of the largest without a wait.
-  long atOnceUntilMs = Alarm.LONG_AGO;
 
   private final Map<Object, Mark> marks = new HashMap<>();
 
@@ -181,11 +177,6 @@ final class ConnectionLane {
     return null;
   }
 
-  /// Whether the process of a waiting connection has less than half of what the largest one has.
-  boolean isOfSmallProcess(Entry waiter) {
-    return !bySize.isEmpty() && 2 * waiter.member.open.size() < bySize.last().open.size();
-  }
-
   // ---- connections that wait
 
   int waitingCount() {
@@ -206,13 +197,12 @@ final class ConnectionLane {
   }
 
   /// Chooses the connection that gets free room. One that has waited long gets every second place,
-  /// or short connections of small processes would keep a large process out. But not while they
-  /// could displace it at once: a refusal does less harm than a reset.
+  /// or short connections of small processes would keep a large process out.
   Entry chooseForRoom(long nowMs) {
     Entry oldest = oldestWaiting();
     long dueMs = oldest.queuedMs + Timeouts.DISPLACE_MS;
     oldest.displacesMs = dueMs; // another one may get the room that it has taken from a broker
-    hasChosenOldest = !hasChosenOldest && dueMs <= nowMs && atOnceUntilMs <= nowMs;
+    hasChosenOldest = !hasChosenOldest && dueMs <= nowMs;
     return hasChosenOldest ? oldest : neediest();
   }
 

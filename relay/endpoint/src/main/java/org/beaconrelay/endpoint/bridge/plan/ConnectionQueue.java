@@ -131,7 +131,6 @@ final class ConnectionQueue {
               "queues a connection of %s: %d are open"
                   .formatted(entry.request.guest(), open.get()));
       alarm.addDeadline(entry.displacesMs);
-      displaceWithinIfDue(lane, nowMs);
     }
   }
 
@@ -217,15 +216,13 @@ final class ConnectionQueue {
   }
 
   /// Resets a connection of the broker's largest process for one of its smallest. The wait spares a
-  /// load whose connections end by themselves. A leak that goes on takes back all room that becomes
-  /// free, so one wait counts for the connections that follow it.
+  /// load whose connections end by themselves.
   private void displaceWithinIfDue(ConnectionLane lane, long nowMs) {
     if (lane.isAsking) {
       return;
     }
     Entry waiter = lane.neediest();
-    boolean isAtOnce = nowMs < lane.atOnceUntilMs && lane.isOfSmallProcess(waiter);
-    long dueMs = isAtOnce ? nowMs : waiter.queuedMs + Timeouts.DISPLACE_MS;
+    long dueMs = waiter.queuedMs + Timeouts.DISPLACE_MS;
     if (nowMs < dueMs) {
       alarm.addDeadline(dueMs);
     } else if (victimFor(waiter) != null) {
@@ -235,21 +232,19 @@ final class ConnectionQueue {
           isAwaited -> {
             lane.isAsking = false;
             if (lane.isWaiting(waiter)) {
-              displaceWithin(waiter, isAwaited, isAtOnce);
+              displaceWithin(waiter, isAwaited);
             }
             reconcile(loop.nowMs());
           });
     }
   }
 
-  private void displaceWithin(Entry waiter, boolean isAwaited, boolean isAtOnce) {
+  private void displaceWithin(Entry waiter, boolean isAwaited) {
     Entry victim = victimFor(waiter);
     if (!isAwaited) {
       take(waiter);
     } else if (victim != null && calls.checkAccess(take(waiter).request)) {
-      if (!isAtOnce) {
-        waiter.lane.atOnceUntilMs = loop.nowMs() + Timeouts.DISPLACE_AT_ONCE_MS;
-      }
+
       replace(victim, waiter);
     }
   }
