@@ -72,6 +72,8 @@ public final class BridgePlan {
   /// When to replace the oldest waiting links next, because connections need a tunnel.
   private long renewalMs = Alarm.NEVER;
 
+  private long renewedMs = Alarm.LONG_AGO;
+
   /// See [#stepAside].
   private long asideUntilMs = Alarm.LONG_AGO;
 
@@ -411,8 +413,9 @@ public final class BridgePlan {
     if (nowMs >= renewalMs) {
       renewalMs = Alarm.NEVER;
       pools.values().stream()
-          .filter(pool -> sessions.needTunnel(pool.authority))
+          .filter(pool -> sessions.needNewLink(pool.authority, renewedMs, pool.usesTag()))
           .forEach(LinkPool::renewOldest);
+      renewedMs = nowMs;
     }
     renewalMs = needsTunnel ? Math.min(renewalMs, nowMs + Timeouts.LINK_RENEWAL_MS) : Alarm.NEVER;
     alarm.addDeadline(nowMs < asideUntilMs ? asideUntilMs : renewalMs);

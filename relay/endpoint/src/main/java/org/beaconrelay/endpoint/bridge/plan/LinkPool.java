@@ -346,6 +346,10 @@ public final class LinkPool {
 
   // ---- calls from the plan
 
+  boolean usesTag() {
+    return !tag(loop.nowMs()).equals(BridgeTag.NONE);
+  }
+
   /// Replaces the link that has waited longest. The relay pairs the newest link first, so a broker
   /// that cannot ask for a tag meets this bridge soon, even if other bridges wait at the same
   /// relay.

@@ -44,6 +44,9 @@ final class Sessions {
     /// Whether a process with the same key has taken its place at a full bridge.
     boolean isDisplaced;
 
+    /// When it entered its state.
+    long sinceMs;
+
     Row(SessionId id, ServedSession served, Guest guest) {
       this.id = id;
       this.served = served;
@@ -117,6 +120,21 @@ final class Sessions {
     return needTunnel.stream().anyMatch(row -> row.guest.authority == authority);
   }
 
+  /// Whether such a session needs a new waiting link. Each needs one, because the older links may
+  /// share the fate of its tunnel. A broker that cannot ask for a tag needs one for each attempt.
+  ///
+  /// @param renewedMs when the links were last looked at
+  /// @param hasTag whether the links wait with a tag
+  boolean needNewLink(int authority, long renewedMs, boolean hasTag) {
+    return needTunnel.stream()
+        .filter(row -> row.guest.authority == authority)
+        .anyMatch(
+            row ->
+                row.sinceMs >= renewedMs
+                    || !hasTag
+                    || !row.guest.link.flowControl().supportsSeveralBridges());
+  }
+
   /// The session that a guest continues; null if it has to begin one.
   ///
   /// @param wanted the sessions that the broker asks to continue
@@ -183,6 +201,7 @@ final class Sessions {
     Row row = requireNonNull(rows.get(id));
     inUse.addAndGet((state.isInUse() ? 1 : 0) - (row.state.isInUse() ? 1 : 0));
     row.state = state;
+    row.sinceMs = planLoop.nowMs();
     events.onDecision(() -> "a session of %s %s".formatted(row.guest, state.text));
     needTunnel.remove(row);
     if (state == ServedSession.State.NEEDS_TUNNEL) {
