@@ -127,7 +127,7 @@ final class TunnelRig implements BrokerTunnel.Owner, AutoCloseable {
   }
 
   private void prepare(Channel channel) {
-    TcpOptions.apply(channel);
+    TcpOptions.applyToLocal(channel);
     channel.config().setOption(ChannelOption.SO_SNDBUF, SEND_BUFFER_BYTES);
     channel.config().setAllocator(memory);
   }

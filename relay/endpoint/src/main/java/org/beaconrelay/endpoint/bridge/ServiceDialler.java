@@ -183,7 +183,7 @@ final class ServiceDialler {
                 new ChannelInitializer<Channel>() {
                   @Override
                   protected void initChannel(Channel channel) {
-                    TcpOptions.apply(channel);
+                    TcpOptions.applyToLocal(channel);
                     KernelBuffers.prepare(channel);
                     LocalSocketHandler.addTo(channel, loop, memory, events);
                   }

@@ -249,7 +249,7 @@ public final class Broker implements Endpoint {
 
   private void serve(Channel caller, String service) {
     callers.add(caller);
-    TcpOptions.apply(caller);
+    TcpOptions.applyToLocal(caller);
     LocalSocket socket = LocalSocketHandler.addTo(caller, planLoop.netty(), memory, events);
     InetSocketAddress from =
         caller.remoteAddress() instanceof InetSocketAddress address ? address : null;

@@ -69,7 +69,7 @@ public final class DialledLink implements AutoCloseable {
                 new ChannelInitializer<Channel>() {
                   @Override
                   protected void initChannel(Channel channel) {
-                    TcpOptions.apply(channel);
+                    TcpOptions.applyToLink(channel);
                     if (replica.proxy() != null) {
                       channel
                           .pipeline()

@@ -13,10 +13,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** the event loop of its channel, which can change.
 final class SilenceHandler extends ChannelOutboundHandlerAdapter {
-  private static final long LIMIT_MS = 60_000;
+  private final long limitMs;
 
   private @Nullable SilentPeer peer;
   private boolean checking;
+
+  SilenceHandler(long limitMs) {
+    this.limitMs = limitMs;
+  }
 
   @Override
   public void flush(ChannelHandlerContext context) {
@@ -30,7 +34,7 @@ final class SilenceHandler extends ChannelOutboundHandlerAdapter {
   private void schedule(ChannelHandlerContext context) {
     SocketTimers.schedule(
         context.channel(),
-        Duration.ofMillis(SilentPeer.intervalMs(LIMIT_MS)),
+        Duration.ofMillis(SilentPeer.intervalMs(limitMs)),
         // The channel may have moved meanwhile.
         () -> context.channel().eventLoop().execute(() -> check(context)));
   }
@@ -46,12 +50,12 @@ final class SilenceHandler extends ChannelOutboundHandlerAdapter {
       return;
     }
     if (peer == null) {
-      peer = new SilentPeer(LIMIT_MS);
+      peer = new SilentPeer(limitMs);
     }
     peer.update(info);
     if (peer.isDead()) {
       context.fireExceptionCaught(
-          new SocketTimeoutException("no answer for %d s".formatted(LIMIT_MS / 1_000)));
+          new SocketTimeoutException("no answer for %d s".formatted(limitMs / 1_000)));
       Resets.reset(context.channel());
     } else {
       schedule(context);

@@ -13,7 +13,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class TcpOptions {
   private static final int KEEPALIVE_IDLE_S = 30;
   private static final int KEEPALIVE_INTERVAL_S = 10;
-  private static final int KEEPALIVE_COUNT = 3;
+  private static final int LINK_PROBES = 3;
+  private static final long LINK_SILENCE_MS = 60_000;
+
+  /// Unlike a link, the connection of a caller or service cannot be replaced. It must outlast a
+  /// pause of 45 s, so its first and last probe are further apart than that.
+  private static final int LOCAL_PROBES = 6;
+
+  /// The kernel doubles the time between its attempts. After such a pause, the first one that gets
+  /// through can come 160 s after the last answer.
+  private static final long LOCAL_SILENCE_MS = 180_000;
 
   /// What all connections together may keep for readers that stand still. The first ones get more
   /// than their part, so it can be exceeded, but not by much.
@@ -28,7 +37,16 @@ public final class TcpOptions {
 
   private TcpOptions() {}
 
-  public static void apply(Channel channel) {
+  public static void applyToLink(Channel channel) {
+    apply(channel, LINK_PROBES, LINK_SILENCE_MS);
+  }
+
+  /// For the connection of a caller, or to a service.
+  public static void applyToLocal(Channel channel) {
+    apply(channel, LOCAL_PROBES, LOCAL_SILENCE_MS);
+  }
+
+  private static void apply(Channel channel, int probes, long silenceMs) {
     channel.config().setAllocator(Buffers.ALLOCATOR);
     channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     channel.config().setOption(ChannelOption.AUTO_CLOSE, false);
@@ -36,18 +54,18 @@ public final class TcpOptions {
     if (channel instanceof EpollSocketChannel) { // not a Unix domain socket
       channel.config().setOption(ChannelOption.TCP_NODELAY, true);
       channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
-      channel.config().setOption(EpollChannelOption.TCP_KEEPCNT, KEEPALIVE_COUNT);
+      channel.config().setOption(EpollChannelOption.TCP_KEEPCNT, probes);
       probe(channel);
-      channel.pipeline().addFirst(new SilenceHandler());
+      channel.pipeline().addFirst(new SilenceHandler(silenceMs));
     }
   }
 
-  /// Notices a dead peer within a minute.
+  /// A link notices a dead peer within a minute.
   public static void probe(Channel channel) {
     probe(channel, KEEPALIVE_IDLE_S, KEEPALIVE_INTERVAL_S);
   }
 
-  /// Notices a dead peer within ten seconds.
+  /// A link notices a dead peer within ten seconds.
   public static void probeOften(Channel channel) {
     probe(channel, 4, 2);
   }
