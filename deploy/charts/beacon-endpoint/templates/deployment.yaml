@@ -74,6 +74,8 @@ spec:
               port: admin
             periodSeconds: 10
             timeoutSeconds: 5
+            # A restart resets all connections, which would outlast a pause of 45 s.
+            failureThreshold: 6
           readinessProbe:
             httpGet:
               path: /readyz

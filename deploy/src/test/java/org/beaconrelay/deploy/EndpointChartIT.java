@@ -110,6 +110,14 @@ final class EndpointChartIT {
     assertThat(manifests.ports()).containsEntry("port-8200", 8200).containsEntry("port-5432", 5432);
   }
 
+  @Test
+  void aPauseOf45SecondsRestartsNoPod() throws IOException {
+    Manifests manifests = Chart.ENDPOINT.render(Chart.ENDPOINT.example("broker-with-invitation"));
+    JsonObject probe = Manifests.at(manifests.container(), "livenessProbe");
+    int periods = probe.get("failureThreshold").getAsInt() - 1;
+    assertThat(periods * probe.get("periodSeconds").getAsInt()).isGreaterThan(45);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"broker-with-invitation", "broker-with-proxy", "like-other-charts"})
   void theTestChecksWithTheOptionsOfTheBroker(String example) throws IOException {

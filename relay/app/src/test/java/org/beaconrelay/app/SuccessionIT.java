@@ -327,6 +327,8 @@ final class SuccessionIT extends TakeOverFixture {
       try (Socket _ = new Socket(LOOPBACK, brokerPort)) {
         BeaconProcess next = startReady("broker");
         hung.signal("STOP");
+        Thread.sleep(Duration.ofSeconds(25)); // a pause that must reset nobody
+        assertThat(next.err()).doesNotContain("which hangs");
         next.awaitErr("which hangs");
         assertThat(hung.awaitExitCode()).isNotEqualTo(ExitCode.OK);
       }

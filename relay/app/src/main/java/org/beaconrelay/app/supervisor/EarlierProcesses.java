@@ -27,7 +27,10 @@ final class EarlierProcesses {
   private static final String PREFIX = "finishing.";
 
   /// Counted in checks, so that a pause of the whole host ends no process.
-  private static final int HUNG_AFTER_CHECKS = 15;
+  private static final int RELAY_HUNG_AFTER_CHECKS = 15;
+
+  /// The connections of a bridge or broker end with it, and must outlast a pause of 45 s.
+  private static final int ENDPOINT_HUNG_AFTER_CHECKS = 50;
 
   private final Path directory;
 
@@ -94,7 +97,9 @@ final class EarlierProcesses {
 
   /// Kills the processes that no longer report. systemd does not watch them, and bridges would wait
   /// forever at a relay that hangs. Call it regularly, from one thread.
-  void endHung(Terminal terminal) {
+  void endHung(String role, Terminal terminal) {
+    int hungAfterChecks =
+        role.equals("relay") ? RELAY_HUNG_AFTER_CHECKS : ENDPOINT_HUNG_AFTER_CHECKS;
     Map<Long, Silence> now = new HashMap<>();
     for (Earlier process : list()) {
       if (process.connections() >= 0) {
@@ -102,7 +107,7 @@ final class EarlierProcesses {
         Silence before = silences.get(process.pid());
         int checks = before != null && before.renewedMs == renewedMs ? before.checks + 1 : 0;
         now.put(process.pid(), new Silence(renewedMs, checks));
-        if (checks == HUNG_AFTER_CHECKS) {
+        if (checks == hungAfterChecks) {
           terminal.warn("killing the earlier process %d, which hangs".formatted(process.pid()));
           ProcessHandle.of(process.pid()).ifPresent(ProcessHandle::destroyForcibly);
         }

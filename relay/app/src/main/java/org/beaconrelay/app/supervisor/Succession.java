@@ -228,7 +228,7 @@ public final class Succession {
     ClassLoader.getSystemResource("no/such/resource");
     try {
       while (!isReplaced && mayLive()) {
-        earlier.endHung(terminal);
+        earlier.endHung(role, terminal);
         restoreFile();
         awaitSuccessor();
         remove(startingFile); // only now, because a signal to `serve` can have been on its way
