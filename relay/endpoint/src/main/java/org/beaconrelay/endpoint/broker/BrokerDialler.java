@@ -88,7 +88,11 @@ final class BrokerDialler implements BrokerCommands, BrokerTunnel.Owner {
         link.secure(
             dial.greetingMs(),
             this,
-            secured -> dial.onSharedTunnel(secured, offer -> onAccepted(channel, offer)));
+            secured ->
+                dial.onSharedTunnel(
+                    secured,
+                    offer -> onAccepted(channel, offer),
+                    () -> bridge.onLinkClosed(channel)));
     if (single != null) {
       onAccepted(channel, single.offer().resultNow());
       dial.onSingleTunnel(single);

@@ -79,7 +79,7 @@ final class EnrolmentDialler implements BrokerCommands, EnrolmentPlan.Result {
         link.secure(
             dial.greetingMs(),
             new EnrolmentTunnel(),
-            secured -> dial.onSharedTunnel(secured, _ -> {}));
+            secured -> dial.onSharedTunnel(secured, _ -> {}, () -> {}));
     dial.onSingleTunnel(Objects.requireNonNull(tunnel));
   }
 

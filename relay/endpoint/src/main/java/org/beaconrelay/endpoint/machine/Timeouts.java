@@ -53,6 +53,10 @@ public final class Timeouts {
   /// A tunnel is dead if nothing arrives for this long after a PING.
   public static final long DEAD_PATH_MS = 5_000;
 
+  /// How long a broker keeps the socket of a session's last tunnel, after its path counts as dead.
+  /// Less than [#RESUME_MS]: the bridge would keep the connections that the broker has reset.
+  public static final long PARKED_MS = 55_000;
+
   /// The longest wait for a slow peer: for the answer to a PING, a handshake, or an enrolment.
   public static final long MAX_ANSWER_MS = 10_000;
 
@@ -113,8 +117,8 @@ public final class Timeouts {
   /// How soon a broker dials or asks for lists again, while callers or connections wait.
   public static final long QUICK_RETRY_MS = 2_000;
 
-  /// A bridge counts as gone if only other bridges have answered for this long. That is more than a
-  /// bridge's waiting links need to notice a dead path, and to wait at a relay again.
+  /// A bridge can count as gone once only other bridges have answered for this long. That is more
+  /// than a bridge's waiting links need to notice a dead path, and to wait at a relay again.
   public static final long BRIDGE_GONE_MS = 15_000;
 
   /// How often a broker with new callers asks the relays which bridges wait.
@@ -166,7 +170,8 @@ public final class Timeouts {
   /// The longest time over which a bridge lets its brokers spread their background dials.
   public static final long MAX_SPREAD_MS = 300_000;
 
-  /// How often a bridge replaces a waiting link while connections need a tunnel.
+  /// How often a bridge replaces a waiting link while connections need a tunnel, and their broker
+  /// cannot ask for its tag.
   public static final long LINK_RENEWAL_MS = 600;
 
   /// How long the bridge keeps replacing links for connections whose tunnel is retiring, but still
@@ -195,9 +200,6 @@ public final class Timeouts {
   /// How long a connection waits before it displaces one of a broker that exceeds its share, or of
   /// a process of its own broker that has more.
   public static final long DISPLACE_MS = 5_000;
-
-  /// For this long after such a wait, the small processes of that broker displace without waiting.
-  public static final long DISPLACE_AT_ONCE_MS = 60_000;
 
   /// A relay that has accepted a link of the bridge within this time is not taken to be at its
   /// limit.

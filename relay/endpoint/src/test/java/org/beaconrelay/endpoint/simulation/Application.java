@@ -18,6 +18,7 @@ final class Application {
   }
 
   final Script script;
+  private final World world;
   private final Timeline time;
   private final int patternStart;
   private final byte[] chunk;
@@ -40,6 +41,7 @@ final class Application {
 
   Application(Exchange exchange, World world, Script script) {
     this.exchange = exchange;
+    this.world = world;
     this.time = world.time;
     this.script = script;
     this.chunk = world.scratch;
@@ -85,7 +87,8 @@ final class Application {
   private void wake() {
     if (!isStepDue) {
       isStepDue = true;
-      time.afterUs(0, this::step);
+      time.afterUs(
+          0, () -> this == exchange.service ? world.servicesStalledUntilMs : 0, this::step);
     }
   }
 

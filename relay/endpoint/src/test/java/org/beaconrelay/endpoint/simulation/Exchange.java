@@ -19,7 +19,7 @@ final class Exchange {
   final Application service;
   private final World world;
   private final int number;
-  private final long calledMs;
+  final long calledMs;
 
   /// The bridge that has begun to connect to the service.
   @Nullable SimBridge bridge;

@@ -67,15 +67,8 @@ final class RandomWorld {
   /// @throws AssertionError if an invariant is broken; the message says how to see it again
   static long run(long seed) {
     RandomWorld made = new RandomWorld(seed);
-    try {
-      made.run();
-      return made.time.digest();
-    } catch (RuntimeException | AssertionError e) {
-      throw new AssertionError(
-          "-Dbeacon.world=%d -Dbeacon.world.log=true shows this again: %s%n%s"
-              .formatted(seed, e.getMessage(), made.settings),
-          e);
-    }
+    made.world.runReplayable(made::run);
+    return made.time.digest();
   }
 
   private void run() {

@@ -8,6 +8,7 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.beaconrelay.testing.Seeded;
@@ -20,14 +21,24 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Timeout(value = 1, unit = TimeUnit.DAYS) // each world bounds itself
 final class RandomWorldsTest {
   private static final int WORLDS = Integer.getInteger("beacon.worlds", Seeded.cases(1_000));
+  private static final int PAUSED_WORLDS = Integer.getInteger("beacon.worlds", Seeded.cases(300));
 
   /// A long run goes on after a failure, so that it finds several.
   private static final int MAX_FAILURES = 10;
 
   @Test
   void noInvariantIsBroken(Random random) {
+    runAll(random, WORLDS, RandomWorld::run);
+  }
+
+  @Test
+  void aPauseResetsNobody(Random random) {
+    runAll(random, PAUSED_WORLDS, PausedWorld::run);
+  }
+
+  private static void runAll(Random random, int worlds, LongConsumer run) {
     Long again = Long.getLong("beacon.world");
-    LongStream seeds = again == null ? random.longs(WORLDS) : LongStream.of(again);
+    LongStream seeds = again == null ? random.longs(worlds) : LongStream.of(again);
     Queue<AssertionError> failures = new ConcurrentLinkedQueue<>();
     Arrays.stream(seeds.toArray())
         .parallel()
@@ -35,7 +46,7 @@ final class RandomWorldsTest {
             seed -> {
               try {
                 if (failures.size() < MAX_FAILURES) {
-                  RandomWorld.run(seed);
+                  run.accept(seed);
                 }
               } catch (AssertionError e) {
                 failures.add(e);

@@ -279,7 +279,7 @@ final class SimBroker extends SimProcess implements BrokerCommands {
       isPaired = true;
       dial.onPaired();
       long timeoutMs = Math.max(HANDSHAKE_TIMEOUT_MS, dial.greetingMs());
-      afterUs(timeoutMs * 1_000, () -> fail(new IOException("no answer in time")));
+      timeOutAfter(timeoutMs);
     }
 
     @Override
@@ -310,7 +310,7 @@ final class SimBroker extends SimProcess implements BrokerCommands {
           () -> {
             TunnelSocket socket = new TunnelSocket(process, loop, end);
             SecuredLink link = new SecuredLink(socket, relay, version(), expiresWallMs);
-            socket.start(dial.onSharedTunnel(link, _ -> state = ""));
+            socket.start(dial.onSharedTunnel(link, _ -> state = "", () -> {}));
           });
       world.onHello.accept(SimBroker.this);
     }

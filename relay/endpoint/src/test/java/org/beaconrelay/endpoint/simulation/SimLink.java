@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.protocol.BridgeList;
 import org.beaconrelay.protocol.BridgeTag;
@@ -88,8 +89,16 @@ abstract class SimLink {
   final void dial() {
     process.world.dials++;
     long roundTripUs = 2 * process.settings.delayUs;
+    // The kernel repeats a SYN after 1 s and 3 s.
+    long offlineMs = process.offlineUntilMs - time.nowMs();
+    if (offlineMs > 3_000) {
+      timeOutAfter(CONNECT_TIMEOUT_MS);
+      return;
+    }
+    long lostMs = offlineMs > 1_000 ? 3_000 : offlineMs > 0 ? 1_000 : 0;
     afterUs(
-        roundTripUs,
+        lostMs * 1_000 + roundTripUs,
+        () -> process.stalledUntilMs,
         () -> {
           if (relay.state == SimRelay.State.DOWN) {
             fail(new IOException(relay.name() + ": connection refused"));
@@ -103,7 +112,8 @@ abstract class SimLink {
           onConnected();
           long handshakeUs =
               Math.max(relay.processor.beginHandshake(), process.processor.beginHandshake());
-          if (handshakeUs > ANSWER_TIMEOUT_MS * 1_000) {
+          if (Math.max(handshakeUs, relay.stalledUntilMs * 1_000 - time.nowUs())
+              > ANSWER_TIMEOUT_MS * 1_000) {
             timeOut();
           } else {
             afterUs(roundTripUs * 3 / 2 + handshakeUs, () -> relay.announce(this));
@@ -113,18 +123,33 @@ abstract class SimLink {
 
   /// Fails the link unless it gets an answer in time.
   final void timeOut() {
-    afterUs(ANSWER_TIMEOUT_MS * 1_000, () -> fail(new IOException("no answer in time")));
+    timeOutAfter(ANSWER_TIMEOUT_MS);
+  }
+
+  final void timeOutAfter(long ms) {
+    afterUs(
+        ms * 1_000, () -> process.stalledUntilMs, () -> fail(new IOException("no answer in time")));
   }
 
   /// Runs a step later, unless the link is over by then.
   final void afterUs(long us, Runnable step) {
+    afterUs(us, this::pausedUntilMs, step);
+  }
+
+  private void afterUs(long us, LongSupplier notBeforeMs, Runnable step) {
     time.afterUs(
         us,
+        notBeforeMs,
         () -> {
           if (!isOver) {
             step.run();
           }
         });
+  }
+
+  /// A step needs the process, its path and the relay.
+  private long pausedUntilMs() {
+    return Math.max(Math.max(process.stalledUntilMs, process.offlineUntilMs), relay.stalledUntilMs);
   }
 
   /// Runs a step when a message of the relay has arrived.
@@ -147,6 +172,7 @@ abstract class SimLink {
     timeOut();
     time.afterUs(
         2 * oneWayUs + process.processor.beginHandshake(),
+        () -> Math.max(pausedUntilMs(), broker.pausedUntilMs()),
         () -> {
           if (broker.finishHandshake()) {
             afterUs(oneWayUs, this::finishHandshake);
@@ -179,7 +205,8 @@ abstract class SimLink {
     if (!isOver) {
       isOver = true;
       process.links.remove(this);
-      time.afterUs(process.settings.delayUs, () -> relay.withdraw(this));
+      time.afterUs(
+          process.settings.delayUs, () -> process.offlineUntilMs, () -> relay.withdraw(this));
       if (tcp != null) {
         tcp.close(false);
       }

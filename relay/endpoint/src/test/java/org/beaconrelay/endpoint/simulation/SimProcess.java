@@ -76,6 +76,9 @@ abstract class SimProcess implements Events {
 
   final Queue<Runnable> stalledTasks = new ArrayDeque<>();
 
+  /// Until then, its path to the relays drops all packets.
+  long offlineUntilMs;
+
   private int busyPercent;
   private long busyBeforeMs;
   private long busySinceMs;
@@ -183,6 +186,21 @@ abstract class SimProcess implements Events {
             stalledTasks.remove().run();
           }
         });
+  }
+
+  /// Drops all packets between it and the relays for a while.
+  void goOffline(long ms) {
+    world.log(this, "is offline for %d ms".formatted(ms));
+    offlineUntilMs = time.nowMs() + ms;
+    for (SimSocket socket : sockets) {
+      if (socket instanceof TunnelSocket) {
+        // TCP doubles the time between retransmissions, so the next one can be as long again.
+        socket.tcp.pauseUntil(offlineUntilMs + time.random.nextLong(ms));
+      }
+    }
+    if (ms >= SimLink.ANSWER_TIMEOUT_MS) {
+      links.forEach(SimLink::timeOut); // by the keepalive of TCP
+    }
   }
 
   boolean isStalled() {

@@ -57,6 +57,7 @@ final class SimRelay implements Route {
 
   State state = State.UP;
   int announces;
+  long stalledUntilMs;
 
   /// What the way through it takes longer than others, in each direction.
   long detourUs;
@@ -269,6 +270,13 @@ final class SimRelay implements Route {
       links.forEach(SimLink::timeOut);
       links.clear();
     }
+  }
+
+  /// Stands still, and loses nothing. Its kernel accepts connections.
+  void stall(long ms) {
+    world.log(this, "stalls for %d ms".formatted(ms));
+    stalledUntilMs = time.nowMs() + ms;
+    pairs.forEach(end -> end.pauseUntil(stalledUntilMs));
   }
 
   /// Ends one pair.

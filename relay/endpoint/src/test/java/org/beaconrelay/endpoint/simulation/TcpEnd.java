@@ -37,6 +37,7 @@ final class TcpEnd {
   private boolean closed;
   private long closedMs = Excuses.LASTS;
   private boolean isCut;
+  private long pausedUntilUs;
 
   private TcpEnd(Timeline time, Line line, int bufferBytes) {
     this.time = time;
@@ -110,7 +111,7 @@ final class TcpEnd {
   private void travel(int bytes, Runnable arrival) {
     if (!isCut) {
       time.atUs(
-          line.send(time.nowUs(), bytes) + detourUs,
+          Math.max(pausedUntilUs, line.send(time.nowUs(), bytes) + detourUs),
           () -> {
             if (!isCut) {
               arrival.run();
@@ -225,6 +226,12 @@ final class TcpEnd {
     unsent.clear();
     unsentBytes = 0;
     inFlightBytes = 0;
+  }
+
+  /// No further packet arrives before this time, in either direction.
+  void pauseUntil(long ms) {
+    pausedUntilUs = ms * 1_000;
+    peer.pausedUntilUs = pausedUntilUs;
   }
 
   /// Silently drops all further packets in both directions.

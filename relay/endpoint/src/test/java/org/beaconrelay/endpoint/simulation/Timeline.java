@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +70,20 @@ final class Timeline {
 
   Event afterUs(long us, Runnable action) {
     return atUs(nowUs + us, action);
+  }
+
+  /// @param notBeforeMs is asked when the action is due
+  void afterUs(long us, LongSupplier notBeforeMs, Runnable action) {
+    afterUs(
+        us,
+        () -> {
+          long leftUs = notBeforeMs.getAsLong() * 1_000 - nowUs;
+          if (leftUs > 0) {
+            afterUs(leftUs, notBeforeMs, action);
+          } else {
+            action.run();
+          }
+        });
   }
 
   Event afterMs(long ms, Runnable action) {

@@ -24,6 +24,7 @@ import org.beaconrelay.endpoint.tunnel.OpenRequest;
 /// | 6. A quiet world has no handshakes and no dead paths, and the fewest tunnels. | [#checkQuiet] |
 /// | 7. A transfer that is alone reaches 80 % of its path's bandwidth. | [FlowControlTest] |
 /// | 8. After all faults, each broker serves a caller, unless it is revoked. An enrolment finds a bridge. | [RandomWorld] |
+/// | 9. With default options, one pause of up to 25 s resets nobody; with one bridge, 45 s. | [PausedWorld] |
 final class World {
   /// Longer than all faults of a random world and their consequences.
   static final long LONG_STALL_MS = 200_000;
@@ -51,14 +52,32 @@ final class World {
   /// Runs when a broker has sent a HELLO.
   Consumer<SimBroker> onHello = _ -> {};
 
+  /// Until then, services neither read nor write.
+  long servicesStalledUntilMs;
+
   long lookupUs = 100;
   int dials;
   int lists;
   int handshakes;
 
+  private final long seed;
+
   World(long seed) {
+    this.seed = seed;
     this.time = new Timeline(seed);
     this.excuses = new Excuses(time);
+  }
+
+  /// @throws AssertionError if an invariant is broken; the message says how to see it again
+  void runReplayable(Runnable history) {
+    try {
+      history.run();
+    } catch (RuntimeException | AssertionError e) {
+      throw new AssertionError(
+          "-Dbeacon.world=%d -Dbeacon.world.log=true shows this again: %s%n%s"
+              .formatted(seed, e.getMessage(), settings),
+          e);
+    }
   }
 
   void log(Object who, String what) {

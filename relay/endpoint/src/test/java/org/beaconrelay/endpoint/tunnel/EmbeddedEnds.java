@@ -3,6 +3,7 @@ package org.beaconrelay.endpoint.tunnel;
 import static java.util.Objects.requireNonNull;
 
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.io.IOException;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.beaconrelay.endpoint.RecordingObserver;
@@ -114,6 +115,12 @@ final class EmbeddedEnds {
     session = own;
     SharedBrokerTunnel.Owner owner =
         new SharedBrokerTunnel.Owner() {
+          @Override
+          public void onParked(IOException problem) {}
+
+          @Override
+          public void onUnparked() {}
+
           @Override
           public void onNotice(String text) {}
 

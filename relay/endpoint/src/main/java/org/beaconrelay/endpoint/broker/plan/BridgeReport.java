@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.Route;
 import org.beaconrelay.endpoint.tunnel.BridgeNotice;
 import org.beaconrelay.endpoint.tunnel.FleetNotice;
@@ -20,6 +21,8 @@ import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 /// @param routesNotNearer the measured routes that are not much nearer than the nearest tunnel.
 ///   Empty if that tunnel is too short for any route to be much nearer.
 /// @param tunnels the number of open tunnels
+/// @param waitsUntilMs until when connections without a tunnel wait at least; [Alarm#LONG_AGO] if
+///   there are none
 public record BridgeReport(
     int tag,
     boolean stops,
@@ -28,6 +31,7 @@ public record BridgeReport(
     Set<Route> routesNotNearer,
     int tunnels,
     int connections,
+    long waitsUntilMs,
     ServiceOffer offer,
     BridgeNotice notice,
     FleetNotice fleet) {
@@ -42,6 +46,7 @@ public record BridgeReport(
         Set.of(),
         0,
         0,
+        Alarm.LONG_AGO,
         ServiceOffer.NONE,
         BridgeNotice.NONE,
         FleetNotice.NONE);
@@ -65,6 +70,7 @@ public record BridgeReport(
         current.routesNotNearer,
         tunnels + other.tunnels,
         connections + other.connections,
+        Math.max(waitsUntilMs, other.waitsUntilMs),
         current.offer,
         current.notice,
         current.fleet);

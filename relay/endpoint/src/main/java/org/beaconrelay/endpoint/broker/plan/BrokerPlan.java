@@ -305,9 +305,7 @@ public final class BrokerPlan {
 
     @Override
     public void onListed(BridgeList list) {
-      if (list.tags().isEmpty()) {
-        return; // an earlier relay does not list busy bridges
-      }
+
       lost.onListed(list, loop.nowMs());
       if (known.onListed(list.tags(), loop.nowMs())) {
         search.onFound(loop.nowMs());
@@ -437,11 +435,11 @@ public final class BrokerPlan {
         .filter(bridge -> bridge.tunnels() > 0)
         .forEach(bridge -> connected.add(bridge.tag()));
     alarm.addDeadline(known.reconcile(connected, nowMs));
-    Reach reach = lost.reconcile(rows.getFirst().sessions, bridges, connected, nowMs);
+    Set<Integer> gone = lost.reconcile(rows.getFirst().sessions, bridges, connected, nowMs);
     for (LoopRow row : rows) {
-      if (row.report.sessions() > 0 && !row.reach.equals(reach)) {
-        row.reach = reach;
-        row.sessions.setReach(reach);
+      if (row.report.sessions() > 0 && !row.goneTags.equals(gone)) {
+        row.goneTags = gone;
+        row.sessions.setGone(gone);
       }
     }
   }

@@ -23,7 +23,8 @@ public final class Dial {
     Loop loop();
 
     /// See [Dial#onSharedTunnel].
-    SharedTunnel greet(Dial dial, SecuredLink link, Consumer<ServiceOffer> onAccepted);
+    SharedTunnel greet(
+        Dial dial, SecuredLink link, Consumer<ServiceOffer> onAccepted, Runnable onParked);
   }
 
   enum Purpose {
@@ -89,6 +90,8 @@ public final class Dial {
   boolean isRefused;
 
   State state = State.CONNECTING;
+
+  long startMs;
 
   /// When the dial entered its current state.
   long sinceMs;
@@ -207,10 +210,12 @@ public final class Dial {
 
   /// The handshake has selected a shared tunnel. Call it on [#loop], and report nothing more.
   ///
-  /// @param onAccepted runs when the bridge has accepted the broker
+  /// @param onAccepted runs when the bridge has accepted the broker, or answers again
+  /// @param onParked runs when the tunnel counts as lost, although its socket stays open
   /// @return the tunnel, which must get the events of the socket
-  public SharedTunnel onSharedTunnel(SecuredLink link, Consumer<ServiceOffer> onAccepted) {
-    return host.greet(this, link, onAccepted);
+  public SharedTunnel onSharedTunnel(
+      SecuredLink link, Consumer<ServiceOffer> onAccepted, Runnable onParked) {
+    return host.greet(this, link, onAccepted, onParked);
   }
 
   /// The name for the debug log.

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 import org.beaconrelay.client.RejectedException;
 import org.beaconrelay.endpoint.machine.Alarm;
@@ -112,12 +113,17 @@ final class Dials {
 
   /// Begins the dials that are missing, and ends overdue ones that are no longer needed.
   void reconcile(Demand demand, long nowMs) {
+    reconcile(demand, false, nowMs);
+  }
+
+  /// @param atEach true to dial all routes at once
+  void reconcile(Demand demand, boolean atEach, long nowMs) {
     if (demand.tunnels() <= 0) {
       cancelOverdue(demand.isFor(), nowMs);
       return;
     }
     List<Dial> own = running.stream().filter(demand.isFor()).toList();
-    int missing = demand.tunnels();
+    int missing = demand.tunnels() * (atEach ? Math.max(1, routes.size()) : 1);
     Map<Route, Integer> counts = new HashMap<>();
     for (Dial dial : own) {
       counts.merge(dial.route(), 1, Integer::sum);
@@ -164,6 +170,11 @@ final class Dials {
     return routes.ready(Set.of(), nowMs).stream().anyMatch(route -> knowsTags(route, nowMs));
   }
 
+  /// Whether any relay can be asked which bridges wait, now or after its pause.
+  boolean hasRelayWithLists(long nowMs) {
+    return limits.usesTags() && routes.anyKnowsTags(nowMs);
+  }
+
   /// Asks which bridges wait.
   ///
   /// @param atEach false to ask only one relay, and another one the next time
@@ -188,7 +199,7 @@ final class Dials {
     return runs(dial -> dial.purpose == Dial.Purpose.LIST);
   }
 
-  boolean awaitsListOf(Route route) {
+  private boolean awaitsListOf(Route route) {
     return runs(dial -> dial.purpose == Dial.Purpose.LIST && dial.route().equals(route));
   }
 
@@ -196,15 +207,9 @@ final class Dials {
     return runs(dial -> dial.target.equals(BridgeTag.NONE));
   }
 
-  /// The bridges with a dial that may be slow because of other brokers.
-  Set<Integer> busyTags() {
-    Set<Integer> tags = new HashSet<>();
-    for (Dial dial : running) {
-      if (dial.mayBeHeldUp() && dial.tag().kind() == BridgeTag.Kind.VALUE) {
-        tags.add(dial.tag().value());
-      }
-    }
-    return tags;
+  /// [Alarm#LONG_AGO] if no dial runs.
+  long latest(ToLongFunction<Dial> timeMs) {
+    return running.stream().mapToLong(timeMs).max().orElse(Alarm.LONG_AGO);
   }
 
   boolean runs(Predicate<Dial> which) {
@@ -236,6 +241,7 @@ final class Dials {
             purpose,
             target,
             knowsTags(route, nowMs) ? target : BridgeTag.NONE);
+    dial.startMs = nowMs;
     enter(dial, Dial.State.CONNECTING, nowMs);
     alarm.addDeadline(dial.headStartEndMs);
     running.add(dial);

@@ -224,7 +224,8 @@ public final class EnrolmentPlan {
     }
 
     @Override
-    public SharedTunnel greet(Dial dial, SecuredLink link, Consumer<ServiceOffer> onAccepted) {
+    public SharedTunnel greet(
+        Dial dial, SecuredLink link, Consumer<ServiceOffer> onAccepted, Runnable onParked) {
       throw new IllegalStateException("TLS offers only the first version for this certificate");
     }
   }

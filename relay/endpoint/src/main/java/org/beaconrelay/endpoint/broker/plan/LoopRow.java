@@ -1,5 +1,7 @@
 package org.beaconrelay.endpoint.broker.plan;
 
+import java.util.Set;
+
 /// What the plan knows of one event loop.
 ///
 /// **Thread:** the loop of the plan.
@@ -15,7 +17,7 @@ final class LoopRow {
   boolean awaitsSearch;
 
   /// What this loop was told last.
-  Reach reach = Reach.NONE;
+  Set<Integer> goneTags = Set.of();
 
   LoopRow(LoopSessions sessions, SharedTunnels tunnels) {
     this.tunnels = tunnels;

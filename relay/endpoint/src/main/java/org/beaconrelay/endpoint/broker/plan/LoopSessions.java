@@ -1,6 +1,7 @@
 package org.beaconrelay.endpoint.broker.plan;
 
 import static java.util.Comparator.comparing;
+import static java.util.Objects.requireNonNull;
 
 import java.io.EOFException;
 import java.io.IOException;
@@ -66,6 +67,7 @@ final class LoopSessions implements Dial.Host {
   private final PeerBudget budget;
   private final Events events;
   private final CounterRanges counters;
+  private final long waitTimeoutMs;
   private final Alarm alarm;
   private final DefaultService defaultService;
 
@@ -75,7 +77,8 @@ final class LoopSessions implements Dial.Host {
   private final Set<TunnelRow> tunnels = new LinkedHashSet<>();
   private final Dispatcher dispatcher;
 
-  private Reach reach = Reach.NONE;
+  /// See [LostBridges#reconcile].
+  private Set<Integer> goneTags = Set.of();
 
   private LoopReport reported = LoopReport.UNUSED;
 
@@ -104,6 +107,7 @@ final class LoopSessions implements Dial.Host {
     this.budget = budget;
     this.events = events;
     this.counters = limits.counters();
+    this.waitTimeoutMs = limits.waitTimeoutMs();
     this.alarm = new Alarm(loop, this::reconcile);
     this.dispatcher =
         new Dispatcher(
@@ -144,8 +148,8 @@ final class LoopSessions implements Dial.Host {
         });
   }
 
-  void setReach(Reach next) {
-    post(() -> reach = next);
+  void setGone(Set<Integer> tags) {
+    post(() -> goneTags = tags);
   }
 
   /// Answers [Plan#onRefusedByAll].
@@ -185,8 +189,9 @@ final class LoopSessions implements Dial.Host {
   // ---- tunnels
 
   @Override
-  public SharedTunnel greet(Dial dial, SecuredLink link, Consumer<ServiceOffer> onAccepted) {
-    TunnelRow row = new TunnelRow(dial, link, onAccepted);
+  public SharedTunnel greet(
+      Dial dial, SecuredLink link, Consumer<ServiceOffer> onAccepted, Runnable onParked) {
+    TunnelRow row = new TunnelRow(dial, link, onAccepted, onParked);
     tunnels.add(row);
     row.tunnel.greet(row.wanted.stream().map(session -> session.id).toList(), budget);
     if (isClosed) {
@@ -216,16 +221,19 @@ final class LoopSessions implements Dial.Host {
     private final Dial dial;
     private final SecuredLink link;
     private final Consumer<ServiceOffer> onAccepted;
+    private final Runnable onParked;
 
     /// Null until the bridge's HELLO.
     private @Nullable SessionRow session;
 
+    private boolean isRetiring;
     long helloDueMs;
 
     /// When to close the tunnel, because its relay is draining.
     long leaveMs = Alarm.NEVER;
 
-    TunnelRow(Dial dial, SecuredLink link, Consumer<ServiceOffer> onAccepted) {
+    TunnelRow(Dial dial, SecuredLink link, Consumer<ServiceOffer> onAccepted, Runnable onParked) {
+      this.onParked = onParked;
       this.dial = dial;
       this.link = link;
       this.onAccepted = onAccepted;
@@ -288,7 +296,7 @@ final class LoopSessions implements Dial.Host {
           continue;
         }
         if (!unknown.contains(other)) {
-          other.keepWaiting(); // the bridge may still know it
+          other.keepWaiting(loop.nowMs()); // the bridge may still know it
         } else if (other.tag != BridgeTag.UNTAGGED) {
           other.giveUp("it no longer knows the session");
         }
@@ -302,6 +310,7 @@ final class LoopSessions implements Dial.Host {
 
     @Override
     public void onRetiring(boolean relayStops) {
+      isRetiring = true;
       events.onDecision(
           () ->
               "retires the tunnel to %s%s".formatted(this, relayStops ? ": the relay stops" : ""));
@@ -341,6 +350,24 @@ final class LoopSessions implements Dial.Host {
     }
 
     @Override
+    public void onParked(IOException problem) {
+      events.onDecision(() -> "parks the tunnel to %s: %s".formatted(this, problem.getMessage()));
+      requireNonNull(session).onTunnelLeft(tunnel, isRetiring, waitTimeoutMs, loop.nowMs());
+      session.park(tunnel, loop.nowMs());
+      onParked.run();
+      plan.onLost(tunnel.route());
+      reconcileSoon();
+    }
+
+    @Override
+    public void onUnparked() {
+      events.onDecision(() -> "the parked tunnel to %s answers again".formatted(this));
+      requireNonNull(session).parked = null;
+      onAccepted.accept(session.offer);
+      reconcileSoon();
+    }
+
+    @Override
     public void onEnd() {
       tunnels.remove(this);
       IOException failure = tunnel.failure();
@@ -350,6 +377,7 @@ final class LoopSessions implements Dial.Host {
       } else {
         events.onDecision(
             () -> "the tunnel to %s has ended: %s".formatted(this, TunnelFailures.text(failure)));
+        session.onTunnelLeft(tunnel, isRetiring, waitTimeoutMs, loop.nowMs());
         if (failure != null) {
           plan.onLost(tunnel.route());
         }
@@ -412,7 +440,9 @@ final class LoopSessions implements Dial.Host {
         alarm.addDeadline(Math.min(row.helloDueMs, row.leaveMs));
       }
     }
-    sessions.values().forEach(row -> alarm.addDeadline(row.giveUpIfDue(reach, nowMs)));
+    sessions
+        .values()
+        .forEach(row -> alarm.addDeadline(row.reconcile(goneTags.contains(row.tag), nowMs)));
     measure(nowMs);
     retireSurplus(nowMs);
     dispatcher.noteLostServices(nowMs);

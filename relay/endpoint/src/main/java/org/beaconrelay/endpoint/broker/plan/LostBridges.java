@@ -5,44 +5,68 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.protocol.BridgeList;
 import org.beaconrelay.protocol.BridgeTag;
 
-/// Tells a busy bridge from one that is gone, while connections wait for it and another bridge
-/// answers. Brokers queue for both, but a relay lists only the busy one.
+/// Decides that a bridge is gone, while connections wait for it and another bridge answers. Brokers
+/// also queue for a bridge that is busy, or has just returned. But a relay lists that one.
+///
+/// The relays are asked [Timeouts#SEARCH_MS] before the wait ends, which gives slow ones their
+/// time, and again at its end. Any sign of the bridge extends the wait.
 ///
 /// **Thread:** the loop of the plan.
 final class LostBridges {
-  /// How often the relays are asked. They list a dead bridge for 10 s after its last link.
-  private static final long CHECK_MS = Timeouts.BRIDGE_GONE_MS - Timeouts.SEARCH_MS;
-
-  private enum Verdict {
-    /// The relays were asked, and no answer has settled it yet.
-    UNKNOWN,
-    /// It had a tunnel since the last check, or a list has named it.
-    PRESENT,
-    /// A list lacks it, but a relay is about to say whether its brokers queue.
-    SUSPECT,
-    MISSING
-  }
-
   private static final class Row {
     final long sinceMs;
-    long checkMs;
-    Verdict verdict = Verdict.PRESENT;
+
+    /// The end of the wait.
+    long dueMs;
+
+    /// The relays are also asked at this time, while all brokers of the bridge still queue.
+    final long firstAskMs;
+
+    long askedMs = Alarm.LONG_AGO;
+
+    /// Whether a list has come since the relays were last asked.
+    boolean hasAnswer;
+
+    /// Whether a list has shown that it would name a busy bridge. That of an earlier relay does
+    /// not.
+    boolean listsBusy;
+
+    boolean isGone;
 
     Row(long nowMs) {
       this.sinceMs = nowMs;
-      this.checkMs = nowMs + CHECK_MS;
+      this.dueMs = nowMs + Timeouts.BRIDGE_GONE_MS;
+      this.firstAskMs = searchMs();
+    }
+
+    /// Earlier lists prove nothing: the waiting links of a dead bridge stay until they are used up.
+    long searchMs() {
+      return dueMs - Timeouts.SEARCH_MS;
+    }
+
+    long nextAskMs() {
+      return LongStream.of(firstAskMs, searchMs(), dueMs)
+          .filter(ms -> ms > askedMs)
+          .findFirst()
+          .orElse(Alarm.NEVER);
+    }
+
+    void waitUntil(long ms) {
+      isGone &= ms <= dueMs;
+      dueMs = Math.max(dueMs, ms);
     }
   }
 
   private final Dials dials;
   private final Alarm alarm;
   private final Map<Integer, Row> rows = new HashMap<>();
+  private boolean reachesUntagged;
 
   /// @param alarm makes the plan reconcile
   LostBridges(Dials dials, Alarm alarm) {
@@ -51,73 +75,91 @@ final class LostBridges {
   }
 
   void onListed(BridgeList list, long nowMs) {
+    // At a replica of an earlier version, any bridge waits without its tag.
+    boolean mayNameAny = list.tags().contains(BridgeTag.UNTAGGED) && !reachesUntagged;
     rows.forEach(
         (tag, row) -> {
-          if (list.tags().contains(tag)) {
-            row.verdict = Verdict.PRESENT;
-          } else if (row.verdict == Verdict.UNKNOWN || row.verdict == Verdict.SUSPECT) {
-            boolean isEvidence = list.hasQueue() || nowMs - row.sinceMs >= Timeouts.RESUME_MS;
-            row.verdict = isEvidence ? Verdict.MISSING : judgeByDials(tag, nowMs);
+          row.hasAnswer = true;
+          row.listsBusy |= list.hasQueue();
+          if ((mayNameAny || list.tags().contains(tag)) && nowMs >= row.searchMs()) {
+            row.waitUntil(nowMs + Timeouts.BRIDGE_GONE_MS);
           }
         });
   }
 
-  /// For a bridge that a list lacks. An earlier relay lists no busy bridge, so only time ends the
-  /// wait in its queue.
-  private Verdict judgeByDials(int tag, long nowMs) {
-    Predicate<Dial> isHeldUp = dial -> dial.tag().equals(BridgeTag.of(tag)) && dial.mayBeHeldUp();
-    if (dials.runs(isHeldUp.and(dial -> dial.state != Dial.State.ANNOUNCING))) {
-      return Verdict.UNKNOWN;
-    }
-    // A relay that is overdue may hang.
-    return dials.runs(isHeldUp.and(dial -> nowMs < dial.headStartEndMs))
-        ? Verdict.SUSPECT
-        : Verdict.MISSING;
-  }
-
-  /// The relay at which the broker queues for a bridge may be the only one that lists it, and is
-  /// slow to answer. Together with the search, it gets [Timeouts#MAX_ANSWER_MS].
-  private boolean awaitsListOfBusyRelay(int tag, Row row, long nowMs) {
-    long askedMs = row.checkMs - CHECK_MS;
-    long dueMs = askedMs + Timeouts.MAX_ANSWER_MS - Timeouts.SEARCH_MS;
-    boolean awaits =
-        nowMs < dueMs
-            && dials.runs(
-                dial ->
-                    dial.isQueued
-                        && dial.tag().equals(BridgeTag.of(tag))
-                        && dials.awaitsListOf(dial.route()));
-    alarm.addDeadline(awaits ? dueMs : Alarm.NEVER);
-    return awaits;
-  }
-
   /// @param loop for the links
   /// @param connected the bridges to which there is a tunnel
-  Reach reconcile(
+  /// @return the tags of the bridges that are gone
+  Set<Integer> reconcile(
       LoopSessions loop, List<BridgeReport> bridges, Set<Integer> connected, long nowMs) {
-    List<Integer> lost =
-        connected.isEmpty()
-            ? List.of()
-            : bridges.stream()
-                .filter(bridge -> bridge.tunnels() == 0 && bridge.connections() > 0)
-                .map(BridgeReport::tag)
-                .toList();
-    rows.keySet().retainAll(lost);
-    Set<Integer> missing = new HashSet<>();
-    for (int tag : lost) {
-      Row row = rows.computeIfAbsent(tag, _ -> new Row(nowMs));
-      if (row.verdict == Verdict.SUSPECT) {
-        row.verdict = judgeByDials(tag, nowMs);
+    reachesUntagged = connected.contains(BridgeTag.UNTAGGED);
+    // If no other bridge answers, the network may be down instead.
+    List<BridgeReport> lost =
+        connected.isEmpty() ? List.of() : bridges.stream().filter(LostBridges::isLost).toList();
+    rows.keySet().retainAll(lost.stream().map(BridgeReport::tag).toList());
+    Set<Integer> gone = new HashSet<>();
+    for (BridgeReport bridge : lost) {
+      Row row = rows.computeIfAbsent(bridge.tag(), _ -> new Row(nowMs));
+      row.waitUntil(bridge.waitsUntilMs());
+      if (nowMs >= row.nextAskMs() && dials.askForLists(loop, true, nowMs)) {
+        row.askedMs = nowMs;
+        row.hasAnswer = !dials.hasRelayWithLists(nowMs);
       }
-      if (nowMs >= row.checkMs && dials.askForLists(loop, true, nowMs)) {
-        row.checkMs = nowMs + CHECK_MS;
-        row.verdict = row.verdict == Verdict.MISSING ? Verdict.MISSING : Verdict.UNKNOWN;
+      if (row.askedMs >= row.dueMs && !row.isGone) {
+        judge(BridgeTag.of(bridge.tag()), row, nowMs);
       }
-      alarm.addDeadline(row.checkMs > nowMs ? row.checkMs : Alarm.NEVER);
-      if (row.verdict == Verdict.MISSING && !awaitsListOfBusyRelay(tag, row, nowMs)) {
-        missing.add(tag);
+      alarm.addDeadline(row.nextAskMs() > nowMs ? row.nextAskMs() : Alarm.NEVER);
+      if (row.isGone) {
+        gone.add(bridge.tag());
       }
     }
-    return new Reach(connected, dials.busyTags(), missing);
+    return gone;
+  }
+
+  /// A tunnel to a bridge without a tag can lead to another process.
+  private static boolean isLost(BridgeReport bridge) {
+    return bridge.waitsUntilMs() != Alarm.LONG_AGO
+        && (bridge.tunnels() == 0 || bridge.tag() == BridgeTag.UNTAGGED);
+  }
+
+  /// For a bridge that no list has named until the end of the wait.
+  private void judge(BridgeTag tag, Row row, long nowMs) {
+    long answersDueMs = dials.latest(dial -> answerDueMs(dial, tag, row));
+    if (nowMs < answersDueMs) {
+      alarm.addDeadline(answersDueMs);
+      return;
+    }
+    // Only time ends the wait in the queue of an earlier relay.
+    boolean mayBeBusy = !row.listsBusy && nowMs - row.sinceMs < Timeouts.RESUME_MS;
+    boolean mayBeThere =
+        dials.runs(
+            dial ->
+                dial.tag().equals(tag)
+                    && (dial.state == Dial.State.GREETING || (dial.queues() && mayBeBusy)));
+    if (mayBeThere || !row.hasAnswer) {
+      row.waitUntil(nowMs + Timeouts.BRIDGE_GONE_MS);
+    } else {
+      row.isGone = true;
+    }
+  }
+
+  /// Until when the verdict waits for a dial. A relay that takes longer may hang.
+  private long answerDueMs(Dial dial, BridgeTag tag, Row row) {
+    if (dial.startMs > row.askedMs) {
+      return Alarm.LONG_AGO;
+    }
+    if (dial.purpose != Dial.Purpose.LIST) {
+      boolean mayQueue = dial.tag().equals(tag) && dial.state == Dial.State.ANNOUNCING;
+      return mayQueue && !row.listsBusy ? dial.headStartEndMs : Alarm.LONG_AGO;
+    }
+    // The relay at which the broker queues is slow, and may be the only one that lists the bridge.
+    boolean isNeeded =
+        !row.hasAnswer
+            || dials.runs(
+                other ->
+                    other.queues()
+                        && other.tag().equals(tag)
+                        && other.route().equals(dial.route()));
+    return dial.startMs + (isNeeded ? Timeouts.MAX_ANSWER_MS : Timeouts.SEARCH_MS);
   }
 }

@@ -134,6 +134,10 @@ final class Routes {
     return row != null && nowMs >= row.untaggedUntilMs;
   }
 
+  boolean anyKnowsTags(long nowMs) {
+    return rows.keySet().stream().anyMatch(route -> knowsTags(route, nowMs));
+  }
+
   private void update(Route route, Consumer<Row> change) {
     Row row = rows.get(route);
     if (row != null) { // otherwise a later lookup has removed the route

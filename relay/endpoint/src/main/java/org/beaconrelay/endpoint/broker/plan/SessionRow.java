@@ -23,6 +23,7 @@ import org.beaconrelay.endpoint.tunnel.shared.SessionId;
 import org.beaconrelay.endpoint.tunnel.shared.SharedBrokerTunnel;
 import org.beaconrelay.endpoint.tunnel.shared.SharedTunnel;
 import org.beaconrelay.endpoint.tunnel.shared.TunnelGroup;
+import org.jspecify.annotations.Nullable;
 
 /// A session of a broker with one bridge process, and its tunnels.
 ///
@@ -70,11 +71,18 @@ final class SessionRow {
   /// meanwhile: the bridge may continue it, and never starts a connection number twice.
   int greetings;
 
-  /// Since when the session has had no tunnel, while other bridges answer and its own is not busy.
-  private long lostSinceMs = Alarm.NEVER;
+  /// The last tunnel, whose path counts as dead. It is not among the [#tunnels].
+  @Nullable SharedBrokerTunnel parked;
 
-  /// Since when the relays have not listed its bridge.
-  private long missingSinceMs = Alarm.NEVER;
+  private long parkedUntilMs;
+
+  /// When a tunnel last broke or went silent.
+  private long troubleMs = Alarm.LONG_AGO;
+
+  private boolean wentSilent;
+
+  /// Connections without a tunnel wait at least until then, even if other bridges answer.
+  private long waitsUntilMs = Alarm.LONG_AGO;
 
   /// Since when the session has had more tunnels than it needs.
   long surplusSinceMs = Alarm.NEVER;
@@ -137,6 +145,7 @@ final class SessionRow {
         routesNotNearer(),
         tunnels.all().size(),
         session.size(),
+        tunnels.isEmpty() && session.size() > 0 ? waitsUntilMs : Alarm.LONG_AGO,
         offer,
         notice(),
         fleetNotice());
@@ -201,34 +210,61 @@ final class SessionRow {
     return surplus.stream().skip(needsOne ? 1 : 0).toList();
   }
 
-  /// What may be its own bridge has answered.
-  void keepWaiting() {
-    lostSinceMs = Alarm.NEVER;
-    missingSinceMs = Alarm.NEVER;
+  // ---- without a tunnel
+
+  /// A tunnel has ended, or is about to be parked. The kernel closes the tunnels of a killed
+  /// bridge. Silence proves less, so connections wait longer for a silent one. The first tunnel in
+  /// trouble since the bridge was last heard decides which it is.
+  ///
+  /// @param wasRetiring whether its end was planned
+  void onTunnelLeft(
+      SharedBrokerTunnel tunnel, boolean wasRetiring, long waitTimeoutMs, long nowMs) {
+    if (tunnel == parked) {
+      parked = null;
+      return;
+    }
+    if (tunnel.receivedMs() > troubleMs) {
+      wentSilent = tunnel.isSilent();
+      if (wentSilent || !wasRetiring) {
+        troubleMs = wentSilent ? tunnel.askedMs() : nowMs;
+      }
+    }
+    waitsUntilMs = wentSilent ? troubleMs + waitTimeoutMs : Alarm.LONG_AGO;
+    keepWaiting(nowMs);
+    session.setResumeMs(Math.max(tunnel.fleetNotice().resumeMs(), waitsUntilMs - nowMs));
   }
 
-  /// Resets the session's connections if only other bridges have answered for too long.
-  ///
-  /// @return when to check again; [Alarm#NEVER] if there is no need
-  long giveUpIfDue(Reach reach, long nowMs) {
-    boolean isLost = tunnels.isEmpty() && reach.misses(tag);
-    lostSinceMs = isLost ? Math.min(lostSinceMs, nowMs) : Alarm.NEVER;
-    boolean isAlone = tunnels.isEmpty() && reach.hasOthersThan(tag);
-    boolean isMissing = isAlone && reach.missing().contains(tag);
-    missingSinceMs = isMissing ? Math.min(missingSinceMs, nowMs) : Alarm.NEVER;
-    long dueMs =
-        Math.min(
-            isLost ? lostSinceMs + Timeouts.BRIDGE_GONE_MS : Alarm.NEVER,
-            isMissing ? missingSinceMs + Timeouts.SEARCH_MS : Alarm.NEVER);
-    if (nowMs < dueMs) {
-      return dueMs;
+  /// Its own bridge may still be there.
+  void keepWaiting(long nowMs) {
+    waitsUntilMs = Math.max(waitsUntilMs, nowMs + Timeouts.BRIDGE_GONE_MS);
+  }
+
+  void park(SharedBrokerTunnel tunnel, long nowMs) {
+    parked = tunnel;
+    parkedUntilMs = nowMs + Timeouts.PARKED_MS;
+  }
+
+  private void closeParked() {
+    if (parked != null) {
+      parked.close();
     }
-    giveUp("only other bridges answer");
-    return Alarm.NEVER;
+  }
+
+  /// @param isBridgeGone see [LostBridges]
+  /// @return when to call this method again; [Alarm#NEVER] if there is no need
+  long reconcile(boolean isBridgeGone, long nowMs) {
+    if (isBridgeGone && tunnels.isEmpty() && nowMs >= waitsUntilMs) {
+      giveUp("only other bridges answer");
+    }
+    if (!tunnels.isEmpty() || session.size() == 0 || nowMs >= parkedUntilMs) {
+      closeParked();
+    }
+    return parked == null ? Alarm.NEVER : parkedUntilMs;
   }
 
   /// Resets the connections of a session that has no tunnel.
   void giveUp(String why) {
+    closeParked();
     if (session.size() > 0) {
       events.onDecision(
           () ->
@@ -241,6 +277,7 @@ final class SessionRow {
   /// Resets the session's connections, and ends its tunnels.
   void end(ResetReason reason) {
     state = State.ENDED;
+    closeParked();
     session.close(reason);
     tunnels.all().forEach(SharedTunnel::close);
   }

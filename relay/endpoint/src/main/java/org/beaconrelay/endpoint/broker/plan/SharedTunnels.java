@@ -49,6 +49,9 @@ final class SharedTunnels {
     /// Since when connections have needed a tunnel.
     long neededSinceMs = Alarm.NEVER;
 
+    /// Whether a link of the bridge was paired since then, without a queue, and did not answer.
+    boolean hasDeadLinks;
+
     Target(RandomGenerator random) {
       this.refusals = new Backoff(random, FIRST_REFUSAL_PAUSE, MAX_PAUSE);
       this.nearer = new Backoff(random, SLOW_RETRY, MAX_PAUSE);
@@ -134,6 +137,11 @@ final class SharedTunnels {
       pauseNearer(target, nowMs);
       return nowMs;
     }
+    target.hasDeadLinks |=
+        target.neededSinceMs != Alarm.NEVER
+            && dial.state == Dial.State.GREETING
+            && !dial.isRefused
+            && !dial.isQueued;
     if (dial.isRefused || isFinal) {
       if (isFinal) {
         target.refusals.raiseTo(SLOW_RETRY);
@@ -186,7 +194,7 @@ final class SharedTunnels {
     report.bridges().forEach(bridge -> tags.add(bridge.tag()));
     // The only bridge is found without its tag, and so is its successor.
     boolean isAnyEnough = needsAny && tags.size() <= 1;
-    boolean seeksUntagged = isOverdue(report, nowMs);
+    boolean seeksUntagged = isOverdue(report, nowMs) && known.all().contains(BridgeTag.UNTAGGED);
     if (seeksUntagged) {
       tags.add(BridgeTag.UNTAGGED);
     }
@@ -236,13 +244,14 @@ final class SharedTunnels {
   }
 
   /// Whether connections have waited long for a bridge with a tag. It may wait without its tag,
-  /// because it has met a replica of an earlier version.
+  /// because it has met a replica of an earlier version. A list then names a bridge without a tag.
   private boolean isOverdue(LoopReport report, long nowMs) {
     boolean isOverdue = false;
     for (BridgeReport bridge : report.bridges()) {
       Target target = bridge(bridge.tag());
       boolean isNeeded = bridge.needsTunnel() && bridge.tag() != BridgeTag.UNTAGGED;
       target.neededSinceMs = isNeeded ? Math.min(target.neededSinceMs, nowMs) : Alarm.NEVER;
+      target.hasDeadLinks &= isNeeded;
       if (isNeeded) {
         long dueMs = target.neededSinceMs + dials.pairingMs(nowMs);
         isOverdue |= nowMs >= dueMs;
@@ -276,8 +285,11 @@ final class SharedTunnels {
     if (nowMs < notBeforeMs) {
       alarm.addDeadline(notBeforeMs);
     } else if (hasPriority || jitter.allowsDial(nowMs)) {
+      // Each relay lists a dead bridge until its links there are used up.
       dials.reconcile(
-          new Dials.Demand(1, isFor, used, purpose, tag, needsTags, () -> sessions), nowMs);
+          new Dials.Demand(1, isFor, used, purpose, tag, needsTags, () -> sessions),
+          target.hasDeadLinks,
+          nowMs);
     }
     return dials.runs(isFor);
   }

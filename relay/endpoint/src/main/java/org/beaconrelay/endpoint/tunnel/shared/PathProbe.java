@@ -73,6 +73,10 @@ final class PathProbe {
     return askedMs;
   }
 
+  long receivedMs() {
+    return receivedMs;
+  }
+
   boolean hasPinged() {
     return pingedMs != Alarm.NEVER;
   }

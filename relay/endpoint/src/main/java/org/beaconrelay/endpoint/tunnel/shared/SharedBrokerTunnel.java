@@ -48,6 +48,13 @@ public final class SharedBrokerTunnel extends SharedTunnel {
     /// The bridge has ended the session with all its connections.
     void onQuit(ResetReason reason);
 
+    /// The tunnel has left its session, because its path is dead. The owner must close it before
+    /// the session resets a connection for want of a tunnel.
+    void onParked(IOException problem);
+
+    /// The bridge has answered in a parked tunnel, which is in its session again.
+    void onUnparked();
+
     void onEnd();
   }
 
@@ -57,6 +64,7 @@ public final class SharedBrokerTunnel extends SharedTunnel {
   private FleetNotice fleetNotice = FleetNotice.NONE;
   private int tag;
   private @Nullable BrokerSession session;
+  private @Nullable TunnelGroup<SharedBrokerTunnel> group;
 
   public SharedBrokerTunnel(SecuredLink link, Events events, CounterRanges counters, Owner owner) {
     super(link, events, counters);
@@ -76,6 +84,7 @@ public final class SharedBrokerTunnel extends SharedTunnel {
   /// Lets the tunnel carry the connections of a session.
   public void join(BrokerSession to, TunnelGroup<SharedBrokerTunnel> among) {
     session = to;
+    group = among;
     activate(to, among);
     among.add(this);
     if (link.flowControl().hasMarks()) { // otherwise no later sample could correct this one
@@ -83,6 +92,29 @@ public final class SharedBrokerTunnel extends SharedTunnel {
     }
     measureRoundTrip(); // first, while no data is in front of it
     to.add(inSession);
+  }
+
+  /// A bridge that has only stood still answers here first, and then needs no handshake with each
+  /// of its brokers.
+  @Override
+  void onDeadPath(IOException problem) {
+    boolean isLast = requireNonNull(group).all().size() == 1;
+    // Version 2 keeps track of the tunnels of large transfers, and expects none of them back.
+    boolean canReturn = isActive() && link.flowControl().hasMarks();
+    if (isLast && canReturn && !isIdle() && socket.pendingBytes() == 0) {
+      park(problem);
+      owner.onParked(problem);
+    } else {
+      fail(problem);
+    }
+  }
+
+  @Override
+  void unpark() {
+    activate(requireNonNull(session), requireNonNull(group));
+    group.add(this);
+    session.add(inSession);
+    owner.onUnparked();
   }
 
   @Override

@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|---|
 /// | GREETING | ACTIVE | both ends have sent HELLO |
 /// | ACTIVE | RETIRING | either end sends CLOSE |
+/// | ACTIVE | PARKED | the path is dead, and the connections of a broker have no other tunnel |
+/// | PARKED | ACTIVE | the peer answers after all |
 /// | any | ENDED | the link ends, the path is dead, or the peer breaks the protocol |
 ///
 /// **Thread:** the loop of its socket, which is also that of its session.
@@ -48,6 +50,8 @@ public abstract class SharedTunnel implements SessionTunnel.Carrier {
     GREETING,
     ACTIVE,
     RETIRING,
+    /// The tunnel has left its session as if it had ended, but its socket is still read.
+    PARKED,
     ENDED
   }
 
@@ -147,6 +151,16 @@ public abstract class SharedTunnel implements SessionTunnel.Carrier {
     return path.askedMs() <= socket.loop().nowMs() - Timeouts.PROBE_MS;
   }
 
+  /// When the oldest unanswered frame was sent; [Alarm#NEVER] if there is none.
+  public final long askedMs() {
+    return path.askedMs();
+  }
+
+  /// When the peer was last heard.
+  public final long receivedMs() {
+    return path.receivedMs();
+  }
+
   final boolean isActive() {
     return state == State.ACTIVE;
   }
@@ -178,6 +192,9 @@ public abstract class SharedTunnel implements SessionTunnel.Carrier {
   /// @param bytes released by this method
   public final void onData(ByteBuf bytes) {
     try {
+      if (state == State.PARKED) {
+        unpark();
+      }
       if (!hasEnded()) {
         path.onReceived(socket.loop().nowMs());
         countCarried(bytes.readableBytes());
@@ -366,7 +383,7 @@ public abstract class SharedTunnel implements SessionTunnel.Carrier {
       return;
     }
     if (path.hasPinged()) {
-      fail(
+      onDeadPath(
           new EOFException(
               "the path is dead: no answer for %d s".formatted(path.timeoutMs(isIdle()) / 1_000)));
     } else {
@@ -377,6 +394,19 @@ public abstract class SharedTunnel implements SessionTunnel.Carrier {
       flush();
     }
   }
+
+  void onDeadPath(IOException problem) {
+    fail(problem);
+  }
+
+  /// Takes the tunnel out of its session, and keeps its socket.
+  final void park(IOException problem) {
+    state = State.PARKED;
+    leaveSession(problem);
+  }
+
+  /// Bytes have arrived in a parked tunnel. Only a broker has one.
+  void unpark() {}
 
   // ---- the end
 
@@ -437,16 +467,22 @@ public abstract class SharedTunnel implements SessionTunnel.Carrier {
     if (hasEnded()) {
       return;
     }
+    boolean isInSession = hasJoined() && state != State.PARKED;
     state = State.ENDED;
-    if (session != null) {
-      if (!isIdle()) {
-        events.onTunnelLost(socket.loop(), route(), TunnelFailures.text(failure));
-      }
-      requireNonNull(group).remove(this);
-      session.setResumeMs(path.fleet().resumeMs());
-      session.onEnd(inSession);
+    if (isInSession) {
+      leaveSession(failure);
     }
     onEnd();
+  }
+
+  private void leaveSession(@Nullable IOException problem) {
+    Session left = requireNonNull(session);
+    if (!isIdle()) {
+      events.onTunnelLost(socket.loop(), route(), TunnelFailures.text(problem));
+    }
+    requireNonNull(group).remove(this);
+    left.setResumeMs(path.fleet().resumeMs());
+    left.onEnd(inSession);
   }
 
   /// The tunnel has ended, and has left its session.
