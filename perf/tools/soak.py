@@ -10,9 +10,11 @@ import collections
 import os
 import pathlib
 import random
+import signal
 import socket
 import sys
 import time
+from collections.abc import Callable
 
 from lib.callers import BACKLOG, EchoService, Load
 from lib.network import DISTANT, NEAR, Network
@@ -30,6 +32,9 @@ STREAM_S = 6
 TCP_RMEM = "4096 131072 33554432"
 # After a fault, endpoints need up to this long to notice it and to reconnect.
 AFTERMATH_S = 20
+# The manual promises that such a pause resets no established connection.
+MAX_PAUSE_S = 25
+MAX_PAUSE_OF_ONE_BRIDGE_S = 45
 # A bridge keeps the connections of a killed broker for a minute.
 SETTLING_S = 150
 # The memory limit of the Helm charts.
@@ -49,8 +54,10 @@ def current_endpoints(site: Site) -> list[Part]:
 class Soak:
     """The faults of a run, and the resets that they justify."""
 
-    def __init__(self, site: Site, network: Network, transfers: Transfers, arguments: argparse.Namespace) -> None:
+    def __init__(self, site: Site, network: Network, transfers: Transfers, echo: EchoService,
+                 arguments: argparse.Namespace) -> None:  # fmt: skip
         self.site = site
+        self.echo = echo
         self.transfers = transfers
         self.network = network
         self.arguments = arguments
@@ -60,6 +67,9 @@ class Soak:
         self.problems: list[str] = []
         # The periods in which the manual allows resets of a broker's connections: broker, start, end.
         self.excused: list[tuple[str, float, float]] = []
+        # The start and end of each pause, and what is still to pause in this round.
+        self.pauses: list[tuple[float, float]] = []
+        self.unpaused: list[str] = []
         self.pools: dict[str, tuple[Load, float]] = {}
         self.path = (0.0, 0.0, 0.0)
         # Where distant callers reach the near service through each broker.
@@ -99,9 +109,7 @@ class Soak:
 
     def cut_path(self) -> str:
         seconds = self.chance.uniform(0.5, 12)
-        self.network.set(*self.path[:2], 1)
-        time.sleep(seconds)
-        self.network.set(*self.path)
+        self.network.cut(seconds)
         return f"for {seconds:.1f} s"
 
     def stall(self) -> tuple[str, str]:
@@ -124,11 +132,40 @@ class Soak:
         self.network.set(*self.path)
         return f"stall a {part.name.partition('-')[0]}", f"{part.name}, for {seconds:.1f} s"
 
+    def pause_service(self, seconds: float) -> None:
+        assert self.echo.process.pid is not None
+        os.kill(self.echo.process.pid, signal.SIGSTOP)
+        time.sleep(seconds)
+        os.kill(self.echo.process.pid, signal.SIGCONT)
+
+    def pause(self) -> tuple[str, str]:
+        """Pauses each kind of process and path in turn, mostly for as long as the manual allows."""
+        site, choose = self.site, self.chance.choice
+        ways: dict[str, Callable[[float], None]] = {
+            "a relay": lambda seconds: stand_still(choose(site.relays), seconds),
+            "a bridge": lambda seconds: stand_still(choose(site.bridges), seconds),
+            "a broker": lambda seconds: stand_still(choose(site.brokers), seconds),
+            "the service": self.pause_service,
+            "the path to the relays": self.network.cut,
+            "the path to callers and services": lambda seconds: self.network.cut(seconds, is_distant=True),
+        }
+        self.unpaused = self.unpaused or self.chance.sample(list(ways), len(ways))
+        what = self.unpaused.pop()
+        most_s = MAX_PAUSE_OF_ONE_BRIDGE_S if len(site.bridges) == 1 else MAX_PAUSE_S
+        seconds = choose((most_s, most_s, self.chance.uniform(5, most_s)))
+        begun_s = time.monotonic()
+        ways[what](seconds)
+        # The promise is for one pause. TCP can need as long again for its next retransmission.
+        time.sleep(seconds if "callers" in what else AFTERMATH_S / 2)
+        self.pauses.append((begun_s, time.monotonic()))
+        return f"pause {what}", f"for {seconds:.1f} s"
+
     def fault(self) -> None:
         """Injects one fault. Endpoints of earlier versions are never stopped: they would end connections wrongly."""
         site = self.site
         begun_s = time.monotonic()
-        kind = self.chance.choice(["path", "cut", "relay", "relay", "relay", "endpoint", "stall", "stall"])
+        kind = self.chance.choice(["path", "cut", "relay", "relay", "relay", "endpoint", "stall", "stall", "pause",
+                                   "pause", "pause"])  # fmt: skip
         # The loss of a tunnel can reset the connections of earlier versions, and of a broker that needs a certain
         # bridge at an earlier relay.
         is_fragile = not is_current(site.bridges[0]) or (len(site.bridges) > 1 and bool(self.arguments.earlier))
@@ -140,6 +177,8 @@ class Soak:
         elif kind == "stall":
             losers = []
             what, detail = self.stall()
+        elif kind == "pause":
+            what, detail = self.pause()
         elif kind == "relay":
             how, relay = self.chance.choice(list(RELAY_FAULTS)), self.chance.choice(site.relays)
             relay.launcher = self.relay_launcher()
@@ -188,6 +227,9 @@ class Soak:
         verdict = transfer.verdict()
         if verdict == "reset" and self.is_excused(transfer.broker, transfer.begun_s, transfer.ended_s):
             return "reset as announced"
+        is_in_pause = any(start_s <= transfer.ended_s <= end_s for start_s, end_s in self.pauses)
+        if verdict == "reset" and is_in_pause and not transfer.starts:
+            return "not established in a pause"
         if verdict not in ("whole", "aborted"):
             times = f"{transfer.begun_s - self.begun_s:.1f} to {transfer.ended_s - self.begun_s:.1f} s"
             self.problems.append(f"{verdict}, {times}: {transfer}")
@@ -275,14 +317,14 @@ def main() -> None:
     network = Network(arguments.seed)
     pathlib.Path("/proc/sys/net/ipv4/tcp_rmem").write_text(TCP_RMEM)  # of the new namespace
     replicas = arguments.relays if arguments.replicas else 0
-    with Site(enrols=True, replicas=replicas, network=network) as site, EchoService() as echo:
+    with Site(enrols=True, replicas=replicas, network=network) as site, EchoService(NEAR) as echo:
         transfers = Transfers()
         distant = socket.create_server((NEAR, 0), backlog=BACKLOG)
         transfers.add_listener("distant", distant)
-        soak = Soak(site, network, transfers, arguments)
+        soak = Soak(site, network, transfers, echo, arguments)
         soak.log(f"seed {arguments.seed}: {soak.change_path()}")
         soak.start({"transfers": transfers.address, "distant": f"{DISTANT}:{distant.getsockname()[1]}",
-                    "pool": echo.address})  # fmt: skip
+                    "pool": f"{DISTANT}:{echo.port}"})  # fmt: skip
         run(soak)
 
 

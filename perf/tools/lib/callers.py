@@ -37,9 +37,10 @@ def receive_text(connection: socket.socket, done: int, end: int) -> None:
 class EchoService:
     """Sends back what it gets, in a process of its own. Use it in a with statement."""
 
-    def __init__(self) -> None:
-        self.listener = socket.create_server(("127.0.0.1", 0), backlog=BACKLOG)
-        self.address = "127.0.0.1:%d" % self.listener.getsockname()[1]
+    def __init__(self, host: str = "127.0.0.1") -> None:
+        self.listener = socket.create_server((host, 0), backlog=BACKLOG)
+        self.port = self.listener.getsockname()[1]
+        self.address = f"{host}:{self.port}"
         self.process = multiprocessing.Process(target=self.serve, daemon=True)
 
     def __enter__(self) -> EchoService:

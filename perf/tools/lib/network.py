@@ -21,7 +21,7 @@ NEAR = "192.0.2.1"
 FAR = "192.0.2.2"
 # A packet to this address crosses the path, and comes back to NEAR: the way through a relay, without the relay.
 MIRROR = "192.0.2.3"
-# The same over a line of its own that nothing disturbs: the way to a distant service or caller.
+# The same over a line of its own: the way to a distant service or caller.
 DISTANT = "192.0.2.4"
 DISTANT_ROUND_TRIP_S = 0.02
 # Larger than on the internet, because Python carries about 5,000 packets a second.
@@ -60,13 +60,22 @@ class Network:
         self.far_namespace = os.open("/proc/self/ns/net", os.O_RDONLY)
         near = enter_new_namespace(NEAR, FAR, mtu)
         self.conditions = multiprocessing.Value(Conditions, 0, 1e9, 0, lock=False)
-        multiprocessing.Process(target=carry, args=(near, far, self.conditions, seed), daemon=True).start()
+        self.distant = multiprocessing.Value(Conditions, DISTANT_ROUND_TRIP_S / 2, 1e9, 0, lock=False)
+        arguments = (near, far, self.conditions, self.distant, seed)
+        multiprocessing.Process(target=carry, args=arguments, daemon=True).start()
 
     def set(self, round_trip_ms: float, mbit_per_s: float, loss: float) -> None:
         """Loss is the share of the packets that are dropped, in each direction. With 1, the path is cut."""
         self.conditions.delay_s = round_trip_ms / 2000
         self.conditions.bytes_per_s = mbit_per_s * 125_000
         self.conditions.loss = loss
+
+    def cut(self, seconds: float, is_distant: bool = False) -> None:
+        """Drops all packets of the path, or of the line to DISTANT, and returns when that is over."""
+        conditions = self.distant if is_distant else self.conditions
+        loss, conditions.loss = conditions.loss, 1
+        time.sleep(seconds)
+        conditions.loss = loss
 
     def far(self) -> list[str]:
         """The prefix that runs a command on the far side."""
@@ -101,7 +110,7 @@ def mirrored(packet: bytes) -> bytes:
     return packet[:12] + packet[16:20] + packet[12:16] + packet[20:]
 
 
-def carry(near: int, far: int, conditions: Conditions, seed: int) -> None:
+def carry(near: int, far: int, conditions: Conditions, of_distant: Conditions, seed: int) -> None:
     mirror, distant = socket.inet_aton(MIRROR), socket.inet_aton(DISTANT)
 
     def arrive_far(packet: bytes) -> None:
@@ -113,7 +122,7 @@ def carry(near: int, far: int, conditions: Conditions, seed: int) -> None:
     chance = random.Random(seed)
     out = Direction(conditions, chance, arrive_far)
     back = Direction(conditions, chance, lambda packet: os.write(near, packet))
-    aside = Direction(Conditions(DISTANT_ROUND_TRIP_S / 2, 1e9, 0), chance, lambda packet: os.write(near, packet))
+    aside = Direction(of_distant, chance, lambda packet: os.write(near, packet))
     while True:
         timeout_s = min(out.deliver(), back.deliver(), aside.deliver())
         for device in select.select([near, far], [], [], timeout_s)[0]:
