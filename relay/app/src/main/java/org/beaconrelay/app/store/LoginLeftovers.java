@@ -44,7 +44,7 @@ final class LoginLeftovers {
 
   void revoke(Login login, StoreAnswer issued, StoreHttp http) {
     try {
-      revoke(issued.text("/auth/client_token"), http);
+      revoke(issued, http);
     } catch (IOException e) {
       if (reportedFailures.add(login)) {
         warnings.accept(
@@ -54,13 +54,30 @@ final class LoginLeftovers {
     }
   }
 
-  private static void revoke(String token, StoreHttp http) throws IOException {
+  private static void revoke(StoreAnswer issued, StoreHttp http) throws IOException {
+    String token = issued.text("/auth/client_token");
     if (!Credential.TOKEN.matcher(token).matches()) { // the HTTP client would quote it
       throw new IOException("the token has invalid characters");
+    }
+    requireSameToken(issued, http.send("auth/token/lookup-self", null, token));
+    if (issued.text("/auth/num_uses").equals("1")) {
+      return; // the store revokes a token after its last use
     }
     StoreAnswer answer = http.send("auth/token/revoke-self", Map.of(), token);
     if (answer.status != StoreAnswer.NO_CONTENT && answer.status != StoreAnswer.OK) {
       throw new IOException(answer.summary());
+    }
+  }
+
+  /// A proxy can put its own token into each request, and `revoke-self` would then revoke that one.
+  private static void requireSameToken(StoreAnswer issued, StoreAnswer lookup) throws IOException {
+    if (lookup.status != StoreAnswer.OK) {
+      throw new IOException(lookup.summary() + " to auth/token/lookup-self");
+    }
+    String accessor = issued.text("/auth/accessor");
+    if (accessor.isEmpty() || !accessor.equals(lookup.text("/data/accessor"))) {
+      throw new IOException(
+          "auth/token/lookup-self does not show this token, as if a proxy had replaced it");
     }
   }
 }

@@ -26,12 +26,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Logins at a server that hangs at the mount `slow`, and answers 429 at the mount `limited`.
 final class BrokerLoginsTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final String ISSUED = "hvs.issued";
+  private static final String LOOKUP = "/v1/auth/token/lookup-self " + ISSUED;
   private static final String REVOCATION = "/v1/auth/token/revoke-self " + ISSUED;
   private static final Map<String, String> POD = Map.of("pod", "one");
 
@@ -41,6 +43,9 @@ final class BrokerLoginsTest {
   private final CompletableFuture<Boolean> troubleEnds = new CompletableFuture<>();
   private volatile String auth = "'token_type':'batch','token_policies':[],'lease_duration':1";
   private volatile String issued = ISSUED;
+  private volatile String accessor = "of-login";
+  private volatile String lookup = "{'data':{'accessor':'of-login'}}";
+  private volatile int lookupStatus = 200;
   private volatile int revocationStatus = 204;
   private volatile boolean revocationHangs;
   private HttpServer server;
@@ -72,18 +77,20 @@ final class BrokerLoginsTest {
     exchange.getRequestBody().readAllBytes();
     String path = exchange.getRequestURI().getPath();
     boolean isLogin = path.endsWith("/login");
+    boolean isLookup = path.endsWith("/lookup-self");
     clientPorts.add(exchange.getRemoteAddress().getPort());
     requests.add(
         isLogin ? path : path + " " + exchange.getRequestHeaders().getFirst("X-Vault-Token"));
-    if (path.contains("/slow/") || (!isLogin && revocationHangs)) {
+    if (path.contains("/slow/") || (!isLogin && !isLookup && revocationHangs)) {
       troubleEnds.join();
     }
     int loginStatus = path.contains("/limited/") && !troubleEnds.isDone() ? 429 : 200;
-    int status = isLogin ? loginStatus : revocationStatus;
+    int status = isLogin ? loginStatus : isLookup ? lookupStatus : revocationStatus;
+    String login =
+        "{'auth':{'client_token':'%s','accessor':'%s','metadata':{'pod':'one'},%s}}"
+            .formatted(issued, accessor, auth);
     String json =
-        status == 200
-            ? "{'auth':{'client_token':'%s','metadata':{'pod':'one'},%s}}".formatted(issued, auth)
-            : "{'errors':['no %s']}".formatted(ISSUED);
+        status == 200 ? (isLookup ? lookup : login) : "{'errors':['no %s']}".formatted(ISSUED);
     try (exchange) {
       exchange.sendResponseHeaders(status, status == 204 ? -1 : 0);
       if (status != 204) {
@@ -132,13 +139,48 @@ final class BrokerLoginsTest {
   void revokesEachServiceTokenOnTheSameConnectionAndWarnsOnceForEachRole() throws Exception {
     auth = "'token_type':'service','token_policies':['app','default'],'lease_duration':2764800";
     assertThat(List.of(logIn("shop"), logIn("shop"), logIn("ci"))).containsOnly(POD);
-    Patience.until(PATIENCE, "all are revoked", () -> requests.size() == 6);
+    Patience.until(PATIENCE, "all are revoked", () -> requests.size() == 9);
     assertThat(requests).filteredOn(REVOCATION::equals).hasSize(3);
     assertThat(clientPorts).hasSizeLessThanOrEqualTo(3);
     assertThat(warnings)
         .satisfiesExactly(
             first -> assertThat(first).contains("shop/broker", "policies", "token_type=batch"),
             second -> assertThat(second).contains("ci/broker"));
+  }
+
+  /// Vault Proxy hides the accessor of the token that it forces. Other proxies show it.
+  @ParameterizedTest
+  @CsvSource(
+      quoteCharacter = '"',
+      textBlock =
+          """
+          of-login, 200, {'data':{'ttl':60}},              proxy
+          of-login, 200, {'data':{'accessor':'of-proxy'}}, proxy
+          "",       200, {'data':{'ttl':60}},              proxy
+          of-login, 200, <html>,                           proxy
+          of-login, 403, "",                               answers 403
+          """)
+  void onlyWarnsUnlessTheStoreSeesTheTokenOfTheLogin(
+      String accessor, int lookupStatus, String lookup, String reason) throws Exception {
+    auth = "'token_type':'service'";
+    this.accessor = accessor;
+    this.lookupStatus = lookupStatus;
+    this.lookup = lookup;
+    assertThat(logIn("shop")).isEqualTo(POD);
+    Patience.until(
+        PATIENCE, "it has decided", () -> warnings.size() == 2 || requests.contains(REVOCATION));
+    assertThat(requests).containsExactly("/v1/auth/shop/login", LOOKUP);
+    assertThat(warnings.getLast()).contains("cannot revoke", reason, "token_type=batch");
+  }
+
+  @Test
+  void theLookupEndsATokenWithOneUse() throws Exception {
+    auth = "'token_type':'service','num_uses':1";
+    revocationStatus = 403;
+    logIn("shop");
+    Patience.until(PATIENCE, "it has used the token", () -> requests.size() > 1);
+    assertThat(requests).containsExactly("/v1/auth/shop/login", LOOKUP);
+    assertThat(warnings).noneMatch(line -> line.contains("cannot revoke"));
   }
 
   @Test
