@@ -37,7 +37,7 @@ final class CompareIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"beacon-epoll", "haproxy", "nginx", "go", "c"})
+  @ValueSource(strings = {"beacon-epoll", "haproxy", "haproxy-copy", "nginx", "go", "c"})
   @Needs({"haproxy", "nginx", "go", "cc"})
   @Tag("system")
   void runsTheSameLoadThroughEachContender(String name) throws Exception {
