@@ -69,11 +69,15 @@ final class Replicas implements AutoCloseable {
   }
 
   static List<String> clusterOptions(Path folder, int index) {
+    return clusterOptions(folder, clusterAddress(index), "%1$s1,%1$s2,%1$s3".formatted(NETWORK));
+  }
+
+  static List<String> clusterOptions(Path folder, InetSocketAddress listen, String peers) {
     return List.of(
         "--cluster-listen",
-        clusterAddress(index).getHostString() + ":" + CLUSTER_PORT,
+        listen.getHostString() + ":" + listen.getPort(),
         "--cluster-peers",
-        "%1$s1,%1$s2,%1$s3".formatted(NETWORK),
+        peers,
         "--cluster-cert",
         folder.resolve("replica.pem").toString(),
         "--cluster-key",

@@ -58,6 +58,10 @@ public final class Cluster implements Offers.Listener, AutoCloseable {
   /// The id of the member that was last found at an address.
   private final Map<InetSocketAddress, Long> found = new ConcurrentHashMap<>();
 
+  /// Where members have reached this one. Behind NAT, it may not reach these addresses itself. It
+  /// still dials them, because an address can move to another member.
+  private final Set<String> ownAddresses = ConcurrentHashMap.newKeySet();
+
   private final Set<InetSocketAddress> dialling = ConcurrentHashMap.newKeySet();
   private final AtomicLong strangerCount = new AtomicLong();
   private final Thread search = Thread.ofVirtual().name("beacon-cluster").unstarted(this::search);
@@ -130,6 +134,10 @@ public final class Cluster implements Offers.Listener, AutoCloseable {
     return id != null && members.contains(id);
   }
 
+  private boolean isOwn(InetSocketAddress address) {
+    return ownAddresses.contains(Addresses.format(address));
+  }
+
   private void dial(InetSocketAddress address) {
     try (Socket socket = new Socket()) {
       InetSocketAddress listen = settings.listen();
@@ -146,7 +154,9 @@ public final class Cluster implements Offers.Listener, AutoCloseable {
     } catch (UnfitMemberException e) {
       problems.unfit(address, String.valueOf(e.getMessage()));
     } catch (IOException e) {
-      problems.unreachable(address, String.valueOf(e.getMessage()));
+      if (!isOwn(address)) {
+        problems.unreachable(address, String.valueOf(e.getMessage()));
+      }
     } finally {
       dialling.remove(address);
     }
@@ -167,8 +177,11 @@ public final class Cluster implements Offers.Listener, AutoCloseable {
   }
 
   private ReplicaSession open(Socket socket, boolean dialled) throws IOException {
-    return new ReplicaSession(
-        MemberConnection.open(socket, dialled, settings.tls().get(), own), links);
+    MemberConnection connection = MemberConnection.open(socket, dialled, settings.tls().get(), own);
+    if (connection.ownAddress() != null) {
+      ownAddresses.add(connection.ownAddress());
+    }
+    return new ReplicaSession(connection, links);
   }
 
   private static void pause(Duration time) {
@@ -223,6 +236,7 @@ public final class Cluster implements Offers.Listener, AutoCloseable {
     if (session.id() == own.id()) {
       return;
     }
+    ownAddresses.remove(Addresses.format(session.address()));
     ReplicaSession unused = members.add(session);
     if (unused != null) {
       unused.close();
@@ -289,7 +303,8 @@ public final class Cluster implements Offers.Listener, AutoCloseable {
           }
           List<InetSocketAddress> present =
               addresses.stream()
-                  .filter(address -> isFound(address) || connected.contains(address))
+                  .filter(
+                      address -> isFound(address) || isOwn(address) || connected.contains(address))
                   .toList();
           addresses.stream()
               .filter(address -> !present.contains(address) && !isSecondAddress(address, present))

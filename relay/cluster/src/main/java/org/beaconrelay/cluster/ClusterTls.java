@@ -33,6 +33,9 @@ public final class ClusterTls {
   /// but refuse any change of the first message.
   static final String WITH_TAGS = "beacon-replicas/2";
 
+  /// As [#WITH_TAGS], and the side that dials names the address: see [MemberConnection].
+  static final String WITH_ADDRESS = "beacon-replicas/3";
+
   /// The type of a DNS name in [X509Certificate#getSubjectAlternativeNames].
   private static final int DNS_NAME = 2;
 
@@ -56,7 +59,7 @@ public final class ClusterTls {
     this.trust = trust(authorities).getTrustManagers();
   }
 
-  private SSLContext newContext() throws IOException {
+  SSLContext newContext() throws IOException {
     try {
       SSLContext context = SSLContext.getInstance("TLSv1.3");
       context.init(keys, trust, null);
@@ -114,7 +117,7 @@ public final class ClusterTls {
     tls.setEnabledProtocols(new String[] {"TLSv1.3"});
     tls.setNeedClientAuth(true);
     SSLParameters parameters = tls.getSSLParameters();
-    parameters.setApplicationProtocols(new String[] {WITH_TAGS});
+    parameters.setApplicationProtocols(new String[] {WITH_ADDRESS, WITH_TAGS});
     tls.setSSLParameters(parameters);
     tls.startHandshake();
     X509Certificate other = (X509Certificate) tls.getSession().getPeerCertificates()[0];

@@ -4,7 +4,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 
-/// The first message of each member on a connection.
+/// The first message of each member on a connection, after the [dialled address][MemberConnection].
 ///
 /// ```text
 /// offset  size  field

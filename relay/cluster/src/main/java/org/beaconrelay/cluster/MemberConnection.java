@@ -6,19 +6,28 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import javax.net.ssl.SSLSocket;
+import org.beaconrelay.server.Addresses;
+import org.jspecify.annotations.Nullable;
 
 /// A connection whose other side has proved to be a member.
+///
+/// With [ClusterTls#WITH_ADDRESS], the side that dials begins with the address that it has dialled:
+/// a length (2 bytes), and the text of [Addresses#format]. The other side reads that before it
+/// sends its [Hello], so the address arrives even if the connection is closed as a duplicate.
 ///
 /// @param dialled whether this side has opened it
 /// @param hello the first message of the other side
 /// @param knowsTags whether the other side can be sent the tags of bridges
+/// @param ownAddress where the other side has reached this one; null if it has not said so
 record MemberConnection(
     Socket socket,
     boolean dialled,
     Hello hello,
     boolean knowsTags,
+    @Nullable String ownAddress,
     DataInputStream in,
     DataOutputStream out) {
   /// After this time without a message, a member counts as gone.
@@ -39,6 +48,11 @@ record MemberConnection(
         new DataInputStream(new BufferedInputStream(secured.getInputStream(), BUFFER_BYTES));
     DataOutputStream out =
         new DataOutputStream(new BufferedOutputStream(secured.getOutputStream(), BUFFER_BYTES));
+    boolean hasAddress = ClusterTls.WITH_ADDRESS.equals(secured.getApplicationProtocol());
+    if (hasAddress && dialled) {
+      out.writeUTF(Addresses.format((InetSocketAddress) socket.getRemoteSocketAddress()));
+    }
+    String ownAddress = hasAddress && !dialled ? in.readUTF() : null;
     own.write(out);
     Hello other = readHello(in);
     if (other.requireProof() != own.requireProof()) {
@@ -50,7 +64,8 @@ record MemberConnection(
         socket,
         dialled,
         other,
-        ClusterTls.WITH_TAGS.equals(secured.getApplicationProtocol()),
+        hasAddress || ClusterTls.WITH_TAGS.equals(secured.getApplicationProtocol()),
+        ownAddress,
         in,
         out);
   }

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.Role;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Which relays accept each other as members.
@@ -97,6 +99,8 @@ final class MemberConnectionTest {
         assertThat(connection.knowsTags()).isTrue();
         assertThat(connection.hello().id()).isEqualTo(diallingHello.id());
         assertThat(other.get().hello().id()).isEqualTo(HELLO.id());
+        assertThat(connection.ownAddress()).isEqualTo("127.0.0.1:" + server.getLocalPort());
+        assertThat(other.get().ownAddress()).isNull();
         return null;
       } catch (IOException e) {
         accepted.close();
@@ -138,6 +142,35 @@ final class MemberConnectionTest {
         .isEqualTo(offered);
   }
 
+  @ParameterizedTest
+  @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+  void exchangesOnlyHellosWithAnEarlierVersion(boolean dials, boolean knowsTags) throws Exception {
+    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        Socket near = new Socket(server.getInetAddress(), server.getLocalPort());
+        Socket far = server.accept()) {
+      SSLSocket earlier =
+          (SSLSocket)
+              tls("replicas").newContext().getSocketFactory().createSocket(far, null, 0, true);
+      earlier.setUseClientMode(!dials);
+      if (knowsTags) {
+        SSLParameters parameters = earlier.getSSLParameters();
+        parameters.setApplicationProtocols(new String[] {"beacon-replicas/2"});
+        earlier.setSSLParameters(parameters);
+      }
+      FutureTask<MemberConnection> own =
+          new FutureTask<>(() -> MemberConnection.open(near, dials, tls("replicas"), HELLO));
+      Thread.ofVirtual().start(own);
+      Hello other = new Hello(true, 7800, 7801, 2);
+
+      other.write(new DataOutputStream(earlier.getOutputStream()));
+
+      assertThat(own.get().hello()).isEqualTo(other);
+      assertThat(own.get().knowsTags()).isEqualTo(knowsTags);
+      assertThat(own.get().ownAddress()).isNull();
+      assertThat(Hello.read(new DataInputStream(earlier.getInputStream()))).isEqualTo(HELLO);
+    }
+  }
+
   @Test
   void refusesAnUnknownAuthority() throws Exception {
     Issued foreign = TestCertificates.ca(_ -> {});
@@ -176,13 +209,14 @@ final class MemberConnectionTest {
       FutureTask<Void> other =
           new FutureTask<>(
               () -> {
-                try (SSLSocket secured = tls("replicas").secure(dialled, true)) {
+                try (SSLSocket secured = tls("replicas").secure(accepted, false)) {
+                  new DataInputStream(secured.getInputStream()).readUTF();
                   secured.getInputStream().readNBytes(HELLO_LENGTH);
                 }
                 return null;
               });
       Thread.ofVirtual().start(other);
-      assertThatThrownBy(() -> MemberConnection.open(accepted, false, tls("replicas"), HELLO))
+      assertThatThrownBy(() -> MemberConnection.open(dialled, true, tls("replicas"), HELLO))
           .hasMessage("it has closed the connection");
       other.get();
     }
