@@ -57,6 +57,9 @@ public final class Timeouts {
   /// Less than [#RESUME_MS]: the bridge would keep the connections that the broker has reset.
   public static final long PARKED_MS = 55_000;
 
+  /// How long a bridge keeps the socket of a dead tunnel: until the broker finds it silent, too.
+  public static final long SILENT_CLOSE_MS = KEEPALIVE_MS + 3 * PROBE_MS;
+
   /// The longest wait for a slow peer: for the answer to a PING, a handshake, or an enrolment.
   public static final long MAX_ANSWER_MS = 10_000;
 

@@ -124,6 +124,22 @@ final class SilentBridgeTest {
     finishWhole();
   }
 
+  /// Both tunnels are found dead in the same moment.
+  @Test
+  void aBusySessionParksTheLastOfItsTwoTunnels() {
+    world.addRelay();
+    world.addRelay();
+    world.addBridge();
+    SimBroker broker = world.addBroker();
+    world.time.run(3_000);
+    broker.call(Script.streaming(2), Script.answering(1));
+    world.time.run(500);
+    bridge().stall(20_000);
+    world.time.run(19_000);
+    assertThat(broker.tunnels()).isOne();
+    finishWhole();
+  }
+
   /// [World#finish] fails if the bridge keeps a connection.
   @Test
   void aBridgeThatReturnsTooLateFindsNoParkedTunnel() {

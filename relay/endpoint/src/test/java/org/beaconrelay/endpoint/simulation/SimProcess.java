@@ -188,14 +188,18 @@ abstract class SimProcess implements Events {
         });
   }
 
-  /// Drops all packets between it and the relays for a while.
+  /// Drops all packets between it and the relays for a while, sometimes in only one direction.
   void goOffline(long ms) {
+    boolean sends = time.oneIn(4);
+    boolean receives = !sends && time.oneIn(3);
     world.log(this, "is offline for %d ms".formatted(ms));
     offlineUntilMs = time.nowMs() + ms;
     for (SimSocket socket : sockets) {
       if (socket instanceof TunnelSocket) {
         // TCP doubles the time between retransmissions, so the next one can be as long again.
-        socket.tcp.pauseUntil(offlineUntilMs + time.random.nextLong(ms));
+        long untilMs = offlineUntilMs + time.random.nextLong(ms);
+        socket.tcp.pauseUntil(sends ? 0 : untilMs);
+        socket.tcp.peer().pauseUntil(receives ? 0 : untilMs);
       }
     }
     if (ms >= SimLink.ANSWER_TIMEOUT_MS) {

@@ -276,7 +276,10 @@ final class SimRelay implements Route {
   void stall(long ms) {
     world.log(this, "stalls for %d ms".formatted(ms));
     stalledUntilMs = time.nowMs() + ms;
-    pairs.forEach(end -> end.pauseUntil(stalledUntilMs));
+    for (TcpEnd end : pairs) {
+      end.pauseUntil(stalledUntilMs);
+      end.peer().pauseUntil(stalledUntilMs);
+    }
   }
 
   /// Ends one pair.

@@ -228,10 +228,9 @@ final class TcpEnd {
     inFlightBytes = 0;
   }
 
-  /// No further packet arrives before this time, in either direction.
+  /// No further packet of this end arrives before this time.
   void pauseUntil(long ms) {
     pausedUntilUs = ms * 1_000;
-    peer.pausedUntilUs = pausedUntilUs;
   }
 
   /// Silently drops all further packets in both directions.

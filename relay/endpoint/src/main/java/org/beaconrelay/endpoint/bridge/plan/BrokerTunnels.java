@@ -142,7 +142,8 @@ final class BrokerTunnels {
 
   private static boolean isAboutToEnd(Guest guest) {
     return guest.link.isExpiring()
-        || (guest.tunnel() instanceof SharedBridgeTunnel shared && shared.isRetiring());
+        || (guest.tunnel() instanceof SharedBridgeTunnel shared
+            && (shared.isRetiring() || shared.isParked()));
   }
 
   private static void giveBack(Guest guest) {

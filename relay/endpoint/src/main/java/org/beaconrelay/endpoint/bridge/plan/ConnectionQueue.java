@@ -244,7 +244,6 @@ final class ConnectionQueue {
     if (!isAwaited) {
       take(waiter);
     } else if (victim != null && calls.checkAccess(take(waiter).request)) {
-
       replace(victim, waiter);
     }
   }

@@ -305,7 +305,6 @@ public final class BrokerPlan {
 
     @Override
     public void onListed(BridgeList list) {
-
       lost.onListed(list, loop.nowMs());
       if (known.onListed(list.tags(), loop.nowMs())) {
         search.onFound(loop.nowMs());

@@ -256,6 +256,27 @@ public final class SharedBridgeTunnel extends SharedTunnel implements AcceptedTu
     requireNonNull(member).connect(connection, parsed);
   }
 
+  /// If only the way from the broker has paused, a close would tell it that this bridge was killed.
+  /// So the broker first gets the time to notice the silence.
+  @Override
+  void onDeadPath(IOException problem) {
+    if (requireNonNull(session).size() == 0) {
+      fail(problem);
+      return;
+    }
+    recordFailure(problem);
+    park(problem);
+    requireNonNull(member).onChange();
+    socket.schedule(Duration.ofMillis(Timeouts.SILENT_CLOSE_MS), this::unpark);
+  }
+
+  @Override
+  void unpark() {
+    if (isParked()) {
+      fail(requireNonNull(failure()));
+    }
+  }
+
   /// The broker opens the other tunnel, and moves the connections.
   @Override
   void onRetiring(boolean relayStops) {

@@ -98,6 +98,7 @@ public final class SharedBrokerTunnel extends SharedTunnel {
   /// of its brokers.
   @Override
   void onDeadPath(IOException problem) {
+    socket.flush(); // the OPENs of connections whose other tunnel has just ended
     boolean isLast = requireNonNull(group).all().size() == 1;
     // Version 2 keeps track of the tunnels of large transfers, and expects none of them back.
     boolean canReturn = isActive() && link.flowControl().hasMarks();

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|---|
 /// | GREETING | ACTIVE | both ends have sent HELLO |
 /// | ACTIVE | RETIRING | either end sends CLOSE |
-/// | ACTIVE | PARKED | the path is dead, and the connections of a broker have no other tunnel |
-/// | PARKED | ACTIVE | the peer answers after all |
+/// | ACTIVE | PARKED | the path is dead, and the session has connections |
+/// | PARKED | ACTIVE | the bridge answers after all |
 /// | any | ENDED | the link ends, the path is dead, or the peer breaks the protocol |
 ///
 /// **Thread:** the loop of its socket, which is also that of its session.
@@ -168,6 +168,11 @@ public abstract class SharedTunnel implements SessionTunnel.Carrier {
   /// Any thread.
   public final boolean isRetiring() {
     return state == State.RETIRING;
+  }
+
+  /// Any thread.
+  public final boolean isParked() {
+    return state == State.PARKED;
   }
 
   final boolean hasEnded() {
@@ -395,9 +400,8 @@ public abstract class SharedTunnel implements SessionTunnel.Carrier {
     }
   }
 
-  void onDeadPath(IOException problem) {
-    fail(problem);
-  }
+  /// Fails or parks the tunnel.
+  abstract void onDeadPath(IOException problem);
 
   /// Takes the tunnel out of its session, and keeps its socket.
   final void park(IOException problem) {
@@ -405,8 +409,8 @@ public abstract class SharedTunnel implements SessionTunnel.Carrier {
     leaveSession(problem);
   }
 
-  /// Bytes have arrived in a parked tunnel. Only a broker has one.
-  void unpark() {}
+  /// Bytes have arrived in a parked tunnel.
+  abstract void unpark();
 
   // ---- the end
 
