@@ -33,4 +33,9 @@ public interface AcceptedTunnel {
 
   /// Why the tunnel has ended, if there was a problem.
   @Nullable Throwable failure();
+
+  /// Runs a task when the tunnel will never carry anything again. Call it once.
+  default void whenOver(Runnable task) {
+    socket().whenClosed(task);
+  }
 }

@@ -140,6 +140,18 @@ final class SilentBridgeTest {
     finishWhole();
   }
 
+  @Test
+  void aTunnelThatTheBridgeHasParkedLeavesItsPlace() {
+    world.settings.maxTunnelsPerBroker = 1;
+    SimRelay relay = world.addRelay();
+    world.addBridge();
+    world.addBroker().call(Script.sending(1), Script.streaming(2));
+    world.time.run(1_000);
+    relay.pairs().forEach(end -> relay.cut(end, false, false));
+    finishWhole();
+    assertThat(bridge().problems).isEmpty();
+  }
+
   /// [World#finish] fails if the bridge keeps a connection.
   @Test
   void aBridgeThatReturnsTooLateFindsNoParkedTunnel() {

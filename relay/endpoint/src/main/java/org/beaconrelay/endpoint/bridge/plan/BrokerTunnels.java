@@ -142,8 +142,7 @@ final class BrokerTunnels {
 
   private static boolean isAboutToEnd(Guest guest) {
     return guest.link.isExpiring()
-        || (guest.tunnel() instanceof SharedBridgeTunnel shared
-            && (shared.isRetiring() || shared.isParked()));
+        || (guest.tunnel() instanceof SharedBridgeTunnel shared && shared.isRetiring());
   }
 
   private static void giveBack(Guest guest) {
@@ -173,7 +172,7 @@ final class BrokerTunnels {
     return quotas.size();
   }
 
-  /// Counts a tunnel until it is closed.
+  /// Counts a tunnel until it is over.
   ///
   /// @return false if its broker has too many
   boolean add(Guest guest) {
@@ -196,7 +195,7 @@ final class BrokerTunnels {
     open.add(guest);
     count = open.size();
     guest.tunnel().chargeTo(quota.budget);
-    guest.link.socket().whenClosed(() -> loop.execute(() -> remove(guest)));
+    guest.tunnel().whenOver(() -> loop.execute(() -> remove(guest)));
     if (enrols || guest.isShared()) {
       resetAfter(Timeouts.MAX_ANSWER_MS, guest, () -> guest.session == null);
     }

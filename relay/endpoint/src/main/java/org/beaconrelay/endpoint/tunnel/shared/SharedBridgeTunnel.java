@@ -68,6 +68,7 @@ public final class SharedBridgeTunnel extends SharedTunnel implements AcceptedTu
   private final int tag;
   private @Nullable BridgeSession session;
   private @Nullable Member member;
+  private Runnable onOver = () -> {};
   private boolean isAdmitted;
   private Stop stop = Stop.NO;
 
@@ -87,6 +88,22 @@ public final class SharedBridgeTunnel extends SharedTunnel implements AcceptedTu
   @Override
   public void chargeTo(PeerBudget broker) {
     socket.execute(() -> unread.chargeTo(broker));
+  }
+
+  /// A parked tunnel is over, so it leaves its place to its replacement.
+  @Override
+  public void whenOver(Runnable task) {
+    socket.execute(
+        () -> {
+          onOver = task;
+          socket.whenClosed(this::reportOver);
+        });
+  }
+
+  private void reportOver() {
+    Runnable task = onOver;
+    onOver = () -> {};
+    task.run();
   }
 
   @Override
@@ -115,7 +132,7 @@ public final class SharedBridgeTunnel extends SharedTunnel implements AcceptedTu
     if (link.flowControl().supportsSeveralBridges()) {
       socket.execute(
           () -> {
-            if (!hasEnded()) {
+            if (!hasEnded() && !isParked()) {
               writer.send(SharedFrame.NOTICE, kind, payload);
               flush();
             }
@@ -266,6 +283,7 @@ public final class SharedBridgeTunnel extends SharedTunnel implements AcceptedTu
     }
     recordFailure(problem);
     park(problem);
+    reportOver();
     requireNonNull(member).onChange();
     socket.schedule(Duration.ofMillis(Timeouts.SILENT_CLOSE_MS), this::unpark);
   }

@@ -170,8 +170,7 @@ public abstract class SharedTunnel implements SessionTunnel.Carrier {
     return state == State.RETIRING;
   }
 
-  /// Any thread.
-  public final boolean isParked() {
+  final boolean isParked() {
     return state == State.PARKED;
   }
 
