@@ -148,6 +148,9 @@ public final class Cluster implements Offers.Listener, AutoCloseable {
       socket.connect(address, CONNECT_TIMEOUT_MS);
       ReplicaSession session = open(socket, true);
       found.put(address, session.id());
+      if (session.id() != own.id()) {
+        ownAddresses.remove(Addresses.format(address)); // a mapped port has moved
+      }
       problems.solved(address);
       dialling.remove(address);
       serve(session);
