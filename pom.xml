@@ -174,6 +174,11 @@
       </dependency>
       <dependency>
         <groupId>org.beaconrelay</groupId>
+        <artifactId>beacon-watch</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.beaconrelay</groupId>
         <artifactId>beacon-client</artifactId>
         <version>${project.version}</version>
       </dependency>

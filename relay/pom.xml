@@ -17,6 +17,7 @@
     <module>protocol</module>
     <module>client</module>
     <module>testing</module>
+    <module>watch</module>
     <module>server</module>
     <module>cluster</module>
     <module>endpoint</module>

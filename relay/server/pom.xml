@@ -18,6 +18,10 @@
       <artifactId>beacon-protocol</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.beaconrelay</groupId>
+      <artifactId>beacon-watch</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>
     </dependency>

@@ -27,6 +27,7 @@ final class ArchitectureTest {
   private static final String ROOT = "org.beaconrelay.";
   private static final String PROTOCOL = ROOT + "protocol";
   private static final String CLIENT = ROOT + "client";
+  private static final String WATCH = ROOT + "watch";
   private static final String SERVER = ROOT + "server";
   private static final String LINUX = SERVER + ".linux";
   private static final String METRICS = SERVER + ".metrics";
@@ -88,7 +89,8 @@ final class ArchitectureTest {
   private static final Map<String, List<String>> MAY_USE =
       Map.ofEntries(
           entry(PROTOCOL, List.of()),
-          entry(LINUX, List.of()),
+          entry(WATCH, List.of(NETTY)),
+          entry(LINUX, List.of(WATCH)),
           entry(METRICS, List.of()),
           entry(CLIENT, List.of(PROTOCOL)),
           entry(TRANSPORT, List.of(LINUX, PROTOCOL, NETTY)),
@@ -135,7 +137,7 @@ final class ArchitectureTest {
           entry(SHARED, List.of(TUNNEL, SESSION, MACHINE, BUFFERS)),
           entry(BRIDGE_PLAN, List.of(SHARED, TUNNEL, SESSION, MACHINE, CLIENT, PROTOCOL)),
           entry(BROKER_PLAN, List.of(SHARED, TUNNEL, SESSION, MACHINE, CLIENT, PROTOCOL)),
-          entry(NET, List.of(TUNNEL, SESSION, MACHINE, PROTOCOL, NETTY)),
+          entry(NET, List.of(WATCH, TUNNEL, SESSION, MACHINE, PROTOCOL, NETTY)),
           entry(TLS, List.of(MACHINE, PKI, CLIENT, PROTOCOL, NETTY)),
           entry(STATUS, List.of(SESSION, MACHINE, PROTOCOL, NETTY)),
           entry(V1, List.of(TLS, NET, TUNNEL, SESSION, MACHINE, NETTY)),
@@ -263,7 +265,7 @@ final class ArchitectureTest {
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
-          .importPackages(PROTOCOL, CLIENT, SERVER, CLUSTER, ENDPOINT, APP);
+          .importPackages(WATCH, PROTOCOL, CLIENT, SERVER, CLUSTER, ENDPOINT, APP);
 
   @Test
   void hasNoPackageWithoutARule() {
@@ -282,6 +284,9 @@ final class ArchitectureTest {
     List<String> allowed = new ArrayList<>(JDK);
     allowed.addAll(List.of(userPackage, "org.jspecify.."));
     allowed.addAll(MAY_USE.get(userPackage));
+    if (userPackage.startsWith(SERVER) && allowed.contains(TRANSPORT)) {
+      allowed.add(WATCH);
+    }
     if (userPackage.startsWith(APP) && allowed.contains(ENDPOINT)) {
       allowed.addAll(List.of(BRIDGE, BROKER, DIAL, STATUS, TLS, NET));
     }

@@ -9,7 +9,6 @@ import java.nio.channels.SocketChannel;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.beaconrelay.server.linux.Errno;
-import org.beaconrelay.server.linux.Readiness;
 import org.beaconrelay.server.linux.Syscalls;
 import org.beaconrelay.server.linux.TcpSockets;
 import org.beaconrelay.server.metrics.Counter;
@@ -22,6 +21,7 @@ import org.beaconrelay.server.splice.Splice;
 import org.beaconrelay.server.splice.SpliceEnd;
 import org.beaconrelay.server.splice.SpliceEngine;
 import org.beaconrelay.server.splice.WorkMeter;
+import org.beaconrelay.watch.Readiness;
 import org.jspecify.annotations.Nullable;
 
 /// Checks at start, with a pair on loopback, that the kernel lets this process use splice(2). A

@@ -20,8 +20,8 @@ import org.beaconrelay.server.link.RelayTools;
 import org.beaconrelay.server.linux.Loopback;
 import org.beaconrelay.server.linux.PackedAddress;
 import org.beaconrelay.server.transport.EventLoop;
-import org.beaconrelay.server.transport.ReadyListener;
-import org.beaconrelay.server.transport.Watch;
+import org.beaconrelay.watch.ReadyListener;
+import org.beaconrelay.watch.Watch;
 
 /// A real shard with more links than a process has descriptors: they all share one connection,
 /// which is never closed. The calling thread is its event loop, and runs one step at a time.

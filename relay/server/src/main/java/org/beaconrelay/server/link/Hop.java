@@ -2,9 +2,9 @@ package org.beaconrelay.server.link;
 
 import java.util.Objects;
 import org.beaconrelay.protocol.Role;
-import org.beaconrelay.server.linux.Readiness;
-import org.beaconrelay.server.transport.ReadyListener;
-import org.beaconrelay.server.transport.Watch;
+import org.beaconrelay.watch.Readiness;
+import org.beaconrelay.watch.ReadyListener;
+import org.beaconrelay.watch.Watch;
 import org.jspecify.annotations.Nullable;
 
 /// The end of a [Pair] whose link is at another replica: the connection between the two.

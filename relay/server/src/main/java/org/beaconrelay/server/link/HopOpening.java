@@ -2,10 +2,10 @@ package org.beaconrelay.server.link;
 
 import java.util.function.BiConsumer;
 import org.beaconrelay.server.linux.Errno;
-import org.beaconrelay.server.linux.Readiness;
 import org.beaconrelay.server.time.Deadline;
-import org.beaconrelay.server.transport.ReadyListener;
-import org.beaconrelay.server.transport.Watch;
+import org.beaconrelay.watch.Readiness;
+import org.beaconrelay.watch.ReadyListener;
+import org.beaconrelay.watch.Watch;
 import org.jspecify.annotations.Nullable;
 
 /// A connection between two replicas before it becomes a [Hop]: sends one message when it is

@@ -6,13 +6,13 @@ import org.beaconrelay.protocol.Frame;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.server.admission.LimitedLink;
 import org.beaconrelay.server.linux.PackedAddress;
-import org.beaconrelay.server.linux.Readiness;
 import org.beaconrelay.server.linux.Syscalls;
 import org.beaconrelay.server.linux.TcpInfo;
 import org.beaconrelay.server.proof.VerifiedCertificates;
 import org.beaconrelay.server.time.Deadline;
-import org.beaconrelay.server.transport.ReadyListener;
-import org.beaconrelay.server.transport.Watch;
+import org.beaconrelay.watch.Readiness;
+import org.beaconrelay.watch.ReadyListener;
+import org.beaconrelay.watch.Watch;
 import org.jspecify.annotations.Nullable;
 
 /// One endpoint's TCP connection to the relay, from accept to close. What it does at the moment is

@@ -14,7 +14,6 @@ import org.beaconrelay.protocol.Role;
 import org.beaconrelay.server.admission.Refusal;
 import org.beaconrelay.server.linux.Errno;
 import org.beaconrelay.server.linux.PackedAddress;
-import org.beaconrelay.server.linux.Readiness;
 import org.beaconrelay.server.linux.TcpInfo;
 import org.beaconrelay.server.metrics.Counter;
 import org.beaconrelay.server.proof.ProofVerdict;
@@ -23,6 +22,7 @@ import org.beaconrelay.server.transport.AnnounceReader;
 import org.beaconrelay.server.transport.OuterTls;
 import org.beaconrelay.server.transport.ProxyHeader;
 import org.beaconrelay.server.transport.ProxyReader;
+import org.beaconrelay.watch.Readiness;
 import org.jspecify.annotations.Nullable;
 
 /// The first phase of a link: everything up to its accepted announce.

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 sealed interface Phase permits Opening, Waiting, Paired, Rejection {
   /// The socket is ready.
   ///
-  /// @param readiness bits of [org.beaconrelay.server.linux.Readiness]
+  /// @param readiness bits of [org.beaconrelay.watch.Readiness]
   void onReady(int readiness);
 
   /// The time set by [Link#schedule] has passed.

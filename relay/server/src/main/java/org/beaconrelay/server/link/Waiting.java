@@ -7,13 +7,13 @@ import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.server.linux.Errno;
-import org.beaconrelay.server.linux.Readiness;
 import org.beaconrelay.server.linux.TcpInfo;
 import org.beaconrelay.server.rendezvous.Liveness;
 import org.beaconrelay.server.rendezvous.Waiter;
 import org.beaconrelay.server.rendezvous.WaitingLink;
 import org.beaconrelay.server.replicas.Offer;
 import org.beaconrelay.server.replicas.Offers;
+import org.beaconrelay.watch.Readiness;
 import org.jspecify.annotations.Nullable;
 
 /// The phase of a link whose announce was accepted and that has no counterpart yet. It begins

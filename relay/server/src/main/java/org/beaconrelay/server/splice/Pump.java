@@ -1,9 +1,9 @@
 package org.beaconrelay.server.splice;
 
 import org.beaconrelay.server.linux.Errno;
-import org.beaconrelay.server.linux.Readiness;
 import org.beaconrelay.server.metrics.Counter;
 import org.beaconrelay.server.splice.Flow.Side;
+import org.beaconrelay.watch.Readiness;
 import org.jspecify.annotations.Nullable;
 
 /// Makes the system calls of a [Flow]: moves bytes from the source through a pipe to the sink.

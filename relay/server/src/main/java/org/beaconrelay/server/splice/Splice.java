@@ -1,8 +1,8 @@
 package org.beaconrelay.server.splice;
 
 import org.beaconrelay.server.linux.Errno;
-import org.beaconrelay.server.linux.Readiness;
 import org.beaconrelay.server.metrics.Counter;
+import org.beaconrelay.watch.Readiness;
 import org.jspecify.annotations.Nullable;
 
 /// A running pair: two sockets and a flow in each direction.

@@ -1,6 +1,6 @@
 package org.beaconrelay.server.splice;
 
-import org.beaconrelay.server.linux.Readiness;
+import org.beaconrelay.watch.Readiness;
 
 /// A socket of a splice, and the events that its event loop reports.
 ///

@@ -3,8 +3,10 @@ package org.beaconrelay.server.transport;
 import java.net.InetSocketAddress;
 import org.beaconrelay.server.linux.Errno;
 import org.beaconrelay.server.linux.PackedAddress;
-import org.beaconrelay.server.linux.Readiness;
 import org.beaconrelay.server.linux.TcpSockets;
+import org.beaconrelay.watch.Readiness;
+import org.beaconrelay.watch.ReadyListener;
+import org.beaconrelay.watch.Watch;
 import org.jspecify.annotations.Nullable;
 
 /// Accepts links from one listening socket while there is room for them.

@@ -2,8 +2,10 @@ package org.beaconrelay.server.transport;
 
 import java.util.function.Consumer;
 import org.beaconrelay.server.linux.Errno;
-import org.beaconrelay.server.linux.Readiness;
 import org.beaconrelay.server.linux.TimerFd;
+import org.beaconrelay.watch.Readiness;
+import org.beaconrelay.watch.ReadyListener;
+import org.beaconrelay.watch.Watch;
 import org.jspecify.annotations.Nullable;
 
 /// A reusable timer of an event loop, exact to some microseconds.

@@ -1,12 +1,14 @@
 package org.beaconrelay.server.transport;
 
 import java.util.concurrent.Executor;
+import org.beaconrelay.watch.ReadyListener;
+import org.beaconrelay.watch.Watch;
 
 /// A thread that watches descriptors and runs actions. For delayed actions, use an [Alarm].
 public interface EventLoop extends Executor {
   /// Watches a descriptor. Call it on the loop's own thread.
   ///
-  /// @param readiness bits of [org.beaconrelay.server.linux.Readiness]
+  /// @param readiness bits of [org.beaconrelay.watch.Readiness]
   Watch watch(int fd, int readiness, ReadyListener listener);
 
   /// Runs an action after the next check of the descriptors, which does not wait. Call it on the

@@ -3,6 +3,8 @@ package org.beaconrelay.server.transport;
 import io.netty.channel.IoEventLoop;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import org.beaconrelay.watch.ReadyListener;
+import org.beaconrelay.watch.Watch;
 
 /// An event loop that watches descriptors with poll requests of its ring. Creates [PollGroup]s as
 /// needed.

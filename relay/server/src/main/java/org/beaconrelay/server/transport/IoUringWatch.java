@@ -1,7 +1,9 @@
 package org.beaconrelay.server.transport;
 
 import org.beaconrelay.server.linux.Errno;
-import org.beaconrelay.server.linux.Readiness;
+import org.beaconrelay.watch.NettyWatch;
+import org.beaconrelay.watch.Readiness;
+import org.beaconrelay.watch.ReadyListener;
 
 /// A descriptor that Netty's io_uring loop watches with a poll request (io_uring_enter(2)).
 ///

@@ -7,6 +7,8 @@ import io.netty.channel.uring.IoUringIoEvent;
 import io.netty.channel.uring.IoUringIoHandle;
 import io.netty.channel.uring.IoUringIoOps;
 import java.util.function.Consumer;
+import org.beaconrelay.watch.NettyWatch;
+import org.beaconrelay.watch.ReadyListener;
 import org.jspecify.annotations.Nullable;
 
 /// Up to 256 polls that share one Netty registration. A registration takes 104 bytes, which is too
@@ -41,7 +43,7 @@ final class PollGroup implements IoUringIoHandle {
 
   /// Registers the group. Call it once, on the loop's own thread.
   void register(IoEventLoop loop) {
-    registration = NettyEventLoop.register(loop, this);
+    registration = NettyWatch.register(loop, this);
   }
 
   boolean isFull() {

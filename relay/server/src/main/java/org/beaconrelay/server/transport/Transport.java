@@ -9,6 +9,9 @@ import io.netty.channel.uring.IoUringIoHandler;
 import io.netty.channel.uring.IoUringIoHandlerConfig;
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
+import org.beaconrelay.watch.EpollWatch;
+import org.beaconrelay.watch.ReadyListener;
+import org.beaconrelay.watch.Watch;
 import org.jspecify.annotations.Nullable;
 
 /// The kernel interface that reports readiness.

@@ -8,6 +8,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
+import org.beaconrelay.watch.Readiness;
 
 /// An edge-triggered epoll(7) set on the test's own thread, as in the relay. An event is reported
 /// only once.

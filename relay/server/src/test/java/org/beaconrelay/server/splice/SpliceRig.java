@@ -14,10 +14,10 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.beaconrelay.server.linux.EdgePoller;
 import org.beaconrelay.server.linux.Loopback;
-import org.beaconrelay.server.linux.Readiness;
 import org.beaconrelay.server.linux.Syscalls;
 import org.beaconrelay.server.metrics.Counter;
 import org.beaconrelay.server.metrics.Counters;
+import org.beaconrelay.watch.Readiness;
 import org.jspecify.annotations.Nullable;
 
 /// Splices over real sockets, driven by edge-triggered events on the test's thread.

@@ -1,4 +1,4 @@
-package org.beaconrelay.server.transport;
+package org.beaconrelay.watch;
 
 import java.util.Arrays;
 
@@ -10,7 +10,7 @@ import java.util.Arrays;
 /// cancelled, until its descriptor is used again.
 ///
 /// **Thread:** that of the loop.
-final class EpollTable {
+public final class EpollTable {
   /// A run is long if so many words of 64 descriptors follow without a gap.
   private static final int LONG_RUN_WORDS = 4;
 
@@ -20,11 +20,11 @@ final class EpollTable {
   /// One bit for each descriptor.
   private long[] words = new long[0];
 
-  static EpollTable ofThisLoop() {
+  public static EpollTable ofThisLoop() {
     return OF_LOOP.get();
   }
 
-  void add(int fd) {
+  public void add(int fd) {
     int word = fd / Long.SIZE;
     if (word >= words.length) {
       words = Arrays.copyOf(words, 2 * word + 1);
@@ -35,7 +35,7 @@ final class EpollTable {
   /// Decides about the registration of a watch that ends.
   ///
   /// @return whether Netty should remove it
-  boolean removes(int fd) {
+  public boolean removes(int fd) {
     int word = fd / Long.SIZE;
     for (int next = word + 1; next <= word + LONG_RUN_WORDS; next++) {
       if (next == words.length || words[next] != -1L) {

@@ -1,4 +1,4 @@
-package org.beaconrelay.server.transport;
+package org.beaconrelay.watch;
 
 /// A descriptor that an event loop watches.
 ///
@@ -6,7 +6,7 @@ package org.beaconrelay.server.transport;
 public interface Watch {
   /// Changes the events that are reported.
   ///
-  /// @param readiness bits of [org.beaconrelay.server.linux.Readiness]
+  /// @param readiness bits of [Readiness]
   void watchFor(int readiness);
 
   /// Closes the descriptor and ends the watch. Call it once.

@@ -1,4 +1,4 @@
-package org.beaconrelay.server.transport;
+package org.beaconrelay.watch;
 
 import io.netty.channel.IoEvent;
 import io.netty.channel.IoEventLoop;
@@ -10,7 +10,7 @@ import io.netty.channel.unix.FileDescriptor;
 import org.jspecify.annotations.Nullable;
 
 /// A descriptor that Netty's epoll loop watches.
-final class EpollWatch extends NettyWatch implements EpollIoHandle {
+public final class EpollWatch extends NettyWatch implements EpollIoHandle {
   /// Netty finds no registration under this number, so it removes none: see [EpollTable].
   private static final FileDescriptor NO_DESCRIPTOR = new FileDescriptor(Integer.MAX_VALUE);
 
@@ -21,10 +21,12 @@ final class EpollWatch extends NettyWatch implements EpollIoHandle {
     super(fd, listener);
   }
 
-  /// See [EventLoop#watch].
-  static EpollWatch begin(IoEventLoop loop, int fd, int readiness, ReadyListener listener) {
+  /// Call it on the thread of the loop.
+  ///
+  /// @param readiness bits of [Readiness]
+  public static EpollWatch begin(IoEventLoop loop, int fd, int readiness, ReadyListener listener) {
     EpollWatch watch = new EpollWatch(fd, listener);
-    watch.registration = NettyEventLoop.register(loop, watch);
+    watch.registration = NettyWatch.register(loop, watch);
     EpollTable.ofThisLoop().add(fd);
     watch.watchFor(readiness);
     return watch;

@@ -1,5 +1,8 @@
-package org.beaconrelay.server.transport;
+package org.beaconrelay.watch;
 
+import io.netty.channel.IoEventLoop;
+import io.netty.channel.IoHandle;
+import io.netty.channel.IoRegistration;
 import io.netty.channel.unix.FileDescriptor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -7,15 +10,25 @@ import org.jspecify.annotations.Nullable;
 
 /// A descriptor that a Netty event loop watches, without a Netty channel. It extends FileDescriptor
 /// instead of holding one, which saves an object per link.
-abstract class NettyWatch extends FileDescriptor implements Watch {
+public abstract class NettyWatch extends FileDescriptor implements Watch {
   private @Nullable ReadyListener listener;
 
-  NettyWatch(int fd, ReadyListener listener) {
+  protected NettyWatch(int fd, ReadyListener listener) {
     super(fd);
     this.listener = listener;
   }
 
-  final void dispatch(int readiness) {
+  /// Registers a handle. Call it on the loop's own thread.
+  public static IoRegistration register(IoEventLoop loop, IoHandle handle) {
+    // On the loop's own thread, the registration is complete when the call returns.
+    IoRegistration registration = loop.register(handle).getNow();
+    if (registration == null) {
+      throw new IllegalStateException("the event loop has stopped and accepts no descriptors");
+    }
+    return registration;
+  }
+
+  public final void dispatch(int readiness) {
     ReadyListener current = listener;
     if (current == null) {
       return;
@@ -29,15 +42,15 @@ abstract class NettyWatch extends FileDescriptor implements Watch {
   }
 
   /// Reports no more events, and lets go of the listener.
-  final void end() {
+  protected final void end() {
     listener = null;
   }
 
-  final boolean hasEnded() {
+  public final boolean hasEnded() {
     return listener == null;
   }
 
-  final void closeDescriptor() {
+  protected final void closeDescriptor() {
     try {
       super.close();
     } catch (IOException e) {

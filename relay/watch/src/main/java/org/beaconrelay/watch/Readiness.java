@@ -1,4 +1,4 @@
-package org.beaconrelay.server.linux;
+package org.beaconrelay.watch;
 
 /// The event bits of epoll_ctl(2), which poll(2) shares.
 ///
