@@ -1,6 +1,5 @@
 package org.beaconrelay.app.endpoints;
 
-import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
@@ -12,6 +11,7 @@ import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.enrol.BrokerMembership;
+import org.beaconrelay.endpoint.net.IoLoop;
 import org.beaconrelay.endpoint.status.EndpointObserver;
 import org.jspecify.annotations.NullMarked;
 
@@ -37,7 +37,7 @@ public final class SwarmBroker {
   /// Listens when this method returns, and runs until the process ends.
   ///
   /// @return where it listens
-  public InetSocketAddress start(EventLoop loop, EndpointObserver observer) throws IOException {
+  public InetSocketAddress start(IoLoop loop, EndpointObserver observer) throws IOException {
     membership.keep();
     Broker broker = Broker.startOn(loop, config.settings(), observer);
     IdentityKeeper.start(config.endpoint(), new EnrolledBroker(broker, membership), observer);

@@ -1,6 +1,5 @@
 package org.beaconrelay.perf.fleet;
 
-import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.SocketChannel;
@@ -21,7 +20,7 @@ import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.prove.ReadyLine;
 import org.beaconrelay.app.terminal.IoProblems;
-import org.beaconrelay.endpoint.net.EndpointLoops;
+import org.beaconrelay.endpoint.net.IoLoops;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.status.EndpointObserver;
 import org.beaconrelay.endpoint.tls.RelayTrust;
@@ -47,7 +46,7 @@ public final class OwnFleet implements PairSource, EndpointObserver {
   private final Path folder;
   private final FleetService service;
   private final Process bridge;
-  private final EventLoopGroup loops = EndpointLoops.start("brokers");
+  private final IoLoops loops = IoLoops.start("brokers");
   private final List<SwarmBroker> prepared = new ArrayList<>();
   private final List<InetSocketAddress> brokers = new CopyOnWriteArrayList<>();
   private final AtomicInteger turn = new AtomicInteger();

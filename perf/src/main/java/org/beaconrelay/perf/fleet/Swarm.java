@@ -3,7 +3,6 @@ package org.beaconrelay.perf.fleet;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
-import io.netty.channel.EventLoopGroup;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -20,7 +19,7 @@ import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.endpoint.enrol.Invitation;
-import org.beaconrelay.endpoint.net.EndpointLoops;
+import org.beaconrelay.endpoint.net.IoLoops;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.status.EndpointObserver;
 
@@ -82,7 +81,7 @@ public final class Swarm implements EndpointObserver {
   private String answer(String order) throws IOException {
     return switch (order) {
       case "start" -> {
-        EventLoopGroup loops = EndpointLoops.start("swarm");
+        IoLoops loops = IoLoops.start("swarm");
         for (SwarmBroker broker : brokers) {
           broker.start(loops.next(), this);
         }

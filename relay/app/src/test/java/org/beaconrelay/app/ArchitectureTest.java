@@ -139,8 +139,8 @@ final class ArchitectureTest {
           entry(BROKER_PLAN, List.of(SHARED, TUNNEL, SESSION, MACHINE, CLIENT, PROTOCOL)),
           entry(NET, List.of(WATCH, TUNNEL, SESSION, MACHINE, PROTOCOL, NETTY)),
           entry(TLS, List.of(MACHINE, PKI, CLIENT, PROTOCOL, NETTY)),
-          entry(STATUS, List.of(SESSION, MACHINE, PROTOCOL, NETTY)),
-          entry(V1, List.of(TLS, NET, TUNNEL, SESSION, MACHINE, NETTY)),
+          entry(STATUS, List.of(SESSION, MACHINE, PROTOCOL)),
+          entry(V1, List.of(NET, SHARED, TUNNEL, SESSION, MACHINE, BUFFERS, "io.netty.util")),
           entry(DIAL, List.of(STATUS, TLS, NET, SHARED, MACHINE, CLIENT, PROTOCOL, NETTY)),
           entry(ENDPOINT, List.of(STATUS, TLS)),
           entry(BRIDGE, withSharedByRoles(BRIDGE_PLAN)),
@@ -325,6 +325,12 @@ final class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .haveNameMatching("java\\.lang\\.foreign\\.(Linker|SymbolLookup).*"));
+  }
+
+  /// There is one way to do I/O: descriptors.
+  @Test
+  void usesNoChannelOfNetty() {
+    check(noClasses().should().dependOnClassesThat().areAssignableTo("io.netty.channel.Channel"));
   }
 
   /// A part that has the plan can reach all its siblings, and decide about access beside them.

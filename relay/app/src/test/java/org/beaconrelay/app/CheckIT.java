@@ -6,8 +6,7 @@ import static org.beaconrelay.app.terminal.ExitCode.CONFIGURATION;
 import static org.beaconrelay.app.terminal.ExitCode.UNAVAILABLE;
 import static org.beaconrelay.app.terminal.ExitCode.USAGE;
 
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.EventLoopGroup;
+import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -36,8 +35,9 @@ import org.beaconrelay.endpoint.enrol.BrokerMembership;
 import org.beaconrelay.endpoint.enrol.Invitation;
 import org.beaconrelay.endpoint.enrol.InvitedBrokers;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
-import org.beaconrelay.endpoint.net.EndpointLoops;
 import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.endpoint.net.IoLoops;
+import org.beaconrelay.endpoint.net.LinkHandler;
 import org.beaconrelay.endpoint.pki.CertificateAuthority;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.endpoint.pki.Sha256;
@@ -317,7 +317,7 @@ final class CheckIT {
             false,
             false,
             TunnelVersion.V1);
-    EventLoopGroup loops = EndpointLoops.start("false-bridge");
+    IoLoops loops = IoLoops.start("false-bridge");
     try (DialledLink link =
         new LinkDialler(
                 loops,
@@ -331,14 +331,14 @@ final class CheckIT {
           new FutureTask<>(
               () -> {
                 link.awaitPaired(BridgeTag.NONE, 0, () -> {});
-                return link.secure(tls, _ -> new ChannelInboundHandlerAdapter());
+                return link.secure(tls, _ -> new SilentTunnel());
               });
       Thread.ofVirtual().start(serving);
 
       check(ofFiles(ca, TestCertificates.leaf(ca, Role.BROKER, _ -> {})))
           .assertFails(UNAVAILABLE, "end-to-end", "is not issued by this bridge CA");
     } finally {
-      EndpointLoops.stop(loops);
+      loops.stop();
     }
   }
 
@@ -722,5 +722,18 @@ final class CheckIT {
       }
     }
     return contents;
+  }
+
+  private static final class SilentTunnel implements LinkHandler {
+    @Override
+    public void onReceived(ByteBuf data) {
+      data.release();
+    }
+
+    @Override
+    public void onInputEnd() {}
+
+    @Override
+    public void onFailure(Throwable problem) {}
   }
 }

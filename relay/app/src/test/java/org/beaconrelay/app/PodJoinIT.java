@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.beaconrelay.app.JoinSite.PATIENCE;
 
-import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -26,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.beaconrelay.app.endpoints.BrokerInProcess;
-import org.beaconrelay.endpoint.net.EndpointLoops;
+import org.beaconrelay.endpoint.net.IoLoops;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.beaconrelay.protocol.Announce;
@@ -57,7 +56,7 @@ final class PodJoinIT {
   private static ApiServer cluster;
 
   @TempDir private Path folder;
-  private final EventLoopGroup loops = EndpointLoops.start("pods");
+  private final IoLoops loops = IoLoops.start("pods");
   private final List<BrokerInProcess> inProcess = new ArrayList<>();
   private final Queue<String> said = new ConcurrentLinkedQueue<>();
   private JoinSite site;
@@ -96,7 +95,7 @@ final class PodJoinIT {
   @AfterEach
   void stop() throws IOException {
     inProcess.forEach(BrokerInProcess::close);
-    var _ = loops.shutdownGracefully();
+    loops.stop();
     site.close();
     assertThat(said).noneMatch(line -> line.contains("eyJ"));
   }

@@ -21,6 +21,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.dial.DialledLink;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
+import org.beaconrelay.endpoint.net.LinkSocket;
 import org.beaconrelay.endpoint.session.ProtocolException;
 import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
@@ -127,7 +128,7 @@ final class HostileTunnelIT {
       broker.out().write(join(wrong.bytes, frame(RawTunnel.PING, 0), open(1), open(2)));
       assertFails(tunnel, wrong.message);
       rig.awaitIdle();
-      assertThat(tunnel.channel().closeFuture().await(PATIENCE.toMillis())).isTrue();
+      Patience.until(PATIENCE, "the link is closed", () -> !tunnel.socket().isOpen());
     }
   }
 
@@ -194,15 +195,21 @@ final class HostileTunnelIT {
         : EndpointFixture.IDENTITIES.brokerIdentity();
   }
 
-  private static void secure(DialledLink link, Role role, Tunnel tunnel) throws IOException {
+  private static void secure(DialledLink link, Role role, DialledLink.TunnelFactory factory)
+      throws IOException {
     link.secure(
         new EndToEndTls(
             role, identity(role), InstantSource.system(), false, false, TunnelVersion.V1),
-        _ -> tunnel);
+        factory);
   }
 
   private static void sendInvalidBytes(DialledLink link) {
-    link.channel().writeAndFlush(Unpooled.copiedBuffer("GET / HTTP/1.1", US_ASCII));
+    LinkSocket socket = link.socket();
+    socket.execute(
+        () -> {
+          socket.write(Unpooled.copiedBuffer("GET / HTTP/1.1", US_ASCII));
+          socket.flush();
+        });
   }
 
   @Test
@@ -212,7 +219,7 @@ final class HostileTunnelIT {
         EndpointFixture rig = EndpointFixture.start(relay, service);
         DialledLink link = pair(relay, Role.BROKER);
         TunnelRig owner = TunnelRig.start(service, 1)) {
-      secure(link, Role.BROKER, new BrokerTunnel(link.channel(), owner));
+      secure(link, Role.BROKER, open -> new BrokerTunnel(open.link(), owner));
       sendInvalidBytes(link);
       rig.bridgeSaid.awaitProblem("ended a tunnel: the peer sent bytes that are no frame");
       assertThat(rig.bridgeSaid.problems()).hasSize(1);
@@ -228,8 +235,8 @@ final class HostileTunnelIT {
         Socket caller = new Socket(broker.address().getAddress(), broker.address().getPort());
         DialledLink link = pair(relay, Role.BRIDGE)) {
       BridgeTunnel tunnel =
-          new BridgeTunnel(link.channel(), Runnable::run, (_, _, _) -> sendInvalidBytes(link));
-      secure(link, Role.BRIDGE, tunnel);
+          new BridgeTunnel(link.socket(), Runnable::run, (_, _, _) -> sendInvalidBytes(link));
+      secure(link, Role.BRIDGE, _ -> tunnel);
       tunnel.offer(new ServiceOffer(List.of("")));
       said.awaitProblem("ended a tunnel: the peer sent bytes that are no frame");
       assertThatThrownBy(() -> caller.getInputStream().read()).isInstanceOf(SocketException.class);

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.netty.handler.ssl.SslHandler;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -12,6 +11,7 @@ import java.security.cert.Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.endpoint.dial.DialledLink;
@@ -40,6 +40,7 @@ final class RenewalIT {
                 IDENTITIES.brokerIdentity());
         TunnelRig owner = TunnelRig.start(service, 1)) {
       link.awaitPaired(BridgeTag.NONE, 0, () -> {});
+      CompletableFuture<Certificate> shown = new CompletableFuture<>();
       link.secure(
           new EndToEndTls(
               Role.BROKER,
@@ -48,13 +49,11 @@ final class RenewalIT {
               false,
               false,
               TunnelVersion.V1),
-          _ -> new BrokerTunnel(link.channel(), owner));
-      return link.channel()
-          .pipeline()
-          .get(SslHandler.class)
-          .engine()
-          .getSession()
-          .getPeerCertificates()[0];
+          tunnel -> {
+            shown.complete(tunnel.tls().peer());
+            return new BrokerTunnel(tunnel.link(), owner);
+          });
+      return shown.get();
     }
   }
 

@@ -1,6 +1,5 @@
 package org.beaconrelay.endpoint;
 
-import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,15 +14,15 @@ import org.beaconrelay.client.RelayLink;
 import org.beaconrelay.endpoint.dial.DialledLink;
 import org.beaconrelay.endpoint.dial.LinkDialler;
 import org.beaconrelay.endpoint.dial.Replica;
-import org.beaconrelay.endpoint.net.EndpointLoops;
 import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.endpoint.net.IoLoops;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.beaconrelay.protocol.Role;
 
 /// Dials relays, with the endpoints' own links or with those of the client library.
 public final class TestDialler {
-  private static final EventLoopGroup LOOPS = EndpointLoops.start("test-link");
+  private static final IoLoops LOOPS = IoLoops.start("test-link");
 
   private TestDialler() {}
 

@@ -1,22 +1,30 @@
 package org.beaconrelay.endpoint;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.internal.tcnative.SSL;
 import java.net.Socket;
 import java.net.SocketException;
+import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import javax.net.ssl.SSLEngine;
 import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.broker.Broker;
-import org.beaconrelay.endpoint.dial.DialledLink;
+import org.beaconrelay.endpoint.dial.LinkDialler;
 import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.endpoint.net.IoLoops;
+import org.beaconrelay.endpoint.net.LinkHandler;
+import org.beaconrelay.endpoint.net.LinkSocket;
+import org.beaconrelay.endpoint.net.RealSockets;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.endpoint.pki.SelfSigned;
 import org.beaconrelay.endpoint.tls.EndToEndTls;
@@ -149,18 +157,31 @@ final class TrustIT {
 
   @Test
   void agreesWithTheRelayOnPostQuantumKeys() throws Exception {
-    try (RelayFixture relay = RelayFixture.start(true);
-        DialledLink link =
-            TestDialler.dial(
-                "relay",
-                relay.relay().addresses().getFirst(),
-                relay.trust(),
-                Role.BRIDGE,
-                EndpointFixture.IDENTITIES.bridgeIdentity())) {
-      SslHandler tls = link.channel().pipeline().get(SslHandler.class);
-      long ssl = ((ReferenceCountedOpenSslEngine) tls.engine()).sslPointer();
-      assertThat(link.channel().eventLoop().submit(() -> SSL.getGroupName(ssl)).get())
-          .isEqualTo(EndToEndTls.POST_QUANTUM);
+    IoLoops loops = IoLoops.start("test", 1);
+    try (RelayFixture relay = RelayFixture.start(true)) {
+      LinkDialler dialler =
+          new LinkDialler(
+              loops, relay.trust(), Role.BRIDGE, EndpointFixture.IDENTITIES.bridgeIdentity());
+      SSLEngine tls = requireNonNull(dialler.newEngine(relay.address()));
+      CountDownLatch secured = new CountDownLatch(1);
+      LinkHandler handler =
+          new RealSockets.Discarding() {
+            @Override
+            public void onHandshake() {
+              secured.countDown();
+            }
+          };
+      LinkSocket link =
+          RealSockets.connectLink(loops.next(), relay.relay().addresses().getFirst(), handler);
+      link.execute(() -> link.startTls(tls, ByteBuffer.allocate(0)));
+      secured.await();
+      FutureTask<String> group =
+          new FutureTask<>(
+              () -> SSL.getGroupName(((ReferenceCountedOpenSslEngine) tls).sslPointer()));
+      link.execute(group);
+      assertThat(group.get()).isEqualTo(EndToEndTls.POST_QUANTUM);
+    } finally {
+      loops.stop();
     }
   }
 

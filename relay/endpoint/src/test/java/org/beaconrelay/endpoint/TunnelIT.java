@@ -22,7 +22,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.beaconrelay.endpoint.Conversation.Heard;
 import org.beaconrelay.endpoint.Conversation.Resetter;
-import org.beaconrelay.endpoint.net.Resets;
 import org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel;
 import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
 import org.beaconrelay.endpoint.tunnel.v1.Tunnel;
@@ -99,7 +98,7 @@ final class TunnelIT {
           if (cut < (long) cuts * next.get() / CONNECTIONS) {
             for (Tunnel tunnel : any(ends, random)) {
               cut++;
-              Resets.reset(tunnel.channel());
+              tunnel.reset();
             }
           }
         }

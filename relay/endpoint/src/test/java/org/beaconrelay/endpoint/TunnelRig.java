@@ -1,41 +1,34 @@
 package org.beaconrelay.endpoint;
 
-import io.netty.bootstrap.Bootstrap;
-import io.netty.bootstrap.ServerBootstrap;
-import io.netty.buffer.UnpooledByteBufAllocator;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.epoll.EpollServerSocketChannel;
-import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.group.ChannelGroup;
-import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.util.concurrent.GlobalEventExecutor;
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.function.BiConsumer;
 import org.beaconrelay.endpoint.machine.Loop;
-import org.beaconrelay.endpoint.net.ChannelLoop;
-import org.beaconrelay.endpoint.net.EndpointLoops;
-import org.beaconrelay.endpoint.net.GracefulClose;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
+import org.beaconrelay.endpoint.net.Descriptor;
 import org.beaconrelay.endpoint.net.HostPort;
-import org.beaconrelay.endpoint.net.LocalSocketHandler;
-import org.beaconrelay.endpoint.net.TcpOptions;
-import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.net.IoLoop;
+import org.beaconrelay.endpoint.net.IoLoops;
+import org.beaconrelay.endpoint.net.LinkSocket;
+import org.beaconrelay.endpoint.net.ListeningSocket;
+import org.beaconrelay.endpoint.net.OpenSockets;
+import org.beaconrelay.endpoint.net.PlainSocket;
+import org.beaconrelay.endpoint.net.RealSockets;
 import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.beaconrelay.endpoint.session.RefuseReason;
 import org.beaconrelay.endpoint.status.EventRecord;
@@ -43,9 +36,11 @@ import org.beaconrelay.endpoint.tunnel.Answer;
 import org.beaconrelay.endpoint.tunnel.Call;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
+import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
 import org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel;
 import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
 import org.beaconrelay.testing.Patience;
+import org.jspecify.annotations.Nullable;
 
 /// Real tunnels between callers and a service, without relay and TLS. Tests can retire and cut them
 /// at any moment.
@@ -59,66 +54,33 @@ final class TunnelRig implements BrokerTunnel.Owner, AutoCloseable {
   /// Small, so that back-pressure starts after a few bytes.
   private static final int SEND_BUFFER_BYTES = 1 << 14;
 
-  /// Reports exactly how much memory is in use.
-  private final UnpooledByteBufAllocator memory = new UnpooledByteBufAllocator(true);
+  private final long pooledBefore = RealSockets.pooledBytes();
 
-  private final EventLoopGroup loops = EndpointLoops.start("test-tunnel");
-  private final ChannelGroup callers = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+  private final IoLoops loops = IoLoops.start("test-tunnel");
+  private final OpenSockets callers = new OpenSockets();
   private final Set<BridgeTunnel> bridges = ConcurrentHashMap.newKeySet();
   private final Set<BrokerTunnel> brokers = ConcurrentHashMap.newKeySet();
   private final Deque<BrokerTunnel> idle = new ArrayDeque<>();
   private final Deque<Call> waiting = new ArrayDeque<>();
   private final RecordingObserver said = new RecordingObserver();
   private final EventRecord events = new EventRecord(said);
-  private final ChannelGroup services = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+  private final OpenSockets others = new OpenSockets();
   private final HostPort service;
   private final int maxConnections;
   private final Semaphore room;
-  private final Channel bridge;
-  private final Channel broker;
+  private final InetSocketAddress bridge;
+  private final InetSocketAddress broker;
   private volatile SocketAddress bridgeAddress;
+  private volatile CompletableFuture<Boolean> accepting = CompletableFuture.completedFuture(true);
   private volatile boolean closed;
 
   private TunnelRig(HostPort service, int maxConnections) throws IOException {
     this.service = service;
     this.maxConnections = maxConnections;
     this.room = new Semaphore(maxConnections, true);
-    this.bridge =
-        new ServerBootstrap()
-            .group(loops)
-            .channel(EpollServerSocketChannel.class)
-            .childHandler(
-                new ChannelInitializer<Channel>() {
-                  @Override
-                  protected void initChannel(Channel link) {
-                    prepare(link);
-                    BridgeTunnel tunnel =
-                        new BridgeTunnel(link, Runnable::run, TunnelRig.this::connectToService);
-                    link.pipeline().addLast(new GracefulClose(), tunnel);
-                    tunnel.offer(new ServiceOffer(List.of("")));
-                    bridges.add(tunnel);
-                    link.closeFuture().addListener(_ -> bridges.remove(tunnel));
-                  }
-                })
-            .bind(ANY_PORT)
-            .syncUninterruptibly()
-            .channel();
-    this.bridgeAddress = bridge.localAddress();
-    this.broker =
-        new ServerBootstrap()
-            .group(loops)
-            .channel(EpollServerSocketChannel.class)
-            .childHandler(
-                new ChannelInitializer<Channel>() {
-                  @Override
-                  protected void initChannel(Channel caller) {
-                    callers.add(caller);
-                    connect(new Call(newLocalSocket(caller), new OpenRequest("", null)));
-                  }
-                })
-            .bind(ANY_PORT)
-            .syncUninterruptibly()
-            .channel();
+    this.bridge = listen(this::onLink);
+    this.bridgeAddress = bridge;
+    this.broker = listen(this::onCaller);
   }
 
   /// @param maxConnections setting of the bridge
@@ -126,16 +88,61 @@ final class TunnelRig implements BrokerTunnel.Owner, AutoCloseable {
     return new TunnelRig(service.address(), maxConnections);
   }
 
-  private void prepare(Channel channel) {
-    TcpOptions.applyToLocal(channel);
-    channel.config().setOption(ChannelOption.SO_SNDBUF, SEND_BUFFER_BYTES);
-    channel.config().setAllocator(memory);
+  /// @param then runs on the loop that it gets
+  private InetSocketAddress listen(BiConsumer<IoLoop, Descriptor> then) throws IOException {
+    ListeningSocket.Owner owner =
+        new ListeningSocket.Owner() {
+          @Override
+          public void onAccepted(Descriptor accepted, @Nullable InetSocketAddress from) {
+            IoLoop loop = loops.next();
+            loop.execute(() -> then.accept(loop, accepted));
+          }
+
+          @Override
+          public void onFailure(IOException problem) {
+            throw new UncheckedIOException(problem);
+          }
+        };
+    Descriptor descriptor = open();
+    descriptor.bind(ANY_PORT);
+    descriptor.listen(4_096);
+    ListeningSocket listener = new ListeningSocket(loops.next(), descriptor, owner);
+    listener.start();
+    return requireNonNull(listener.address());
   }
 
-  private LocalSocket newLocalSocket(Channel channel) {
-    prepare(channel);
-    return LocalSocketHandler.addTo(
-        channel, channel.eventLoop(), new MemoryBudget(1 << 27), events);
+  /// Accepted sockets inherit the size of the send buffer.
+  private static Descriptor open() {
+    try {
+      Descriptor descriptor = Descriptor.openFor(ANY_PORT);
+      descriptor.setSendBufferSize(SEND_BUFFER_BYTES);
+      return descriptor;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private LinkSocket newLink(IoLoop loop, Descriptor descriptor) {
+    LinkSocket link = new LinkSocket(loop, descriptor, new RealSockets.Discarding());
+    link.becomeTunnel();
+    others.add(link);
+    return link;
+  }
+
+  private void onLink(IoLoop loop, Descriptor descriptor) {
+    LinkSocket link = newLink(loop, descriptor);
+    BridgeTunnel tunnel = new BridgeTunnel(link, Runnable::run, this::connectToService);
+    link.setHandler(tunnel);
+    accepting.thenRun(() -> tunnel.offer(new ServiceOffer(List.of(""))));
+    bridges.add(tunnel);
+    link.whenClosed(() -> bridges.remove(tunnel));
+  }
+
+  private void onCaller(IoLoop loop, Descriptor descriptor) {
+    PlainSocket caller = new PlainSocket(loop, descriptor, new MemoryBudget(1 << 27), events);
+    caller.start();
+    callers.add(caller);
+    connect(new Call(caller.local(), new OpenRequest("", null)));
   }
 
   private void connectToService(OpenRequest request, Loop loop, Answer answer) {
@@ -143,29 +150,21 @@ final class TunnelRig implements BrokerTunnel.Owner, AutoCloseable {
         .start(
             () -> {
               room.acquireUninterruptibly();
-              loop.execute(() -> dialService(ChannelLoop.unwrap(loop), answer));
+              loop.execute(() -> dialService((IoLoop) loop, answer));
             });
   }
 
-  private void dialService(EventLoop loop, Answer answer) {
-    ChannelFuture connecting =
-        new Bootstrap()
-            .group(loop)
-            .channel(EpollSocketChannel.class)
-            .handler(
-                new ChannelInitializer<Channel>() {
-                  @Override
-                  protected void initChannel(Channel channel) {
-                    services.add(channel);
-                    newLocalSocket(channel);
-                  }
-                })
-            .connect(service.host(), service.port());
-    connecting.channel().closeFuture().addListener(_ -> room.release());
-    connecting.addListener(
-        connected -> {
-          if (connected.isSuccess()) {
-            answer.onConnected(LocalSocketHandler.of(connecting.channel()));
+  private void dialService(IoLoop loop, Answer answer) {
+    PlainSocket socket = new PlainSocket(loop, open(), new MemoryBudget(1 << 27), events);
+    others.add(socket);
+    socket.whenClosed(room::release);
+    socket.connect(
+        new InetSocketAddress(service.host(), service.port()),
+        PATIENCE,
+        problem -> {
+          if (problem == null) {
+            socket.start();
+            answer.onConnected(socket.local());
           } else {
             answer.onRefused(RefuseReason.SERVICE_UNREACHABLE);
           }
@@ -184,8 +183,7 @@ final class TunnelRig implements BrokerTunnel.Owner, AutoCloseable {
     return dial(bridge);
   }
 
-  private static Socket dial(Channel listener) throws IOException {
-    InetSocketAddress address = (InetSocketAddress) listener.localAddress();
+  private static Socket dial(InetSocketAddress address) throws IOException {
     Socket socket = new Socket(address.getAddress(), address.getPort());
     socket.setSoTimeout((int) PATIENCE.toMillis());
     return socket;
@@ -197,8 +195,12 @@ final class TunnelRig implements BrokerTunnel.Owner, AutoCloseable {
   }
 
   /// While it is off, callers wait for a tunnel.
-  void setAccepting(boolean accepting) {
-    bridge.config().setAutoRead(accepting);
+  void setAccepting(boolean accepts) {
+    if (accepts) {
+      accepting.complete(true);
+    } else {
+      accepting = new CompletableFuture<>();
+    }
   }
 
   Collection<BridgeTunnel> bridges() {
@@ -214,7 +216,7 @@ final class TunnelRig implements BrokerTunnel.Owner, AutoCloseable {
   }
 
   long usedBytes() {
-    return memory.metric().usedDirectMemory();
+    return RealSockets.pooledBytes() - pooledBefore;
   }
 
   /// Checks idle tunnels as the broker does.
@@ -237,7 +239,7 @@ final class TunnelRig implements BrokerTunnel.Owner, AutoCloseable {
   // ---- a simple pool
 
   private void connect(Call call) {
-    call.socket().socket().moveTo(new ChannelLoop(loops.next()), () -> await(call));
+    call.socket().socket().moveTo(loops.next(), () -> await(call));
   }
 
   private void await(Call call) {
@@ -256,27 +258,25 @@ final class TunnelRig implements BrokerTunnel.Owner, AutoCloseable {
   }
 
   private void dial() {
-    new Bootstrap()
-        .group(loops)
-        .channel(EpollSocketChannel.class)
-        .handler(
-            new ChannelInitializer<Channel>() {
-              @Override
-              protected void initChannel(Channel link) {
-                prepare(link);
-                link.pipeline()
-                    .addLast(new GracefulClose(), new BrokerTunnel(link, TunnelRig.this));
-              }
-            })
-        .connect(bridgeAddress)
-        .addListener(
-            (ChannelFuture connected) -> {
-              if (connected.isSuccess()) {
-                BrokerTunnel tunnel = connected.channel().pipeline().get(BrokerTunnel.class);
-                brokers.add(tunnel);
-                tunnel.offer().thenRun(() -> onIdle(tunnel));
-              }
-            });
+    IoLoop loop = loops.next();
+    loop.execute(() -> dial(loop));
+  }
+
+  private void dial(IoLoop loop) {
+    LinkSocket link = newLink(loop, open());
+    BrokerTunnel tunnel =
+        new BrokerTunnel(
+            new SecuredLink(link, () -> "bridge", TunnelVersion.V1, Long.MAX_VALUE), this);
+    link.setHandler(tunnel);
+    link.connect(
+        bridgeAddress,
+        PATIENCE,
+        problem -> {
+          if (problem == null) {
+            brokers.add(tunnel);
+            tunnel.offer().thenRun(() -> onIdle(tunnel));
+          }
+        });
   }
 
   @Override
@@ -324,16 +324,10 @@ final class TunnelRig implements BrokerTunnel.Owner, AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    bridge.close();
-    broker.close();
-    List<Channel> links = new ArrayList<>(callers);
-    brokers.forEach(tunnel -> links.add(tunnel.channel()));
-    bridges.forEach(tunnel -> links.add(tunnel.channel()));
-    links.addAll(services);
-    EndpointLoops.reset(links);
-    EndpointLoops.stop(loops);
-    if (usedBytes() != 0) {
-      throw new AssertionError("%d bytes were not released".formatted(usedBytes()));
-    }
+    callers.resetAll();
+    others.resetAll();
+    loops.stop();
+    // Other endpoints of the test use the same pool.
+    Patience.until(PATIENCE, "all buffers are released", () -> usedBytes() <= 0);
   }
 }

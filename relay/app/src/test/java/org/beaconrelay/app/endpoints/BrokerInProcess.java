@@ -1,6 +1,5 @@
 package org.beaconrelay.app.endpoints;
 
-import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -13,6 +12,7 @@ import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.enrol.BrokerMembership;
+import org.beaconrelay.endpoint.net.IoLoops;
 import org.beaconrelay.endpoint.status.EndpointObserver;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +25,7 @@ public final class BrokerInProcess implements EndpointObserver, AutoCloseable {
   private @Nullable IdentityKeeper keeper;
 
   /// It asks for no certificate yet.
-  public BrokerInProcess(String invitation, Path token, EventLoopGroup loops, Consumer<String> said)
+  public BrokerInProcess(String invitation, Path token, IoLoops loops, Consumer<String> said)
       throws IOException {
     this.said = said;
     OptionValues values =

@@ -11,7 +11,7 @@ import org.beaconrelay.endpoint.bridge.plan.AccessListener;
 import org.beaconrelay.endpoint.bridge.plan.Guest;
 import org.beaconrelay.endpoint.bridge.plan.Refusal;
 import org.beaconrelay.endpoint.machine.ResetReason;
-import org.beaconrelay.endpoint.net.ChannelSocket;
+import org.beaconrelay.endpoint.net.PlainSocket;
 import org.beaconrelay.endpoint.session.LocalSocket;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
@@ -31,10 +31,8 @@ final class AccessEvents implements AccessListener {
 
   @Override
   public void onOpened(Guest guest, String service, OpenRequest request, LocalSocket socket) {
-    int port =
-        ((ChannelSocket) socket.socket()).localAddress() instanceof InetSocketAddress own
-            ? own.getPort()
-            : 0;
+    InetSocketAddress own = ((PlainSocket) socket.socket()).localAddress();
+    int port = own == null ? 0 : own.getPort();
     AccessEvent.Opened opened =
         new AccessEvent.Opened(
             ThreadLocalRandom.current().nextLong(), service, request.caller(), port);

@@ -2,7 +2,6 @@ package org.beaconrelay.endpoint.bridge;
 
 import static java.util.Comparator.comparing;
 
-import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.security.SecureRandom;
@@ -15,7 +14,6 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -29,16 +27,18 @@ import org.beaconrelay.endpoint.bridge.plan.Guest;
 import org.beaconrelay.endpoint.bridge.plan.TunnelLimit;
 import org.beaconrelay.endpoint.bridge.plan.WaitingLink;
 import org.beaconrelay.endpoint.dial.HttpProxy;
+import org.beaconrelay.endpoint.dial.OpenTunnel;
 import org.beaconrelay.endpoint.dial.Relays;
 import org.beaconrelay.endpoint.dial.Replica;
-import org.beaconrelay.endpoint.dial.SharedTunnelHandler;
+import org.beaconrelay.endpoint.dial.TunnelsByRelay;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.Buffers;
-import org.beaconrelay.endpoint.net.ChannelLoop;
-import org.beaconrelay.endpoint.net.EndpointLoops;
 import org.beaconrelay.endpoint.net.HostNames;
 import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.endpoint.net.IoLoop;
+import org.beaconrelay.endpoint.net.IoLoops;
+import org.beaconrelay.endpoint.net.OpenSockets;
 import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.endpoint.session.CounterRanges;
 import org.beaconrelay.endpoint.session.LocalSocket;
@@ -47,7 +47,6 @@ import org.beaconrelay.endpoint.status.EndpointObserver;
 import org.beaconrelay.endpoint.status.EndpointStatus;
 import org.beaconrelay.endpoint.status.EventRecord;
 import org.beaconrelay.endpoint.status.PeerStatus;
-import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
@@ -125,12 +124,12 @@ public final class Bridge implements Endpoint {
   private final Relays relays;
   private final ServiceConnector services;
   private final RuleChecks rules;
-  private final EventLoopGroup loops = EndpointLoops.start("beacon-bridge");
+  private final IoLoops loops = IoLoops.start("beacon-bridge");
   private final List<BridgeCa> authorities = new ArrayList<>();
   private final MemoryBudget memory = Buffers.newBudget();
   private final BridgePlan plan;
   private final int tag;
-  private final ChannelLoop planLoop;
+  private final IoLoop planLoop;
   private final List<Thread> tasks = new CopyOnWriteArrayList<>();
   private final AtomicBoolean isListening = new AtomicBoolean();
 
@@ -150,7 +149,7 @@ public final class Bridge implements Endpoint {
     for (EndpointIdentity identity : settings.identities()) {
       authorities.add(BridgeCa.of(identity, settings, loops, newest));
     }
-    List<ChannelLoop> all = ChannelLoop.of(loops);
+    List<IoLoop> all = loops.all();
     this.planLoop = all.getFirst();
     SecureRandom random = new SecureRandom();
     this.tag =
@@ -278,12 +277,11 @@ public final class Bridge implements Endpoint {
     planLoop.execute(() -> plan.checkAccess(checked::countDown));
     try {
       // Connections end on their own loops.
-      return checked.await(atMost.toNanos(), TimeUnit.NANOSECONDS) && responds(atMost);
+      return checked.await(atMost.toNanos(), TimeUnit.NANOSECONDS)
+          && (loops.isStopped() || responds(atMost));
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return false;
-    } catch (RejectedExecutionException _) {
-      return true; // the bridge was closed
     }
   }
 
@@ -338,12 +336,12 @@ public final class Bridge implements Endpoint {
         tunnels.values().stream().mapToInt(Integer::intValue).sum(),
         /* defersDials= */ false,
         tunnels,
-        () -> EndToEndTls.countKeyExchanges(rules.tunnels()),
+        rules.byRelay::countKeyExchanges,
         events.sessions(
             plan.sessions(),
             memory,
             planLoop.nowMs(),
-            SharedTunnelHandler.roundTrips(rules.byRelay.sample())),
+            TunnelsByRelay.roundTrips(rules.byRelay.sample())),
         events.connections(plan.openConnections(), 0, settings.maxConnections()),
         events.outages(),
         events.problems(),
@@ -371,7 +369,7 @@ public final class Bridge implements Endpoint {
 
   @Override
   public boolean responds(Duration atMost) throws InterruptedException {
-    return EndpointLoops.respond(loops, atMost);
+    return loops.respond(atMost);
   }
 
   // ---- the end, and what comes before and after
@@ -406,21 +404,21 @@ public final class Bridge implements Endpoint {
   @Override
   public void drain(Duration atMost) throws InterruptedException {
     stopListening();
-    Waits.until(() -> loops.isShuttingDown() || plan.isDrained(), atMost);
+    Waits.until(() -> loops.isStopped() || plan.isDrained(), atMost);
     close();
   }
 
   @Override
   public synchronized void close() {
-    if (loops.isShuttingDown()) {
+    if (loops.isStopped()) {
       return;
     }
     tasks.forEach(Thread::interrupt);
     events.losses().stop();
     planLoop.await(plan::close);
     services.close();
-    EndpointLoops.awaitClosed(rules.tunnels().stream().filter(SharedTunnelHandler::isOn).toList());
-    EndpointLoops.reset(rules.tunnels());
-    EndpointLoops.stop(loops);
+    rules.byRelay.awaitSharedClosed();
+    OpenSockets.reset(rules.byRelay.all().stream().map(OpenTunnel::socket).toList());
+    loops.stop();
   }
 }

@@ -1,10 +1,10 @@
 package org.beaconrelay.endpoint.bridge;
 
-import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.time.InstantSource;
 import org.beaconrelay.endpoint.dial.LinkDialler;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
+import org.beaconrelay.endpoint.net.IoLoops;
 import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tls.RelayTrust;
@@ -17,10 +17,7 @@ record BridgeCa(InfoHash infoHash, LinkDialler dialler, EndToEndTls endToEnd) {
   /// @throws IllegalArgumentException if the key does not match the certificate
   /// @throws IOException if the authorities for the relay cannot be loaded
   static BridgeCa of(
-      EndpointIdentity identity,
-      Bridge.Settings settings,
-      EventLoopGroup loops,
-      TunnelVersion newest)
+      EndpointIdentity identity, Bridge.Settings settings, IoLoops loops, TunnelVersion newest)
       throws IOException {
     return new BridgeCa(
         identity.infoHash(),

@@ -1,7 +1,5 @@
 package org.beaconrelay.endpoint.bridge;
 
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandler;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.concurrent.CountDownLatch;
@@ -9,12 +7,12 @@ import org.beaconrelay.client.RejectedException;
 import org.beaconrelay.endpoint.bridge.plan.BridgeCommands;
 import org.beaconrelay.endpoint.bridge.plan.WaitingLink;
 import org.beaconrelay.endpoint.dial.DialledLink;
+import org.beaconrelay.endpoint.dial.OpenTunnel;
 import org.beaconrelay.endpoint.dial.Replica;
-import org.beaconrelay.endpoint.dial.SharedTunnelHandler;
 import org.beaconrelay.endpoint.net.ErrorText;
+import org.beaconrelay.endpoint.net.LinkHandler;
 import org.beaconrelay.endpoint.status.EventRecord;
 import org.beaconrelay.endpoint.status.Reachability;
-import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
 import org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel;
 import org.beaconrelay.protocol.RejectReason;
@@ -65,7 +63,7 @@ final class BridgeLink implements BridgeCommands.Dialling {
     try {
       plan.onPaired();
       maySecure.await();
-      link.secure(ca.endToEnd(), secured -> newTunnel(link, secured));
+      link.secure(ca.endToEnd(), this::newTunnel);
     } catch (InterruptedException | InterruptedIOException _) {
       link.reset();
     } catch (IOException | RuntimeException e) {
@@ -84,7 +82,7 @@ final class BridgeLink implements BridgeCommands.Dialling {
           plan.tag(),
           0,
           () -> {
-            relay.onLinkOpened(link.channel());
+            relay.onLinkOpened(link.socket());
             events.onReady();
             plan.onWaiting();
           });
@@ -95,7 +93,7 @@ final class BridgeLink implements BridgeCommands.Dialling {
       link.close();
       throw e;
     } finally {
-      relay.onLinkClosed(link.channel());
+      relay.onLinkClosed(link.socket());
     }
   }
 
@@ -114,14 +112,15 @@ final class BridgeLink implements BridgeCommands.Dialling {
             : new IOException(ErrorText.of(problem), problem));
   }
 
-  private ChannelHandler newTunnel(DialledLink link, SecuredLink secured) throws IOException {
-    Channel channel = link.channel();
-    ShownCertificate broker = new ShownCertificate(EndToEndTls.peerOf(channel), channel);
+  private LinkHandler newTunnel(OpenTunnel tunnel) {
+    SecuredLink secured = tunnel.link();
+    ShownCertificate broker = new ShownCertificate(tunnel.tls().peer(), tunnel);
     return secured.version().isShared()
-        ? new SharedTunnelHandler(plan.onSharedTunnel(secured, broker))
+        ? tunnel.carry(plan.onSharedTunnel(secured, broker))
         : plan.onSingleTunnel(
             secured,
             broker,
-            guest -> new BridgeTunnel(channel, RuleChecks.CERTIFIER, rules.servicesOf(guest)));
+            guest ->
+                new BridgeTunnel(tunnel.socket(), RuleChecks.CERTIFIER, rules.servicesOf(guest)));
   }
 }

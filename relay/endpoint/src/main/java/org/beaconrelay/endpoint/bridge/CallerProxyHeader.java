@@ -2,7 +2,7 @@ package org.beaconrelay.endpoint.bridge;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.netty.channel.Channel;
+import io.netty.buffer.Unpooled;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -42,17 +42,16 @@ public record CallerProxyHeader(int version, Predicate<InetAddress> callers) {
     return caller != null && isAllowed(caller.getAddress()) ? caller : null;
   }
 
-  /// Sends the header. It does not wait for data, because the service may have to speak first.
-  ///
   /// @param caller the result of [#check]
-  void send(Channel service, @Nullable InetSocketAddress caller) {
-    ByteBuf header = service.alloc().ioBuffer();
+  /// @param service null for a Unix socket
+  ByteBuf header(@Nullable InetSocketAddress caller, @Nullable SocketAddress service) {
+    ByteBuf header = Unpooled.buffer();
     if (caller == null) {
       writeUnknown(header);
     } else {
-      write(caller, targetOf(caller, service.remoteAddress()), header);
+      write(caller, targetOf(caller, service), header);
     }
-    service.writeAndFlush(header, service.voidPromise()); // so that LocalSocket sees a reset
+    return header;
   }
 
   /// Services often trust loopback and their own host, so no broker may claim to be there.
@@ -68,7 +67,8 @@ public record CallerProxyHeader(int version, Predicate<InetAddress> callers) {
   }
 
   /// Both addresses must be of the same family.
-  private static InetSocketAddress targetOf(InetSocketAddress caller, SocketAddress service) {
+  private static InetSocketAddress targetOf(
+      InetSocketAddress caller, @Nullable SocketAddress service) {
     boolean ipv4 = caller.getAddress() instanceof Inet4Address;
     return service instanceof InetSocketAddress ip
             && ip.getAddress() instanceof Inet4Address == ipv4

@@ -1,7 +1,5 @@
 package org.beaconrelay.endpoint.bridge;
 
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.Inet6Address;
@@ -11,8 +9,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.function.Consumer;
 import org.beaconrelay.endpoint.machine.Alarm;
-import org.beaconrelay.endpoint.net.ChannelLoop;
+import org.beaconrelay.endpoint.machine.Loop;
+import org.beaconrelay.endpoint.machine.Socket;
 import org.beaconrelay.endpoint.net.ConnectionRace;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// that, the kernel's search for a port would hold up the loop.
 ///
 /// **Thread:** its loop.
-final class ConnectQueue {
+final class ConnectQueue<S extends Socket> {
   private static final long RETRY_MS = 10;
 
   /// connect(2) reports a shortage at once. So the next connection starts after this time, even if
@@ -33,7 +33,7 @@ final class ConnectQueue {
 
   private static final String EADDRNOTAVAIL = "error(-99)";
 
-  private final ChannelLoop loop;
+  private final Loop loop;
   private final long timeoutMs;
   private final Alarm alarm;
   private final Queue<Connect> waiting =
@@ -46,14 +46,14 @@ final class ConnectQueue {
   /// The address that has worked last.
   private @Nullable SocketAddress lastGood;
 
-  ConnectQueue(ChannelLoop loop, long timeoutMs) {
+  ConnectQueue(Loop loop, long timeoutMs) {
     this.loop = loop;
     this.timeoutMs = timeoutMs;
     this.alarm = new Alarm(loop, this::startOldest);
   }
 
   /// @param course learns only of the last failure
-  void connect(List<SocketAddress> addresses, ConnectionRace.Course<SocketAddress> course) {
+  void connect(List<SocketAddress> addresses, ConnectionRace.Course<SocketAddress, S> course) {
     Connect connect = new Connect(addresses, course);
     if (waiting.isEmpty()) {
       connect.start();
@@ -72,21 +72,21 @@ final class ConnectQueue {
     }
   }
 
-  private final class Connect implements ConnectionRace.Course<SocketAddress> {
+  private final class Connect implements ConnectionRace.Course<SocketAddress, S> {
     final long number = count++;
     final long dueMs = loop.nowMs() + timeoutMs;
     private final List<SocketAddress> addresses;
-    private final ConnectionRace.Course<SocketAddress> course;
+    private final ConnectionRace.Course<SocketAddress, S> course;
     private boolean hasLacked;
 
-    Connect(List<SocketAddress> addresses, ConnectionRace.Course<SocketAddress> course) {
+    Connect(List<SocketAddress> addresses, ConnectionRace.Course<SocketAddress, S> course) {
       this.addresses = addresses;
       this.course = course;
     }
 
     void start() {
       hasLacked = false;
-      new ConnectionRace<>(loop.netty(), addresses, this).start();
+      new ConnectionRace<>(loop, addresses, this).start();
     }
 
     void giveUp() {
@@ -94,12 +94,13 @@ final class ConnectQueue {
     }
 
     @Override
-    public ChannelFuture connect(SocketAddress address) {
-      return course.connect(address);
+    public S connect(SocketAddress address, Consumer<@Nullable IOException> result)
+        throws IOException {
+      return course.connect(address, result);
     }
 
     @Override
-    public void onConnected(SocketAddress address, Channel connection) {
+    public void onConnected(SocketAddress address, S connection) {
       lastGood = address;
       if (!waiting.isEmpty()) { // two, so that the queue empties however busy the loop is
         loop.execute(() -> startOldest(loop.nowMs()));
@@ -109,7 +110,7 @@ final class ConnectQueue {
     }
 
     @Override
-    public void onFailure(SocketAddress address, Throwable problem, boolean isLast) {
+    public void onFailure(SocketAddress address, IOException problem, boolean isLast) {
       String lacking = shortageOf(address, problem);
       if (lacking != null) {
         shortage = lacking;
@@ -125,7 +126,7 @@ final class ConnectQueue {
     }
   }
 
-  private @Nullable String shortageOf(SocketAddress address, Throwable problem) {
+  private @Nullable String shortageOf(SocketAddress address, IOException problem) {
     String message =
         problem instanceof ConnectException ? String.valueOf(problem.getMessage()) : "";
     if (!(address instanceof InetSocketAddress ip)) {

@@ -1,6 +1,5 @@
 package org.beaconrelay.endpoint.bridge;
 
-import io.netty.channel.Channel;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.beaconrelay.endpoint.bridge.plan.AccessListener;
 import org.beaconrelay.endpoint.bridge.plan.Guest;
+import org.beaconrelay.endpoint.dial.OpenTunnel;
 import org.beaconrelay.endpoint.dial.TunnelsByRelay;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.net.ErrorText;
@@ -36,7 +36,7 @@ final class RuleChecks {
   private final AccessListener accesses;
 
   /// The open tunnels of admitted brokers, each with its broker's name.
-  private final Map<Channel, String> names = new ConcurrentHashMap<>();
+  private final Map<OpenTunnel, String> names = new ConcurrentHashMap<>();
 
   final TunnelsByRelay byRelay = new TunnelsByRelay();
 
@@ -68,9 +68,9 @@ final class RuleChecks {
     ShownCertificate shown = (ShownCertificate) guest.credentials();
     try {
       BrokerRules.Guest allowed = rules.admit(shown.certificate());
-      Channel tunnel = shown.tunnel();
-      if (tunnel.isOpen() && names.put(tunnel, allowed.name()) == null) {
-        tunnel.closeFuture().addListener(_ -> names.remove(tunnel));
+      OpenTunnel tunnel = shown.tunnel();
+      if (tunnel.socket().isOpen() && names.put(tunnel, allowed.name()) == null) {
+        tunnel.socket().whenClosed(() -> names.remove(tunnel));
         byRelay.add(tunnel);
       }
       guest.onAllowed(allowed.name(), allowed.services());
@@ -79,10 +79,6 @@ final class RuleChecks {
     } catch (IOException | RuntimeException e) { // without a result, no check would follow
       guest.onCheckFailed(ErrorText.of(e));
     }
-  }
-
-  List<Channel> tunnels() {
-    return List.copyOf(names.keySet());
   }
 
   /// The brokers that have a name, with the number of their tunnels.

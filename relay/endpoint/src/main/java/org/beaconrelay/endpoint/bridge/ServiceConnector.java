@@ -2,11 +2,6 @@ package org.beaconrelay.endpoint.bridge;
 
 import static java.util.Objects.requireNonNull;
 
-import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.group.ChannelGroup;
-import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -18,9 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.beaconrelay.endpoint.machine.Loop;
-import org.beaconrelay.endpoint.net.ChannelLoop;
-import org.beaconrelay.endpoint.net.EndpointLoops;
-import org.beaconrelay.endpoint.net.LocalSocketHandler;
+import org.beaconrelay.endpoint.net.IoLoop;
+import org.beaconrelay.endpoint.net.IoLoops;
 import org.beaconrelay.endpoint.session.LocalSocket;
 import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.beaconrelay.endpoint.status.EventRecord;
@@ -38,7 +32,6 @@ final class ServiceConnector {
 
   private final ServiceOffer offer;
   private final @Nullable CallerProxyHeader proxyHeader;
-  private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
 
   ServiceConnector(
       List<NamedService> named,
@@ -78,12 +71,12 @@ final class ServiceConnector {
   }
 
   /// See [ServiceDialler#check].
-  void check(EventLoopGroup loops) {
+  void check(IoLoops loops) {
     services.values().forEach(service -> service.check(loops.next()));
   }
 
   /// Checks all services at once: see [ServiceDialler#checkNow].
-  void checkNow(EventLoopGroup loops, Duration atMost) throws InterruptedException {
+  void checkNow(IoLoops loops, Duration atMost) throws InterruptedException {
     CountDownLatch left = new CountDownLatch(services.size());
     for (ServiceDialler service : services.values()) {
       Thread.ofVirtual()
@@ -97,7 +90,7 @@ final class ServiceConnector {
   void connect(
       String name, OpenRequest request, Loop loop, Consumer<@Nullable LocalSocket> result) {
     ServiceDialler service = requireNonNull(services.get(name));
-    Runnable connect = () -> connect(service, request.caller(), ChannelLoop.unwrap(loop), result);
+    Runnable connect = () -> connect(service, request.caller(), (IoLoop) loop, result);
     if (service.hasToResolve() || proxyHeader != null) {
       Thread.ofVirtual().name("beacon-bridge-connect").start(connect);
     } else {
@@ -108,7 +101,7 @@ final class ServiceConnector {
   private void connect(
       ServiceDialler service,
       @Nullable InetSocketAddress caller,
-      EventLoop loop,
+      IoLoop loop,
       Consumer<@Nullable LocalSocket> result) {
     InetSocketAddress shownCaller = proxyHeader == null ? null : proxyHeader.check(caller);
     service.connect(
@@ -118,16 +111,18 @@ final class ServiceConnector {
             result.accept(null);
             return;
           }
-          connections.add(connection);
+
           if (proxyHeader != null) {
-            proxyHeader.send(connection, shownCaller);
+            // At once, because the service may have to speak first.
+            connection.write(proxyHeader.header(shownCaller, connection.remoteAddress()));
+            connection.flush();
           }
-          result.accept(LocalSocketHandler.of(connection));
+          result.accept(connection.local());
         });
   }
 
   /// Resets all connections, and waits until that is done.
   void close() {
-    EndpointLoops.reset(connections);
+    services.values().forEach(ServiceDialler::resetAll);
   }
 }

@@ -1,18 +1,6 @@
 package org.beaconrelay.endpoint.bridge;
 
-import io.netty.bootstrap.Bootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFactory;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoop;
-import io.netty.channel.epoll.EpollDomainSocketChannel;
-import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.group.ChannelGroup;
-import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.unix.DomainSocketAddress;
-import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -24,16 +12,16 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.beaconrelay.endpoint.net.ChannelLoop;
 import org.beaconrelay.endpoint.net.ConnectionRace;
+import org.beaconrelay.endpoint.net.Descriptor;
 import org.beaconrelay.endpoint.net.DescriptorReserve;
 import org.beaconrelay.endpoint.net.ErrorText;
 import org.beaconrelay.endpoint.net.HostNames;
 import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.endpoint.net.IoLoop;
 import org.beaconrelay.endpoint.net.KernelBuffers;
-import org.beaconrelay.endpoint.net.LocalSocketHandler;
-import org.beaconrelay.endpoint.net.Resets;
-import org.beaconrelay.endpoint.net.TcpOptions;
+import org.beaconrelay.endpoint.net.OpenSockets;
+import org.beaconrelay.endpoint.net.PlainSocket;
 import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.beaconrelay.endpoint.status.EventRecord;
 import org.beaconrelay.endpoint.status.PeerStatus;
@@ -60,8 +48,8 @@ final class ServiceDialler {
   private final EventRecord events;
   private final Reachability reachability;
   private final LongSupplier clockNs;
-  private final ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-  private final Map<EventLoop, ConnectQueue> queues = new ConcurrentHashMap<>();
+  private final OpenSockets open = new OpenSockets();
+  private final Map<IoLoop, ConnectQueue<PlainSocket>> queues = new ConcurrentHashMap<>();
   private volatile long connectedNs;
   private volatile boolean isHere;
   private volatile @Nullable SocketAddress lastGood;
@@ -142,15 +130,15 @@ final class ServiceDialler {
   /// Connects. Blocks while it resolves the name.
   ///
   /// @param result gets the connection on `loop`, or null if there is none
-  void connect(EventLoop loop, Consumer<@Nullable Channel> result) {
-    ChannelLoop on = new ChannelLoop(loop);
+  void connect(IoLoop loop, Consumer<@Nullable PlainSocket> result) {
+
     try {
       List<SocketAddress> addresses = addresses();
-      ConnectQueue queue =
-          queues.computeIfAbsent(loop, _ -> new ConnectQueue(on, CONNECT_TIMEOUT_MS));
-      on.execute(() -> queue.connect(addresses, course(loop, result)));
+      ConnectQueue<PlainSocket> queue =
+          queues.computeIfAbsent(loop, _ -> new ConnectQueue<>(loop, CONNECT_TIMEOUT_MS));
+      loop.execute(() -> queue.connect(addresses, course(loop, result)));
     } catch (IOException e) {
-      on.execute(() -> fail(e, result));
+      loop.execute(() -> fail(e, result));
     }
   }
 
@@ -170,29 +158,22 @@ final class ServiceDialler {
     return List.of(new DomainSocketAddress(((ServiceAddress.Unix) service.address()).path()));
   }
 
-  private ConnectionRace.Course<SocketAddress> course(
-      EventLoop loop, Consumer<@Nullable Channel> result) {
+  private ConnectionRace.Course<SocketAddress, PlainSocket> course(
+      IoLoop loop, Consumer<@Nullable PlainSocket> result) {
     return new ConnectionRace.Course<>() {
       @Override
-      public ChannelFuture connect(SocketAddress address) {
-        return new Bootstrap()
-            .group(loop)
-            .channelFactory((ChannelFactory<Channel>) ServiceDialler.this::newChannel)
-            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
-            .handler(
-                new ChannelInitializer<Channel>() {
-                  @Override
-                  protected void initChannel(Channel channel) {
-                    TcpOptions.applyToLocal(channel);
-                    KernelBuffers.prepare(channel);
-                    LocalSocketHandler.addTo(channel, loop, memory, events);
-                  }
-                })
-            .connect(address);
+      public PlainSocket connect(SocketAddress address, Consumer<@Nullable IOException> done)
+          throws IOException {
+        Descriptor descriptor = DescriptorReserve.FOR_SERVICES.check(Descriptor.openFor(address));
+        KernelBuffers.prepare(descriptor);
+        PlainSocket socket = new PlainSocket(loop, descriptor, memory, events);
+        socket.connect(address, Duration.ofMillis(CONNECT_TIMEOUT_MS), done);
+        return socket;
       }
 
       @Override
-      public void onConnected(SocketAddress address, Channel connection) {
+      public void onConnected(SocketAddress address, PlainSocket connection) {
+        connection.start();
         lastGood = address;
         connectedNs = clockNs.getAsLong();
         open.add(connection);
@@ -202,20 +183,18 @@ final class ServiceDialler {
       }
 
       @Override
-      public void onFailure(SocketAddress address, Throwable problem, boolean isLast) {
+      public void onFailure(SocketAddress address, IOException problem, boolean isLast) {
         fail(problem, result);
       }
     };
   }
 
-  private Channel newChannel() {
-    return DescriptorReserve.FOR_SERVICES.check(
-        service.address() instanceof ServiceAddress.Unix
-            ? new EpollDomainSocketChannel()
-            : new EpollSocketChannel());
+  /// Resets all connections, and waits until that is done.
+  void resetAll() {
+    open.resetAll();
   }
 
-  private void fail(Throwable problem, Consumer<@Nullable Channel> result) {
+  private void fail(Throwable problem, Consumer<@Nullable PlainSocket> result) {
     reachability.onFailure(ErrorText.of(problem));
     report(false);
     result.accept(null);
@@ -228,7 +207,7 @@ final class ServiceDialler {
   ///
   /// A service on this host notices nothing. One on another host sees a connection that is closed
   /// at once, like those of load balancers.
-  void check(EventLoop loop) {
+  void check(IoLoop loop) {
     reachability.reportNews();
     State state = reachability.status().state();
     Duration age = Duration.ofNanos(clockNs.getAsLong() - connectedNs);
@@ -247,7 +226,7 @@ final class ServiceDialler {
   /// Like [#check], but trusts no earlier result.
   ///
   /// @param done runs when [#status] has the new one
-  void checkNow(EventLoop loop, Runnable done) {
+  void checkNow(IoLoop loop, Runnable done) {
     if (isFoundHere()) {
       done.run();
     } else {
@@ -266,12 +245,12 @@ final class ServiceDialler {
     return true;
   }
 
-  private void tryConnection(EventLoop loop, Runnable done) {
+  private void tryConnection(IoLoop loop, Runnable done) {
     connect(
         loop,
         connection -> {
           if (connection != null) {
-            Resets.setOnClose(connection, false);
+            connection.setResetOnClose(false);
             connection.close();
           }
           done.run();

@@ -1,10 +1,10 @@
 package org.beaconrelay.endpoint.broker;
 
-import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.time.InstantSource;
 import org.beaconrelay.endpoint.dial.LinkDialler;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
+import org.beaconrelay.endpoint.net.IoLoops;
 import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tls.RelayTrust;
@@ -23,7 +23,7 @@ record Access(LinkDialler dialler, EndToEndTls endToEnd, boolean enrols) {
       EndpointIdentity identity,
       RelayTrust trust,
       Broker.Settings settings,
-      EventLoopGroup loops,
+      IoLoops loops,
       TunnelVersion newest)
       throws IOException {
     boolean enrols = EnrolmentMark.isOn(identity.certificate());

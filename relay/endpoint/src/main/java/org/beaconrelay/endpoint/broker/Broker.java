@@ -1,10 +1,5 @@
 package org.beaconrelay.endpoint.broker;
 
-import io.netty.channel.Channel;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.group.ChannelGroup;
-import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -15,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 import org.beaconrelay.endpoint.Endpoint;
 import org.beaconrelay.endpoint.broker.plan.BridgeReport;
 import org.beaconrelay.endpoint.broker.plan.BrokerLimits;
@@ -23,20 +17,21 @@ import org.beaconrelay.endpoint.broker.plan.BrokerPlan;
 import org.beaconrelay.endpoint.broker.plan.EnrolmentPlan;
 import org.beaconrelay.endpoint.broker.plan.TriedBridges;
 import org.beaconrelay.endpoint.dial.HttpProxy;
+import org.beaconrelay.endpoint.dial.OpenTunnel;
 import org.beaconrelay.endpoint.dial.Relays;
-import org.beaconrelay.endpoint.dial.SharedTunnelHandler;
+import org.beaconrelay.endpoint.dial.TunnelsByRelay;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.Buffers;
-import org.beaconrelay.endpoint.net.ChannelLoop;
-import org.beaconrelay.endpoint.net.EndpointLoops;
+import org.beaconrelay.endpoint.net.Descriptor;
 import org.beaconrelay.endpoint.net.HostNames;
 import org.beaconrelay.endpoint.net.HostPort;
-import org.beaconrelay.endpoint.net.LocalSocketHandler;
-import org.beaconrelay.endpoint.net.TcpOptions;
+import org.beaconrelay.endpoint.net.IoLoop;
+import org.beaconrelay.endpoint.net.IoLoops;
+import org.beaconrelay.endpoint.net.OpenSockets;
+import org.beaconrelay.endpoint.net.PlainSocket;
 import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.endpoint.session.CounterRanges;
-import org.beaconrelay.endpoint.session.LocalSocket;
 import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.beaconrelay.endpoint.status.BridgeStatus;
 import org.beaconrelay.endpoint.status.EndpointObserver;
@@ -44,7 +39,6 @@ import org.beaconrelay.endpoint.status.EndpointStatus;
 import org.beaconrelay.endpoint.status.EventRecord;
 import org.beaconrelay.endpoint.status.PeerStatus;
 import org.beaconrelay.endpoint.status.Reachability;
-import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.beaconrelay.endpoint.tunnel.Call;
@@ -111,8 +105,8 @@ public final class Broker implements Endpoint {
 
   private final Settings settings;
   private final EventRecord events;
-  private final EventLoopGroup loops;
-  private final ChannelGroup callers = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+  private final IoLoops loops;
+  private final OpenSockets callers = new OpenSockets();
   private final CallerListeners listeners;
   private final TunnelVersion newest;
   private final Relays relays;
@@ -124,12 +118,11 @@ public final class Broker implements Endpoint {
   private final BrokerPlan plan;
 
   /// The listeners run on this loop too, so that a caller usually needs no other thread.
-  private final ChannelLoop planLoop;
+  private final IoLoop planLoop;
 
   private final RelayProbe probe;
 
-  private Broker(
-      Settings settings, EndpointObserver observer, TunnelVersion newest, EventLoopGroup loops)
+  private Broker(Settings settings, EndpointObserver observer, TunnelVersion newest, IoLoops loops)
       throws IOException {
     this.loops = loops;
     this.probe = new RelayProbe(loops);
@@ -143,9 +136,9 @@ public final class Broker implements Endpoint {
     this.threads = new DialThreads(relays);
     this.dialler =
         new BrokerDialler(settings.listen(), access, threads, bridge, events, this::plan);
-    List<ChannelLoop> all = ChannelLoop.of(loops);
+    List<IoLoop> all = loops.all();
     this.planLoop = all.getFirst();
-    this.listeners = new CallerListeners(planLoop.netty(), settings, this::serve, events);
+    this.listeners = new CallerListeners(planLoop, settings, this::serve, events);
     BrokerLimits limits =
         new BrokerLimits(
             settings.waitTimeout().toMillis(),
@@ -167,19 +160,16 @@ public final class Broker implements Endpoint {
 
   private void begin() {
     dialler.use(dialler.access());
-    planLoop
-        .netty()
-        .scheduleAtFixedRate(
-            () -> {
-              bridge.reportNews();
-              relays.reportNews();
-              if (lacksService()) {
-                plan.onListenerWithoutService();
-              }
-            },
-            NEWS_INTERVAL_S,
-            NEWS_INTERVAL_S,
-            TimeUnit.SECONDS);
+    planLoop.schedule(Duration.ofSeconds(NEWS_INTERVAL_S), this::reportNews);
+  }
+
+  private void reportNews() {
+    planLoop.schedule(Duration.ofSeconds(NEWS_INTERVAL_S), this::reportNews);
+    bridge.reportNews();
+    relays.reportNews();
+    if (lacksService()) {
+      plan.onListenerWithoutService();
+    }
   }
 
   /// Starts a broker, which listens when this method returns.
@@ -208,14 +198,15 @@ public final class Broker implements Endpoint {
       TunnelVersion newest,
       Map<SocketAddress, Integer> inherited)
       throws IOException {
-    return start(settings, observer, newest, inherited, EndpointLoops.start("beacon-broker"));
+    return start(settings, observer, newest, inherited, IoLoops.start("beacon-broker"));
   }
 
-  /// Starts a broker on the given event loops, so that a measurement can run thousands in one
-  /// process. [#close] stops the loops, also for the other brokers.
-  public static Broker startOn(EventLoopGroup loops, Settings settings, EndpointObserver observer)
+  /// Starts a broker on the given event loop, so that a measurement can run thousands in one
+  /// process. [#close] stops the loop, also for the other brokers.
+  public static Broker startOn(IoLoop loop, Settings settings, EndpointObserver observer)
       throws IOException {
-    return start(settings, observer, TunnelVersion.NEWEST, new HashMap<>(), loops);
+    return start(
+        settings, observer, TunnelVersion.NEWEST, new HashMap<>(), new IoLoops(List.of(loop)));
   }
 
   private static Broker start(
@@ -223,7 +214,7 @@ public final class Broker implements Endpoint {
       EndpointObserver observer,
       TunnelVersion newest,
       Map<SocketAddress, Integer> inherited,
-      EventLoopGroup loops)
+      IoLoops loops)
       throws IOException {
     Broker broker = new Broker(settings, observer, newest, loops);
     try {
@@ -247,14 +238,11 @@ public final class Broker implements Endpoint {
     return (InetSocketAddress) listeners().getFirst().address();
   }
 
-  private void serve(Channel caller, String service) {
+  private void serve(Descriptor accepted, OpenRequest request) {
+    PlainSocket caller = new PlainSocket(planLoop, accepted, memory, events);
     callers.add(caller);
-    TcpOptions.applyToLocal(caller);
-    LocalSocket socket = LocalSocketHandler.addTo(caller, planLoop.netty(), memory, events);
-    InetSocketAddress from =
-        caller.remoteAddress() instanceof InetSocketAddress address ? address : null;
-    Call call = new Call(socket, new OpenRequest(service, from));
-    planLoop.netty().register(caller).addListener(_ -> plan.onCaller(call));
+    caller.start();
+    plan.onCaller(new Call(caller.local(), request));
   }
 
   // ---- certificates
@@ -300,7 +288,7 @@ public final class Broker implements Endpoint {
             tried,
             events,
             problem -> {
-              if (bridge.links().isEmpty()) {
+              if (dialler.tunnels.all().isEmpty()) {
                 bridge.onFailure(problem);
               }
             })
@@ -348,7 +336,7 @@ public final class Broker implements Endpoint {
 
   @Override
   public EndpointStatus status() {
-    List<Channel> tunnels = bridge.links();
+    List<OpenTunnel> tunnels = dialler.tunnels.all();
     return new EndpointStatus(
         Role.BROKER,
         "",
@@ -359,10 +347,10 @@ public final class Broker implements Endpoint {
         Collections::emptySortedMap,
         tunnels.size(),
         plan.defersDials(),
-        Relays.count(tunnels),
-        () -> EndToEndTls.countKeyExchanges(tunnels),
+        dialler.tunnels.counts(),
+        dialler.tunnels::countKeyExchanges,
         events.sessions(
-            plan.sessions(), memory, planLoop.nowMs(), SharedTunnelHandler.roundTrips(tunnels)),
+            plan.sessions(), memory, planLoop.nowMs(), TunnelsByRelay.roundTrips(tunnels)),
         events.connections(plan.openCallers(), plan.waitingCallers(), settings.maxConnections()),
         events.outages(),
         events.problems(),
@@ -421,7 +409,7 @@ public final class Broker implements Endpoint {
 
   @Override
   public boolean responds(Duration atMost) throws InterruptedException {
-    return EndpointLoops.respond(loops, atMost);
+    return loops.respond(atMost);
   }
 
   // ---- the end, and what comes before and after
@@ -465,21 +453,21 @@ public final class Broker implements Endpoint {
   public void drain(Duration atMost) throws InterruptedException {
     listeners.close();
     Waits.until(
-        () -> loops.isShuttingDown() || (callers.isEmpty() && memory.connections() == 0), atMost);
+        () -> loops.isStopped() || (callers.isEmpty() && memory.connections() == 0), atMost);
     close();
   }
 
   @Override
   public synchronized void close() {
-    if (loops.isShuttingDown()) {
+    if (loops.isStopped()) {
       return;
     }
     listeners.close();
     events.losses().stop();
     planLoop.await(plan::close);
     threads.close();
-    EndpointLoops.awaitClosed(bridge.links().stream().filter(SharedTunnelHandler::isOn).toList());
-    EndpointLoops.reset(callers);
-    EndpointLoops.stop(loops);
+    dialler.tunnels.awaitSharedClosed();
+    callers.resetAll();
+    loops.stop();
   }
 }

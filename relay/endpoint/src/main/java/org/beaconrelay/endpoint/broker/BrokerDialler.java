@@ -1,6 +1,5 @@
 package org.beaconrelay.endpoint.broker;
 
-import io.netty.channel.Channel;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -11,8 +10,9 @@ import org.beaconrelay.endpoint.broker.plan.BrokerCommands;
 import org.beaconrelay.endpoint.broker.plan.BrokerPlan;
 import org.beaconrelay.endpoint.broker.plan.DefaultService;
 import org.beaconrelay.endpoint.broker.plan.Dial;
+import org.beaconrelay.endpoint.dial.OpenTunnel;
+import org.beaconrelay.endpoint.dial.TunnelsByRelay;
 import org.beaconrelay.endpoint.machine.Timeouts;
-import org.beaconrelay.endpoint.net.ChannelLoop;
 import org.beaconrelay.endpoint.session.RefuseReason;
 import org.beaconrelay.endpoint.status.EventRecord;
 import org.beaconrelay.endpoint.status.Reachability;
@@ -20,6 +20,7 @@ import org.beaconrelay.endpoint.tunnel.Call;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.endpoint.tunnel.TunnelFailures;
+import org.beaconrelay.endpoint.tunnel.shared.SharedTunnel;
 import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,9 @@ final class BrokerDialler implements BrokerCommands, BrokerTunnel.Owner {
   private final Supplier<BrokerPlan> plan;
   private final AtomicReference<@Nullable ServiceOffer> lastOffer = new AtomicReference<>();
   private volatile Access access;
+
+  /// Those whose bridge has accepted the broker, except parked ones.
+  final TunnelsByRelay tunnels = new TunnelsByRelay();
 
   /// @param bridge its links are the open tunnels
   BrokerDialler(
@@ -83,33 +87,36 @@ final class BrokerDialler implements BrokerCommands, BrokerTunnel.Owner {
   }
 
   private void secure(Dial dial, BrokerLink link) throws IOException {
-    Channel channel = link.channel();
-    BrokerTunnel single =
-        link.secure(
-            dial.greetingMs(),
-            this,
-            secured ->
-                dial.onSharedTunnel(
-                    secured,
-                    offer -> onAccepted(channel, offer),
-                    () -> bridge.onLinkClosed(channel)));
+
+    BrokerTunnel single = link.secure(dial.greetingMs(), this, _ -> share(dial, link.tunnel()));
     if (single != null) {
-      onAccepted(channel, single.offer().resultNow());
+      onAccepted(link.tunnel(), single.offer().resultNow());
       dial.onSingleTunnel(single);
-      channel
-          .closeFuture()
-          .addListener(
-              _ -> {
+      single
+          .socket()
+          .whenClosed(
+              () -> {
                 plan.get().onEnd(single);
                 TunnelFailures.report(single.failure(), events);
               });
     }
   }
 
-  private void onAccepted(Channel tunnel, ServiceOffer offer) {
+  private SharedTunnel share(Dial dial, OpenTunnel tunnel) {
+    return dial.onSharedTunnel(
+        tunnel.link(),
+        offer -> onAccepted(tunnel, offer),
+        () -> {
+          tunnels.remove(tunnel);
+          bridge.onLinkClosed(tunnel.socket());
+        });
+  }
+
+  private void onAccepted(OpenTunnel tunnel, ServiceOffer offer) {
     DefaultService defaultService = plan.get().defaultService();
     defaultService.learn(offer);
-    bridge.onLinkOpened(tunnel);
+    tunnels.add(tunnel);
+    bridge.onLinkOpened(tunnel.socket());
     ServiceOffer earlier = lastOffer.getAndSet(offer);
     boolean takesOnlyService =
         listeners.stream().anyMatch(listener -> listener.service().isEmpty());
@@ -117,7 +124,9 @@ final class BrokerDialler implements BrokerCommands, BrokerTunnel.Owner {
       reportChange(earlier, offer, defaultService);
     }
     if (listeners.stream().anyMatch(listener -> !offer.has(listener.service()))) {
-      new ChannelLoop(tunnel.eventLoop())
+      tunnel
+          .socket()
+          .loop()
           .schedule(Duration.ofMillis(Timeouts.QUICK_RETRY_MS), () -> reportMissing(offer));
     }
   }

@@ -1,18 +1,19 @@
 package org.beaconrelay.endpoint.broker;
 
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandler;
-import io.netty.channel.EventLoop;
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Function;
 import org.beaconrelay.client.RejectedException;
 import org.beaconrelay.endpoint.broker.plan.FalseBridgeException;
 import org.beaconrelay.endpoint.dial.DialledLink;
+import org.beaconrelay.endpoint.dial.OpenTunnel;
 import org.beaconrelay.endpoint.dial.Relays;
 import org.beaconrelay.endpoint.dial.Replica;
-import org.beaconrelay.endpoint.dial.SharedTunnelHandler;
 import org.beaconrelay.endpoint.net.ErrorText;
+import org.beaconrelay.endpoint.net.IoLoop;
+import org.beaconrelay.endpoint.net.LinkHandler;
 import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.endpoint.status.Reachability;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
@@ -32,6 +33,7 @@ final class BrokerLink implements AutoCloseable {
   private final Relays relays;
   private final DialledLink link;
   private boolean carriesTunnel;
+  private volatile @Nullable OpenTunnel tunnel;
 
   private BrokerLink(Access access, Relays relays, DialledLink link) {
     this.access = access;
@@ -39,7 +41,7 @@ final class BrokerLink implements AutoCloseable {
     this.link = link;
   }
 
-  static BrokerLink connect(Access access, Relays relays, EventLoop loop, Replica replica)
+  static BrokerLink connect(Access access, Relays relays, IoLoop loop, Replica replica)
       throws IOException {
     try {
       return new BrokerLink(access, relays, DialledLink.connect(access.dialler(), loop, replica));
@@ -50,7 +52,7 @@ final class BrokerLink implements AutoCloseable {
 
   /// Asks a replica which bridges wait. A failure is not recorded: nothing waits for the answer,
   /// and a broker without callers would not ask again to see that it is over.
-  static BridgeList list(Access access, EventLoop loop, Replica replica) throws IOException {
+  static BridgeList list(Access access, IoLoop loop, Replica replica) throws IOException {
     try (DialledLink link = DialledLink.connect(access.dialler(), loop, replica)) {
       link.awaitReady();
       return link.list();
@@ -68,8 +70,9 @@ final class BrokerLink implements AutoCloseable {
     return new IOException("%s: %s".formatted(replica.name(), ErrorText.of(problem)), problem);
   }
 
-  Channel channel() {
-    return link.channel();
+  /// Call it after the handshake.
+  OpenTunnel tunnel() {
+    return requireNonNull(tunnel);
   }
 
   /// See [DialledLink#isQueued].
@@ -116,15 +119,17 @@ final class BrokerLink implements AutoCloseable {
     Duration timeout =
         Duration.ofMillis(Math.max(minTimeoutMs, access.endToEnd().timeout().toMillis()));
     try {
-      ChannelHandler handler =
+      LinkHandler handler =
           link.secure(
               access.endToEnd(),
               timeout,
-              secured ->
-                  secured.version().isShared()
-                      ? new SharedTunnelHandler(share.apply(secured))
-                      : new BrokerTunnel(link.channel(), owner));
-      BrokerTunnel single = handler instanceof BrokerTunnel tunnel ? tunnel : null;
+              opened -> {
+                tunnel = opened;
+                return opened.link().version().isShared()
+                    ? opened.carry(share.apply(opened.link()))
+                    : new BrokerTunnel(opened.link(), owner);
+              });
+      BrokerTunnel single = handler instanceof BrokerTunnel first ? first : null;
       if (single != null) {
         Waits.await(single.offer(), timeout);
       }

@@ -1,132 +1,98 @@
 package org.beaconrelay.endpoint.broker;
 
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.ServerChannel;
-import io.netty.channel.ServerChannelRecvByteBufAllocator;
-import io.netty.channel.epoll.EpollServerDomainSocketChannel;
-import io.netty.channel.epoll.EpollServerSocketChannel;
-import io.netty.channel.socket.SocketProtocolFamily;
 import io.netty.channel.unix.DomainSocketAddress;
-import io.netty.channel.unix.IntegerUnixChannelOption;
-import io.netty.channel.unix.UnixChannel;
-import io.netty.channel.unix.UnixChannelOption;
 import java.io.IOException;
-import java.net.Inet4Address;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
-import java.time.Duration;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
+import org.beaconrelay.endpoint.net.Descriptor;
 import org.beaconrelay.endpoint.net.ErrorText;
-import org.beaconrelay.endpoint.net.KernelBuffers;
-import org.beaconrelay.endpoint.net.Waits;
+import org.beaconrelay.endpoint.net.IoLoop;
+import org.beaconrelay.endpoint.net.ListeningSocket;
 import org.beaconrelay.endpoint.status.EndpointObserver;
 import org.jspecify.annotations.Nullable;
 
-/// Accepts callers on one address.
+/// Accepts callers on one address, and keeps the file of a Unix socket.
 ///
-/// It does not use Netty's ServerBootstrap, which chooses an event loop for each connection. A
-/// caller begins on the event loop of the plan.
-///
-/// **Thread:** the event loop of its channel.
-final class CallerListener extends ChannelInboundHandlerAdapter {
-  private static final int BACKLOG = 1_024;
-  private static final int ACCEPTS_PER_TURN = 256;
-  private static final Duration BIND_TIMEOUT = Duration.ofSeconds(10);
+/// **Thread:** any.
+final class CallerListener implements ListeningSocket.Owner {
+  /// Gets a caller on the loop, with its address if it has one.
+  interface Callers extends BiConsumer<Descriptor, @Nullable InetSocketAddress> {}
 
-  /// IPPROTO_IPV6 and IPV6_V6ONLY of ipv6(7).
-  private static final ChannelOption<Integer> IPV6_V6ONLY =
-      new IntegerUnixChannelOption("IPV6_V6ONLY", 41, 26);
-
-  /// How long it accepts nothing after a failure, such as "too many open files".
-  private static final long PAUSE_S = 1;
-
-  private final Consumer<Channel> onCaller;
+  final ListeningSocket socket;
+  private final Callers callers;
   private final EndpointObserver observer;
   private volatile @Nullable SocketFile file;
 
-  private CallerListener(Consumer<Channel> onCaller, EndpointObserver observer) {
-    this.onCaller = onCaller;
+  private CallerListener(
+      IoLoop loop, Descriptor listening, Callers callers, EndpointObserver observer) {
+    this.callers = callers;
     this.observer = observer;
+    this.socket = new ListeningSocket(loop, listening, this);
   }
 
-  /// Listens, but accepts nothing until the channel gets auto-read.
+  /// Listens, but accepts nothing until its socket starts.
   ///
-  /// @param isShared whether another process of this user may listen at its port: SO_REUSEPORT
+  /// @param isShared see [ListeningSocket#listen]
   /// @param access for a Unix domain socket
-  /// @param onCaller gets channels that are not registered with an event loop yet
-  /// @return the channel that listens
   /// @throws IOException if it cannot listen; its message says why
-  static Channel bind(
-      EventLoopGroup loops,
+  static CallerListener bind(
+      IoLoop loop,
       SocketAddress address,
       boolean isShared,
       SocketAccess access,
-      Consumer<Channel> onCaller,
+      Callers callers,
       EndpointObserver observer)
       throws IOException {
-    ServerChannel listener = newChannel(address);
-    listener.config().setOption(ChannelOption.SO_BACKLOG, BACKLOG);
-    listener.config().setOption(ChannelOption.SO_REUSEADDR, true);
-    if (isShared) {
-      listener.config().setOption(UnixChannelOption.SO_REUSEPORT, true);
-    }
-    CallerListener handler = new CallerListener(onCaller, observer);
-    KernelBuffers.prepare(listener);
-    handler.addTo(listener);
-    Waits.await(loops.register(listener), BIND_TIMEOUT);
     try {
-      if (address instanceof UnixDomainSocketAddress unix) {
-        SocketFile file = SocketFile.at(unix.getPath());
-        handler.own(file, listener);
-        Waits.await(listener.bind(new DomainSocketAddress(file.first().toFile())), BIND_TIMEOUT);
-        file.publish(access);
-      } else {
-        Waits.await(listener.bind(address), BIND_TIMEOUT);
-      }
+      SocketFile file =
+          address instanceof UnixDomainSocketAddress unix ? SocketFile.at(unix.getPath()) : null;
+      Descriptor listening =
+          file == null ? ListeningSocket.listen(address, isShared) : listen(file, access);
+      CallerListener listener = new CallerListener(loop, listening, callers, observer);
+      listener.file = file;
       return listener;
     } catch (IOException e) {
-      listener.close();
       throw new IOException(ErrorText.of(e), e);
+    }
+  }
+
+  private static Descriptor listen(SocketFile file, SocketAccess access) throws IOException {
+    Descriptor listening =
+        ListeningSocket.listen(new DomainSocketAddress(file.first().toFile()), false);
+    try {
+      file.publish(access);
+      return listening;
+    } catch (IOException e) {
+      listening.close();
+      throw e;
     }
   }
 
   /// Like [#bind], with the socket of another process. It changes nothing until [#claim].
   ///
   /// @param descriptor a socket that listens at `address`
-  static Channel adopt(
-      EventLoopGroup loops,
+  static CallerListener adopt(
+      IoLoop loop,
       SocketAddress address,
       int descriptor,
-      Consumer<Channel> onCaller,
-      EndpointObserver observer)
-      throws IOException {
-    CallerListener handler = new CallerListener(onCaller, observer);
-    ServerChannel listener =
-        address instanceof UnixDomainSocketAddress
-            ? new EpollServerDomainSocketChannel(descriptor)
-            : new EpollServerSocketChannel(descriptor);
-    handler.addTo(listener);
-    Waits.await(loops.register(listener), BIND_TIMEOUT);
-    return listener;
+      Callers callers,
+      EndpointObserver observer) {
+    return new CallerListener(
+        loop, new Descriptor(descriptor, address instanceof InetSocketAddress), callers, observer);
   }
 
   /// Whether callers still reach a socket that was adopted.
   ///
-  /// @param earlierFiles what [#fileIdOf] gives in the other process
+  /// @param earlierFiles what [#fileId] gives in the other process
   /// @throws IOException if they do, and [#claim] could not apply the access
-  static boolean canKeep(
-      Channel listener, SocketAddress address, SocketAccess access, Set<String> earlierFiles)
+  boolean canKeep(SocketAddress address, SocketAccess access, Set<String> earlierFiles)
       throws IOException {
     if (address instanceof UnixDomainSocketAddress unix) {
       if (!SocketFile.isAmong(unix.getPath(), earlierFiles)
-          && !SocketFile.leadsTo(unix.getPath(), ((UnixChannel) listener).fd().intValue())) {
+          && !SocketFile.leadsTo(unix.getPath(), socket.descriptor())) {
         return false;
       }
       SocketFile.tryAccess(unix.getPath(), access);
@@ -135,81 +101,48 @@ final class CallerListener extends ChannelInboundHandlerAdapter {
   }
 
   /// Makes a socket that was adopted, and its file, those of this process.
-  static void claim(Channel listener, SocketAddress address, SocketAccess access) {
-    KernelBuffers.prepare(listener);
+  void claim(SocketAddress address, SocketAccess access) {
+    socket.claim();
     if (address instanceof UnixDomainSocketAddress unix) {
-      CallerListener handler = listener.pipeline().get(CallerListener.class);
       try {
-        handler.own(SocketFile.adopt(unix.getPath(), access), listener);
+        file = SocketFile.adopt(unix.getPath(), access);
       } catch (IOException e) {
         // The other process has left, so this one has to go on.
-        handler.observer.onProblem(
+        observer.onProblem(
             "cannot take over the file of unix:%s: %s. Restart the broker"
                 .formatted(unix, ErrorText.of(e)));
       }
     }
   }
 
-  /// By default Netty accepts one caller in each loop iteration. On a busy loop, the others would
-  /// stay in the kernel's queue, where they have no deadline.
-  private void addTo(Channel listener) {
-    listener
-        .config()
-        .setAutoRead(false)
-        .setRecvByteBufAllocator(
-            new ServerChannelRecvByteBufAllocator()
-                .respectMaybeMoreData(false)
-                .maxMessagesPerRead(ACCEPTS_PER_TURN));
-    listener.pipeline().addLast(this);
-  }
-
-  private void own(SocketFile socketFile, Channel listener) {
-    file = socketFile;
-    listener.closeFuture().addListener(_ -> socketFile.delete());
-  }
-
   /// See [SocketFile#id]. Null for a TCP socket, and for one that has closed.
-  static @Nullable String fileIdOf(Channel listener) {
-    CallerListener handler = listener.pipeline().get(CallerListener.class);
-    SocketFile file = handler == null ? null : handler.file;
-    return file == null ? null : file.id();
+  @Nullable String fileId() {
+    SocketFile own = file;
+    return own == null ? null : own.id();
   }
 
   /// Closes a socket on which another process listens, too.
-  static void leave(Channel listener) {
-    SocketFile file = listener.pipeline().get(CallerListener.class).file;
-    if (file != null) {
-      file.leave();
-    }
-    listener.close();
+  void leave() {
+    file = null;
+    socket.close();
   }
 
-  /// Opens a socket of the address's own family. By default, Netty opens an IPv6 socket for both,
-  /// so 0.0.0.0 would accept IPv6 callers too. `[::]` accepts only IPv6, as at a relay.
-  private static ServerChannel newChannel(SocketAddress address) {
-    if (!(address instanceof InetSocketAddress ip)) {
-      return new EpollServerDomainSocketChannel();
+  /// Closes the socket, and deletes its file. Idempotent.
+  void close() {
+    SocketFile own = file;
+    if (own != null) {
+      own.delete();
     }
-    if (ip.getAddress() instanceof Inet4Address) {
-      return new EpollServerSocketChannel(SocketProtocolFamily.INET);
-    }
-    EpollServerSocketChannel ipv6 = new EpollServerSocketChannel(SocketProtocolFamily.INET6);
-    ipv6.config().setOption(IPV6_V6ONLY, 1);
-    return ipv6;
+    leave();
   }
 
   @Override
-  public void channelRead(ChannelHandlerContext context, Object message) {
-    onCaller.accept((Channel) message);
+  public void onAccepted(Descriptor caller, @Nullable InetSocketAddress from) {
+    callers.accept(caller, from);
   }
 
   @Override
-  public void exceptionCaught(ChannelHandlerContext context, Throwable problem) {
+  public void onFailure(IOException problem) {
     observer.onProblem("cannot accept connections: " + ErrorText.of(problem));
-    Channel listener = context.channel();
-    listener.config().setAutoRead(false);
-    listener
-        .eventLoop()
-        .schedule(() -> listener.config().setAutoRead(true), PAUSE_S, TimeUnit.SECONDS);
   }
 }

@@ -2,9 +2,6 @@ package org.beaconrelay.endpoint.broker;
 
 import static java.util.Objects.requireNonNull;
 
-import io.netty.channel.Channel;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.unix.UnixChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -17,24 +14,26 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.beaconrelay.endpoint.net.Descriptor;
 import org.beaconrelay.endpoint.net.ErrorText;
+import org.beaconrelay.endpoint.net.IoLoop;
 import org.beaconrelay.endpoint.status.EndpointObserver;
+import org.beaconrelay.endpoint.tunnel.OpenRequest;
 
 /// The sockets at which a broker listens, also those that it takes over from another process.
 ///
 /// **Thread:** any.
 final class CallerListeners {
-  private final EventLoopGroup loop;
+  private final IoLoop loop;
   private final List<Listener> wanted;
   private final SocketAccess access;
-  private final BiConsumer<Channel, String> onCaller;
+  private final BiConsumer<Descriptor, OpenRequest> onCaller;
   private final EndpointObserver observer;
 
   /// By their indexes in [#wanted].
-  private final Map<Integer, Channel> open = new ConcurrentSkipListMap<>();
+  private final Map<Integer, CallerListener> open = new ConcurrentSkipListMap<>();
 
   /// The indexes of the sockets that another process has too, until [#start].
   private final Set<Integer> adopted = new ConcurrentSkipListSet<>();
@@ -42,11 +41,11 @@ final class CallerListeners {
   /// The addresses at which only the other process listens.
   private volatile Set<SocketAddress> givenUp = Set.of();
 
-  /// @param onCaller gets a caller, and the service of its listener
+  /// @param onCaller gets a caller, and what it asks for
   CallerListeners(
-      EventLoopGroup loop,
+      IoLoop loop,
       Broker.Settings settings,
-      BiConsumer<Channel, String> onCaller,
+      BiConsumer<Descriptor, OpenRequest> onCaller,
       EndpointObserver observer) {
     this.loop = loop;
     this.wanted = settings.listen();
@@ -85,8 +84,9 @@ final class CallerListeners {
         && (one.getAddress().isAnyLocalAddress() || other.getAddress().isAnyLocalAddress());
   }
 
-  private Consumer<Channel> callersOf(int index) {
-    return caller -> onCaller.accept(caller, wanted.get(index).service());
+  private CallerListener.Callers callersOf(int index) {
+    return (caller, from) ->
+        onCaller.accept(caller, new OpenRequest(wanted.get(index).service(), from));
   }
 
   /// Binds the new addresses of a take-over, and those whose socket has lost its file.
@@ -97,7 +97,7 @@ final class CallerListeners {
       SocketAddress address = wanted.get(i).address();
       try {
         if (adopted.contains(i)
-            && !CallerListener.canKeep(channel(i), address, access, earlierFiles)) {
+            && !requireNonNull(open.get(i)).canKeep(address, access, earlierFiles)) {
           adopted.remove(i);
           requireNonNull(open.remove(i)).close();
         }
@@ -114,17 +114,13 @@ final class CallerListeners {
 
   Set<String> socketFiles() {
     return open.values().stream()
-        .map(CallerListener::fileIdOf)
+        .map(CallerListener::fileId)
         .filter(Objects::nonNull)
         .collect(Collectors.toSet());
   }
 
   private boolean isShared(int index) {
     return givenUp.stream().anyMatch(other -> overlap(wanted.get(index).address(), other));
-  }
-
-  private Channel channel(int index) {
-    return requireNonNull(open.get(index));
   }
 
   private static String nameOf(SocketAddress address) {
@@ -134,11 +130,11 @@ final class CallerListeners {
   /// Accepts callers at every address.
   void start() {
     open.forEach(
-        (index, channel) -> {
+        (index, listener) -> {
           if (adopted.remove(index)) {
-            CallerListener.claim(channel, wanted.get(index).address(), access);
+            listener.claim(wanted.get(index).address(), access);
           }
-          channel.config().setAutoRead(true);
+          listener.socket.start();
         });
   }
 
@@ -149,17 +145,16 @@ final class CallerListeners {
 
   private Listener address(int index) {
     Listener listener = wanted.get(index);
-    Channel channel = open.get(index);
-    return channel != null && listener.address() instanceof InetSocketAddress
-        ? new Listener(channel.localAddress(), listener.service())
-        : listener;
+    CallerListener bound = open.get(index);
+    InetSocketAddress selected = bound == null ? null : bound.socket.address();
+    return selected == null ? listener : new Listener(selected, listener.service());
   }
 
   Map<SocketAddress, Integer> descriptors() {
     Map<SocketAddress, Integer> descriptors = new HashMap<>();
     open.forEach(
-        (index, channel) ->
-            descriptors.put(address(index).address(), ((UnixChannel) channel).fd().intValue()));
+        (index, listener) ->
+            descriptors.put(address(index).address(), listener.socket.descriptor()));
     return descriptors;
   }
 
@@ -169,6 +164,6 @@ final class CallerListeners {
   }
 
   void close() {
-    open.values().forEach(Channel::close);
+    open.values().forEach(CallerListener::close);
   }
 }

@@ -1,6 +1,5 @@
 package org.beaconrelay.endpoint.broker;
 
-import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -11,8 +10,8 @@ import org.beaconrelay.endpoint.broker.plan.BrokerCommands;
 import org.beaconrelay.endpoint.broker.plan.Dial;
 import org.beaconrelay.endpoint.dial.Relays;
 import org.beaconrelay.endpoint.dial.Replica;
-import org.beaconrelay.endpoint.net.ChannelLoop;
 import org.beaconrelay.endpoint.net.ErrorText;
+import org.beaconrelay.endpoint.net.IoLoop;
 import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.protocol.BridgeTag;
 
@@ -80,7 +79,7 @@ final class DialThreads {
 
     private void run() {
       try {
-        EventLoop loop = ChannelLoop.unwrap(dial.loop());
+        IoLoop loop = (IoLoop) dial.loop();
         if (dial.tag().equals(BridgeTag.LIST)) {
           dial.onListed(BrokerLink.list(access, loop, (Replica) dial.route()));
         } else {
@@ -95,7 +94,7 @@ final class DialThreads {
       }
     }
 
-    private void openTunnel(EventLoop loop) throws IOException {
+    private void openTunnel(IoLoop loop) throws IOException {
       try (BrokerLink link = BrokerLink.connect(access, relays, loop, (Replica) dial.route())) {
         dial.onConnected();
         link.pair(dial.tag(), dial.waitMs(), () -> dial.onWaiting(link.isQueued()));

@@ -13,7 +13,7 @@ import org.beaconrelay.endpoint.broker.plan.Dial;
 import org.beaconrelay.endpoint.broker.plan.EnrolmentPlan;
 import org.beaconrelay.endpoint.broker.plan.TriedBridges;
 import org.beaconrelay.endpoint.machine.Events;
-import org.beaconrelay.endpoint.net.ChannelLoop;
+import org.beaconrelay.endpoint.net.IoLoop;
 import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.endpoint.tunnel.SingleTunnel;
 import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
@@ -22,7 +22,7 @@ import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
 ///
 /// **Thread:** any.
 final class EnrolmentDialler implements BrokerCommands, EnrolmentPlan.Result {
-  private final ChannelLoop loop;
+  private final IoLoop loop;
   private final DialThreads threads;
   private final Access access;
   private final Consumer<String> onNoBridge;
@@ -31,7 +31,7 @@ final class EnrolmentDialler implements BrokerCommands, EnrolmentPlan.Result {
 
   /// @param access with an enrolment certificate
   EnrolmentDialler(
-      ChannelLoop loop,
+      IoLoop loop,
       DialThreads threads,
       Access access,
       EnrolmentPlan.Limits limits,
@@ -51,7 +51,7 @@ final class EnrolmentDialler implements BrokerCommands, EnrolmentPlan.Result {
   BrokerTunnel find() throws IOException {
     GenericFutureListener<Future<Object>> onStop =
         _ -> onFailure(new InterruptedIOException("stopped"));
-    loop.netty().terminationFuture().addListener(onStop);
+    loop.termination().addListener(onStop);
     try {
       plan.start();
       return (BrokerTunnel) Waits.await(found, Waits.FOREVER);
@@ -60,7 +60,7 @@ final class EnrolmentDialler implements BrokerCommands, EnrolmentPlan.Result {
       found.thenAccept(SingleTunnel::retire);
       throw e;
     } finally {
-      loop.netty().terminationFuture().removeListener(onStop);
+      loop.termination().removeListener(onStop);
     }
   }
 

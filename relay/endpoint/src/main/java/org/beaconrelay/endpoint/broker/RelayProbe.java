@@ -1,14 +1,13 @@
 package org.beaconrelay.endpoint.broker;
 
-import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import org.beaconrelay.endpoint.broker.plan.EnrolmentPlan;
 import org.beaconrelay.endpoint.broker.plan.TriedBridges;
 import org.beaconrelay.endpoint.dial.Relays;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
-import org.beaconrelay.endpoint.net.ChannelLoop;
 import org.beaconrelay.endpoint.net.HostNames;
+import org.beaconrelay.endpoint.net.IoLoops;
 import org.beaconrelay.endpoint.status.EndpointObserver;
 import org.beaconrelay.endpoint.status.EventRecord;
 import org.jspecify.annotations.Nullable;
@@ -30,14 +29,14 @@ final class RelayProbe {
         public void onProblem(String problem) {}
       };
 
-  private final EventLoopGroup loops;
+  private final IoLoops loops;
 
   /// Kept for the next attempt with the same settings, because its TLS contexts hold native memory.
   private @Nullable Access access;
 
   private Broker.@Nullable Settings tried;
 
-  RelayProbe(EventLoopGroup loops) {
+  RelayProbe(IoLoops loops) {
     this.loops = loops;
   }
 
@@ -50,7 +49,7 @@ final class RelayProbe {
     Relays relays = new Relays(SILENT, HostNames::resolve);
     relays.use(settings.relays(), settings.proxies());
     new EnrolmentDialler(
-            new ChannelLoop(loops.next()),
+            loops.next(),
             new DialThreads(relays),
             access,
             new EnrolmentPlan.Limits(Timeouts.PAIRING_HEAD_START_MS, 0),

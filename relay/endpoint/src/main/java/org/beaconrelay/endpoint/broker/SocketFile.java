@@ -56,8 +56,7 @@ final class SocketFile {
     return new SocketFile(path, unusedBeside(path));
   }
 
-  /// A name that fits wherever `path` does. Netty deletes the name at which it has listened when it
-  /// closes the socket, even if another process listens there by then.
+  /// A name that fits wherever `path` does.
   private static Path unusedBeside(Path path) throws IOException {
     int room = MAX_PATH_BYTES - bytesOf(path) + bytesOf(path.getFileName());
     for (int i = 0; i < NAME_ATTEMPTS && room > 0; i++) {
@@ -208,11 +207,6 @@ final class SocketFile {
 
   private static Object inodeOf(Path file) throws IOException {
     return Files.getAttribute(file, "unix:ino", LinkOption.NOFOLLOW_LINKS);
-  }
-
-  /// Leaves the file to the process that listens there from now on.
-  void leave() {
-    inode = null;
   }
 
   /// Deletes the socket, unless another process has replaced it.

@@ -1,6 +1,5 @@
 package org.beaconrelay.endpoint.check;
 
-import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
@@ -18,6 +17,7 @@ import org.beaconrelay.endpoint.dial.DialledLink;
 import org.beaconrelay.endpoint.dial.Replica;
 import org.beaconrelay.endpoint.net.ByteStream;
 import org.beaconrelay.endpoint.net.ErrorText;
+import org.beaconrelay.endpoint.net.IoLoops;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.InfoHash;
@@ -55,10 +55,10 @@ public final class BridgeCheck {
       implements PathCheck.Subject {}
 
   private final Settings settings;
-  private final EventLoopGroup loops;
+  private final IoLoops loops;
   private final TrustRoots roots;
 
-  BridgeCheck(Settings settings, EventLoopGroup loops, TrustRoots roots) {
+  BridgeCheck(Settings settings, IoLoops loops, TrustRoots roots) {
     this.settings = settings;
     this.loops = loops;
     this.roots = roots;

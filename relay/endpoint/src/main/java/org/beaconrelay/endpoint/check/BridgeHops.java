@@ -1,10 +1,11 @@
 package org.beaconrelay.endpoint.check;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLException;
@@ -12,7 +13,7 @@ import org.beaconrelay.client.RejectedException;
 import org.beaconrelay.endpoint.dial.DialledLink;
 import org.beaconrelay.endpoint.dial.Replica;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
-import org.beaconrelay.endpoint.net.EndpointLoops;
+import org.beaconrelay.endpoint.net.OpenSockets;
 import org.beaconrelay.endpoint.net.ServiceProbe;
 import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
@@ -39,7 +40,7 @@ record BridgeHops(RelayHops relay, Duration pairingTimeout, boolean requirePostQ
     @Override
     public void close() {
       tunnel.retire();
-      EndpointLoops.awaitClosed(List.of(tunnel.channel()));
+      OpenSockets.awaitClosed(List.of(tunnel.socket()));
     }
   }
 
@@ -146,25 +147,26 @@ record BridgeHops(RelayHops relay, Duration pairingTimeout, boolean requirePostQ
 
   private static Accepted secure(DialledLink link, EndToEndTls endToEnd, Lines lines)
       throws BrokenHop {
-    AtomicReference<TunnelVersion> version = new AtomicReference<>();
+    AtomicReference<EndToEndTls.Agreement> tls = new AtomicReference<>();
     DialledLink.TunnelFactory probes =
-        secured -> {
-          version.set(secured.version());
-          return secured.version().isShared()
-              ? new SharedProbe(link.channel(), secured.version())
-              : new ProbeTunnel(link.channel());
+        opened -> {
+          tls.set(opened.tls());
+          TunnelVersion version = opened.tls().version();
+          return version.isShared()
+              ? new SharedProbe(opened.socket(), version)
+              : new ProbeTunnel(opened.socket());
         };
     ServiceProbe tunnel =
         BrokenHop.unless(
             Hop.END_TO_END, TLS_ADVICE, () -> (ServiceProbe) link.secure(endToEnd, probes));
+    EndToEndTls.Agreement agreed = requireNonNull(tls.get());
     String secured =
-        "the bridge has a certificate of the bridge CA; keys by "
-            + String.join(", ", EndToEndTls.countKeyExchanges(List.of(link.channel())).keySet());
+        "the bridge has a certificate of the bridge CA; keys by " + agreed.keyExchange();
     try {
       ServiceOffer offer = tunnel.awaitOffer(OFFER_TIMEOUT);
       lines.ok(Hop.END_TO_END, secured);
       lines.ok(Hop.ACCESS, "the bridge accepts this broker");
-      return new Accepted(tunnel, Objects.requireNonNull(version.get()), offer);
+      return new Accepted(tunnel, agreed.version(), offer);
     } catch (SSLException e) { // in TLS 1.3, the server rejects a client after its handshake
       throw new BrokenHop(Hop.END_TO_END, e, TLS_ADVICE);
     } catch (IOException e) {

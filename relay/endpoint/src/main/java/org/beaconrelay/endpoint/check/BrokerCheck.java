@@ -1,6 +1,5 @@
 package org.beaconrelay.endpoint.check;
 
-import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -13,6 +12,7 @@ import org.beaconrelay.endpoint.check.Report.Section;
 import org.beaconrelay.endpoint.dial.Replica;
 import org.beaconrelay.endpoint.enrol.BrokerMembership;
 import org.beaconrelay.endpoint.net.ByteStream;
+import org.beaconrelay.endpoint.net.IoLoops;
 import org.beaconrelay.endpoint.net.ServiceProbe;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
@@ -46,7 +46,7 @@ public final class BrokerCheck {
   private final ServiceHops services;
   private final List<Visit> visits = new ArrayList<>();
 
-  BrokerCheck(Settings settings, EventLoopGroup loops, TrustRoots roots) {
+  BrokerCheck(Settings settings, IoLoops loops, TrustRoots roots) {
     this.settings = settings;
     this.credentials = new BrokerCredentials(settings.identity(), settings.invited(), roots);
     this.bridges =

@@ -1,12 +1,10 @@
 package org.beaconrelay.endpoint.check;
 
-import io.netty.channel.EventLoopGroup;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.beaconrelay.endpoint.check.Report.Section;
-import org.beaconrelay.endpoint.net.EndpointLoops;
+import org.beaconrelay.endpoint.net.IoLoops;
 
 /// Runs a [BrokerCheck] or a [BridgeCheck] within a time limit.
 ///
@@ -19,7 +17,7 @@ public final class PathCheck {
 
   /// @param atMost after this time, each hop that would have to wait fails
   public static Report run(Subject subject, Duration atMost) {
-    EventLoopGroup loops = EndpointLoops.start("beacon-check");
+    IoLoops loops = IoLoops.start("beacon-check");
     try {
       CompletableFuture<Report> report = new CompletableFuture<>();
       Thread walker =
@@ -28,14 +26,14 @@ public final class PathCheck {
               .name("beacon-check")
               .uncaughtExceptionHandler((_, defect) -> report.completeExceptionally(defect))
               .start(() -> report.complete(walk(subject, loops)));
-      loops.schedule(walker::interrupt, atMost.toMillis(), TimeUnit.MILLISECONDS);
+      loops.next().schedule(atMost, walker::interrupt);
       return report.join();
     } finally {
-      EndpointLoops.stop(loops);
+      loops.stop();
     }
   }
 
-  private static Report walk(Subject subject, EventLoopGroup loops) {
+  private static Report walk(Subject subject, IoLoops loops) {
     TrustRoots roots = new TrustRoots();
     List<Section> sections =
         switch (subject) {

@@ -1,6 +1,5 @@
 package org.beaconrelay.endpoint.check;
 
-import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import javax.security.auth.x500.X500Principal;
@@ -10,6 +9,7 @@ import org.beaconrelay.endpoint.dial.DialledLink;
 import org.beaconrelay.endpoint.dial.LinkDialler;
 import org.beaconrelay.endpoint.dial.OuterTls;
 import org.beaconrelay.endpoint.dial.Replica;
+import org.beaconrelay.endpoint.net.IoLoops;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.beaconrelay.endpoint.tls.ServerTrust;
@@ -17,7 +17,7 @@ import org.beaconrelay.protocol.Role;
 import org.jspecify.annotations.Nullable;
 
 /// Tests the hops to one address of a relay: proxy, TCP and outer TLS.
-record RelayHops(EventLoopGroup loops, RelayTrust trust, TrustRoots roots) {
+record RelayHops(IoLoops loops, RelayTrust trust, TrustRoots roots) {
   /// @param identity of a broker; null for a link that shows no certificate, and cannot announce
   /// @return a link that has not announced
   DialledLink open(Replica replica, @Nullable EndpointIdentity identity, Lines lines)

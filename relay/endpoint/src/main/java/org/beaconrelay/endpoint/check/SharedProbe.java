@@ -2,11 +2,6 @@ package org.beaconrelay.endpoint.check;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFutureListener;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -15,9 +10,11 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.beaconrelay.endpoint.machine.Socket;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.ByteStream;
 import org.beaconrelay.endpoint.net.ErrorText;
+import org.beaconrelay.endpoint.net.LinkHandler;
 import org.beaconrelay.endpoint.net.ReceivedBytes;
 import org.beaconrelay.endpoint.net.ServiceProbe;
 import org.beaconrelay.endpoint.net.Waits;
@@ -42,8 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// It sends no more than a TLS handshake, which fits into the first limit of both versions.
 ///
 /// **Thread:** one uses the methods of [ServiceProbe]; the state is confined to the event loop.
-final class SharedProbe extends ChannelInboundHandlerAdapter
-    implements ServiceProbe, FrameReader.Sink<SharedFrame> {
+final class SharedProbe implements LinkHandler, ServiceProbe, FrameReader.Sink<SharedFrame> {
   /// How far a service may send. More than any TLS handshake needs.
   private static final long LIMIT_BYTES = 256 << 10;
 
@@ -61,7 +57,7 @@ final class SharedProbe extends ChannelInboundHandlerAdapter
     }
   }
 
-  private final Channel channel;
+  private final Socket socket;
   private final FlowControl flow;
   private final FrameReader<SharedFrame> reader;
   private final long startNs = System.nanoTime();
@@ -77,8 +73,8 @@ final class SharedProbe extends ChannelInboundHandlerAdapter
   private @Nullable Connection receiving;
   private @Nullable IOException failure;
 
-  SharedProbe(Channel channel, TunnelVersion version) {
-    this.channel = channel;
+  SharedProbe(Socket socket, TunnelVersion version) {
+    this.socket = socket;
     this.flow = FlowControl.of(version);
     this.reader =
         new FrameReader<>(
@@ -86,8 +82,8 @@ final class SharedProbe extends ChannelInboundHandlerAdapter
   }
 
   @Override
-  public Channel channel() {
-    return channel;
+  public Socket socket() {
+    return socket;
   }
 
   @Override
@@ -236,24 +232,22 @@ final class SharedProbe extends ChannelInboundHandlerAdapter
   }
 
   private void execute(Runnable action) {
-    channel.eventLoop().execute(action);
+    socket.execute(action);
   }
 
   private void send(SharedFrame type, int number, ByteBuf payload) {
     if (failure == null) {
       int length = payload.readableBytes();
       ByteBuf frame = FrameHeader.newBuffer(FrameHeader.LENGTH + length);
-      channel.writeAndFlush(
-          FrameHeader.write(frame, type, length, number).writeBytes(payload),
-          channel.voidPromise());
+      socket.write(FrameHeader.write(frame, type, length, number).writeBytes(payload));
+      socket.flush();
     }
   }
 
   // ---- received from the bridge
 
   @Override
-  public void channelRead(ChannelHandlerContext context, Object message) throws IOException {
-    ByteBuf in = (ByteBuf) message;
+  public void onReceived(ByteBuf in) throws IOException {
     try {
       if (failure == null) {
         reader.read(in);
@@ -268,7 +262,7 @@ final class SharedProbe extends ChannelInboundHandlerAdapter
 
   @Override
   public void onFrame(SharedFrame type, int number, ByteBuf in) throws IOException {
-    if (!channel.isWritable()) {
+    if (!socket.isWritable()) {
       throw new ProtocolException("the bridge does not read the answers to its frames");
     }
     switch (type) {
@@ -362,20 +356,17 @@ final class SharedProbe extends ChannelInboundHandlerAdapter
   }
 
   @Override
-  public void userEventTriggered(ChannelHandlerContext context, Object event) {
-    if (event == ChannelInputShutdownEvent.INSTANCE) {
-      channelInactive(context);
-    }
+  public void onInputEnd() {
+    onClosed();
   }
 
   @Override
-  public void channelInactive(ChannelHandlerContext context) {
+  public void onClosed() {
     fail(new EOFException("the bridge closed the tunnel"));
   }
 
   @Override
-  public void exceptionCaught(ChannelHandlerContext context, Throwable problem) {
-    Throwable cause = ErrorText.withoutDecoder(problem);
+  public void onFailure(Throwable cause) {
     fail(cause instanceof IOException known ? known : new IOException(ErrorText.of(cause), cause));
   }
 
@@ -386,14 +377,11 @@ final class SharedProbe extends ChannelInboundHandlerAdapter
     failure = problem;
     accepted.completeExceptionally(problem);
     connections.values().forEach(connection -> connection.stop(problem));
-    if (hasSession && channel.isWritable()) {
+    if (hasSession && socket.isWritable()) {
       // Without QUIT, the session would count against the limits of this broker for a minute.
       ByteBuf quit = FrameHeader.newBuffer(FrameHeader.LENGTH);
-      channel
-          .writeAndFlush(FrameHeader.write(quit, SharedFrame.QUIT, 0, 0))
-          .addListener(ChannelFutureListener.CLOSE);
-    } else {
-      channel.close();
+      socket.write(FrameHeader.write(quit, SharedFrame.QUIT, 0, 0));
     }
+    socket.close();
   }
 }

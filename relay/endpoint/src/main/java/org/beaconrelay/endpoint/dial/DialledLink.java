@@ -1,36 +1,25 @@
 package org.beaconrelay.endpoint.dial;
 
-import io.netty.bootstrap.Bootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFactory;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandler;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoop;
-import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.handler.ssl.NotSslRecordException;
-import io.netty.handler.ssl.SslHandler;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.security.cert.CertificateEncodingException;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import javax.net.ssl.SSLPeerUnverifiedException;
+import java.util.concurrent.Future;
 import org.beaconrelay.client.RejectedException;
 import org.beaconrelay.client.RelayExchange;
+import org.beaconrelay.endpoint.net.Descriptor;
 import org.beaconrelay.endpoint.net.DescriptorReserve;
-import org.beaconrelay.endpoint.net.GracefulClose;
-import org.beaconrelay.endpoint.net.Resets;
-import org.beaconrelay.endpoint.net.TcpOptions;
+import org.beaconrelay.endpoint.net.IoLoop;
+import org.beaconrelay.endpoint.net.LinkHandler;
+import org.beaconrelay.endpoint.net.LinkSocket;
 import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
-import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
 import org.beaconrelay.protocol.Announce;
 import org.beaconrelay.protocol.BridgeList;
 import org.beaconrelay.protocol.BridgeTag;
@@ -42,63 +31,57 @@ import org.jspecify.annotations.Nullable;
 
 /// A link that this endpoint has dialled, until it carries a tunnel. Every step has a time limit.
 ///
-/// **Thread:** one that uses it, and blocks; any may [#close] it. **Owns:** its channel.
+/// **Thread:** one that uses it, and blocks; any may [#close] it. **Owns:** its socket.
 public final class DialledLink implements AutoCloseable {
   /// For the TLS handshake, and for the first answer to the announce.
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
 
-  private static final int CONNECT_TIMEOUT_MS = 5_000;
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
   private final LinkDialler dialler;
   private final Replica replica;
-  private final ChannelFuture connecting;
+  private final CompletableFuture<Void> connecting = new CompletableFuture<>();
   private final RelayHandshake handshake;
   private volatile boolean isChallenged;
 
-  private DialledLink(LinkDialler dialler, Replica replica, EventLoop loop) {
+  /// On the loop.
+  private DialledLink(LinkDialler dialler, Replica replica, IoLoop loop) throws IOException {
     this.dialler = dialler;
     this.replica = replica;
-    this.handshake = new RelayHandshake(channel -> dialler.newTlsHandler(channel, replica.relay()));
-    this.connecting =
-        new Bootstrap()
-            .group(loop)
-            .channelFactory((ChannelFactory<Channel>) this::newChannel)
-            .attr(Relays.LEADS_TO, replica)
-            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
-            .handler(
-                new ChannelInitializer<Channel>() {
-                  @Override
-                  protected void initChannel(Channel channel) {
-                    TcpOptions.applyToLink(channel);
-                    if (replica.proxy() != null) {
-                      channel
-                          .pipeline()
-                          .addLast(new ProxyConnect(replica.proxy(), replica.relay()));
-                    }
-                    channel.pipeline().addLast(handshake);
-                  }
-                })
-            .connect(replica.address());
+    Descriptor created = Descriptor.openFor(replica.address());
+    this.handshake =
+        new RelayHandshake(
+            loop,
+            dialler.role() == Role.BRIDGE ? DescriptorReserve.FOR_LINKS.check(created) : created,
+            () -> dialler.newEngine(replica.relay()));
+    socket().connect(replica.address(), CONNECT_TIMEOUT, this::onConnected);
   }
 
-  private Channel newChannel() {
-    EpollSocketChannel created = new EpollSocketChannel();
-    return dialler.role() == Role.BRIDGE ? DescriptorReserve.FOR_LINKS.check(created) : created;
+  private void onConnected(@Nullable IOException problem) {
+    if (problem == null) {
+      connecting.complete(null);
+      try {
+        handshake.begin(replica);
+      } catch (RuntimeException | OutOfMemoryError e) {
+        handshake.onFailure(e);
+      }
+    } else {
+      connecting.completeExceptionally(problem);
+    }
   }
 
   /// Connects to a replica. Then call [#awaitReady].
   ///
-  /// @param loop of the channel
-  public static DialledLink connect(LinkDialler dialler, EventLoop loop, Replica replica)
+  /// @param loop of the socket
+  public static DialledLink connect(LinkDialler dialler, IoLoop loop, Replica replica)
       throws IOException {
-    DialledLink link = new DialledLink(dialler, replica, loop);
+    CompletableFuture<DialledLink> opened =
+        loop.submit(() -> new DialledLink(dialler, replica, loop));
     try {
-      Waits.await(link.connecting, ANSWER_TIMEOUT);
-      return link;
+      Waits.await(opened.thenCompose(link -> link.connecting), ANSWER_TIMEOUT);
+      return opened.resultNow();
     } catch (IOException e) {
-      if (link.connecting.cause() == null) { // otherwise it is closed, or was never opened
-        link.close();
-      }
+      Future<?> _ = opened.thenAccept(DialledLink::close);
       throw e;
     }
   }
@@ -151,12 +134,11 @@ public final class DialledLink implements AutoCloseable {
   public void awaitPaired(BridgeTag tag, long waitMs, Runnable onWaiting) throws IOException {
     Role role = dialler.role();
     EndpointIdentity identity = dialler.identity();
-    boolean hasOuterTls = channel().pipeline().get(SslHandler.class) != null;
+    boolean hasOuterTls = outerTls() != null;
     byte[] binding = binding();
     CompletableFuture<Void> answered = new CompletableFuture<>();
     CompletableFuture<Void> paired =
         handshake.announce(
-            channel(),
             new Announce(role, true, identity.infoHash(), waitMs),
             tag,
             (nonce, bound) -> {
@@ -213,7 +195,6 @@ public final class DialledLink implements AutoCloseable {
     try {
       Waits.await(
           handshake.announce(
-              channel(),
               new Announce(Role.BROKER, true, infoHash, 0),
               BridgeTag.LIST,
               givesUp,
@@ -228,32 +209,25 @@ public final class DialledLink implements AutoCloseable {
   }
 
   private byte[] binding() throws IOException {
-    SslHandler tls = channel().pipeline().get(SslHandler.class);
-    if (tls == null || !RelayHandshake.endsAtRelay(tls)) {
+    OuterTls tls = outerTls();
+    if (tls == null || !tls.endsAtRelay()) {
       return new byte[0];
     }
     try {
-      return Proof.binding((X509Certificate) tls.engine().getSession().getPeerCertificates()[0]);
-    } catch (CertificateEncodingException | SSLPeerUnverifiedException e) {
+      return Proof.binding(tls.certificate());
+    } catch (CertificateEncodingException e) {
       throw new IOException("the relay's certificate cannot be used: " + e.getMessage(), e);
     }
   }
 
-  public Channel channel() {
-    return connecting.channel();
+  public LinkSocket socket() {
+    return handshake.socket;
   }
 
   /// Notices within ten seconds that the way to the relay is dead, and not within a minute. One
   /// link of a bridge does so for all that wait at the same relay.
   public void probeOften() {
-    channel()
-        .eventLoop()
-        .execute(
-            () -> {
-              if (channel().isOpen()) {
-                TcpOptions.probeOften(channel());
-              }
-            });
+    socket().execute(() -> socket().probe(true));
   }
 
   /// Begins the tunnel of a link.
@@ -261,51 +235,33 @@ public final class DialledLink implements AutoCloseable {
     /// Runs on the event loop of the link, before its first frame is read.
     ///
     /// @return the handler for what the counterpart sends
-    ChannelHandler create(SecuredLink link) throws IOException;
+    LinkHandler create(OpenTunnel tunnel) throws IOException;
   }
 
   /// Does the end-to-end handshake with the counterpart of a paired link.
   ///
   /// @return what `factory` has created
   /// @throws IOException if the counterpart does not prove its role in time; the message says why
-  public ChannelHandler secure(EndToEndTls endToEnd, TunnelFactory factory) throws IOException {
+  public LinkHandler secure(EndToEndTls endToEnd, TunnelFactory factory) throws IOException {
     return secure(endToEnd, endToEnd.timeout(), factory);
   }
 
   /// The same with another timeout than that of `endToEnd`.
-  public ChannelHandler secure(EndToEndTls endToEnd, Duration timeout, TunnelFactory factory)
+  public LinkHandler secure(EndToEndTls endToEnd, Duration timeout, TunnelFactory factory)
       throws IOException {
-    Channel channel = channel();
-    EndToEndHandshake end =
-        Waits.await(
-            channel
-                .eventLoop()
-                .submit(
-                    () -> {
-                      if (!channel.isActive()) {
-                        throw new EOFException("the peer closed the link");
-                      }
-                      TcpOptions.probe(channel);
-                      SslHandler tls = endToEnd.newHandler(channel);
-                      EndToEndHandshake last =
-                          new EndToEndHandshake(endToEnd, tls, replica, factory);
-                      channel.pipeline().addLast(new GracefulClose()).addLast("end", last);
-                      channel.pipeline().addBefore("end", EndToEndTls.HANDLER, tls);
-                      channel.pipeline().remove(handshake);
-                      channel.config().setAutoRead(true);
-                      return last;
-                    }),
-            timeout);
-    return Waits.await(end.tunnel(), timeout);
+    EndToEndHandshake end = new EndToEndHandshake(socket(), endToEnd, replica, factory);
+    return Waits.await(
+        Waits.await(socket().loop().submit(() -> end.begin(handshake.takeUnread())), timeout),
+        timeout);
   }
 
   /// Closes the link with a FIN, or with a reset if bytes are unread.
   @Override
   public void close() {
-    channel().close();
+    socket().close();
   }
 
   public void reset() {
-    Resets.reset(channel());
+    socket().reset();
   }
 }

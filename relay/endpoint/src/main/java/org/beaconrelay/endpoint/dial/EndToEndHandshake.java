@@ -1,87 +1,79 @@
 package org.beaconrelay.endpoint.dial;
 
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandler;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.socket.ChannelInputShutdownEvent;
-import io.netty.handler.ssl.SslHandler;
-import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import io.netty.util.ReferenceCountUtil;
+import static java.util.Objects.requireNonNull;
+
+import io.netty.buffer.ByteBuf;
 import java.io.EOFException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
-import org.beaconrelay.endpoint.net.ChannelSocket;
-import org.beaconrelay.endpoint.net.ErrorText;
+import javax.net.ssl.SSLEngine;
+import org.beaconrelay.endpoint.net.Buffers;
+import org.beaconrelay.endpoint.net.LinkHandler;
+import org.beaconrelay.endpoint.net.LinkSocket;
 import org.beaconrelay.endpoint.tls.EndToEndTls;
-import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
+import org.jspecify.annotations.Nullable;
 
-/// The last handler of a pipeline until the end-to-end handshake is done. Then the handler of a
-/// tunnel takes its place, before the first frame is read.
+/// The handler of a link until the end-to-end handshake is done. Then the handler of a tunnel takes
+/// its place, before the first frame is read.
 ///
-/// **Thread:** the event loop of its channel.
-final class EndToEndHandshake extends ChannelInboundHandlerAdapter {
+/// **Thread:** the loop of its socket.
+final class EndToEndHandshake implements LinkHandler {
+  private final LinkSocket socket;
   private final EndToEndTls endToEnd;
-  private final SslHandler tls;
   private final Replica replica;
   private final DialledLink.TunnelFactory factory;
-  private final CompletableFuture<ChannelHandler> tunnel = new CompletableFuture<>();
+  private final CompletableFuture<LinkHandler> tunnel = new CompletableFuture<>();
+  private @Nullable SSLEngine engine;
 
   EndToEndHandshake(
-      EndToEndTls endToEnd, SslHandler tls, Replica replica, DialledLink.TunnelFactory factory) {
+      LinkSocket socket, EndToEndTls endToEnd, Replica replica, DialledLink.TunnelFactory factory) {
+    this.socket = socket;
     this.endToEnd = endToEnd;
-    this.tls = tls;
     this.replica = replica;
     this.factory = factory;
   }
 
-  /// Fails if the counterpart does not prove its role.
-  CompletableFuture<ChannelHandler> tunnel() {
+  /// @param early what the counterpart has sent so far
+  /// @return fails if the counterpart does not prove its role
+  CompletableFuture<LinkHandler> begin(ByteBuffer early) {
+    engine = endToEnd.newEngine(Buffers.ALLOCATOR);
+    socket.setHandler(this);
+    socket.becomeTunnel();
+    socket.probe(false);
+    socket.setReading(true);
+    socket.startTls(engine, early);
     return tunnel;
   }
 
   @Override
-  public void userEventTriggered(ChannelHandlerContext context, Object event) throws IOException {
-    if (event instanceof SslHandshakeCompletionEvent done && !tunnel.isDone()) {
-      if (done.isSuccess()) {
-        begin(context.channel());
-      } else {
-        exceptionCaught(context, done.cause());
-      }
-    } else if (event == ChannelInputShutdownEvent.INSTANCE) {
-      throw new EOFException("the peer closed the link");
-    }
-  }
-
-  private void begin(Channel channel) throws IOException {
-    TunnelVersion version = EndToEndTls.check(channel, tls);
-    SecuredLink link =
-        new SecuredLink(
-            new ChannelSocket(channel, channel.eventLoop()),
-            replica,
-            version,
-            endToEnd.recordExpiry(channel).toEpochMilli());
-    ChannelHandler handler = factory.create(link);
-    channel.pipeline().replace(this, null, handler);
+  public void onHandshake() throws IOException {
+    LinkHandler handler =
+        factory.create(new OpenTunnel(socket, replica, endToEnd.check(requireNonNull(engine))));
+    socket.setHandler(handler);
     tunnel.complete(handler);
   }
 
-  /// Data arrives here only after a refused handshake.
+  /// Never called: TLS has no data before its handshake is done.
   @Override
-  public void channelRead(ChannelHandlerContext context, Object message) {
-    ReferenceCountUtil.release(message);
+  public void onReceived(ByteBuf data) {
+    data.release();
+  }
+
+  @Override
+  public void onInputEnd() {
+    onFailure(new EOFException("the peer closed the link"));
   }
 
   /// Closes instead of resetting, because a reset could discard a TLS alert that is still unsent.
   @Override
-  public void exceptionCaught(ChannelHandlerContext context, Throwable problem) {
-    tunnel.completeExceptionally(ErrorText.withoutDecoder(problem));
-    context.channel().close();
+  public void onFailure(Throwable problem) {
+    tunnel.completeExceptionally(problem);
+    socket.close();
   }
 
   @Override
-  public void channelInactive(ChannelHandlerContext context) {
-    tunnel.completeExceptionally(new EOFException("the peer closed the link"));
+  public void onClosed() {
+    onInputEnd();
   }
 }

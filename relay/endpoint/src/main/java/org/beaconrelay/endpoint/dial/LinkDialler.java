@@ -1,9 +1,6 @@
 package org.beaconrelay.endpoint.dial;
 
-import io.netty.channel.Channel;
-import io.netty.channel.EventLoopGroup;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -11,7 +8,9 @@ import javax.net.ssl.SNIServerName;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import org.beaconrelay.client.RelayLink;
+import org.beaconrelay.endpoint.net.Buffers;
 import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.endpoint.net.IoLoops;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.beaconrelay.endpoint.tls.TlsContexts;
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** any.
 public final class LinkDialler {
-  private final EventLoopGroup loops;
+  private final IoLoops loops;
   private final Role role;
   private volatile @Nullable EndpointIdentity identity;
   private volatile @Nullable SslContext outerTls;
@@ -30,7 +29,7 @@ public final class LinkDialler {
   /// @param identity null for links that show no certificate, and never announce
   /// @throws IOException if the authorities for the relay cannot be loaded
   public LinkDialler(
-      EventLoopGroup loops, RelayTrust trust, Role role, @Nullable EndpointIdentity identity)
+      IoLoops loops, RelayTrust trust, Role role, @Nullable EndpointIdentity identity)
       throws IOException {
     this.loops = loops;
     this.role = role;
@@ -66,26 +65,23 @@ public final class LinkDialler {
     }
   }
 
-  /// Creates the handler that performs the handshake as soon as it is in the pipeline.
+  /// Creates the engine for the outer TLS of a link.
   ///
   /// @param relay for SNI, and for the check of the certificate
   /// @return null if links have no outer TLS
-  public @Nullable SslHandler newTlsHandler(Channel channel, HostPort relay) {
+  public @Nullable SSLEngine newEngine(HostPort relay) {
     SslContext context = outerTls;
     if (context == null) {
       return null;
     }
-    SSLEngine engine = context.newEngine(channel.alloc(), relay.host(), relay.port());
+    SSLEngine engine =
+        TlsContexts.engineOf(context.newHandler(Buffers.ALLOCATOR, relay.host(), relay.port()));
     List<SNIServerName> names = RelayLink.serverNames(relay.host());
     if (!names.isEmpty()) { // Netty omits names without a dot
       SSLParameters parameters = engine.getSSLParameters();
       parameters.setServerNames(names);
       engine.setSSLParameters(parameters);
     }
-    // Unlike a handler of the context's own making, this one takes one record at a time, so it
-    // never swallows what follows the end of TLS.
-    SslHandler handler = new SslHandler(engine);
-    handler.setHandshakeTimeoutMillis(0); // DialledLink has the time limit
-    return handler;
+    return engine;
   }
 }

@@ -1,8 +1,9 @@
 package org.beaconrelay.endpoint.dial;
 
-import io.netty.handler.ssl.SslHandler;
 import java.security.cert.X509Certificate;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import org.beaconrelay.client.RelayLink;
 import org.beaconrelay.endpoint.tls.RelayKeyManager;
 
 /// The result of the handshake of a link's outer TLS.
@@ -11,10 +12,10 @@ import org.beaconrelay.endpoint.tls.RelayKeyManager;
 /// @param endsAtRelay false if it ends in front of the relay, as at a load balancer
 /// @param hasProof whether the relay has asked for the endpoint's certificate, and got it
 public record OuterTls(X509Certificate certificate, boolean endsAtRelay, boolean hasProof) {
-  static OuterTls of(SslHandler done) throws SSLPeerUnverifiedException {
+  static OuterTls of(SSLEngine done) throws SSLPeerUnverifiedException {
     return new OuterTls(
-        (X509Certificate) done.engine().getSession().getPeerCertificates()[0],
-        RelayHandshake.endsAtRelay(done),
-        RelayKeyManager.hasShown(done.engine()));
+        (X509Certificate) done.getSession().getPeerCertificates()[0],
+        RelayLink.ALPN.equals(done.getApplicationProtocol()),
+        RelayKeyManager.hasShown(done));
   }
 }

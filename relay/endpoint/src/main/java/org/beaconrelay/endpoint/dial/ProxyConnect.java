@@ -3,25 +3,18 @@ package org.beaconrelay.endpoint.dial;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.socket.ChannelInputShutdownEvent;
-import io.netty.handler.codec.ByteToMessageDecoder;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.beaconrelay.endpoint.net.HostPort;
 
-/// Asks an HTTP proxy for a connection to a relay (RFC 9110, section 9.3.6). The handlers behind it
-/// see an active channel only when the proxy has opened the connection. The proxy gets the name of
-/// the relay, so only the proxy has to resolve it.
-///
-/// **Thread:** the event loop of its channel.
-final class ProxyConnect extends ByteToMessageDecoder {
+/// Asks an HTTP proxy for a connection to a relay (RFC 9110, section 9.3.6). The proxy gets the
+/// name of the relay, so only the proxy has to resolve it.
+final class ProxyConnect {
   private static final int MAX_ANSWER_BYTES = 16 << 10;
   private static final ByteBuf END_OF_HEAD =
       Unpooled.unreleasableBuffer(Unpooled.copiedBuffer("\r\n\r\n", StandardCharsets.US_ASCII));
@@ -39,8 +32,7 @@ final class ProxyConnect extends ByteToMessageDecoder {
     this.relay = relay;
   }
 
-  @Override
-  public void channelActive(ChannelHandlerContext context) {
+  byte[] request() {
     String login =
         proxy.credentials().isEmpty()
             ? ""
@@ -48,41 +40,49 @@ final class ProxyConnect extends ByteToMessageDecoder {
                 .formatted(
                     Base64.getEncoder()
                         .encodeToString(proxy.credentials().getBytes(StandardCharsets.UTF_8)));
-    context.writeAndFlush(
-        ByteBufUtil.writeAscii(
-            context.alloc(),
-            "CONNECT %s HTTP/1.1\r\nHost: %1$s\r\n%s\r\n".formatted(relay, login)));
+    return "CONNECT %s HTTP/1.1\r\nHost: %1$s\r\n%s\r\n"
+        .formatted(relay, login)
+        .getBytes(StandardCharsets.US_ASCII);
   }
 
-  @Override
-  protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out)
-      throws IOException {
-    int end = ByteBufUtil.indexOf(END_OF_HEAD, in);
-    if (end < 0 && in.readableBytes() <= MAX_ANSWER_BYTES) {
-      return;
+  /// Takes the complete answers out of `in`.
+  ///
+  /// @return whether the proxy has connected. The rest of `in` is from the relay then.
+  boolean read(ByteBuf in) throws IOException {
+    while (true) {
+      int end = ByteBufUtil.indexOf(END_OF_HEAD, in);
+      if (end < 0 && in.readableBytes() <= MAX_ANSWER_BYTES) {
+        return false;
+      }
+      if (readHead(in, end)) {
+        return true;
+      }
     }
+  }
+
+  /// @return false if the final answer is still to come
+  private boolean readHead(ByteBuf in, int end) throws IOException {
     int length = Math.max(0, end - in.readerIndex());
     String head = in.toString(in.readerIndex(), length, StandardCharsets.ISO_8859_1);
     Matcher status = STATUS.matcher(head);
     if (!status.lookingAt()) {
-      in.skipBytes(in.readableBytes());
+
       throw new IOException("%s is not an HTTP proxy".formatted(proxy));
     }
     int code = Integer.parseInt(status.group(1));
     if (code / 100 == 1 && code != SWITCHING_PROTOCOLS) {
-      in.skipBytes(length + END_OF_HEAD.readableBytes()); // the final answer is still to come
-      return;
+      in.skipBytes(length + END_OF_HEAD.readableBytes());
+      return false;
     }
     if (code / 100 != 2) {
-      in.skipBytes(in.readableBytes());
+
       String problem = "the proxy %s %s".formatted(proxy, refusal(code, head));
       throw NO_CONNECTION.contains(code)
           ? new BeyondProxyException(problem)
           : new IOException(problem);
     }
     in.skipBytes(length + END_OF_HEAD.readableBytes());
-    context.fireChannelActive();
-    context.pipeline().remove(this);
+    return true;
   }
 
   private String refusal(int code, String head) {
@@ -106,11 +106,8 @@ final class ProxyConnect extends ByteToMessageDecoder {
     };
   }
 
-  @Override
-  public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
-    if (event == ChannelInputShutdownEvent.INSTANCE) {
-      throw new EOFException("the proxy %s closed the connection".formatted(proxy));
-    }
-    super.userEventTriggered(context, event);
+  /// The problem if the connection ends before the answer.
+  IOException closed() {
+    return new EOFException("the proxy %s closed the connection".formatted(proxy));
   }
 }

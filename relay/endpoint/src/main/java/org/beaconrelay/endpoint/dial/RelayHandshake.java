@@ -1,23 +1,21 @@
 package org.beaconrelay.endpoint.dial;
 
+import static java.util.Objects.requireNonNull;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.socket.ChannelInputShutdownEvent;
-import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.handler.ssl.SslCloseCompletionEvent;
-import io.netty.handler.ssl.SslHandler;
-import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.io.EOFException;
 import java.io.IOException;
-import java.util.List;
+import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
 import org.beaconrelay.client.RelayExchange;
-import org.beaconrelay.client.RelayLink;
-import org.beaconrelay.endpoint.tls.RelayKeyManager;
+import org.beaconrelay.endpoint.net.Descriptor;
+import org.beaconrelay.endpoint.net.IoLoop;
+import org.beaconrelay.endpoint.net.LinkHandler;
+import org.beaconrelay.endpoint.net.LinkSocket;
 import org.beaconrelay.protocol.Announce;
 import org.beaconrelay.protocol.BridgeList;
 import org.beaconrelay.protocol.BridgeTag;
@@ -25,12 +23,21 @@ import org.beaconrelay.protocol.Frame;
 import org.beaconrelay.protocol.Proof;
 import org.jspecify.annotations.Nullable;
 
-/// Moves the messages between a relay and a [RelayExchange]. Bytes behind PAIRED stay in this
-/// handler until it is removed.
+/// Takes a link through proxy and outer TLS, and moves the messages between the relay and a
+/// [RelayExchange]. Bytes behind PAIRED stay [#unread].
 ///
-/// **Thread:** the event loop of its channel.
-final class RelayHandshake extends ByteToMessageDecoder {
-  private final Function<Channel, @Nullable SslHandler> newTls;
+/// **Thread:** the loop of its socket.
+final class RelayHandshake implements LinkHandler {
+  final LinkSocket socket;
+  private final Supplier<@Nullable SSLEngine> newTls;
+  private final ByteBuf unread = Unpooled.buffer(Frame.LENGTH);
+
+  /// Null unless its answer is still to come.
+  private @Nullable ProxyConnect proxy;
+
+  /// Null except during the handshake of the outer TLS.
+  private @Nullable SSLEngine engine;
+
   private final CompletableFuture<Void> connected = new CompletableFuture<>();
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final CompletableFuture<Void> paired = new CompletableFuture<>();
@@ -40,9 +47,10 @@ final class RelayHandshake extends ByteToMessageDecoder {
   private volatile @Nullable BridgeList list;
   private volatile @Nullable OuterTls outerTls;
 
-  /// @param newTls see [LinkDialler#newTlsHandler]. It runs only when TCP leads to the relay, so
-  ///   that the dials to a relay that is down cost little.
-  RelayHandshake(Function<Channel, @Nullable SslHandler> newTls) {
+  /// @param newTls see [LinkDialler#newEngine]. It runs only when TCP leads to the relay, so that
+  ///   the dials to a relay that is down cost little.
+  RelayHandshake(IoLoop loop, Descriptor descriptor, Supplier<@Nullable SSLEngine> newTls) {
+    this.socket = new LinkSocket(loop, descriptor, this);
     this.newTls = newTls;
   }
 
@@ -61,22 +69,45 @@ final class RelayHandshake extends ByteToMessageDecoder {
     return ready;
   }
 
-  /// Whether the outer TLS of a link ends at the relay, and not in front of it (docs/protocol.md,
-  /// section 6).
-  static boolean endsAtRelay(SslHandler tls) {
-    return RelayLink.ALPN.equals(tls.applicationProtocol());
+  /// TCP has connected.
+  void begin(Replica replica) {
+    if (replica.proxy() == null) {
+      onConnected();
+    } else {
+      proxy = new ProxyConnect(replica.proxy(), replica.relay());
+      send(proxy.request());
+    }
+  }
+
+  private void onConnected() {
+    proxy = null;
+    connected.complete(null);
+    engine = newTls.get();
+    if (engine == null) {
+      ready.complete(null);
+    } else {
+      socket.startTls(engine, takeUnread());
+    }
+  }
+
+  ByteBuffer takeUnread() {
+    return ByteBuffer.wrap(take(unread.readableBytes()));
+  }
+
+  private byte[] take(int length) {
+    return ByteBufUtil.getBytes(unread.readSlice(length));
+  }
+
+  private void send(byte[] bytes) {
+    socket.write(Unpooled.wrappedBuffer(bytes));
+    socket.flush();
   }
 
   @Override
-  public void channelActive(ChannelHandlerContext context) {
-    connected.complete(null);
-    SslHandler tls = newTls.apply(context.channel());
-    if (tls == null) {
-      ready.complete(null);
-    } else {
-      context.pipeline().addBefore(context.name(), null, tls);
-    }
-    context.fireChannelActive();
+  public void onHandshake() throws IOException {
+    outerTls = OuterTls.of(requireNonNull(engine));
+    engine = null;
+    ready.complete(null);
   }
 
   /// Announces. Any thread.
@@ -86,26 +117,23 @@ final class RelayHandshake extends ByteToMessageDecoder {
   /// @return completes when the link is paired or has its [#list], and fails if the relay rejects
   ///   it
   CompletableFuture<Void> announce(
-      Channel channel,
       Announce announce,
       BridgeTag tag,
       RelayExchange.Prover prover,
       byte[] binding,
       Runnable onWaitingFrame) {
-    channel
-        .eventLoop()
-        .execute(
-            () -> {
-              exchange = new RelayExchange(prover, binding);
-              onWaiting = onWaitingFrame;
-              channel.writeAndFlush(Unpooled.wrappedBuffer(announce.toBytes(tag)));
-              SslHandler tls = channel.pipeline().get(SslHandler.class);
-              if (tag.equals(BridgeTag.LIST)) {
-                exchange.expectList(); // it comes inside the outer TLS
-              } else if (tls != null && RelayKeyManager.hasShown(tls.engine())) {
-                tls.closeOutbound(); // no challenge will come
-              }
-            });
+    socket.execute(
+        () -> {
+          exchange = new RelayExchange(prover, binding);
+          onWaiting = onWaitingFrame;
+          send(announce.toBytes(tag));
+          OuterTls tls = outerTls;
+          if (tag.equals(BridgeTag.LIST)) {
+            exchange.expectList(); // it comes inside the outer TLS
+          } else if (tls != null && tls.hasProof()) {
+            socket.closeTlsOutput(); // no challenge will come
+          }
+        });
     return paired;
   }
 
@@ -118,26 +146,40 @@ final class RelayHandshake extends ByteToMessageDecoder {
   }
 
   @Override
-  protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out)
-      throws IOException {
+  public void onReceived(ByteBuf data) throws IOException {
+    try {
+      unread.discardReadBytes().writeBytes(data);
+    } finally {
+      data.release();
+    }
+    if (proxy != null) {
+      if (!proxy.read(unread)) {
+        return;
+      }
+      onConnected();
+    }
     if (exchange == null) {
-      readEarlyRejection(in);
+      readEarlyRejection();
       return;
     }
-    if (exchange.isPaired() || in.readableBytes() < exchange.nextLength()) {
-      return;
+    while (!paired.isDone() && unread.readableBytes() >= exchange.nextLength()) {
+      readMessage(exchange);
     }
-    byte[] answer = exchange.receive(ByteBufUtil.getBytes(in.readSlice(exchange.nextLength())));
+  }
+
+  private void readMessage(RelayExchange exchange) throws IOException {
+    byte[] answer = exchange.receive(take(exchange.nextLength()));
     if (answer.length > 0) {
-      context.writeAndFlush(Unpooled.wrappedBuffer(answer));
+      send(answer);
     }
     if (exchange.isWaiting()) {
       isQueued = exchange.isQueued();
       onWaiting.run();
     } else if (exchange.isPaired()) {
-      context.channel().config().setAutoRead(false);
+      socket.setReading(false);
       paired.complete(null);
     } else if (exchange.list() != null) {
+      socket.setReading(false);
       list = exchange.list();
       paired.complete(null);
     }
@@ -148,50 +190,43 @@ final class RelayHandshake extends ByteToMessageDecoder {
   }
 
   /// A relay that is full does not wait for the announce.
-  private static void readEarlyRejection(ByteBuf in) throws IOException {
-    if (in.readableBytes() >= Frame.LENGTH) {
-      byte[] frame = ByteBufUtil.getBytes(in.readSlice(Frame.LENGTH));
+  private void readEarlyRejection() throws IOException {
+    if (unread.readableBytes() >= Frame.LENGTH) {
+      byte[] frame = take(Frame.LENGTH);
       new RelayExchange(RelayHandshake::proveNothing, new byte[0]).receive(frame);
       throw new IOException("the relay answered before the announce");
     }
   }
 
+  /// What follows is not TLS, unless that ends in front of the relay (docs/protocol.md, section 6).
   @Override
-  public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
-    if (event instanceof SslHandshakeCompletionEvent handshake) {
-      if (handshake.isSuccess()) {
-        outerTls = OuterTls.of(context.pipeline().get(SslHandler.class));
-        ready.complete(null);
-      } else {
-        fail(handshake.cause());
-      }
-    } else if (event == SslCloseCompletionEvent.SUCCESS
-        && exchange != null
-        && endsAtRelay(context.pipeline().get(SslHandler.class))) {
-      exchange.endTls();
-      // The TLS handler has sent the endpoint's own close_notify. What follows is not TLS.
-      context.pipeline().remove(SslHandler.class);
-      context.flush();
+  public boolean onTlsEnd() throws IOException {
+    OuterTls tls = outerTls;
+    if (exchange == null || tls == null || !tls.endsAtRelay()) {
+      return false;
     }
-    super.userEventTriggered(context, event);
-    if (event == ChannelInputShutdownEvent.INSTANCE) {
-      fail(
-          new EOFException(
-              exchange == null
-                  ? "the relay closed the link during the TLS handshake"
-                  : "the relay closed the link"));
-      context.close();
-    }
+    exchange.endTls();
+    return true;
   }
 
   @Override
-  public void exceptionCaught(ChannelHandlerContext context, Throwable problem) {
-    fail(problem.getCause() instanceof IOException cause ? cause : problem);
-    context.close();
+  public void onInputEnd() throws IOException {
+    throw proxy != null
+        ? proxy.closed()
+        : new EOFException(
+            exchange == null
+                ? "the relay closed the link during the TLS handshake"
+                : "the relay closed the link");
   }
 
   @Override
-  public void channelInactive(ChannelHandlerContext context) {
+  public void onFailure(Throwable problem) {
+    fail(problem);
+    socket.close();
+  }
+
+  @Override
+  public void onClosed() {
     fail(new EOFException("the relay closed the link"));
   }
 

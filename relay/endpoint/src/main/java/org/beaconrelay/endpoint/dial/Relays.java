@@ -1,19 +1,14 @@
 package org.beaconrelay.endpoint.dial;
 
-import io.netty.channel.Channel;
-import io.netty.util.AttributeKey;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Instant;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -45,9 +40,6 @@ public final class Relays {
       Map<HostPort, HttpProxy> proxies,
       Map<HostPort, List<Replica>> known,
       Map<HostPort, PeerStatus> unknown) {}
-
-  /// Each link has the relay to which it leads.
-  static final AttributeKey<Replica> LEADS_TO = AttributeKey.valueOf("beacon-relay");
 
   private final EndpointObserver observer;
   private final Resolver resolver;
@@ -138,19 +130,5 @@ public final class Relays {
                 .map(Map.Entry::getValue))
         .sorted(Comparator.comparing(status -> status.peer().toString()))
         .toList();
-  }
-
-  // ---- links
-
-  /// The relay to which a link leads.
-  static Peer of(Channel link) {
-    return link.attr(LEADS_TO).get().peer();
-  }
-
-  /// The number of links to each relay.
-  public static SortedMap<Peer, Integer> count(Collection<Channel> links) {
-    SortedMap<Peer, Integer> counts = new TreeMap<>(Comparator.comparing(Peer::toString));
-    links.forEach(link -> counts.merge(of(link), 1, Integer::sum));
-    return counts;
   }
 }

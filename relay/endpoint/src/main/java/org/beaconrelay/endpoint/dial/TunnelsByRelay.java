@@ -1,35 +1,37 @@
 package org.beaconrelay.endpoint.dial;
 
-import io.netty.channel.Channel;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.beaconrelay.endpoint.net.OpenSockets;
+import org.beaconrelay.endpoint.status.EndpointStatus;
 import org.beaconrelay.endpoint.status.PeerStatus.Peer;
 
-/// The open tunnels of a bridge. No question here takes longer with thousands of them.
+/// The open tunnels of an endpoint. Counts and samples take no longer with thousands of them.
 ///
 /// **Thread:** any.
 public final class TunnelsByRelay {
   /// Each tunnel of the sample is a series of a metric.
   static final int SAMPLE_SIZE = 16;
 
-  private final SortedMap<Peer, Set<Channel>> tunnels =
+  private final SortedMap<Peer, Set<OpenTunnel>> tunnels =
       new TreeMap<>(Comparator.comparing(Peer::toString));
 
   /// @param tunnel counts until it is closed
-  public void add(Channel tunnel) {
-    Peer relay = Relays.of(tunnel);
+  public void add(OpenTunnel tunnel) {
+    Peer relay = tunnel.relay();
     synchronized (this) {
       tunnels.computeIfAbsent(relay, _ -> new LinkedHashSet<>()).add(tunnel);
     }
-    tunnel.closeFuture().addListener(_ -> remove(relay, tunnel));
+    tunnel.socket().whenClosed(() -> remove(tunnel));
   }
 
-  private synchronized void remove(Peer relay, Channel tunnel) {
-    Set<Channel> open = tunnels.get(relay);
+  public synchronized void remove(OpenTunnel tunnel) {
+    Peer relay = tunnel.relay();
+    Set<OpenTunnel> open = tunnels.get(relay);
     if (open != null && open.remove(tunnel) && open.isEmpty()) {
       tunnels.remove(relay);
     }
@@ -43,7 +45,35 @@ public final class TunnelsByRelay {
   }
 
   /// The oldest tunnels through each relay.
-  public synchronized List<Channel> sample() {
+  public synchronized List<OpenTunnel> sample() {
     return tunnels.values().stream().flatMap(open -> open.stream().limit(SAMPLE_SIZE)).toList();
+  }
+
+  public synchronized List<OpenTunnel> all() {
+    return tunnels.values().stream().flatMap(Set::stream).toList();
+  }
+
+  /// The round trips of those that have measured one.
+  public static List<EndpointStatus.RoundTrip> roundTrips(List<OpenTunnel> of) {
+    return of.stream()
+        .filter(tunnel -> tunnel.roundTripMs() >= 0)
+        .map(tunnel -> new EndpointStatus.RoundTrip(tunnel.relay(), tunnel.roundTripMs()))
+        .toList();
+  }
+
+  /// How the tunnels have agreed on their keys: the names of TLS, with the number of tunnels.
+  public SortedMap<String, Integer> countKeyExchanges() {
+    SortedMap<String, Integer> counts = new TreeMap<>();
+    all().forEach(tunnel -> counts.merge(tunnel.tls().keyExchange(), 1, Integer::sum));
+    return counts;
+  }
+
+  /// See [OpenSockets#awaitClosed].
+  public void awaitSharedClosed() {
+    OpenSockets.awaitClosed(
+        all().stream()
+            .filter(tunnel -> tunnel.link().version().isShared())
+            .map(OpenTunnel::socket)
+            .toList());
   }
 }

@@ -31,9 +31,9 @@ public interface Socket {
 
   boolean isReading();
 
-  /// Queues data until the next [#flush].
+  /// Queues data, until the next [#flush] at the latest.
   ///
-  /// @param data released by this method
+  /// @param data released by this method. What the flush leaves of a slice is copied.
   void write(ByteBuf data);
 
   void flush();
@@ -41,7 +41,7 @@ public interface Socket {
   /// Flushes, and runs a task when the kernel has taken all data, or the socket has failed.
   void whenWritten(Runnable task);
 
-  /// Turns false above `highBytes` of pending data, and true again below `lowBytes`.
+  /// Turns false at `highBytes` of pending data, and true again below `lowBytes`.
   boolean isWritable();
 
   void setWaterMarks(int lowBytes, int highBytes);

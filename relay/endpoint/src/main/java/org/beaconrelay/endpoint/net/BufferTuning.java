@@ -146,7 +146,7 @@ public final class BufferTuning {
       uncheckedSinceMs = socket.loop().nowMs();
     }
     uncheckedBytes += readBytes;
-    // Netty can read once more after it was told to stop, when the buffer is not locked.
+    // The buffer of a socket that is not read is not locked, and may have grown.
     if ((uncheckedBytes >= bytes / 4 || !socket.isReading()) && socket.isOpen()) {
       boolean isFast = socket.loop().nowMs() - uncheckedSinceMs < FAST_MS;
       transferBytes = isFast ? transferBytes + uncheckedBytes : 0;

@@ -10,7 +10,7 @@ public final class Buffers {
   /// With Netty's default allocator, the buffers of readers that stand still keep chunks of several
   /// times their size, which no budget sees. This one has few arenas and small caches, so its
   /// overhead does not grow with the number of processors.
-  static final ByteBufAllocator ALLOCATOR =
+  public static final ByteBufAllocator ALLOCATOR =
       new PooledByteBufAllocator(
           /* preferDirect= */ true,
           /* nHeapArena= */ 0,

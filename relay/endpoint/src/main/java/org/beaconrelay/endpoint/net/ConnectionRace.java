@@ -1,15 +1,17 @@
 package org.beaconrelay.endpoint.net;
 
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.EventLoop;
-import io.netty.util.concurrent.ScheduledFuture;
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.beaconrelay.endpoint.machine.Loop;
+import org.beaconrelay.endpoint.machine.Socket;
 import org.jspecify.annotations.Nullable;
 
 /// Connects to the first of several addresses that answers. An address that is silent does not hold
@@ -17,82 +19,79 @@ import org.jspecify.annotations.Nullable;
 /// section 5).
 ///
 /// **Thread:** its event loop. **Owns:** the connections until one of them is passed on.
-public final class ConnectionRace<A> {
-  private static final long HEAD_START_MS = 250;
+public final class ConnectionRace<A, S extends Socket> {
+  private static final Duration HEAD_START = Duration.ofMillis(250);
 
   /// Opens the connections of a race, and receives its result.
-  public interface Course<A> {
+  public interface Course<A, S> {
     /// Starts to connect, on the event loop of the race.
-    ChannelFuture connect(A address);
+    ///
+    /// @param result see [StreamSocket#connect]
+    /// @throws IOException if no socket can be created
+    S connect(A address, Consumer<@Nullable IOException> result) throws IOException;
 
     /// Takes the first connection. The others are closed.
-    void onConnected(A address, Channel connection);
+    void onConnected(A address, S connection);
 
     /// @param isLast whether all addresses have failed
-    void onFailure(A address, Throwable problem, boolean isLast);
+    void onFailure(A address, IOException problem, boolean isLast);
   }
 
-  private final EventLoop loop;
-  private final Course<A> course;
+  private final class Attempt {
+    final A address = untried.removeFirst();
+    @Nullable S socket;
+  }
+
+  private final Loop loop;
+  private final Course<A, S> course;
   private final Deque<A> untried;
-  private final List<ChannelFuture> running = new ArrayList<>();
-  private @Nullable ScheduledFuture<?> next;
-  private boolean over;
+  private final List<Attempt> running = new ArrayList<>();
+  private Loop.Scheduled next = () -> {};
 
   /// @param addresses at least one, the most promising first
-  public ConnectionRace(EventLoop loop, Collection<? extends A> addresses, Course<A> course) {
+  public ConnectionRace(Loop loop, Collection<? extends A> addresses, Course<A, S> course) {
     this.loop = loop;
     this.untried = new ArrayDeque<>(addresses);
     this.course = course;
   }
 
   public void start() {
-    if (over || untried.isEmpty()) {
+    if (untried.isEmpty()) {
       return;
     }
-    A address = untried.removeFirst();
-    ChannelFuture connecting = course.connect(address);
-    running.add(connecting);
-    next =
-        untried.isEmpty() ? null : loop.schedule(this::start, HEAD_START_MS, TimeUnit.MILLISECONDS);
-    connecting.addListener(
-        _ -> {
-          if (loop.inEventLoop()) {
-            finish(address, connecting);
-          } else { // Netty reports on a thread of its own that it could not create the socket
-            new ChannelLoop(loop).execute(() -> finish(address, connecting));
-          }
-        });
+    Attempt attempt = new Attempt();
+    running.add(attempt);
+    next = untried.isEmpty() ? () -> {} : loop.schedule(HEAD_START, this::start);
+    try {
+      attempt.socket = course.connect(attempt.address, problem -> finish(attempt, problem));
+    } catch (IOException e) {
+      loop.execute(() -> finish(attempt, e));
+    }
   }
 
-  private void finish(A address, ChannelFuture connecting) {
-    running.remove(connecting);
-    if (over) {
-      close(connecting);
-    } else if (connecting.isSuccess()) {
+  private void finish(Attempt attempt, @Nullable IOException problem) {
+    if (!running.remove(attempt)) {
+      return;
+    }
+    if (problem == null) {
       stop();
-      course.onConnected(address, connecting.channel());
+      course.onConnected(attempt.address, requireNonNull(attempt.socket));
     } else {
-      over = untried.isEmpty() && running.isEmpty();
-      course.onFailure(address, connecting.cause(), over);
-      if (next != null && next.cancel(false)) {
-        start();
-      }
+      course.onFailure(attempt.address, problem, untried.isEmpty() && running.isEmpty());
+      next.cancel();
+      start();
     }
   }
 
   /// Closes all connections that were not passed on. Idempotent.
   public void stop() {
-    over = true;
-    if (next != null) {
-      next.cancel(false);
-    }
-    List.copyOf(running).forEach(ConnectionRace::close);
-  }
-
-  private static void close(ChannelFuture connecting) {
-    if (connecting.channel().isOpen()) {
-      connecting.channel().close();
+    next.cancel();
+    untried.clear();
+    while (!running.isEmpty()) {
+      S socket = running.removeLast().socket;
+      if (socket != null) {
+        socket.close();
+      }
     }
   }
 }

@@ -1,8 +1,5 @@
 package org.beaconrelay.endpoint.net;
 
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelException;
-import io.netty.channel.unix.UnixChannel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,10 +24,9 @@ public final class DescriptorReserve {
 
   /// Checks a new socket at once, because a burst creates many before any of them connects.
   ///
-  /// @throws ChannelException if the socket has taken a reserved descriptor; the socket is then
-  ///   closed
-  public Channel check(UnixChannel created) {
-    int needed = created.fd().intValue() + reserved;
+  /// @throws IOException if the socket has taken a reserved descriptor; the socket is then closed
+  public Descriptor check(Descriptor created) throws IOException {
+    int needed = created.intValue() + reserved;
     try {
       if (needed >= limit) {
         limit = readLimit(); // prlimit(1) can raise it at any time
@@ -40,8 +36,8 @@ public final class DescriptorReserve {
       }
       return created;
     } catch (IOException e) {
-      created.unsafe().closeForcibly();
-      throw new ChannelException(e);
+      created.close();
+      throw e;
     }
   }
 

@@ -1,11 +1,8 @@
 package org.beaconrelay.endpoint.net;
 
 import io.netty.channel.ChannelException;
-import io.netty.channel.ConnectTimeoutException;
-import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.NotSslRecordException;
 import java.io.FileNotFoundException;
-import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
@@ -38,13 +35,11 @@ public final class ErrorText {
     String message = problem.getMessage();
     return switch (problem) {
       case UnknownHostException _ -> "no such host";
-      case SocketTimeoutException _, ConnectTimeoutException _ -> "no answer in time";
+      case SocketTimeoutException _ -> "no answer in time";
       // Netty gives these two no message, or only the address.
       case NoRouteToHostException _ -> "no route to the host";
       case FileNotFoundException _ -> "no such socket";
-      // Netty adds the address to the message of the cause.
-      case ConnectException _ when problem.getCause() instanceof ConnectException refused ->
-          of(refused);
+
       case ChannelException _ when problem.getCause() != null -> of(problem.getCause());
       case FileSystemException e when e.getReason() != null -> e.getReason();
       case ClosedChannelException _ -> "the connection was closed";
@@ -52,13 +47,6 @@ public final class ErrorText {
       case SSLException _ when message != null -> ofTls(message);
       default -> message == null ? problem.getClass().getSimpleName() : ofSystemCall(message);
     };
-  }
-
-  /// Unwraps a TLS error from Netty's [DecoderException].
-  public static Throwable withoutDecoder(Throwable problem) {
-    return problem instanceof DecoderException && problem.getCause() != null
-        ? problem.getCause()
-        : problem;
   }
 
   /// Returns the text of strerror(3), as other messages have it.

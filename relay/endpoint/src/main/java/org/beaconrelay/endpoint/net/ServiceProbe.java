@@ -1,8 +1,8 @@
 package org.beaconrelay.endpoint.net;
 
-import io.netty.channel.Channel;
 import java.io.IOException;
 import java.time.Duration;
+import org.beaconrelay.endpoint.machine.Socket;
 import org.beaconrelay.endpoint.session.RefuseReason;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 
@@ -47,5 +47,5 @@ public interface ServiceProbe {
   /// Ends the tunnel.
   void retire();
 
-  Channel channel();
+  Socket socket();
 }

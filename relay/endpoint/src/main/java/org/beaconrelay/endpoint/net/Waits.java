@@ -6,6 +6,7 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +44,23 @@ public final class Waits {
     long dueNs = System.nanoTime() + (atMost.isZero() ? FOREVER : atMost).toNanos();
     while (!condition.getAsBoolean() && System.nanoTime() - dueNs < 0) {
       Thread.sleep(POLL_INTERVAL);
+    }
+  }
+
+  /// Waits for a step of a stop, which an interrupt must not skip. The thread keeps its interrupt
+  /// flag.
+  static void uninterruptibly(CountDownLatch done, Duration atMost) {
+    long dueNs = System.nanoTime() + atMost.toNanos();
+    boolean wasInterrupted = false;
+    while (done.getCount() > 0 && System.nanoTime() - dueNs < 0) {
+      try {
+        boolean _ = done.await(dueNs - System.nanoTime(), TimeUnit.NANOSECONDS);
+      } catch (InterruptedException _) {
+        wasInterrupted = true;
+      }
+    }
+    if (wasInterrupted) {
+      Thread.currentThread().interrupt();
     }
   }
 

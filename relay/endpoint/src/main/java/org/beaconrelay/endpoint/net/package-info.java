@@ -1,7 +1,6 @@
-/// Sockets and event loops: the interfaces of `machine` implemented with Netty, and workarounds for
-/// Netty.
+/// Sockets and event loops: the interfaces of `machine` on descriptors that Netty's loops watch.
 ///
-/// May use: `tunnel`, `session`, `machine`, `protocol`, Netty.
+/// May use: `tunnel`, `session`, `machine`, `watch`, `protocol`, Netty.
 @NullMarked
 package org.beaconrelay.endpoint.net;
 

@@ -187,7 +187,7 @@ public final class LocalSocket {
     if (inputEnded) {
       data.release();
     } else if (peer == null) {
-      early.add(data); // Netty can read once more after it was told to stop
+      early.add(data); // its tunnel has just let go of it
     } else if (closesAfterAnswer) {
       data.release();
       reset(ResetReason.NO_TUNNEL);

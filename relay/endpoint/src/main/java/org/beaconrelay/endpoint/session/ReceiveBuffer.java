@@ -52,10 +52,7 @@ final class ReceiveBuffer {
   /// @param data a slice of what a tunnel has read; released by this buffer
   /// @param isTakenAtOnce whether the socket takes data at the moment
   void add(ByteBuf data, boolean isTakenAtOnce) {
-    if (isTakenAtOnce
-        && queue.isEmpty()
-        && !budget.isCrowded()
-        && (!holdsMemory() || !Slices.isWasteful(data))) {
+    if (isTakenAtOnce && queue.isEmpty() && !budget.isCrowded()) {
       append(data);
       return;
     }

@@ -12,6 +12,13 @@ final class SessionSocket implements LocalSocket.Peer {
 
   private static final int MAX_WRITE_BYTES = 1 << 16;
 
+  /// About what a tunnel reads in one turn, so that none of it is copied for a reader that keeps
+  /// up.
+  private static final int TRANSFER_WRITE_BYTES = 1 << 18;
+
+  /// A reader that has taken this much does not stand still.
+  private static final int TRANSFER_BYTES = 1 << 20;
+
   final LocalSocket local;
   private final Session session;
   private final Connection connection;
@@ -35,9 +42,10 @@ final class SessionSocket implements LocalSocket.Peer {
 
   private long writeBytes() {
     Holding holding = connection.receiving.holding();
-    return holding.isAmple()
-        ? MAX_WRITE_BYTES
-        : Math.min(MAX_WRITE_BYTES, holding.equalPart(WRITE_BYTES));
+    if (!holding.isAmple()) {
+      return Math.min(MAX_WRITE_BYTES, holding.equalPart(WRITE_BYTES));
+    }
+    return local.writtenBytes() < TRANSFER_BYTES ? MAX_WRITE_BYTES : TRANSFER_WRITE_BYTES;
   }
 
   long pendingBytes() {

@@ -1,13 +1,11 @@
 package org.beaconrelay.endpoint.status;
 
-import io.netty.channel.Channel;
-import io.netty.channel.group.ChannelGroup;
-import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.util.concurrent.GlobalEventExecutor;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import org.beaconrelay.endpoint.machine.Socket;
 import org.beaconrelay.endpoint.status.PeerStatus.Peer;
 import org.beaconrelay.endpoint.status.PeerStatus.State;
 
@@ -22,7 +20,7 @@ public final class Reachability {
   private final Peer peer;
   private final EndpointObserver observer;
   private final LongSupplier clockNs;
-  private final ChannelGroup links = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+  private final Set<Socket> links = ConcurrentHashMap.newKeySet();
 
   private State state = State.UNTRIED;
   private Instant since = Instant.now();
@@ -50,11 +48,6 @@ public final class Reachability {
     return new PeerStatus(peer, state, since, links.size(), problem);
   }
 
-  /// The links that are open.
-  public List<Channel> links() {
-    return List.copyOf(links);
-  }
-
   /// The time since the last change.
   synchronized Duration age() {
     return Duration.ofNanos(clockNs.getAsLong() - sinceNs);
@@ -76,12 +69,14 @@ public final class Reachability {
   }
 
   /// @param link counts until [#onLinkClosed], or until it is closed
-  public void onLinkOpened(Channel link) {
-    links.add(link);
+  public void onLinkOpened(Socket link) {
+    if (links.add(link)) {
+      link.whenClosed(() -> links.remove(link));
+    }
     onConnected();
   }
 
-  public void onLinkClosed(Channel link) {
+  public void onLinkClosed(Socket link) {
     links.remove(link);
   }
 

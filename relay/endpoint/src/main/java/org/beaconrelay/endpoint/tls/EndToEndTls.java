@@ -1,14 +1,12 @@
 package org.beaconrelay.endpoint.tls;
 
-import io.netty.channel.Channel;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OpenSslContextOption;
 import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.internal.tcnative.SSL;
-import io.netty.util.AttributeKey;
 import java.io.EOFException;
 import java.io.IOException;
 import java.security.cert.Certificate;
@@ -16,11 +14,9 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Collection;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
@@ -37,12 +33,6 @@ public final class EndToEndTls {
   /// Safe as long as X25519 or ML-KEM-768 is, so also against quantum computers. BoringSSL prefers
   /// it, and Netty offers it first.
   public static final String POST_QUANTUM = "X25519MLKEM768";
-
-  private static final AttributeKey<String> KEY_EXCHANGE =
-      AttributeKey.valueOf("beacon-key-exchange");
-
-  /// The name of its handler in the pipeline of a link, which can have an outer TLS too.
-  public static final String HANDLER = "end-to-end-tls";
 
   /// Long enough for a lost packet or two on a slow path. Short enough to try several silent
   /// counterparts while a caller waits 30 s.
@@ -116,68 +106,35 @@ public final class EndToEndTls {
     }
   }
 
-  /// The certificate that the peer has shown.
-  ///
-  /// @throws IOException if the handshake is not done
-  public static X509Certificate peerOf(Channel channel) throws IOException {
-    SslHandler tls = (SslHandler) channel.pipeline().get(HANDLER);
-    if (tls == null) {
-      throw new EOFException("the peer closed the link");
-    }
-    return (X509Certificate) tls.engine().getSession().getPeerCertificates()[0];
-  }
-
-  /// Sets the [CertificateExpiry] of a tunnel after its handshake, on its event loop.
-  public Instant recordExpiry(Channel channel) throws IOException {
-    X509Certificate peer = peerOf(channel);
-    SSLSession session = ((SslHandler) channel.pipeline().get(HANDLER)).engine().getSession();
-    Certificate[] shown = session.getLocalCertificates(); // null if a bridge has not asked for it
-    Instant expiry =
-        Stream.of(bridgeCa, peer, shown == null ? expiring : (X509Certificate) shown[0])
-            .map(certificate -> certificate.getNotAfter().toInstant())
-            .min(Instant::compareTo)
-            .orElseThrow();
-    CertificateExpiry.set(channel, expiry);
-    return expiry;
-  }
-
-  /// How tunnels have agreed on their keys: the names of TLS, with the number of tunnels.
-  public static SortedMap<String, Integer> countKeyExchanges(Collection<Channel> tunnels) {
-    SortedMap<String, Integer> counts = new TreeMap<>();
-    for (Channel tunnel : tunnels) {
-      String name = tunnel.attr(KEY_EXCHANGE).get();
-      if (name != null) {
-        counts.merge(name, 1, Integer::sum);
-      }
-    }
-    return counts;
-  }
-
   /// The time limit of the handshake.
   public Duration timeout() {
     return timeout;
   }
 
-  /// Creates the handler that performs the handshake as soon as it is in the pipeline. Then call
-  /// [#check].
-  public SslHandler newHandler(Channel channel) {
-    SslHandler handler = context.newHandler(channel.alloc());
-    SSL.setOptions(sslOf(handler), SSL.SSL_OP_NO_TICKET); // Netty enables them for each connection
-    handler.setHandshakeTimeoutMillis(0); // DialledLink has the time limit
-    return handler;
+  /// Creates the engine of a tunnel. After its handshake, call [#check].
+  public SSLEngine newEngine(ByteBufAllocator allocator) {
+    SSLEngine engine = TlsContexts.engineOf(context.newHandler(allocator));
+    SSL.setOptions(sslOf(engine), SSL.SSL_OP_NO_TICKET); // Netty enables them for each connection
+    return engine;
   }
 
-  /// BoringSSL's own object, which is only valid on the channel's event loop.
-  private static long sslOf(SslHandler handler) {
-    return ((ReferenceCountedOpenSslEngine) handler.engine()).sslPointer();
+  /// BoringSSL's own object, which is only valid on the loop of the link.
+  private static long sslOf(SSLEngine engine) {
+    return ((ReferenceCountedOpenSslEngine) engine).sslPointer();
   }
 
-  /// Checks the finished handshake of a tunnel, on its event loop.
+  /// What a handshake has established.
   ///
-  /// @return the protocol that the peers have agreed on
+  /// @param expiry when the first certificate expires: that of either end, or the bridge CA
+  /// @param keyExchange by its name in TLS
+  public record Agreement(
+      TunnelVersion version, X509Certificate peer, Instant expiry, String keyExchange) {}
+
+  /// Checks the finished handshake of a tunnel, on its loop.
+  ///
   /// @throws IOException if the peer's certificate was not checked, or it speaks another protocol
-  public static TunnelVersion check(Channel tunnel, SslHandler handler) throws IOException {
-    long ssl = sslOf(handler);
+  public Agreement check(SSLEngine engine) throws IOException {
+    long ssl = sslOf(engine);
     if (ssl == 0) {
       throw new EOFException("the peer closed the link");
     }
@@ -186,14 +143,25 @@ public final class EndToEndTls {
           "the peer resumed a TLS session, which skips the check of certificates");
     }
     TunnelVersion version =
-        TunnelVersion.ofAlpn(handler.applicationProtocol())
+        TunnelVersion.ofAlpn(engine.getApplicationProtocol())
             .orElseThrow(
                 () -> new IOException("the peer speaks another version of the tunnel protocol"));
+    SSLSession session = engine.getSession();
+    X509Certificate peer = (X509Certificate) session.getPeerCertificates()[0];
+    Certificate[] shown = session.getLocalCertificates(); // null if a bridge has not asked for it
+    Instant expiry =
+        Stream.of(bridgeCa, peer, shown == null ? expiring : (X509Certificate) shown[0])
+            .map(certificate -> certificate.getNotAfter().toInstant())
+            .min(Instant::compareTo)
+            .orElseThrow();
+    return new Agreement(version, peer, expiry, keyExchangeOf(ssl));
+  }
+
+  private static String keyExchangeOf(long ssl) throws IOException {
     try {
-      tunnel.attr(KEY_EXCHANGE).set(SSL.getGroupName(ssl));
+      return SSL.getGroupName(ssl);
     } catch (Exception e) { // by its signature; it fails only without a connection
       throw new IOException("TLS does not tell its key exchange: " + e.getMessage(), e);
     }
-    return version;
   }
 }

@@ -8,8 +8,10 @@ import io.netty.handler.ssl.OpenSslContextOption;
 import io.netty.handler.ssl.OpenSslSessionContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import org.beaconrelay.client.RelayLink;
 import org.jspecify.annotations.Nullable;
@@ -58,5 +60,11 @@ public final class TlsContexts {
             .build();
     ((OpenSslSessionContext) context.sessionContext()).setSessionCacheEnabled(false);
     return context;
+  }
+
+  /// Only the engine of a handler takes several records in one call, and parts of one. The handler
+  /// itself is not used.
+  public static SSLEngine engineOf(SslHandler handler) {
+    return handler.engine();
   }
 }

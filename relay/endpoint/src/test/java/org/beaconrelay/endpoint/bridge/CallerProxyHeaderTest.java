@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
@@ -19,9 +18,7 @@ final class CallerProxyHeaderTest {
   private static String header(int version, String caller) {
     CallerProxyHeader header =
         new CallerProxyHeader(version, address -> !address.getHostAddress().startsWith("10.9."));
-    EmbeddedChannel service = new EmbeddedChannel();
-    header.send(service, header.check(new InetSocketAddress(caller, 50_000)));
-    ByteBuf sent = service.readOutbound();
+    ByteBuf sent = header.header(header.check(new InetSocketAddress(caller, 50_000)), null);
     try {
       return sent.toString(ISO_8859_1);
     } finally {

@@ -2,14 +2,6 @@ package org.beaconrelay.endpoint.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.bootstrap.Bootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.channel.unix.Errors;
 import java.io.IOException;
@@ -24,13 +16,20 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.beaconrelay.endpoint.net.ChannelLoop;
+import org.beaconrelay.endpoint.RecordingObserver;
+import org.beaconrelay.endpoint.machine.Socket;
 import org.beaconrelay.endpoint.net.ConnectionRace;
-import org.beaconrelay.endpoint.net.EndpointLoops;
 import org.beaconrelay.endpoint.net.ErrorText;
+import org.beaconrelay.endpoint.net.IoLoop;
+import org.beaconrelay.endpoint.net.IoLoops;
+import org.beaconrelay.endpoint.net.MemorySocket;
+import org.beaconrelay.endpoint.net.PlainSocket;
+import org.beaconrelay.endpoint.net.RealSockets;
+import org.beaconrelay.endpoint.status.EventRecord;
 import org.beaconrelay.testing.Patience;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,56 +44,54 @@ final class ConnectQueueTest {
   private static final SocketAddress V6 = new InetSocketAddress(InetAddress.ofLiteral("::1"), 1);
 
   @TempDir private Path folder;
-  private final EventLoopGroup loops = EndpointLoops.start("connects");
-  private final ChannelLoop loop = new ChannelLoop(loops.next());
+  private final IoLoops loops = IoLoops.start("connects");
+  private final IoLoop loop = loops.next();
   private final AtomicInteger tries = new AtomicInteger();
-  private ConnectQueue queue = new ConnectQueue(loop, LONG_MS);
+  private ConnectQueue<Socket> queue = new ConnectQueue<>(loop, LONG_MS);
+
+  private interface Dial {
+    Socket connect(SocketAddress address, Consumer<@Nullable IOException> done) throws IOException;
+  }
 
   @AfterEach
   void stop() {
-    EndpointLoops.stop(loops);
+    loops.stop();
   }
 
-  private CompletableFuture<String> connect(
-      Function<SocketAddress, ChannelFuture> how, SocketAddress... addresses) {
+  private CompletableFuture<String> connect(Dial how, SocketAddress... addresses) {
     CompletableFuture<String> result = new CompletableFuture<>();
-    ConnectionRace.Course<SocketAddress> course =
+    ConnectionRace.Course<SocketAddress, Socket> course =
         new ConnectionRace.Course<>() {
           @Override
-          public ChannelFuture connect(SocketAddress address) {
+          public Socket connect(SocketAddress address, Consumer<@Nullable IOException> done)
+              throws IOException {
             tries.incrementAndGet();
-            return how.apply(address);
+            return how.connect(address, done);
           }
 
           @Override
-          public void onConnected(SocketAddress address, Channel connection) {
+          public void onConnected(SocketAddress address, Socket connection) {
             result.complete(CONNECTED);
           }
 
           @Override
-          public void onFailure(SocketAddress address, Throwable problem, boolean isLast) {
+          public void onFailure(SocketAddress address, IOException problem, boolean isLast) {
             result.complete(ErrorText.of(problem));
           }
         };
-    ConnectQueue current = queue;
+    ConnectQueue<Socket> current = queue;
     loop.execute(() -> current.connect(List.of(addresses), course));
     return result;
   }
 
   private CompletableFuture<String> connectToSocket() {
-    Function<SocketAddress, ChannelFuture> unix =
-        address ->
-            new Bootstrap()
-                .group(loop.netty())
-                .channel(EpollDomainSocketChannel.class)
-                .handler(
-                    new ChannelInboundHandlerAdapter() {
-                      @Override
-                      public void exceptionCaught(ChannelHandlerContext context, Throwable reset) {
-                        context.close(); // the service ends without accepting it
-                      }
-                    })
-                .connect(address);
+    Dial unix =
+        (address, done) -> {
+          PlainSocket socket =
+              RealSockets.open(loop, address, new EventRecord(new RecordingObserver()));
+          socket.connect(address, RealSockets.PATIENCE, done);
+          return socket;
+        };
     return connect(unix, new DomainSocketAddress(folder + "/socket"));
   }
 
@@ -107,11 +104,16 @@ final class ConnectQueueTest {
     return service;
   }
 
-  private static ChannelFuture failWith(int errno) {
+  private Socket answer(Consumer<@Nullable IOException> done, @Nullable IOException problem) {
+    loop.execute(() -> done.accept(problem));
+    return new MemorySocket();
+  }
+
+  private Socket failWith(Consumer<@Nullable IOException> done, int errno) {
     try {
       Errors.handleConnectErrno("connect", -errno);
     } catch (IOException e) {
-      return new EmbeddedChannel().newFailedFuture(e);
+      return answer(done, e);
     }
     throw new AssertionError("not an error: " + errno);
   }
@@ -133,16 +135,16 @@ final class ConnectQueueTest {
 
   @Test
   void onlyTheOldestTriesAgain() throws Exception {
-    CompletableFuture<String> _ = connect(_ -> failWith(EADDRNOTAVAIL), V4);
+    CompletableFuture<String> _ = connect((_, done) -> failWith(done, EADDRNOTAVAIL), V4);
     Patience.until(Duration.ofSeconds(20), "it waits", () -> tries.get() > 1);
     AtomicInteger ofNewer = new AtomicInteger();
 
     for (int i = 0; i < 100; i++) {
       CompletableFuture<String> _ =
           connect(
-              _ -> {
+              (_, done) -> {
                 ofNewer.incrementAndGet();
-                return failWith(EADDRNOTAVAIL);
+                return failWith(done, EADDRNOTAVAIL);
               },
               V4);
     }
@@ -154,7 +156,7 @@ final class ConnectQueueTest {
   @Test
   void aQueueThatStaysFullIsNamed() throws Exception {
     try (ServerSocketChannel _ = fullService()) {
-      queue = new ConnectQueue(loop, 20);
+      queue = new ConnectQueue<>(loop, 20);
       assertThat(connectToSocket().get()).contains("its queue is full. Raise the backlog");
     }
   }
@@ -167,20 +169,23 @@ final class ConnectQueueTest {
 
   @Test
   void aLackOfPortsIsNamedEvenIfAnotherAddressRefuses() throws Exception {
-    queue = new ConnectQueue(loop, 20);
-    assertThat(connect(to -> failWith(to.equals(V4) ? EADDRNOTAVAIL : ECONNREFUSED), V4, V6).get())
+    queue = new ConnectQueue<>(loop, 20);
+    assertThat(
+            connect(
+                    (to, done) -> failWith(done, to.equals(V4) ? EADDRNOTAVAIL : ECONNREFUSED),
+                    V4,
+                    V6)
+                .get())
         .contains("no free port. Widen net.ipv4.ip_local_port_range");
   }
 
   @Test
   void anIpv6AddressLacksPortsOnlyIfItHasWorked() throws Exception {
-    Function<SocketAddress, ChannelFuture> how =
-        to -> failWith(to.equals(V6) ? EADDRNOTAVAIL : ECONNREFUSED);
+    Dial how = (to, done) -> failWith(done, to.equals(V6) ? EADDRNOTAVAIL : ECONNREFUSED);
     assertThat(connect(how, V6, V4).get()).isEqualTo("connection refused");
 
-    queue = new ConnectQueue(loop, 20);
-    assertThat(connect(_ -> new EmbeddedChannel().newSucceededFuture(), V6).get())
-        .isEqualTo(CONNECTED);
+    queue = new ConnectQueue<>(loop, 20);
+    assertThat(connect((_, done) -> answer(done, null), V6).get()).isEqualTo(CONNECTED);
     assertThat(connect(how, V6, V4).get()).contains("no free port");
   }
 }

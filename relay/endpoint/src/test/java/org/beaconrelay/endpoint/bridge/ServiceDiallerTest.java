@@ -2,16 +2,7 @@ package org.beaconrelay.endpoint.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.bootstrap.Bootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelException;
-import io.netty.channel.ChannelFactory;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ClosedChannelException;
@@ -28,11 +19,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.beaconrelay.endpoint.RecordingObserver;
 import org.beaconrelay.endpoint.net.ConnectionRace;
-import org.beaconrelay.endpoint.net.EndpointLoops;
 import org.beaconrelay.endpoint.net.ErrorText;
+import org.beaconrelay.endpoint.net.IoLoop;
+import org.beaconrelay.endpoint.net.IoLoops;
+import org.beaconrelay.endpoint.net.PlainSocket;
 import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.beaconrelay.endpoint.status.EventRecord;
 import org.beaconrelay.testing.Patience;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,13 +40,13 @@ final class ServiceDiallerTest {
 
   @TempDir private Path folder;
 
-  private final EventLoopGroup loops = EndpointLoops.start("checks");
+  private final IoLoops loops = IoLoops.start("checks");
   private final AtomicLong nowNs = new AtomicLong();
   private final AtomicInteger accepted = new AtomicInteger();
 
   @AfterEach
   void stop() {
-    EndpointLoops.stop(loops);
+    loops.stop();
   }
 
   private ServerSocketChannel startService(Path path) throws IOException {
@@ -76,8 +70,8 @@ final class ServiceDiallerTest {
     return server;
   }
 
-  private void checkForADay(Path path) throws InterruptedException {
-    EventLoop loop = loops.next();
+  private void checkForADay(Path path) {
+    IoLoop loop = loops.next();
     ServiceDialler service =
         new ServiceDialler(
             new NamedService("", new ServiceAddress.Unix(path.toString())),
@@ -91,39 +85,31 @@ final class ServiceDiallerTest {
         time = time.plus(CHECK_INTERVAL)) {
       nowNs.addAndGet(CHECK_INTERVAL.toNanos());
       service.check(loop);
-      loop.submit(() -> {}).sync(); // it connects, which takes no time with a Unix socket
-      loop.submit(() -> {}).sync(); // it closes the connection
+      loop.await(() -> {}); // it connects, which takes no time with a Unix socket
+      loop.await(() -> {}); // it closes the connection
     }
     assertThat(service.status().isConnected()).isTrue();
   }
 
-  /// Netty reports this failure on another thread. The result changes a session, so it must arrive
-  /// on the session's loop.
+  /// The result changes a session, so it must arrive on the session's loop.
   @Test
   void aSocketThatCannotBeCreatedFailsOnTheLoop() throws Exception {
-    EventLoop loop = loops.next();
+    IoLoop loop = loops.next();
     CompletableFuture<String> failure = new CompletableFuture<>();
-    ConnectionRace.Course<String> course =
+    ConnectionRace.Course<String, PlainSocket> course =
         new ConnectionRace.Course<>() {
           @Override
-          public ChannelFuture connect(String address) {
-            ChannelFactory<Channel> none =
-                () -> {
-                  throw new ChannelException(new IOException("too many open files"));
-                };
-            return new Bootstrap()
-                .group(loop)
-                .channelFactory(none)
-                .handler(new ChannelInboundHandlerAdapter())
-                .connect(InetAddress.getLoopbackAddress(), 1);
+          public PlainSocket connect(String address, Consumer<@Nullable IOException> result)
+              throws IOException {
+            throw new IOException("too many open files");
           }
 
           @Override
-          public void onConnected(String address, Channel connection) {}
+          public void onConnected(String address, PlainSocket connection) {}
 
           @Override
-          public void onFailure(String address, Throwable problem, boolean isLast) {
-            failure.complete(loop.inEventLoop() ? ErrorText.of(problem) : "on another thread");
+          public void onFailure(String address, IOException problem, boolean isLast) {
+            failure.complete(loop.isCurrent() ? ErrorText.of(problem) : "on another thread");
           }
         };
     loop.execute(new ConnectionRace<>(loop, List.of("a"), course)::start);

@@ -1,18 +1,16 @@
 package org.beaconrelay.endpoint.broker;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.channel.Channel;
-import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import org.beaconrelay.endpoint.RecordingObserver;
-import org.beaconrelay.endpoint.net.EndpointLoops;
+import org.beaconrelay.endpoint.net.IoLoop;
+import org.beaconrelay.endpoint.net.IoLoops;
 import org.junit.jupiter.api.Test;
 
 final class CallerListenerTest {
@@ -20,19 +18,19 @@ final class CallerListenerTest {
 
   @Test
   void acceptsAllWaitingCallersInOneTurnOfABusyLoop() throws Exception {
-    EventLoopGroup loops = EndpointLoops.start("test-listener");
-    EventLoop loop = loops.next();
+    IoLoops loops = IoLoops.start("test-listener");
+    IoLoop loop = loops.next();
     AtomicInteger accepted = new AtomicInteger();
     CompletableFuture<Integer> afterFirstTurn = new CompletableFuture<>();
-    Consumer<Channel> onCaller =
-        caller -> {
-          caller.unsafe().closeForcibly();
+    CallerListener.Callers onCaller =
+        (caller, _) -> {
+          caller.close();
           accepted.incrementAndGet();
           loop.execute(() -> afterFirstTurn.complete(accepted.get()));
         };
     try {
       InetAddress host = InetAddress.getLoopbackAddress();
-      Channel listener =
+      CallerListener listener =
           CallerListener.bind(
               loop,
               new InetSocketAddress(host, 0),
@@ -40,8 +38,8 @@ final class CallerListenerTest {
               SocketAccess.DEFAULT,
               onCaller,
               new RecordingObserver());
-      listener.config().setAutoRead(true);
-      int port = ((InetSocketAddress) listener.localAddress()).getPort();
+      listener.socket.start();
+      int port = requireNonNull(listener.socket.address()).getPort();
       loop.submit(
               () -> {
                 for (int i = 0; i < CALLERS; i++) {
@@ -52,7 +50,7 @@ final class CallerListenerTest {
           .get();
       assertThat(afterFirstTurn.get()).isEqualTo(CALLERS);
     } finally {
-      EndpointLoops.stop(loops);
+      loops.stop();
     }
   }
 }

@@ -3,8 +3,6 @@ package org.beaconrelay.endpoint.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.netty.channel.Channel;
-import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -16,7 +14,8 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.stream.Stream;
 import org.beaconrelay.endpoint.RecordingObserver;
-import org.beaconrelay.endpoint.net.EndpointLoops;
+import org.beaconrelay.endpoint.net.IoLoop;
+import org.beaconrelay.endpoint.net.IoLoops;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,7 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What a broker does to the files at the path of a Unix domain socket.
 final class SocketFileTest {
-  private final EventLoopGroup loops = EndpointLoops.start("test-socket");
+  private final IoLoops loops = IoLoops.start("test-socket", 1);
+  private final IoLoop loop = loops.next();
 
   @TempDir private Path folder;
   private Path path;
@@ -36,16 +36,16 @@ final class SocketFileTest {
 
   @AfterEach
   void stop() {
-    EndpointLoops.stop(loops);
+    loops.stop();
   }
 
-  private Channel listen(SocketAccess access) throws IOException {
+  private CallerListener listen(SocketAccess access) throws IOException {
     return CallerListener.bind(
-        loops,
+        loop,
         UnixDomainSocketAddress.of(path),
         false,
         access,
-        caller -> caller.unsafe().closeForcibly(),
+        (caller, _) -> caller.close(),
         new RecordingObserver());
   }
 
@@ -100,31 +100,32 @@ final class SocketFileTest {
     ServerSocketChannel.open(StandardProtocolFamily.UNIX)
         .bind(UnixDomainSocketAddress.of(path))
         .close(); // the JDK leaves the file
-    Channel listener = listen(SocketAccess.DEFAULT);
+    CallerListener listener = listen(SocketAccess.DEFAULT);
     assertAnswers();
     assertIsAlone();
-    listener.close().sync();
+    listener.close();
     assertThat(path).doesNotExist();
   }
 
   @Test
   void keepsTheSocketOfItsSuccessor() throws Exception {
-    Channel old = listen(SocketAccess.DEFAULT);
+    CallerListener old = listen(SocketAccess.DEFAULT);
     Files.delete(path);
-    Channel successor = listen(SocketAccess.DEFAULT);
-    old.close().sync();
+    CallerListener successor = listen(SocketAccess.DEFAULT);
+    old.close();
+    loop.await(() -> {}); // the socket closes
     assertAnswers();
-    successor.close().sync();
+    successor.close();
   }
 
   @Test
   void leavesASocketWithALongPathToItsSuccessor() throws Exception {
     Path deep = folder.resolve("d".repeat(103 - folder.toString().length()));
     path = Files.createDirectory(deep).resolve("s");
-    Channel old = listen(SocketAccess.DEFAULT);
+    CallerListener old = listen(SocketAccess.DEFAULT);
     assertAnswers();
-    CallerListener.leave(old);
-    old.closeFuture().sync();
+    old.leave();
+    loop.await(() -> {}); // the socket closes
     assertThat(path).exists();
   }
 

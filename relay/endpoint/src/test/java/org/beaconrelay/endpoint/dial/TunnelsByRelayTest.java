@@ -2,34 +2,51 @@ package org.beaconrelay.endpoint.dial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.channel.Channel;
-import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
+import org.beaconrelay.endpoint.Identities;
+import org.beaconrelay.endpoint.machine.ManualLoop;
+import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.endpoint.net.MemorySocket;
+import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.junit.jupiter.api.Test;
 
 final class TunnelsByRelayTest {
+  private static final EndToEndTls.Agreement TLS =
+      new EndToEndTls.Agreement(
+          TunnelVersion.V3,
+          Identities.make().broker().certificate(),
+          Instant.EPOCH,
+          EndToEndTls.POST_QUANTUM);
+
+  private final ManualLoop loop = new ManualLoop();
   private final TunnelsByRelay tunnels = new TunnelsByRelay();
 
-  private Channel open(int port) {
-    Channel tunnel = new EmbeddedChannel();
+  private OpenTunnel open(int port) {
+
     InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
-    tunnel.attr(Relays.LEADS_TO).set(new Replica(new HostPort("relay", port), address, null));
+    OpenTunnel tunnel =
+        new OpenTunnel(
+            new MemorySocket(loop), new Replica(new HostPort("relay", port), address, null), TLS);
     tunnels.add(tunnel);
     return tunnel;
   }
 
   @Test
   void countsAllAndSamplesAFewOfEachRelay() {
-    List<Channel> many = Stream.generate(() -> open(1)).limit(1_000).toList();
-    Channel single = open(2);
+    List<OpenTunnel> many = Stream.generate(() -> open(1)).limit(1_000).toList();
+    OpenTunnel single = open(2);
     assertThat(tunnels.counts().values()).containsExactly(1_000, 1);
+    assertThat(tunnels.countKeyExchanges()).containsExactly(Map.entry(TLS.keyExchange(), 1_001));
     assertThat(tunnels.sample()).hasSize(TunnelsByRelay.SAMPLE_SIZE + 1).contains(single);
 
-    many.forEach(Channel::close);
+    many.forEach(tunnel -> tunnel.socket().close());
+    loop.runTasks();
     assertThat(tunnels.counts().values()).containsExactly(1);
     assertThat(tunnels.sample()).containsExactly(single);
   }

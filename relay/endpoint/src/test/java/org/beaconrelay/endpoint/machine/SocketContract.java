@@ -2,7 +2,6 @@ package org.beaconrelay.endpoint.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.beaconrelay.endpoint.session.LocalSocket.UNLIMITED;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -414,7 +413,6 @@ public abstract class SocketContract {
 
   @Test
   void writingGoesOnAfterAMoveWithoutAFlush() {
-    assumeTrue(fixture.resumesWritesAfterMove());
     fill();
     Task task = whenWritten();
     moveTo(fixture.otherLoop());

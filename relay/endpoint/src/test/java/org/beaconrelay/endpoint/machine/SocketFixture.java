@@ -38,11 +38,6 @@ public interface SocketFixture {
   /// False for a Unix socket.
   boolean isTcp();
 
-  /// Whether pending data and [Socket#whenWritten] follow a move without another flush.
-  default boolean resumesWritesAfterMove() {
-    return true;
-  }
-
   /// A loop other than the socket's first.
   Loop otherLoop();
 

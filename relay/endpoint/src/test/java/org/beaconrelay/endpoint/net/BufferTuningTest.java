@@ -2,9 +2,8 @@ package org.beaconrelay.endpoint.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.channel.embedded.EmbeddedChannel;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.beaconrelay.endpoint.session.KernelAccount;
 import org.beaconrelay.endpoint.session.MemoryBudget;
@@ -27,8 +26,7 @@ final class BufferTuningTest {
 
   /// A socket whose kernel doubles a buffer that is not locked whenever it has been read once.
   private final class Sender implements BufferTuning.Kernel {
-    final EmbeddedChannel channel = new EmbeddedChannel();
-    final ChannelSocket socket = new ChannelSocket(channel, channel.eventLoop());
+    final MemorySocket socket = new MemorySocket();
     final long roundTripUs;
     final boolean canUnlock;
     final BufferTuning tuning;
@@ -45,9 +43,14 @@ final class BufferTuningTest {
       this.roundTripUs = roundTripUs;
       this.canUnlock = canUnlock;
       bufferBytes = canUnlock ? BufferTuning.FIRST_BYTES : 128 * KIB;
-      channel.freezeTime();
       tuning = new BufferTuning(this, socket, account);
-      socket.tuneBuffer(tuning);
+    }
+
+    void setReading(boolean reads) {
+      if (reads != socket.isReading()) {
+        socket.setReading(reads);
+        tuning.onReading();
+      }
     }
 
     Sender send(int bytes) {
@@ -64,9 +67,7 @@ final class BufferTuningTest {
 
     Sender pass(int seconds) {
       for (int i = 0; i < seconds; i++) {
-        channel.advanceTimeBy(1, TimeUnit.SECONDS);
-        channel.runScheduledPendingTasks();
-        channel.runPendingTasks();
+        socket.loop().pass(Duration.ofSeconds(1));
       }
       return this;
     }
@@ -111,10 +112,11 @@ final class BufferTuningTest {
     assertThat(memory.heldBytes()).isEqualTo(sender.bufferBytes - BufferTuning.FIRST_BYTES);
 
     sender.send(MIB);
-    sender.channel.close();
+    sender.socket.close();
+    sender.socket.loop().runTasks();
 
     assertThat(memory.heldBytes()).isZero();
-    assertThat(sender.channel.runScheduledPendingTasks()).as("no timer").isNegative();
+    assertThat(sender.socket.loop().hasTimers()).isFalse();
   }
 
   @Test
@@ -144,7 +146,7 @@ final class BufferTuningTest {
     long totalBytes = 0;
     for (int i = 0; i < 1_000; i++) {
       Sender sender = new Sender(roundTripUs).send(4 * MIB);
-      sender.socket.setReading(false);
+      sender.setReading(false);
       totalBytes += sender.pass(10).bufferBytes - BufferTuning.FIRST_BYTES;
     }
     assertThat(totalBytes).isEqualTo(memory.heldBytes()).isBetween(30L * MIB, PEER_BYTES);
@@ -166,7 +168,7 @@ final class BufferTuningTest {
   void whatTheKernelAddsJustBeforeAPauseCounts() {
     Sender sender = new Sender(FAR_US).send(200 * KIB);
     sender.bufferBytes = 3 * MIB;
-    sender.socket.setReading(false);
+    sender.setReading(false);
     assertThat(memory.heldBytes()).isGreaterThan(2 * MIB);
   }
 
@@ -178,7 +180,7 @@ final class BufferTuningTest {
 
     for (Sender each : all) {
       each.bufferBytes = 11 * MIB;
-      each.socket.setReading(!pauses);
+      each.setReading(!pauses);
       each.send(64 * KIB);
     }
 
@@ -218,7 +220,7 @@ final class BufferTuningTest {
     Sender sender = new Sender(FAR_US).send(200 * KIB);
     sender.bufferBytes = 32 * MIB;
 
-    sender.socket.setReading(false);
+    sender.setReading(false);
 
     assertThat(sender.bufferBytes).isEqualTo(32 * MIB);
     assertThat(memory.heldBytes()).isEqualTo(32 * MIB - BufferTuning.FIRST_BYTES);
@@ -250,7 +252,7 @@ final class BufferTuningTest {
     Sender sender = new Sender(NEAR_US).send(MIB);
     assertThat(sender.isLocked).isTrue();
 
-    sender.socket.setReading(false);
+    sender.setReading(false);
     assertThat(sender.isLocked).as("a lock would drop data").isFalse();
 
     sender.bufferBytes = 2 * MIB;
@@ -265,7 +267,7 @@ final class BufferTuningTest {
         Stream.generate(() -> new Sender(FAR_US).send(earlierBytes).pass(5)).limit(500).toList();
 
     assertThat(memory.heldBytes()).isLessThan(POOL_BYTES * 34L / 100);
-    assertThat(pool).allMatch(idle -> idle.channel.runScheduledPendingTasks() < 0, "no timer");
+    assertThat(pool).allMatch(idle -> !idle.socket.loop().hasTimers(), "no timer");
     assertThat(new Sender(FAR_US).send(10 * MIB).bufferBytes).isGreaterThan(2 * MIB);
   }
 
@@ -301,16 +303,16 @@ final class BufferTuningTest {
     Sender sender = quietSender();
     account.hold(16 * MIB);
 
-    sender.send(MIB).socket.setReading(false);
+    sender.send(MIB).setReading(false);
     assertThat(sender.bufferBytes).isEqualTo(BufferTuning.FIRST_BYTES);
     assertThat(sender.isLocked).isTrue();
 
-    sender.socket.setReading(true);
-    sender.send(MIB).socket.setReading(false);
+    sender.setReading(true);
+    sender.send(MIB).setReading(false);
     assertThat(sender.isLocked).isFalse();
 
     account.hold(-36 * MIB);
-    sender.socket.setReading(true);
+    sender.setReading(true);
     assertThat(sender.send(MIB).bufferBytes).isGreaterThanOrEqualTo(2 * MIB);
   }
 

@@ -2,72 +2,70 @@ package org.beaconrelay.endpoint.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelPromise;
-import io.netty.channel.embedded.EmbeddedChannel;
+import java.io.IOException;
 import java.net.ConnectException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.beaconrelay.endpoint.machine.ManualLoop;
+import org.beaconrelay.endpoint.machine.Socket;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// Connects to addresses a, b and c, with a clock that the test moves.
-final class ConnectionRaceTest implements ConnectionRace.Course<String> {
-  private final EmbeddedChannel clock = new EmbeddedChannel();
-  private final Map<String, ChannelPromise> attempts = new HashMap<>();
+final class ConnectionRaceTest implements ConnectionRace.Course<String, Socket> {
+  private record Attempt(Socket socket, Consumer<@Nullable IOException> result) {}
+
+  private final ManualLoop clock = new ManualLoop();
+  private final Map<String, Attempt> attempts = new HashMap<>();
   private final List<String> results = new ArrayList<>();
-  private ConnectionRace<String> race;
+  private ConnectionRace<String, Socket> race;
 
   @BeforeEach
   void start() {
-    clock.freezeTime();
-    race = new ConnectionRace<>(clock.eventLoop(), List.of("a", "b", "c"), this);
+
+    race = new ConnectionRace<>(clock, List.of("a", "b", "c"), this);
     race.start();
   }
 
   @Override
-  public ChannelFuture connect(String address) {
-    ChannelPromise attempt = new EmbeddedChannel().newPromise();
-    attempts.put(address, attempt);
-    return attempt;
+  public Socket connect(String address, Consumer<@Nullable IOException> result) {
+    Socket socket = new MemorySocket(clock);
+    attempts.put(address, new Attempt(socket, result));
+    return socket;
   }
 
   @Override
-  public void onConnected(String address, Channel connection) {
+  public void onConnected(String address, Socket connection) {
     results.add(address + " connected");
   }
 
   @Override
-  public void onFailure(String address, Throwable problem, boolean isLast) {
+  public void onFailure(String address, IOException problem, boolean isLast) {
     results.add(address + (isLast ? " failed last" : " failed"));
   }
 
   private void pass(long ms) {
-    clock.advanceTimeBy(ms, TimeUnit.MILLISECONDS);
-    clock.runScheduledPendingTasks();
+    clock.pass(Duration.ofMillis(ms));
   }
 
-  private ChannelPromise attempt(String address) {
+  private Attempt attempt(String address) {
     return Objects.requireNonNull(attempts.get(address), address);
   }
 
   private void succeed(String address) {
-    attempt(address).setSuccess();
-    runTasks();
+    attempt(address).result().accept(null);
+    clock.runTasks();
   }
 
   private void fail(String address) {
-    attempt(address).setFailure(new ConnectException("connection refused"));
-    runTasks();
-  }
-
-  private void runTasks() {
-    attempts.values().forEach(each -> ((EmbeddedChannel) each.channel()).runPendingTasks());
+    attempt(address).result().accept(new ConnectException("connection refused"));
+    clock.runTasks();
   }
 
   @Test
@@ -85,8 +83,8 @@ final class ConnectionRaceTest implements ConnectionRace.Course<String> {
     pass(250);
     succeed("b");
     assertThat(results).containsExactly("b connected");
-    assertThat(attempt("a").channel().isOpen()).isFalse();
-    assertThat(attempt("b").channel().isOpen()).isTrue();
+    assertThat(attempt("a").socket().isOpen()).isFalse();
+    assertThat(attempt("b").socket().isOpen()).isTrue();
     succeed("a"); // too late
     assertThat(results).containsExactly("b connected");
   }
@@ -106,6 +104,6 @@ final class ConnectionRaceTest implements ConnectionRace.Course<String> {
     race.stop();
     pass(10_000);
     assertThat(attempts.keySet()).containsExactlyInAnyOrder("a", "b");
-    assertThat(attempts.values()).noneMatch(each -> each.channel().isOpen());
+    assertThat(attempts.values()).noneMatch(each -> each.socket().isOpen());
   }
 }

@@ -1,14 +1,8 @@
 package org.beaconrelay.endpoint.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.netty.bootstrap.Bootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.epoll.EpollDomainSocketChannel;
-import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -26,23 +20,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Every failure has a reason in words, whatever message its exception has.
 final class ErrorTextTest {
-  private static final EventLoopGroup LOOPS = EndpointLoops.start("error-text");
+  private static final IoLoops LOOPS = IoLoops.start("error-text");
 
   @AfterAll
   static void stop() {
-    EndpointLoops.stop(LOOPS);
+    LOOPS.stop();
   }
 
-  private static String connect(Class<? extends Channel> type, SocketAddress address)
-      throws InterruptedException {
-    ChannelFuture attempt =
-        new Bootstrap()
-            .group(LOOPS)
-            .channel(type)
-            .handler(new ChannelInboundHandlerAdapter())
-            .connect(address)
-            .await();
-    return ErrorText.of(attempt.cause());
+  private static String connect(SocketAddress address) {
+    return ErrorText.of(catchThrowable(() -> RealSockets.connect(LOOPS.next(), address)));
   }
 
   @Test
@@ -51,33 +37,20 @@ final class ErrorTextTest {
     try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       closedPort = listener.getLocalPort();
     }
-    assertThat(
-            connect(
-                EpollSocketChannel.class,
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), closedPort)))
+    assertThat(connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), closedPort)))
         .isEqualTo("connection refused");
     // The kernel has no route for TCP to a broadcast address, and sends nothing.
-    assertThat(
-            connect(
-                EpollSocketChannel.class,
-                new InetSocketAddress(InetAddress.ofLiteral("127.255.255.255"), 9)))
+    assertThat(connect(new InetSocketAddress(InetAddress.ofLiteral("127.255.255.255"), closedPort)))
         .isEqualTo("no route to the host");
   }
 
   @Test
   void namesTheReasonWhyAUnixSocketCannotBeUsed(@TempDir Path folder) throws Exception {
     Path file = Files.createFile(folder.resolve("file"));
-    assertThat(
-            connect(
-                EpollDomainSocketChannel.class,
-                new DomainSocketAddress(folder.resolve("missing").toFile())))
+    assertThat(connect(new DomainSocketAddress(folder.resolve("missing").toFile())))
         .isEqualTo("no such socket");
-    assertThat(connect(EpollDomainSocketChannel.class, new DomainSocketAddress(file.toFile())))
-        .isEqualTo("connection refused");
-    assertThat(
-            connect(
-                EpollDomainSocketChannel.class,
-                new DomainSocketAddress(file.resolve("socket").toFile())))
+    assertThat(connect(new DomainSocketAddress(file.toFile()))).isEqualTo("connection refused");
+    assertThat(connect(new DomainSocketAddress(file.resolve("socket").toFile())))
         .isEqualTo("not a directory");
   }
 

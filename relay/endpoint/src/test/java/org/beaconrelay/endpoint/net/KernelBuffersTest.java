@@ -2,41 +2,36 @@ package org.beaconrelay.endpoint.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.unix.IntegerUnixChannelOption;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// What the options do to a real socket.
 final class KernelBuffersTest {
-  private static final ChannelOption<Integer> SO_BUF_LOCK =
-      new IntegerUnixChannelOption("SO_BUF_LOCK", 1, 72);
-  private static final ChannelOption<Integer> TCP_WINDOW_CLAMP =
-      new IntegerUnixChannelOption("TCP_WINDOW_CLAMP", 6, 10);
+  private static final int SO_BUF_LOCK = 72;
+  private static final int TCP_WINDOW_CLAMP = 10;
 
-  private final EventLoopGroup loops = EndpointLoops.start("test");
-  private final EpollSocketChannel socket = new EpollSocketChannel();
+  private Descriptor socket;
 
   @BeforeEach
-  void prepare() {
-    loops.register(socket).syncUninterruptibly();
+  void prepare() throws IOException {
+    socket = Descriptor.openFor(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     KernelBuffers.prepare(socket);
   }
 
   @AfterEach
   void stop() {
-    EndpointLoops.stop(loops);
+    socket.close();
   }
 
   @Test
   void aSocketBeginsWithASmallBufferAndWithoutALock() {
-    assertThat(socket.config().getOption(SO_BUF_LOCK)).isZero();
+    assertThat(socket.get(Descriptor.SOL_SOCKET, SO_BUF_LOCK)).isZero();
 
     KernelBuffers kernel = new KernelBuffers(socket);
 
@@ -50,13 +45,13 @@ final class KernelBuffersTest {
 
     kernel.setReceiveBytes(128 << 10);
     assertThat(kernel.receiveBytes()).isEqualTo(128 << 10);
-    assertThat(socket.config().getOption(TCP_WINDOW_CLAMP)).isEqualTo(128 << 10);
-    assertThat(socket.config().getOption(SO_BUF_LOCK)).isNotZero();
+    assertThat(socket.get(Descriptor.IPPROTO_TCP, TCP_WINDOW_CLAMP)).isEqualTo(128 << 10);
+    assertThat(socket.get(Descriptor.SOL_SOCKET, SO_BUF_LOCK)).isNotZero();
 
     kernel.setLocked(false);
-    assertThat(socket.config().getOption(SO_BUF_LOCK)).isZero();
+    assertThat(socket.get(Descriptor.SOL_SOCKET, SO_BUF_LOCK)).isZero();
     kernel.setLocked(true);
-    assertThat(socket.config().getOption(SO_BUF_LOCK)).isNotZero();
+    assertThat(socket.get(Descriptor.SOL_SOCKET, SO_BUF_LOCK)).isNotZero();
   }
 
   @Test
@@ -74,7 +69,8 @@ final class KernelBuffersTest {
     assertThat(kernel.roundTripUs()).as("unknown").isEqualTo(0xFFFF_FFFFL);
 
     try (ServerSocket service = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      socket.connect(service.getLocalSocketAddress()).syncUninterruptibly();
+      socket.connect(service.getLocalSocketAddress());
+      Patience.until(RealSockets.PATIENCE, "connected", () -> socket.remoteAddress() != null);
 
       assertThat(kernel.roundTripUs()).isBetween(1L, 0xFFFF_FFFEL);
     }

@@ -3,16 +3,13 @@ package org.beaconrelay.endpoint.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.epoll.EpollSocketChannel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -21,8 +18,8 @@ import org.junit.jupiter.api.Test;
 final class SendQueueTest {
   private static final int WRITE_BYTES = 4 << 10;
 
-  private final EventLoopGroup loops = EndpointLoops.start("test");
-  private final EpollSocketChannel channel = new EpollSocketChannel();
+  private final IoLoops loops = IoLoops.start("test", 2);
+  private PlainSocket socket;
   private Socket reader;
   private int writtenBytes;
 
@@ -31,62 +28,67 @@ final class SendQueueTest {
     try (ServerSocket service = new ServerSocket()) {
       service.setReceiveBufferSize(200_000);
       service.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-      loops.register(channel).syncUninterruptibly();
-      KernelBuffers.prepare(channel);
-      channel.config().setOption(ChannelOption.TCP_NODELAY, true);
-      channel.connect(service.getLocalSocketAddress()).syncUninterruptibly();
+      socket = RealSockets.connect(loops.next(), service.getLocalSocketAddress());
       reader = service.accept();
       reader.setSoTimeout(30_000);
     }
-    SendQueue.limit(channel);
   }
 
   @AfterEach
   void stop() throws IOException {
     reader.close();
-    EndpointLoops.stop(loops);
+    loops.stop();
   }
 
   /// Returns the first write that the kernel does not get at once, with the reader's window full.
-  private ChannelFuture fill() {
+  private CountDownLatch fill() throws InterruptedException {
     while (true) {
-      ChannelFuture write = channel.writeAndFlush(Unpooled.wrappedBuffer(new byte[WRITE_BYTES]));
+      CountDownLatch write = new CountDownLatch(1);
+      socket
+          .loop()
+          .await(
+              () -> {
+                socket.write(Unpooled.wrappedBuffer(new byte[WRITE_BYTES]));
+                socket.whenWritten(write::countDown);
+              });
       writtenBytes += WRITE_BYTES;
-      if (!write.awaitUninterruptibly(500)) {
+      if (!write.await(500, TimeUnit.MILLISECONDS)) {
         return write;
       }
     }
   }
 
   @Test
-  void littleWaitsInTheKernelAndAllArrivesLater() throws IOException {
-    ChannelFuture waiting = fill();
-    assertThat(TcpInfo.unsentBytes(channel)).isLessThanOrEqualTo(4L * WRITE_BYTES);
-    assertThat(new ChannelSocket(channel, channel.eventLoop()).pendingBuffers()).isOne();
+  void littleWaitsInTheKernelAndAllArrivesLater() throws Exception {
+    CountDownLatch waiting = fill();
+    assertThat(socket.descriptor.unsentBytes()).isLessThanOrEqualTo(4L * WRITE_BYTES);
+    assertThat(RealSockets.on(socket.loop(), socket::pendingBuffers)).isOne();
 
     assertThat(reader.getInputStream().readNBytes(writtenBytes)).hasSize(writtenBytes);
-    assertThat(waiting.awaitUninterruptibly().isSuccess()).isTrue();
+    waiting.await();
+    assertThat(RealSockets.on(socket.loop(), socket::hasOutputEnded)).isFalse();
   }
 
   @Test
-  void theWaitGoesOnAtAnotherLoop() throws IOException {
-    ChannelFuture waiting = fill();
+  void theWaitGoesOnAtAnotherLoop() throws Exception {
+    CountDownLatch waiting = fill();
 
-    channel.deregister().syncUninterruptibly();
-    loops.register(channel).syncUninterruptibly();
+    CountDownLatch moved = new CountDownLatch(1);
+    socket.moveTo(loops.next(), moved::countDown);
+    moved.await();
 
     assertThat(reader.getInputStream().readNBytes(writtenBytes)).hasSize(writtenBytes);
-    assertThat(waiting.awaitUninterruptibly().isSuccess()).isTrue();
+    waiting.await();
+    assertThat(RealSockets.on(socket.loop(), socket::hasOutputEnded)).isFalse();
   }
 
   @Test
-  void aResetEndsTheWait() throws IOException, InterruptedException, ExecutionException {
-    channel.eventLoop().submit(() -> channel.config().setAutoRead(false)).get();
-    channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
-    ChannelFuture waiting = fill();
+  void aResetEndsTheWait() throws Exception {
+    CountDownLatch waiting = fill();
 
     reader.close(); // with unread data
 
-    assertThat(waiting.awaitUninterruptibly().cause()).isInstanceOf(IOException.class);
+    waiting.await();
+    assertThat(RealSockets.on(socket.loop(), socket::hasOutputEnded)).isTrue();
   }
 }

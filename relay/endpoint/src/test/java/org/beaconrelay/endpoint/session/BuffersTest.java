@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledHeapByteBuf;
-import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -14,7 +13,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.beaconrelay.endpoint.RecordingObserver;
 import org.beaconrelay.endpoint.machine.Loop;
-import org.beaconrelay.endpoint.net.ChannelLoop;
+import org.beaconrelay.endpoint.machine.ManualLoop;
 import org.beaconrelay.endpoint.status.EventRecord;
 import org.junit.jupiter.api.Test;
 
@@ -181,7 +180,7 @@ final class BuffersTest {
 
   /// Fills the first windows of connections whose service does not answer.
   private List<Connection> fill(PeerBudget budget, int count) throws IOException {
-    Loop loop = new ChannelLoop(new EmbeddedChannel().eventLoop());
+    Loop loop = new ManualLoop();
     BridgeSession session =
         new BridgeSession(
             PromisedFlowControl.INSTANCE,

@@ -1,29 +1,31 @@
 package org.beaconrelay.endpoint.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.beaconrelay.endpoint.RecordingObserver;
 import org.beaconrelay.endpoint.machine.ResetReason;
-import org.beaconrelay.endpoint.net.DuplexEmbeddedChannel;
-import org.beaconrelay.endpoint.net.LocalSocketHandler;
+import org.beaconrelay.endpoint.net.IoLoops;
+import org.beaconrelay.endpoint.net.MemorySocket;
+import org.beaconrelay.endpoint.net.PlainSocket;
+import org.beaconrelay.endpoint.net.RealSockets;
 import org.beaconrelay.endpoint.status.EventRecord;
+import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.Test;
 
 /// How a socket ends, in virtual time.
 final class LocalSocketTest {
-  private final DuplexEmbeddedChannel socket = new DuplexEmbeddedChannel();
-  private final EventRecord events = new EventRecord(new RecordingObserver());
-  private final LocalSocket side =
-      LocalSocketHandler.addTo(socket, socket.eventLoop(), new MemoryBudget(1 << 20), events);
+  private final MemorySocket socket = new MemorySocket();
+  private final LocalSocket side = socket.asLocal();
   private final List<String> sent = new ArrayList<>();
   private boolean hasPath = true;
 
@@ -63,35 +65,41 @@ final class LocalSocketTest {
       };
 
   private void passAMinute() {
-    socket.runPendingTasks();
-    socket.advanceTimeBy(1, TimeUnit.MINUTES);
-    socket.runScheduledPendingTasks();
-    socket.runPendingTasks();
+    socket.loop().pass(Duration.ofMinutes(1));
   }
 
   /// As when the header of the PROXY protocol cannot be written.
   @Test
   void aResetBeforeThereIsATunnelIsNoEnd() {
-    socket.pipeline().fireExceptionCaught(new IOException("reset"));
+    side.onBroken(true);
     side.attach(tunnel);
     assertThat(sent).containsOnly("RESET");
   }
 
   @Test
-  void dataThatCannotBeStoredResetsTheConnection() {
-    side.attach(tunnel);
-    assertThatThrownBy(() -> socket.writeInbound(Unpooled.copyInt(1)))
-        .isInstanceOf(OutOfMemoryError.class);
+  void dataThatCannotBeStoredResetsTheConnection() throws IOException {
+    EventRecord events = new EventRecord(new RecordingObserver());
+    IoLoops loops = IoLoops.start("test", 1);
+    try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      PlainSocket real =
+          RealSockets.connect(loops.next(), listener.getLocalSocketAddress(), events);
+      real.execute(() -> real.local().attach(tunnel));
+      try (Socket service = listener.accept()) {
+        service.getOutputStream().write(1);
+        Patience.until(RealSockets.PATIENCE, "it is closed", () -> !real.isOpen());
+      }
+    } finally {
+      loops.stop();
+    }
     assertThat(events.connections(0, 0, 0).reset()).containsEntry(ResetReason.OUT_OF_MEMORY, 1L);
     assertThat(sent).containsOnly("RESET");
-    assertThat(socket.isOpen()).isFalse();
   }
 
   @Test
   void dataInFrontOfAResetWaitsForTheNextTunnel() {
     side.attach(tunnel);
     hasPath = false;
-    socket.pipeline().fireExceptionCaught(new IOException("reset"));
+    side.onBroken(true);
     passAMinute();
     assertThat(sent).isEmpty();
 
@@ -106,12 +114,12 @@ final class LocalSocketTest {
     side.resetWhenQuiet(Duration.ofHours(1));
     side.closeAfterAnswer();
     side.expectReset();
-    assertThat(socket.runScheduledPendingTasks()).isPositive();
+    assertThat(socket.loop().hasTimers()).isTrue();
 
     side.reset(ResetReason.STOPPED);
 
-    socket.runPendingTasks();
-    assertThat(socket.runScheduledPendingTasks()).isNegative();
+    socket.loop().runTasks();
+    assertThat(socket.loop().hasTimers()).isFalse();
   }
 
   @Test

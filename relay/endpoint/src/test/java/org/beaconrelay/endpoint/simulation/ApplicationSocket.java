@@ -6,11 +6,12 @@ import static java.util.Objects.requireNonNullElse;
 import io.netty.buffer.ByteBuf;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.net.BufferTuning;
+import org.beaconrelay.endpoint.net.PlainSocket;
 import org.beaconrelay.endpoint.session.LocalSocket;
 import org.beaconrelay.endpoint.tunnel.FrameHeader;
 import org.jspecify.annotations.Nullable;
 
-/// The socket of an endpoint to a caller or service, as [LocalSocketHandler] drives it.
+/// The socket of an endpoint to a caller or service, as a model of [PlainSocket].
 final class ApplicationSocket extends SimSocket {
   private static final int MIN_READ_BYTES = 512;
 
@@ -58,7 +59,7 @@ final class ApplicationSocket extends SimSocket {
     super.setWaterMarks(low, high);
   }
 
-  /// Netty guesses the size from earlier reads.
+  /// A real socket guesses the size from earlier reads.
   @Override
   ByteBuf allocate(int waitingBytes) {
     int guess = time.pick(MIN_READ_BYTES, 2_048, waitingBytes, waitingBytes, 2 * waitingBytes);

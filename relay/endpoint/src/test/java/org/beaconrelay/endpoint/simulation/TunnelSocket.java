@@ -4,10 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
+import org.beaconrelay.endpoint.net.LinkSocket;
 import org.beaconrelay.endpoint.tunnel.shared.SharedTunnel;
 import org.jspecify.annotations.Nullable;
 
-/// The socket of a tunnel, as TLS, [GracefulClose] and [SharedTunnelHandler] drive it.
+/// The socket of a tunnel, as a model of [LinkSocket] with [SharedTunnelHandler].
 final class TunnelSocket extends SimSocket {
   private static final int RECORD_BYTES = 1 << 14;
   private static final long CLOSE_TIMEOUT_MS = 1_000;

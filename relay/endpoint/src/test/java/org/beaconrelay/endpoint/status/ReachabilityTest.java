@@ -2,11 +2,10 @@ package org.beaconrelay.endpoint.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.channel.DefaultChannelId;
-import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.beaconrelay.endpoint.RecordingObserver;
+import org.beaconrelay.endpoint.net.MemorySocket;
 import org.beaconrelay.endpoint.status.PeerStatus.Peer;
 import org.beaconrelay.endpoint.status.PeerStatus.State;
 import org.junit.jupiter.api.Test;
@@ -59,8 +58,8 @@ final class ReachabilityTest {
 
   @Test
   void isNotLostWhileAnotherLinkIsOpen() {
-    EmbeddedChannel one = new EmbeddedChannel(DefaultChannelId.newInstance());
-    EmbeddedChannel other = new EmbeddedChannel(DefaultChannelId.newInstance());
+    MemorySocket one = new MemorySocket();
+    MemorySocket other = new MemorySocket();
     relay.onLinkOpened(one);
     relay.onLinkOpened(other);
     relay.onLinkClosed(one);
@@ -69,6 +68,7 @@ final class ReachabilityTest {
     assertThat(relay.status().links()).isEqualTo(1);
     assertThat(said.problems()).isEmpty();
     other.close();
+    other.loop().runTasks();
     relay.onFailure("the relay closed the link");
     assertThat(relay.status().state()).isEqualTo(State.LOST);
     assertThat(said.changes()).hasSize(2);

@@ -2,13 +2,11 @@ package org.beaconrelay.endpoint.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.beaconrelay.endpoint.RecordingObserver;
+import org.beaconrelay.endpoint.machine.ManualLoop;
 import org.beaconrelay.endpoint.machine.Moves;
-import org.beaconrelay.endpoint.net.ChannelLoop;
 import org.junit.jupiter.api.Test;
 
 /// The reports about open connections whose tunnels are lost.
@@ -20,11 +18,10 @@ final class TunnelLossesTest {
   private final Moves moves = new Moves();
   private final AtomicLong nowNs = new AtomicLong();
   private final TunnelLosses losses = new TunnelLosses(events, moves, nowNs::get);
-  private final EmbeddedChannel tunnel = new EmbeddedChannel();
+  private final ManualLoop loop = new ManualLoop();
 
   private void lose(int connections) {
-    losses.onLost(
-        new ChannelLoop(tunnel.eventLoop()), () -> "relay 192.0.2.1:443", "connection reset");
+    losses.onLost(loop, () -> "relay 192.0.2.1:443", "connection reset");
     for (int i = 0; i < connections; i++) {
       moves.onBegin();
     }
@@ -32,8 +29,7 @@ final class TunnelLossesTest {
 
   private void pass(Duration time) {
     nowNs.addAndGet(time.toNanos());
-    tunnel.advanceTimeBy(time.toNanos(), TimeUnit.NANOSECONDS);
-    tunnel.runScheduledPendingTasks();
+    loop.pass(time);
   }
 
   @Test

@@ -2,7 +2,6 @@ package org.beaconrelay.endpoint.tunnel;
 
 import static java.util.Objects.requireNonNull;
 
-import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -12,9 +11,7 @@ import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
-import org.beaconrelay.endpoint.net.ChannelLoop;
-import org.beaconrelay.endpoint.net.ChannelSocket;
-import org.beaconrelay.endpoint.net.LocalSocketHandler;
+import org.beaconrelay.endpoint.net.MemorySocket;
 import org.beaconrelay.endpoint.session.BridgeSession;
 import org.beaconrelay.endpoint.session.BrokerSession;
 import org.beaconrelay.endpoint.session.Connection;
@@ -31,35 +28,23 @@ import org.beaconrelay.endpoint.tunnel.shared.SharedBrokerTunnel;
 import org.beaconrelay.endpoint.tunnel.shared.TunnelGroup;
 import org.jspecify.annotations.Nullable;
 
-/// Creates one end of a shared tunnel on an embedded channel, with one session and no plan.
+/// Creates one end of a shared tunnel on a [MemorySocket], with one session and no plan.
 final class EmbeddedEnds {
   final MemoryBudget memory = new MemoryBudget(1 << 20);
   final PeerBudget budget = new PeerBudget(memory, 10);
-  private final EmbeddedChannel channel;
+  private final MemorySocket socket;
   private final SecuredLink link;
   private final Loop loop;
-  private final Events events = newEvents();
+  private final Events events = new EventRecord(new RecordingObserver());
   private @Nullable Session session;
   private @Nullable SharedBridgeTunnel bridge;
   private @Nullable SharedBrokerTunnel broker;
   private boolean hasQuit;
 
-  EmbeddedEnds(EmbeddedChannel channel, TunnelVersion version) {
-    channel.freezeTime(); // or a pause of the test would fire timers, which send frames
-    this.channel = channel;
-    this.loop = new ChannelLoop(channel.eventLoop());
-    this.link =
-        new SecuredLink(
-            new ChannelSocket(channel, channel.eventLoop()), () -> "relay", version, 1L << 60);
-  }
-
-  private static Events newEvents() {
-    return new EventRecord(new RecordingObserver());
-  }
-
-  static LocalSocket localSocket(EmbeddedChannel channel) {
-    return LocalSocketHandler.addTo(
-        channel, channel.eventLoop(), new MemoryBudget(1 << 20), newEvents());
+  EmbeddedEnds(MemorySocket socket, TunnelVersion version) {
+    this.socket = socket;
+    this.loop = socket.loop();
+    this.link = new SecuredLink(socket, () -> "relay", version, 1L << 60);
   }
 
   /// Whether the peer has sent QUIT.
@@ -104,7 +89,7 @@ final class EmbeddedEnds {
             CounterRanges.PROTOCOL,
             0,
             _ -> requireNonNull(bridge).join(served, new TunnelGroup<>(loop), member, id, false));
-    channel.pipeline().addLast(new SharedTunnelHandler(bridge));
+    socket.setHandler(new SharedTunnelHandler(bridge));
     return bridge;
   }
 
@@ -145,7 +130,7 @@ final class EmbeddedEnds {
           public void onEnd() {}
         };
     broker = new SharedBrokerTunnel(link, events, CounterRanges.PROTOCOL, owner);
-    channel.pipeline().addLast(new SharedTunnelHandler(broker));
+    socket.setHandler(new SharedTunnelHandler(broker));
     broker.greet(List.of(), budget);
     return broker;
   }

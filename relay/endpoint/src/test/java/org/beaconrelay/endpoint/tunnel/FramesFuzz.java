@@ -2,24 +2,19 @@ package org.beaconrelay.endpoint.tunnel;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.embedded.EmbeddedChannel;
-import java.nio.channels.ClosedChannelException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.beaconrelay.endpoint.RawPeer;
 import org.beaconrelay.endpoint.RawTunnel;
-import org.beaconrelay.endpoint.RecordingObserver;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
-import org.beaconrelay.endpoint.net.DuplexEmbeddedChannel;
-import org.beaconrelay.endpoint.net.LocalSocketHandler;
+import org.beaconrelay.endpoint.net.MemorySocket;
 import org.beaconrelay.endpoint.session.LocalSocket;
-import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.beaconrelay.endpoint.session.ProtocolException;
 import org.beaconrelay.endpoint.session.RefuseReason;
-import org.beaconrelay.endpoint.status.EventRecord;
+import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
 import org.beaconrelay.endpoint.tunnel.shared.SharedBridgeTunnel;
 import org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel;
 import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
@@ -34,7 +29,7 @@ public final class FramesFuzz {
   private static final int ZEROS = FrameHeader.MAX_DATA_BYTES + 100;
 
   /// Short timers fire between reads, at the same points each time that an input runs.
-  private static final int READ_INTERVAL_US = 100;
+  private static final Duration READ_INTERVAL = Duration.ofNanos(100_000);
 
   /// This bit of the first byte makes a shared tunnel speak `beacon-tunnel/3`.
   static final int THIRD_VERSION = 4;
@@ -46,9 +41,9 @@ public final class FramesFuzz {
     SHARED_BROKER
   }
 
-  private final EmbeddedChannel link = new EmbeddedChannel();
+  private final MemorySocket link = new MemorySocket();
   private final EmbeddedEnds shared;
-  private final List<EmbeddedChannel> applications = new ArrayList<>();
+  private final List<MemorySocket> applications = new ArrayList<>();
 
   private FramesFuzz(TunnelVersion version) {
     this.shared = new EmbeddedEnds(link, version);
@@ -64,7 +59,7 @@ public final class FramesFuzz {
 
   private void run(End end, int readBytes, byte[] frames) {
     Supplier<@Nullable Throwable> failure = start(end);
-    link.runPendingTasks();
+    link.loop().runTasks();
     ByteBuf all = Unpooled.wrappedBuffer(frames);
     while (all.isReadable() && link.isOpen()) {
       read(all.readRetainedSlice(Math.min(readBytes, all.readableBytes())));
@@ -77,31 +72,22 @@ public final class FramesFuzz {
     }
     check(failure.get());
     shared.close();
-    link.finishAndReleaseAll();
-    applications.forEach(EmbeddedChannel::finishAndReleaseAll);
+    link.close();
+    applications.forEach(MemorySocket::close);
+    link.loop().runTasks();
     require(frames.length == 0 || all.refCnt() == 1, "a buffer is not released");
     require(shared.memory.heldBytes() + shared.memory.connections() == 0, "the budget leaks");
   }
 
-  /// Unlike a real channel, this one removes its handlers in the middle of a close. So the error of
-  /// a later frame of the same read reaches no handler.
   private void read(ByteBuf bytes) {
-    link.advanceTimeBy(READ_INTERVAL_US, TimeUnit.MICROSECONDS);
-    try {
-      link.writeInbound(bytes);
-    } catch (Exception e) {
-      if (link.isOpen() || !(e instanceof ProtocolException)) {
-        throw e;
-      }
-    }
+    link.loop().pass(READ_INTERVAL);
+    link.receive(bytes);
   }
 
-  /// @param failure after a proper end by the peer, null or the failure of a late write
+  /// @param failure null after a proper end by the peer
   private static void check(@Nullable Throwable failure) {
     if (failure != null
-        && !(failure instanceof ProtocolException
-            || failure instanceof DeniedException
-            || failure instanceof ClosedChannelException)) {
+        && !(failure instanceof ProtocolException || failure instanceof DeniedException)) {
       throw new AssertionError("the tunnel ends without a message for the operator", failure);
     }
   }
@@ -113,8 +99,8 @@ public final class FramesFuzz {
   }
 
   private LocalSocket newApplication() {
-    applications.add(new DuplexEmbeddedChannel());
-    return EmbeddedEnds.localSocket(applications.getLast());
+    applications.add(new MemorySocket(link.loop()));
+    return applications.getLast().asLocal();
   }
 
   /// @return why the tunnel has ended
@@ -124,24 +110,17 @@ public final class FramesFuzz {
         BridgeTunnel tunnel =
             new BridgeTunnel(
                 link, Runnable::run, (_, _, answer) -> answer.onConnected(newApplication()));
-        link.pipeline().addLast(tunnel);
+        link.setHandler(tunnel);
         tunnel.chargeTo(shared.budget);
         yield tunnel::failure;
       }
       case SINGLE_BROKER -> {
-        BrokerTunnel tunnel = new BrokerTunnel(link, new Indifferent());
-        link.pipeline().addLast(tunnel);
-        DuplexEmbeddedChannel caller = new DuplexEmbeddedChannel();
-        applications.add(caller);
-        // On the loop of the link, so that the caller need not move.
-        tunnel.begin(
-            new Call(
-                LocalSocketHandler.addTo(
-                    caller,
-                    link.eventLoop(),
-                    new MemoryBudget(1 << 20),
-                    new EventRecord(new RecordingObserver())),
-                new OpenRequest("", null)));
+        BrokerTunnel tunnel =
+            new BrokerTunnel(
+                new SecuredLink(link, () -> "relay", TunnelVersion.V1, Long.MAX_VALUE),
+                new Indifferent());
+        link.setHandler(tunnel);
+        tunnel.begin(new Call(newApplication(), new OpenRequest("", null)));
         yield tunnel::failure;
       }
       case SHARED_BRIDGE -> {

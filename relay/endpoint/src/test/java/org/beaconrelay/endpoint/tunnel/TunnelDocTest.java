@@ -4,10 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.embedded.EmbeddedChannel;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -15,7 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
-import org.beaconrelay.endpoint.net.DuplexEmbeddedChannel;
+import org.beaconrelay.endpoint.net.MemorySocket;
 import org.beaconrelay.endpoint.tunnel.shared.SharedBridgeTunnel;
 import org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel;
 import org.beaconrelay.testing.MarkdownPage;
@@ -28,47 +25,45 @@ final class TunnelDocTest {
   @Test
   void aBridgeAnswersAsInTheExample() throws Exception {
     List<OpenRequest> requests = new ArrayList<>();
-    DuplexEmbeddedChannel service = new DuplexEmbeddedChannel();
-    EmbeddedChannel link = new EmbeddedChannel();
+    MemorySocket link = new MemorySocket();
+    MemorySocket service = new MemorySocket(link.loop());
     BridgeTunnel tunnel =
         new BridgeTunnel(
             link,
             Runnable::run,
             (request, _, answer) -> {
               requests.add(request);
-              answer.onConnected(EmbeddedEnds.localSocket(service));
+              answer.onConnected(service.asLocal());
             });
-    link.pipeline().addLast(tunnel);
+    link.setHandler(tunnel);
 
     tunnel.offer(new ServiceOffer(List.of("vault")));
-    link.runPendingTasks();
-    assertThat(sent(link)).isEqualTo(example("tunnel-services"));
+    link.loop().runTasks();
+    assertThat(link.takeSent()).isEqualTo(example("tunnel-services"));
 
-    link.writeInbound(Unpooled.wrappedBuffer(example("tunnel-request")));
+    link.receive(Unpooled.wrappedBuffer(example("tunnel-request")));
     assertThat(requests)
         .containsExactly(new OpenRequest("vault", new InetSocketAddress("10.1.2.3", 50_000)));
-    assertThat(sent(service)).asString(US_ASCII).isEqualTo("ping");
+    assertThat(service.takeSent()).asString(US_ASCII).isEqualTo("ping");
     assertThat(service.isOutputShutdown()).isTrue();
 
-    service.writeInbound(withHeadroom("pong"));
+    service.receive(withHeadroom("pong"));
     service.endInput();
-    assertThat(sent(link)).isEqualTo(example("tunnel-answer"));
+    assertThat(link.takeSent()).isEqualTo(example("tunnel-answer"));
   }
 
   @ParameterizedTest
   @EnumSource(names = {"V2", "V3"})
   void aBridgeAnswersASharedTunnelAsInTheExample(TunnelVersion version) throws Exception {
-    DuplexEmbeddedChannel service = new DuplexEmbeddedChannel();
-    EmbeddedChannel link = new EmbeddedChannel();
+    MemorySocket link = new MemorySocket();
+    MemorySocket service = new MemorySocket(link.loop());
     SharedBridgeTunnel tunnel =
         new EmbeddedEnds(link, version)
-            .sharedBridge(
-                (session, connection) ->
-                    session.connect(connection, EmbeddedEnds.localSocket(service)));
-    link.writeInbound(Unpooled.wrappedBuffer(example("tunnel-shared-hello")));
+            .sharedBridge((session, connection) -> session.connect(connection, service.asLocal()));
+    link.receive(Unpooled.wrappedBuffer(example("tunnel-shared-hello")));
     tunnel.offer(new ServiceOffer(List.of("vault")));
-    link.runPendingTasks();
-    byte[] greeting = sent(link);
+    link.loop().runTasks();
+    byte[] greeting = link.takeSent();
     int servicesLength = example("tunnel-shared-services").length;
     assertThat(Arrays.copyOf(greeting, servicesLength))
         .isEqualTo(example("tunnel-shared-services"));
@@ -77,32 +72,22 @@ final class TunnelDocTest {
         .as("the example leaves out HELLO and the first mark")
         .hasSize(servicesLength + FrameHeader.LENGTH + 17 + markLength);
 
-    link.writeInbound(Unpooled.wrappedBuffer(example("tunnel-shared-request")));
-    assertThat(sent(service)).asString(US_ASCII).isEqualTo("ping");
+    link.receive(Unpooled.wrappedBuffer(example("tunnel-shared-request")));
+    assertThat(service.takeSent()).asString(US_ASCII).isEqualTo("ping");
     assertThat(service.isOutputShutdown()).isTrue();
-    service.writeInbound(withHeadroom("pong"));
+    service.receive(withHeadroom("pong"));
     service.endInput();
     byte[] answer = example("tunnel-shared-answer");
     if (version == TunnelVersion.V2) { // the bridge chooses a smaller limit for OPENED
       ByteBuffer.wrap(answer).putLong(FrameHeader.LENGTH + Integer.BYTES + Long.BYTES, 65_536);
     }
-    assertThat(sent(link)).isEqualTo(answer);
+    assertThat(link.takeSent()).isEqualTo(answer);
   }
 
   private static ByteBuf withHeadroom(String text) {
     return Unpooled.buffer()
         .setIndex(FrameHeader.HEADROOM_BYTES, FrameHeader.HEADROOM_BYTES)
         .writeBytes(text.getBytes(US_ASCII));
-  }
-
-  private static byte[] sent(EmbeddedChannel channel) {
-    channel.runPendingTasks();
-    ByteArrayOutputStream all = new ByteArrayOutputStream();
-    for (ByteBuf part = channel.readOutbound(); part != null; part = channel.readOutbound()) {
-      all.writeBytes(ByteBufUtil.getBytes(part));
-      part.release();
-    }
-    return all.toByteArray();
   }
 
   /// The bytes of an example, without its comments.

@@ -2,14 +2,13 @@ package org.beaconrelay.endpoint.tunnel.v1;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import org.beaconrelay.endpoint.machine.Loop;
+import org.beaconrelay.endpoint.machine.Socket;
 import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.net.Buffers;
 import org.beaconrelay.endpoint.net.ErrorText;
 import org.beaconrelay.endpoint.session.LocalSocket;
 import org.beaconrelay.endpoint.session.ProtocolException;
@@ -61,10 +60,11 @@ public final class BridgeTunnel extends Tunnel implements AcceptedTunnel {
   private boolean asked;
   private int attempts;
   private boolean certifying;
+  private boolean hasInputEnded;
 
   /// @param certifier runs [Services#certify]
-  public BridgeTunnel(Channel channel, Executor certifier, Services services) {
-    super(channel);
+  public BridgeTunnel(Socket socket, Executor certifier, Services services) {
+    super(socket);
     this.certifier = certifier;
     this.services = services;
   }
@@ -79,7 +79,7 @@ public final class BridgeTunnel extends Tunnel implements AcceptedTunnel {
     send(FrameType.DENIED, new byte[] {(byte) reason.code()});
     execute(
         () -> {
-          afterLastData(channel()::close);
+          afterLastData(socket()::close);
           // In case the broker does not read.
           socket().schedule(Duration.ofMillis(Timeouts.DENIED_MS), this::reset);
         });
@@ -111,7 +111,7 @@ public final class BridgeTunnel extends Tunnel implements AcceptedTunnel {
           } catch (DeniedException e) {
             deny(e.reason());
           } catch (IOException e) {
-            channel().close(); // the broker tries again
+            socket().close(); // the broker tries again
           }
         });
   }
@@ -134,7 +134,7 @@ public final class BridgeTunnel extends Tunnel implements AcceptedTunnel {
           // True even if the caller has gone: only the other two methods end the attempt.
           @Override
           public boolean isAwaited() {
-            return channel().isOpen();
+            return socket().isOpen();
           }
 
           @Override
@@ -173,12 +173,12 @@ public final class BridgeTunnel extends Tunnel implements AcceptedTunnel {
       service.end();
     }
     service.attach(this);
-    channel().config().setAutoRead(service.canTakeMore());
+    socket().setReading(service.canTakeMore());
   }
 
   private void refuse(RefuseReason reason) {
     state.finish();
-    channel().writeAndFlush(header(FrameType.REFUSED, 1, state.number()).writeByte(reason.code()));
+    writeAndFlush(header(FrameType.REFUSED, 1, state.number()).writeByte(reason.code()));
     stopWaiting();
   }
 
@@ -187,7 +187,7 @@ public final class BridgeTunnel extends Tunnel implements AcceptedTunnel {
       early.release();
       early = null;
     }
-    channel().config().setAutoRead(true);
+    socket().setReading(true);
   }
 
   /// Copies the data, because each part keeps a larger buffer alive.
@@ -196,10 +196,10 @@ public final class BridgeTunnel extends Tunnel implements AcceptedTunnel {
     try {
       if (state.maySend()) { // else the caller did not know yet that it was refused
         if (early == null) {
-          early = channel().alloc().ioBuffer(part.readableBytes());
+          early = Buffers.ALLOCATOR.ioBuffer(part.readableBytes());
         }
         if (early.writeBytes(part).readableBytes() > MAX_EARLY_BYTES) {
-          channel().config().setAutoRead(false);
+          socket().setReading(false);
         }
       }
     } finally {
@@ -244,37 +244,37 @@ public final class BridgeTunnel extends Tunnel implements AcceptedTunnel {
   }
 
   @Override
-  public void userEventTriggered(ChannelHandlerContext context, Object event) {
-    if (event == ChannelInputShutdownEvent.INSTANCE) {
-      // The relay drains, or the broker is gone. If it is gone, a reset answers this frame.
-      closing = true;
-      boolean isStarted = side != null || !state.maySend();
-      int lastNumber = isStarted ? state.number() : state.number() - 1;
-      channel()
-          .writeAndFlush(header(FrameType.CLOSE, Long.BYTES, lastNumber).writeLong(receivedBytes));
-      if (!isStarted) {
-        state.abort(); // the service has got nothing yet, so the broker may try elsewhere
-      }
-      if (state.maySend()) {
-        checkBroker();
-      } else {
-        afterLastData(channel()::close);
-      }
+  public void onInputEnd() {
+    // The relay drains, or the broker is gone. If it is gone, a reset answers this frame.
+    hasInputEnded = true;
+    closing = true;
+    boolean isStarted = side != null || !state.maySend();
+    int lastNumber = isStarted ? state.number() : state.number() - 1;
+    writeAndFlush(header(FrameType.CLOSE, Long.BYTES, lastNumber).writeLong(receivedBytes));
+    if (!isStarted) {
+      state.abort(); // the service has got nothing yet, so the broker may try elsewhere
+    }
+    if (state.maySend()) {
+      checkBroker();
+    } else {
+      afterLastData(socket()::close);
     }
   }
 
-  /// Netty does not report a reset that follows a FIN. But then the next frame cannot be sent.
+  /// After the broker's close_notify, the CLOSE cannot be sent. That is no failure.
+  @Override
+  public void onFailure(Throwable problem) {
+    if (hasInputEnded && state.isIdle()) {
+      socket().close();
+    } else {
+      super.onFailure(problem);
+    }
+  }
+
+  /// A reset that follows a FIN is not reported. But then the next frame cannot be sent.
   private void checkBroker() {
-    if (channel().isOpen()) {
-      // With a promise, because TLS does not report the failure of a write that has none.
-      channel()
-          .writeAndFlush(header(FrameType.PING, 0, state.number()))
-          .addListener(
-              sent -> {
-                if (!sent.isSuccess()) {
-                  fail(sent.cause());
-                }
-              });
+    if (socket().isOpen()) {
+      writeAndFlush(header(FrameType.PING, 0, state.number()));
       schedule(this::checkBroker, CHECK_INTERVAL_S);
     }
   }
@@ -294,7 +294,7 @@ public final class BridgeTunnel extends Tunnel implements AcceptedTunnel {
   @Override
   void endIfClosing() {
     if (closing && state.isIdle()) {
-      afterLastData(() -> schedule(channel()::close, CLOSE_TIMEOUT_S));
+      afterLastData(() -> schedule(socket()::close, CLOSE_TIMEOUT_S));
     }
   }
 

@@ -2,12 +2,8 @@ package org.beaconrelay.endpoint.tunnel.v1;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.io.EOFException;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -16,13 +12,13 @@ import org.beaconrelay.endpoint.net.ErrorText;
 import org.beaconrelay.endpoint.session.LocalSocket;
 import org.beaconrelay.endpoint.session.ProtocolException;
 import org.beaconrelay.endpoint.session.RefuseReason;
-import org.beaconrelay.endpoint.tls.CertificateExpiry;
 import org.beaconrelay.endpoint.tunnel.Call;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.endpoint.tunnel.SingleTunnel;
+import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
 import org.jspecify.annotations.Nullable;
 
 /// The broker's end of a tunnel.
@@ -62,6 +58,7 @@ public final class BrokerTunnel extends Tunnel implements SingleTunnel {
     void onEnd(BrokerTunnel tunnel);
   }
 
+  private final SecuredLink link;
   private final Owner owner;
   private @Nullable Call call;
 
@@ -83,8 +80,9 @@ public final class BrokerTunnel extends Tunnel implements SingleTunnel {
   private final CompletableFuture<ServiceOffer> offer = new CompletableFuture<>();
   private final CompletableFuture<byte[]> certificates = new CompletableFuture<>();
 
-  public BrokerTunnel(Channel channel, Owner owner) {
-    super(channel);
+  public BrokerTunnel(SecuredLink link, Owner owner) {
+    super(link.socket());
+    this.link = link;
     this.owner = owner;
   }
 
@@ -119,10 +117,10 @@ public final class BrokerTunnel extends Tunnel implements SingleTunnel {
       owner.onIdle(this); // the caller has gone
       return;
     }
-    if (CertificateExpiry.hasPassed(channel())) {
+    if (!link.isCertified()) {
       close();
     }
-    if (closing || !channel().isActive()) {
+    if (closing || !socket().isOpen()) {
       owner.onNotStarted(next);
       return;
     }
@@ -205,7 +203,7 @@ public final class BrokerTunnel extends Tunnel implements SingleTunnel {
     if (call != null && !started) {
       started = true;
       forgetKept();
-      call.socket().setCredit(channel().isWritable() ? LocalSocket.UNLIMITED : 0);
+      call.socket().setCredit(socket().isWritable() ? LocalSocket.UNLIMITED : 0);
     }
   }
 
@@ -238,7 +236,7 @@ public final class BrokerTunnel extends Tunnel implements SingleTunnel {
       disconnect();
       current.socket().takeBack(kept);
       keptBytes = 0;
-      channel().close();
+      socket().close();
       owner.onNotStarted(current);
     } else if (current != null && arrivedBytes != EVERYTHING) {
       if (arrivedBytes < sentBytes) {
@@ -254,13 +252,11 @@ public final class BrokerTunnel extends Tunnel implements SingleTunnel {
 
   /// The bridge never half-closes a tunnel.
   @Override
-  public void userEventTriggered(ChannelHandlerContext context, Object event) {
-    if (event == ChannelInputShutdownEvent.INSTANCE) {
-      if (state.isIdle() && closing) {
-        channel().close();
-      } else {
-        fail(new EOFException("the peer closed the link"));
-      }
+  public void onInputEnd() {
+    if (state.isIdle() && closing) {
+      socket().close();
+    } else {
+      fail(new EOFException("the peer closed the link"));
     }
   }
 
@@ -288,7 +284,7 @@ public final class BrokerTunnel extends Tunnel implements SingleTunnel {
   /// if the bridge is silent for two checks. Any thread.
   @Override
   public void check() {
-    if (CertificateExpiry.isWithin(channel(), Duration.ofMillis(Timeouts.EXPIRY_MARGIN_MS))) {
+    if (link.isExpiring()) {
       retire();
     }
     execute(
@@ -320,7 +316,7 @@ public final class BrokerTunnel extends Tunnel implements SingleTunnel {
   @Override
   void endIfClosing() {
     if (closing && state.isIdle()) {
-      afterLastData(channel()::close);
+      afterLastData(socket()::close);
     }
   }
 

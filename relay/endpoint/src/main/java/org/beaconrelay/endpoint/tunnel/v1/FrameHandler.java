@@ -1,18 +1,10 @@
 package org.beaconrelay.endpoint.tunnel.v1;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.io.IOException;
 import java.time.Duration;
-import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.Socket;
-import org.beaconrelay.endpoint.net.ChannelSocket;
-import org.beaconrelay.endpoint.net.ErrorText;
-import org.beaconrelay.endpoint.net.Resets;
-import org.beaconrelay.endpoint.net.SocketTimers;
+import org.beaconrelay.endpoint.net.LinkHandler;
 import org.beaconrelay.endpoint.session.CounterRanges;
 import org.beaconrelay.endpoint.session.PeerBudget;
 import org.beaconrelay.endpoint.session.ProtocolException;
@@ -22,30 +14,23 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads and writes the frames of a [Tunnel], and records why the tunnel has failed.
 ///
-/// **Thread:** the event loop of its channel.
-abstract class FrameHandler extends ChannelInboundHandlerAdapter
-    implements FrameReader.Sink<FrameType> {
-  private final Channel channel;
+/// **Thread:** the loop of its socket.
+abstract class FrameHandler implements LinkHandler, FrameReader.Sink<FrameType> {
+
   private final FrameReader<FrameType> reader;
   private volatile @Nullable Throwable failure;
   private final Socket socket;
   final UnreadFrames unread;
   private long carriedBytes;
 
-  /// @param channel its pipeline decrypts what this handler gets
-  FrameHandler(Channel channel) {
-    this.channel = channel;
+  FrameHandler(Socket socket) {
     this.reader = new FrameReader<>(FrameType.values(), FrameType.DATA, 0, this);
-    this.socket = new ChannelSocket(channel, channel.eventLoop());
+    this.socket = socket;
     this.unread = new UnreadFrames(socket);
   }
 
   public final Socket socket() {
     return socket;
-  }
-
-  public final Channel channel() {
-    return channel;
   }
 
   /// Why the tunnel has ended, if there was a problem. Any thread.
@@ -54,8 +39,7 @@ abstract class FrameHandler extends ChannelInboundHandlerAdapter
   }
 
   @Override
-  public void channelRead(ChannelHandlerContext context, Object message) throws IOException {
-    ByteBuf bytes = (ByteBuf) message;
+  public void onReceived(ByteBuf bytes) throws IOException {
     countCarried(bytes);
     try {
       if (failure == null) { // else the peer has broken the protocol
@@ -84,7 +68,7 @@ abstract class FrameHandler extends ChannelInboundHandlerAdapter
 
   /// Updates the budget after a flush, and ends the tunnel if it is exhausted.
   ///
-  /// @param otherBytes what the tunnel holds outside its channel
+  /// @param otherBytes what the tunnel holds outside its socket
   final void charge(long otherBytes) {
     try {
       unread.update(otherBytes);
@@ -94,8 +78,8 @@ abstract class FrameHandler extends ChannelInboundHandlerAdapter
   }
 
   @Override
-  public void exceptionCaught(ChannelHandlerContext context, Throwable problem) {
-    fail(ErrorText.withoutDecoder(problem));
+  public void onFailure(Throwable problem) {
+    fail(problem);
   }
 
   /// Ends the tunnel because of a problem.
@@ -105,7 +89,7 @@ abstract class FrameHandler extends ChannelInboundHandlerAdapter
 
   /// Closes the link with a reset. Any thread.
   public final void reset() {
-    Resets.reset(channel);
+    socket.reset();
   }
 
   /// Runs an action on the event loop, later. Any thread.
@@ -114,8 +98,8 @@ abstract class FrameHandler extends ChannelInboundHandlerAdapter
   }
 
   /// Does nothing if the link closes before.
-  final Loop.Scheduled schedule(Runnable action, long delayS) {
-    return SocketTimers.schedule(channel, Duration.ofSeconds(delayS), action);
+  final void schedule(Runnable action, long delayS) {
+    socket.schedule(Duration.ofSeconds(delayS), action);
   }
 
   // ---- sent to the peer
@@ -127,7 +111,12 @@ abstract class FrameHandler extends ChannelInboundHandlerAdapter
   /// Sends a frame with the next flush.
   final void write(ByteBuf frame) {
     countCarried(frame);
-    channel.write(frame, channel.voidPromise());
+    socket.write(frame);
+  }
+
+  final void writeAndFlush(ByteBuf frame) {
+    write(frame);
+    socket.flush();
   }
 
   /// Sends a frame without payload with the next flush.
@@ -137,11 +126,11 @@ abstract class FrameHandler extends ChannelInboundHandlerAdapter
 
   /// Sends a frame that belongs to no connection. Any thread.
   final void send(FrameType type, byte[] payload) {
-    execute(() -> channel.writeAndFlush(header(type, payload.length, 0).writeBytes(payload)));
+    execute(() -> writeAndFlush(header(type, payload.length, 0).writeBytes(payload)));
   }
 
   /// Runs `action` when all sent data was written to the socket.
   final void afterLastData(Runnable action) {
-    channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> action.run());
+    socket.whenWritten(action);
   }
 }

@@ -2,14 +2,12 @@ package org.beaconrelay.endpoint.tunnel.v1;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.beaconrelay.endpoint.machine.Socket;
 import org.beaconrelay.endpoint.net.ByteStream;
 import org.beaconrelay.endpoint.net.ReceivedBytes;
 import org.beaconrelay.endpoint.net.ServiceProbe;
@@ -42,8 +40,8 @@ public final class ProbeTunnel extends FrameHandler implements ServiceProbe {
   private @Nullable Connection current;
   private int dataNumber;
 
-  public ProbeTunnel(Channel channel) {
-    super(channel);
+  public ProbeTunnel(Socket socket) {
+    super(socket);
   }
 
   @Override
@@ -103,7 +101,7 @@ public final class ProbeTunnel extends FrameHandler implements ServiceProbe {
 
   private void sendNow(FrameType type, int number) {
     send(type, number);
-    channel().flush();
+    socket().flush();
   }
 
   private final class Connection implements ByteStream {
@@ -120,10 +118,7 @@ public final class ProbeTunnel extends FrameHandler implements ServiceProbe {
       whileOpen(
           () -> {
             if (state.maySend()) {
-              channel()
-                  .writeAndFlush(
-                      header(FrameType.DATA, bytes.length, state.number()).writeBytes(bytes),
-                      channel().voidPromise());
+              writeAndFlush(header(FrameType.DATA, bytes.length, state.number()).writeBytes(bytes));
             }
           });
     }
@@ -274,20 +269,18 @@ public final class ProbeTunnel extends FrameHandler implements ServiceProbe {
         () -> {
           if (failure() == null) {
             send(FrameType.CLOSE, state.number());
-            afterLastData(channel()::close);
+            afterLastData(socket()::close);
           }
         });
   }
 
   @Override
-  public void userEventTriggered(ChannelHandlerContext context, Object event) {
-    if (event == ChannelInputShutdownEvent.INSTANCE) {
-      channelInactive(context);
-    }
+  public void onInputEnd() {
+    onClosed();
   }
 
   @Override
-  public void channelInactive(ChannelHandlerContext context) {
+  public void onClosed() {
     fail(new EOFException("the bridge closed the tunnel"));
   }
 
@@ -300,6 +293,6 @@ public final class ProbeTunnel extends FrameHandler implements ServiceProbe {
       current.fail(problem);
       current = null;
     }
-    channel().close();
+    socket().close();
   }
 }

@@ -1,14 +1,12 @@
 package org.beaconrelay.endpoint.tunnel.v1;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
 import java.io.IOException;
-import org.beaconrelay.endpoint.machine.Loop;
+import java.time.Duration;
 import org.beaconrelay.endpoint.machine.ResetReason;
+import org.beaconrelay.endpoint.machine.Socket;
 import org.beaconrelay.endpoint.session.LocalSocket;
 import org.beaconrelay.endpoint.session.ProtocolException;
-import org.beaconrelay.endpoint.session.Slices;
 import org.beaconrelay.endpoint.tunnel.FrameHeader;
 import org.beaconrelay.endpoint.tunnel.UnreadFrames;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Flow control is TCP's: an end that cannot write to one side stops reading from the other.
 ///
-/// **Thread:** the event loop of its channel.
+/// **Thread:** the loop of its socket.
 public abstract class Tunnel extends FrameHandler implements LocalSocket.Peer {
   /// If a RESET frame cannot be sent within this time, the link is reset, because the data in front
   /// of it may be stuck.
@@ -43,8 +41,8 @@ public abstract class Tunnel extends FrameHandler implements LocalSocket.Peer {
   private boolean inUse;
   private int dataNumber;
 
-  Tunnel(Channel channel) {
-    super(channel);
+  Tunnel(Socket socket) {
+    super(socket);
   }
 
   /// Whether it has no open socket of a caller or service. Any thread.
@@ -70,13 +68,13 @@ public abstract class Tunnel extends FrameHandler implements LocalSocket.Peer {
   // ---- received from the peer
 
   @Override
-  public void channelRead(ChannelHandlerContext context, Object message) throws IOException {
+  public void onReceived(ByteBuf bytes) throws IOException {
     active = true;
-    super.channelRead(context, message);
+    super.onReceived(bytes);
   }
 
   @Override
-  public void channelReadComplete(ChannelHandlerContext context) {
+  public void onReadComplete() {
     if (side != null) {
       side.flush();
     }
@@ -101,7 +99,7 @@ public abstract class Tunnel extends FrameHandler implements LocalSocket.Peer {
       onEarlyData(part);
     } else {
       onAnswer();
-      side.write(Slices.compact(part));
+      side.write(part);
     }
   }
 
@@ -193,7 +191,7 @@ public abstract class Tunnel extends FrameHandler implements LocalSocket.Peer {
     int start = data.readerIndex() - FrameHeader.LENGTH; // there is headroom
     FrameHeader.write(data.setIndex(start, start), FrameType.DATA, length, state.number());
     write(data.writerIndex(data.writerIndex() + length));
-    if (!channel().isWritable()) {
+    if (!socket().isWritable()) {
       from.setCredit(0);
     }
   }
@@ -217,18 +215,17 @@ public abstract class Tunnel extends FrameHandler implements LocalSocket.Peer {
 
   private void abortConnection() {
     state.abort();
-    channel()
-        .config()
-        .setAutoRead(true); // what still comes is dropped, and must not wait for `side`
-    Loop.Scheduled late = schedule(this::reset, RESET_TIMEOUT_S);
-    channel()
-        .writeAndFlush(header(FrameType.RESET, 0, state.number()))
-        .addListener(_ -> late.cancel());
+    socket().setReading(true); // what still comes is dropped, and must not wait for `side`
+    writeAndFlush(header(FrameType.RESET, 0, state.number()));
+    if (socket().pendingBytes() > 0) {
+      afterLastData(
+          socket().loop().schedule(Duration.ofSeconds(RESET_TIMEOUT_S), this::reset)::cancel);
+    }
   }
 
   @Override
   public void flushTunnel() {
-    channel().flush();
+    socket().flush();
     charge(side == null ? earlyBytes() : UnreadFrames.costBytes(side.socket()));
   }
 
@@ -241,7 +238,7 @@ public abstract class Tunnel extends FrameHandler implements LocalSocket.Peer {
     if (inUse && state.isIdle()) {
       inUse = false;
       disconnect();
-      channel().config().setAutoRead(true);
+      socket().setReading(true);
       onIdle();
     }
   }
@@ -249,9 +246,9 @@ public abstract class Tunnel extends FrameHandler implements LocalSocket.Peer {
   // ---- flow control
 
   @Override
-  public void channelWritabilityChanged(ChannelHandlerContext context) {
+  public void onWritabilityChanged() {
     if (side != null) {
-      side.setCredit(channel().isWritable() ? creditBytes() : 0);
+      side.setCredit(socket().isWritable() ? creditBytes() : 0);
     }
   }
 
@@ -262,7 +259,7 @@ public abstract class Tunnel extends FrameHandler implements LocalSocket.Peer {
 
   @Override
   public void onWritable(boolean writable) {
-    channel().config().setAutoRead(writable);
+    socket().setReading(writable);
   }
 
   // ---- the end
@@ -288,7 +285,7 @@ public abstract class Tunnel extends FrameHandler implements LocalSocket.Peer {
   abstract void endIfClosing();
 
   @Override
-  public void channelInactive(ChannelHandlerContext context) {
+  public void onClosed() {
     end();
   }
 
@@ -300,7 +297,7 @@ public abstract class Tunnel extends FrameHandler implements LocalSocket.Peer {
     if (cutsConnection || socket().pendingBytes() > 0) {
       reset();
     } else {
-      channel().close(); // a reset could destroy a TLS alert on its way to the peer
+      socket().close(); // a reset could destroy a TLS alert on its way to the peer
     }
   }
 

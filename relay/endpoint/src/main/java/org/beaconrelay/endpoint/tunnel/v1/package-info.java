@@ -1,7 +1,7 @@
 /// `beacon-tunnel/1`: a tunnel carries one connection after the other (docs/protocol.md, section
 /// 11). For enrolment, and for endpoints of earlier versions.
 ///
-/// May use: `tls`, `net`, `tunnel`, `session`, `machine`, Netty.
+/// May use: `net`, `tunnel.shared`, `tunnel`, `session`, `machine`, buffers of Netty.
 @NullMarked
 package org.beaconrelay.endpoint.tunnel.v1;
 

@@ -3,11 +3,6 @@ package org.beaconrelay.endpoint.tunnel.v1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.netty.bootstrap.Bootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.epoll.EpollSocketChannel;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -18,7 +13,9 @@ import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import org.beaconrelay.endpoint.net.ByteStream;
-import org.beaconrelay.endpoint.net.EndpointLoops;
+import org.beaconrelay.endpoint.net.IoLoops;
+import org.beaconrelay.endpoint.net.LinkSocket;
+import org.beaconrelay.endpoint.net.RealSockets;
 import org.beaconrelay.endpoint.net.ServiceProbe;
 import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.endpoint.session.ProtocolException;
@@ -33,23 +30,18 @@ final class ProbeTunnelTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final byte UNREACHABLE = (byte) RefuseReason.SERVICE_UNREACHABLE.code();
 
-  private final EventLoopGroup loops = EndpointLoops.start("probe");
+  private final IoLoops loops = IoLoops.start("probe");
   private Socket bridge;
   private Future<ByteStream> connecting;
 
   @BeforeEach
   void open() throws Exception {
     try (ServerSocket listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
-      Channel channel =
-          new Bootstrap()
-              .group(loops)
-              .channel(EpollSocketChannel.class)
-              .handler(new ChannelInboundHandlerAdapter())
-              .connect(listener.getLocalSocketAddress())
-              .sync()
-              .channel();
-      ProbeTunnel tunnel = new ProbeTunnel(channel);
-      channel.pipeline().addLast(tunnel);
+      LinkSocket link =
+          RealSockets.connectLink(
+              loops.next(), listener.getLocalSocketAddress(), new RealSockets.Discarding());
+      ProbeTunnel tunnel = new ProbeTunnel(link);
+      link.loop().await(() -> link.setHandler(tunnel));
       bridge = listener.accept();
       bridge.setSoTimeout((int) PATIENCE.toMillis());
       FutureTask<ByteStream> task = new FutureTask<>(() -> tunnel.connect("vault", PATIENCE));
@@ -63,7 +55,7 @@ final class ProbeTunnelTest {
   @AfterEach
   void close() throws IOException {
     bridge.close();
-    EndpointLoops.stop(loops);
+    loops.stop();
   }
 
   private void expect(FrameType type, int number) throws IOException {

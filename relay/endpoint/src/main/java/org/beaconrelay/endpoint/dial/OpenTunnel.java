@@ -1,0 +1,53 @@
+package org.beaconrelay.endpoint.dial;
+
+import org.beaconrelay.endpoint.machine.Socket;
+import org.beaconrelay.endpoint.net.LinkHandler;
+import org.beaconrelay.endpoint.status.PeerStatus.Peer;
+import org.beaconrelay.endpoint.tls.EndToEndTls;
+import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
+import org.beaconrelay.endpoint.tunnel.shared.SharedTunnel;
+import org.jspecify.annotations.Nullable;
+
+/// A link after its end-to-end handshake, with what the status shows of it.
+///
+/// **Thread:** any.
+public final class OpenTunnel {
+  private final SecuredLink link;
+  private final EndToEndTls.Agreement tls;
+
+  /// Null for `beacon-tunnel/1`.
+  private volatile @Nullable SharedTunnel shared;
+
+  OpenTunnel(Socket socket, Replica replica, EndToEndTls.Agreement tls) {
+    this.link = new SecuredLink(socket, replica, tls.version(), tls.expiry().toEpochMilli());
+    this.tls = tls;
+  }
+
+  public SecuredLink link() {
+    return link;
+  }
+
+  public Socket socket() {
+    return link.socket();
+  }
+
+  public EndToEndTls.Agreement tls() {
+    return tls;
+  }
+
+  Peer relay() {
+    return ((Replica) link.route()).peer();
+  }
+
+  /// -1 if none was measured.
+  long roundTripMs() {
+    SharedTunnel tunnel = shared;
+    return tunnel == null ? -1 : tunnel.roundTripMs();
+  }
+
+  /// Returns the handler that passes the events of the link to its state machine.
+  public LinkHandler carry(SharedTunnel tunnel) {
+    shared = tunnel;
+    return new SharedTunnelHandler(tunnel);
+  }
+}

@@ -1,0 +1,123 @@
+package org.beaconrelay.endpoint.net;
+
+import io.netty.channel.ChannelException;
+import io.netty.channel.epoll.Epoll;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.Inet6Address;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+
+/// The system calls on a non-blocking stream socket, by Netty's JNI. That repeats a call after
+/// EINTR.
+///
+/// **Thread:** confined to one at a time.
+public class Descriptor extends io.netty.channel.unix.Socket {
+  static final int SOL_SOCKET = 1;
+  static final int IPPROTO_TCP = 6;
+
+  private static final int SO_MEMINFO = 55;
+  private static final int TCP_INFO = 11;
+
+  // Offsets in the values of SO_MEMINFO: sock_diag(7).
+  private static final int WMEM_ALLOC = 8;
+  private static final int WMEM_QUEUED = 20;
+
+  // Offsets in struct tcp_info of linux/tcp.h. Before Linux 4.6, these fields stay 0.
+  private static final int NOTSENT_BYTES = 144;
+  private static final int MIN_RTT = 148;
+
+  static {
+    Epoll.ensureAvailability();
+  }
+
+  private final boolean isTcp;
+
+  /// @param isTcp false for a Unix socket
+  public Descriptor(int fd, boolean isTcp) {
+    super(fd);
+    this.isTcp = isTcp;
+  }
+
+  /// Opens a socket of the family of an address.
+  public static Descriptor openFor(SocketAddress address) throws IOException {
+    try {
+      return address instanceof InetSocketAddress ip
+          ? new Descriptor(newSocketStream0(ip.getAddress() instanceof Inet6Address), true)
+          : new Descriptor(newSocketDomain0(), false);
+    } catch (ChannelException e) {
+      throw new IOException(ErrorText.of(e), e);
+    }
+  }
+
+  final boolean isTcp() {
+    return isTcp;
+  }
+
+  /// Sends the remaining bytes of direct buffers, and leaves their positions as they are.
+  ///
+  /// @return how many the kernel has taken
+  long send(ByteBuffer[] parts, int count) throws IOException {
+    return count == 1
+        ? send(parts[0], parts[0].position(), parts[0].limit())
+        : writev(parts, 0, count, Integer.MAX_VALUE);
+  }
+
+  /// For an option that every open socket of its kind takes.
+  final void set(int level, int name, int value) {
+    try {
+      setIntOpt(level, name, value);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  final int get(int level, int name) {
+    try {
+      return getIntOpt(level, name);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// A sandbox can lack these options. All their values are 0 then.
+  private ByteBuffer getStruct(int level, int name, int lengthBytes) {
+    ByteBuffer values = ByteBuffer.allocate(lengthBytes).order(ByteOrder.nativeOrder());
+    try {
+      getRawOpt(level, name, values);
+      return values.clear();
+    } catch (IOException _) {
+      return ByteBuffer.allocate(lengthBytes);
+    }
+  }
+
+  final ByteBuffer tcpInfo() {
+    return getStruct(IPPROTO_TCP, TCP_INFO, MIN_RTT + Integer.BYTES);
+  }
+
+  final long unsentBytes() {
+    return Integer.toUnsignedLong(tcpInfo().getInt(NOTSENT_BYTES));
+  }
+
+  /// The largest 32-bit number until one was measured.
+  final long shortestRoundTripUs() {
+    return Integer.toUnsignedLong(tcpInfo().getInt(MIN_RTT));
+  }
+
+  final int sendQueueBytes() {
+    return getStruct(SOL_SOCKET, SO_MEMINFO, WMEM_QUEUED + Integer.BYTES)
+        .getInt(isTcp ? WMEM_QUEUED : WMEM_ALLOC);
+  }
+
+  /// Idempotent.
+  @Override
+  public final void close() {
+    try {
+      super.close();
+    } catch (IOException _) {
+      // close(2): Linux has released the descriptor all the same.
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package org.beaconrelay.endpoint.net;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import org.beaconrelay.endpoint.machine.Socket;
+
+/// Sockets that count until they are closed.
+///
+/// **Thread:** any.
+public final class OpenSockets {
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+
+  private final Set<Socket> open = ConcurrentHashMap.newKeySet();
+
+  public void add(Socket socket) {
+    open.add(socket);
+    socket.whenClosed(() -> open.remove(socket));
+  }
+
+  public int size() {
+    return open.size();
+  }
+
+  public boolean isEmpty() {
+    return open.isEmpty();
+  }
+
+  /// See [#reset(List)].
+  public void resetAll() {
+    reset(List.copyOf(open));
+  }
+
+  /// Resets sockets, and waits until that is done.
+  public static void reset(List<Socket> sockets) {
+    sockets.forEach(socket -> socket.execute(socket::reset));
+    await(sockets);
+  }
+
+  /// Waits until sockets that are closing have sent their last bytes. Those that take longer are
+  /// reset.
+  public static void awaitClosed(List<Socket> sockets) {
+    await(sockets);
+    reset(sockets);
+  }
+
+  private static void await(List<Socket> sockets) {
+    CountDownLatch left = new CountDownLatch(sockets.size());
+    sockets.forEach(socket -> socket.whenClosed(left::countDown));
+    Waits.uninterruptibly(left, CLOSE_TIMEOUT);
+  }
+}

@@ -1,0 +1,248 @@
+package org.beaconrelay.endpoint.net;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.unix.Errors;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.beaconrelay.endpoint.machine.Events;
+import org.beaconrelay.endpoint.machine.ResetReason;
+import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.MemoryBudget;
+import org.beaconrelay.endpoint.tunnel.FrameHeader;
+import org.beaconrelay.watch.Readiness;
+import org.jspecify.annotations.Nullable;
+
+/// The socket of a caller or service. It reads against the credit of its [LocalSocket], straight
+/// into the buffers that the connection keeps until the peer confirms them.
+///
+/// A FIN or reset is found only behind the data in front of it. And a failed write ends only the
+/// output: a service may answer and close before it has read everything.
+///
+/// **Thread:** see [LoopSocket].
+public final class PlainSocket extends StreamSocket {
+  /// Then other sockets have their turn, so that a transfer does not delay a request.
+  private static final int READS_PER_TURN = 4;
+
+  /// These sizes include the headroom. The largest one fills four TLS records.
+  private static final int MIN_BUFFER_BYTES = 512;
+
+  private static final int FIRST_BUFFER_BYTES = 4_096;
+  private static final int MAX_BUFFER_BYTES = FrameHeader.MAX_DATA_BYTES;
+
+  /// What the kernel may hold for a peer that does not read. The rest waits in the process, where
+  /// the budget counts it.
+  private static final int UNSENT_BYTES = 4 << 10;
+
+  /// The sender is charged for the queue of a Unix socket. Linux doubles it (socket(7)).
+  private static final int UNIX_SEND_BYTES = 32 << 10;
+
+  /// Small answers need no check of the kernel's queue.
+  private static final int CHECK_AFTER_BYTES = 8 << 10;
+
+  // socket(7) and tcp(7)
+  private static final int SO_ERROR = 4;
+  private static final int SO_SNDBUF = 7;
+  private static final int TCP_NOTSENT_LOWAT = 25;
+
+  private final LocalSocket local;
+  private final MemoryBudget memory;
+
+  /// Null unless it is a TCP socket that has connected.
+  private @Nullable BufferTuning tuning;
+
+  private int bufferBytes = FIRST_BUFFER_BYTES;
+  private boolean hasInputEnded;
+
+  /// What had been sent when the kernel's queue was last checked.
+  private long checkedBytes;
+
+  /// Call it on the loop, and [#start] when the socket is connected.
+  ///
+  /// @param memory counts its receive buffer in the kernel
+  public PlainSocket(IoLoop loop, Descriptor descriptor, MemoryBudget memory, Events events) {
+    super(loop, descriptor, TcpOptions.LOCAL_SILENCE_MS);
+    this.memory = memory;
+    this.local = new LocalSocket(this, events);
+    whenClosed(local::onClosed);
+  }
+
+  /// Sets the options of a connected socket. It is not read until it has a connection.
+  public void start() {
+    if (!isOpen()) {
+      return;
+    }
+    if (descriptor.isTcp()) {
+      TcpOptions.apply(descriptor, TcpOptions.LOCAL_PROBES);
+      descriptor.set(Descriptor.IPPROTO_TCP, TCP_NOTSENT_LOWAT, UNSENT_BYTES);
+      tuning = new BufferTuning(new KernelBuffers(descriptor), this, memory.kernelAccount());
+    } else {
+      descriptor.set(Descriptor.SOL_SOCKET, SO_SNDBUF, UNIX_SEND_BYTES);
+    }
+    settleSoon();
+  }
+
+  public LocalSocket local() {
+    return local;
+  }
+
+  // ---- reading
+
+  @Override
+  public void setReading(boolean reads) {
+    if (reads != isReading()) {
+      super.setReading(reads);
+      if (tuning != null) {
+        tuning.onReading();
+      }
+    }
+  }
+
+  private boolean mayRead() {
+    return isReading() && !hasInputEnded && isOpen();
+  }
+
+  @Override
+  int wantedInput() {
+    return mayRead() ? Readiness.READABLE : 0;
+  }
+
+  @Override
+  void onInput(int readiness) {
+    if (mayRead()) {
+      int reads = 1;
+      while (read() && reads < READS_PER_TURN && mayRead()) {
+        reads++;
+      }
+      local.onReadComplete();
+    } else if ((readiness & Readiness.ERROR) != 0) {
+      // EPIPE alone changes nothing: all data has arrived, and a host that has forgotten a closed
+      // socket answers keepalive probes with a reset.
+      int error = descriptor.get(Descriptor.SOL_SOCKET, SO_ERROR);
+      if (error != 0 && -error != Errors.ERRNO_EPIPE_NEGATIVE) {
+        local.onBroken(true);
+      }
+    }
+  }
+
+  /// @return whether there may be more
+  private boolean read() {
+    int creditBytes = local.creditBytes();
+    int size =
+        Math.clamp((long) creditBytes + FrameHeader.HEADROOM_BYTES, MIN_BUFFER_BYTES, bufferBytes);
+    int room = size - FrameHeader.HEADROOM_BYTES;
+    ByteBuf data = Buffers.ALLOCATOR.directBuffer(size, size);
+    int length = receive(data.internalNioBuffer(FrameHeader.HEADROOM_BYTES, room));
+    if (length <= 0) {
+      data.release();
+      if (length < 0) {
+        endInput();
+      }
+      return false;
+    }
+    if (length == room) {
+      bufferBytes = Math.clamp(16L * size, bufferBytes, MAX_BUFFER_BYTES);
+    } else if (length < bufferBytes / 4) {
+      bufferBytes = Math.max(bufferBytes / 2, MIN_BUFFER_BYTES);
+    }
+    if (tuning != null) {
+      tuning.chargeTo(requireNonNullElse(local.kernelAccount(), memory.kernelAccount()));
+      tuning.onRead(length, creditBytes);
+    }
+    local.onData(data.setIndex(FrameHeader.HEADROOM_BYTES, FrameHeader.HEADROOM_BYTES + length));
+    return length == room;
+  }
+
+  /// @return 0 if nothing is there, and -1 at the end
+  private int receive(ByteBuffer into) {
+    try {
+      return descriptor.recv(into, into.position(), into.limit());
+    } catch (IOException e) {
+      onFailure(e);
+      return -1;
+    }
+  }
+
+  private void endInput() {
+    hasInputEnded = true;
+    settleSoon();
+    reportOutputProblem();
+    local.onInputEnd();
+  }
+
+  // ---- writing
+
+  @Override
+  public void write(ByteBuf data) {
+    if (hasOutputEnded() || !data.isReadable()) {
+      data.release();
+      return;
+    }
+    if (tuning != null) {
+      tuning.onWrite();
+    }
+    if (data.isDirect()) {
+      output.add(data);
+      loop().buffers.onWrite(this);
+    } else {
+      copy(data);
+    }
+    updateWritability();
+  }
+
+  private void copy(ByteBuf data) {
+    try {
+      output.copy(data.nioBuffer());
+    } catch (OutOfMemoryError e) {
+      failOutput(e);
+    } finally {
+      data.release();
+    }
+  }
+
+  /// TCP_NOTSENT_LOWAT is not enough to keep the kernel's queue short: the kernel still fills the
+  /// packet that it has begun, with up to 64 KiB. So a flush waits until that packet has left.
+  @Override
+  public void flush() {
+    if (output.isEmpty()) {
+      return;
+    }
+    if (!waitsForRoom() && sentBytes() - checkedBytes >= CHECK_AFTER_BYTES && descriptor.isTcp()) {
+      checkedBytes = sentBytes();
+      if (descriptor.unsentBytes() >= UNSENT_BYTES) {
+        waitForRoom();
+      }
+    }
+    sendQueued();
+  }
+
+  @Override
+  void onWritabilityChanged() {
+    local.onWritabilityChanged();
+  }
+
+  // ---- failures
+
+  /// tcp(7): EPIPE means that the FIN arrived before the reset.
+  private void onFailure(IOException problem) {
+    local.onBroken(
+        !(problem instanceof Errors.NativeIoException error
+            && error.expectedErr() == Errors.ERRNO_EPIPE_NEGATIVE));
+  }
+
+  @Override
+  void onOutputFailure(IOException problem) {
+    onFailure(problem);
+  }
+
+  @Override
+  void onSilence(IOException problem) {
+    onFailure(problem);
+  }
+
+  @Override
+  void onDefect(Throwable defect) {
+    local.reset(ResetReason.OUT_OF_MEMORY);
+  }
+}

@@ -1,0 +1,339 @@
+package org.beaconrelay.endpoint.net;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.NotYetConnectedException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.function.Consumer;
+import org.beaconrelay.watch.Readiness;
+import org.jspecify.annotations.Nullable;
+
+/// What links and the sockets of callers and services have in common: connecting, and sending.
+///
+/// **Thread:** see [LoopSocket].
+public abstract class StreamSocket extends LoopSocket {
+  static final int FAILED = Readiness.ERROR | Readiness.HANG_UP;
+
+  private record WrittenTask(long offset, Runnable task) {}
+
+  final OutputQueue output = new OutputQueue();
+  private final ArrayDeque<WrittenTask> writtenTasks = new ArrayDeque<>(0);
+  private final SilenceCheck silence;
+  private @Nullable Consumer<@Nullable IOException> onConnected;
+  private boolean isReading;
+
+  /// What the kernel has taken so far.
+  private long sentBytes;
+
+  private boolean waitsForRoom;
+  private boolean hasOutputEnded;
+  private int lowBytes;
+  private int highBytes;
+  private boolean isFull;
+  private boolean hasWritabilityChanged;
+
+  /// Why the output has ended, until that is reported.
+  private @Nullable Throwable outputProblem;
+
+  /// @param silenceMs see [SilenceCheck]
+  StreamSocket(IoLoop loop, Descriptor descriptor, long silenceMs) {
+    super(loop, descriptor);
+    this.silence = new SilenceCheck(this, silenceMs);
+    this.highBytes = isOpen() ? WaterMarks.onOpen() : 0;
+    this.lowBytes = highBytes / 3;
+  }
+
+  // ---- what a kind of socket adds
+
+  /// @param readiness bits of [Readiness]
+  abstract void onInput(int readiness);
+
+  /// Bits of [Readiness].
+  abstract int wantedInput();
+
+  abstract void onWritabilityChanged();
+
+  /// The kernel takes nothing any more. What it has received can still be read.
+  abstract void onOutputFailure(IOException problem);
+
+  /// The peer is dead. A reset follows.
+  abstract void onSilence(IOException problem);
+
+  // ---- connecting
+
+  /// @param result runs once, in a later task. It gets null, or why the socket is closed.
+  public final void connect(
+      SocketAddress address, Duration timeout, Consumer<@Nullable IOException> result) {
+    onConnected = result;
+    try {
+      if (!isOpen()) {
+        throw new ClosedChannelException();
+      }
+      // On loopback, the handshake is over when connect(2) returns, although it says otherwise.
+      if (descriptor.connect(address) || descriptor.remoteAddress() != null) {
+        endConnect(null);
+      } else {
+        schedule(timeout, () -> endConnect(new SocketTimeoutException("no answer in time")));
+        settleSoon();
+      }
+    } catch (IOException e) {
+      endConnect(e);
+    }
+  }
+
+  private void finishConnect() {
+    try {
+      if (descriptor.finishConnect()) {
+        endConnect(null);
+      }
+    } catch (IOException e) {
+      endConnect(e);
+    }
+  }
+
+  private void endConnect(@Nullable IOException problem) {
+    Consumer<@Nullable IOException> result = onConnected;
+    if (result != null) {
+      onConnected = null;
+      execute(
+          () ->
+              result.accept(problem == null && !isOpen() ? new ClosedChannelException() : problem));
+      if (problem == null) {
+        settleSoon();
+      } else {
+        closeNow();
+      }
+    }
+  }
+
+  /// Null unless it is an open TCP socket.
+  public final @Nullable InetSocketAddress localAddress() {
+    return isOpen() && descriptor.isTcp() ? descriptor.localAddress() : null;
+  }
+
+  /// Null unless it is a connected TCP socket.
+  public final @Nullable InetSocketAddress remoteAddress() {
+    return isOpen() && descriptor.isTcp() ? descriptor.remoteAddress() : null;
+  }
+
+  // ---- events
+
+  @Override
+  final int wantedReadiness() {
+    return onConnected != null
+        ? Readiness.WRITABLE
+        : wantedInput() | (waitsForRoom ? Readiness.WRITABLE : 0);
+  }
+
+  @Override
+  final void onReady(int readiness) {
+    if (onConnected != null) {
+      finishConnect();
+      return;
+    }
+    if (waitsForRoom && (readiness & (Readiness.WRITABLE | FAILED)) != 0) {
+      waitsForRoom = false;
+      sendQueued();
+      settleSoon();
+    }
+    // A write takes the error of a reset, and the next read would then look like a FIN.
+    reportOutputProblem();
+    if (isOpen() && readiness != Readiness.WRITABLE) {
+      onInput(readiness);
+    }
+  }
+
+  @Override
+  final void reportEvents() {
+    reportOutputProblem();
+    while (!writtenTasks.isEmpty()
+        && outputProblem == null
+        && (hasOutputEnded || writtenTasks.element().offset <= sentBytes)) {
+      writtenTasks.remove().task.run();
+    }
+    if (hasWritabilityChanged && isOpen()) {
+      hasWritabilityChanged = false;
+      onWritabilityChanged();
+    }
+  }
+
+  final void reportOutputProblem() {
+    Throwable problem = outputProblem;
+    outputProblem = null;
+    if (problem instanceof IOException failure) {
+      onOutputFailure(failure);
+    } else if (problem != null) {
+      onDefect(problem);
+      reset();
+    }
+  }
+
+  @Override
+  public void setReading(boolean reads) {
+    if (reads != isReading) {
+      isReading = reads;
+      settleSoon();
+    }
+  }
+
+  @Override
+  public final boolean isReading() {
+    return isReading;
+  }
+
+  // ---- sending
+
+  final boolean hasOutputEnded() {
+    return hasOutputEnded || !isOpen();
+  }
+
+  final boolean waitsForRoom() {
+    return waitsForRoom;
+  }
+
+  final long sentBytes() {
+    return sentBytes;
+  }
+
+  /// Sends nothing more until the kernel reports room.
+  final void waitForRoom() {
+    if (!waitsForRoom) {
+      waitsForRoom = true;
+      settleSoon();
+    }
+  }
+
+  /// Gives the kernel what it takes of the [#output], and keeps the rest.
+  final void sendQueued() {
+    try {
+      if (!waitsForRoom) {
+        onSent(output.sendTo(descriptor, loop().buffers.parts));
+      }
+      if (!output.isEmpty()) {
+        output.keep();
+        waitForRoom();
+      }
+      updateWritability();
+    } catch (IOException | OutOfMemoryError e) {
+      failOutput(e);
+    }
+  }
+
+  /// Sends bytes behind the [#output], which gets a copy of what the kernel does not take.
+  final void send(ByteBuffer bytes) {
+    try {
+      if (hasOutputEnded()) {
+        return;
+      }
+      if (output.isEmpty()) {
+        int sent = descriptor.send(bytes, bytes.position(), bytes.limit());
+        bytes.position(bytes.position() + sent);
+        onSent(sent);
+      }
+      if (bytes.hasRemaining()) {
+        output.copy(bytes);
+        waitForRoom();
+      }
+    } catch (IOException | OutOfMemoryError e) {
+      failOutput(e);
+    }
+  }
+
+  private void onSent(long bytes) {
+    sentBytes += bytes;
+    silence.onSent();
+    if (!writtenTasks.isEmpty()) {
+      settleSoon();
+    }
+  }
+
+  final void failOutput(Throwable problem) {
+    if (!hasOutputEnded()) {
+      outputProblem = problem;
+      endOutput();
+    }
+  }
+
+  private void endOutput() {
+    hasOutputEnded = true;
+    waitsForRoom = false;
+    output.clear();
+    settleSoon();
+  }
+
+  @Override
+  public final void whenWritten(Runnable task) {
+    flush();
+    if (isOpen()) {
+      writtenTasks.add(new WrittenTask(sentBytes + output.bytes(), task));
+      settleSoon();
+    } else {
+      execute(task);
+    }
+  }
+
+  @Override
+  public final void shutdownOutput() {
+    if (!hasOutputEnded()) {
+      endOutput();
+      try {
+        descriptor.shutdown(false, true);
+      } catch (IOException | NotYetConnectedException _) {
+        // The connection has failed. The error stays for the next read.
+      }
+    }
+  }
+
+  // ---- back-pressure
+
+  @Override
+  public final boolean isWritable() {
+    return !isFull && !hasOutputEnded();
+  }
+
+  @Override
+  public final void setWaterMarks(int low, int high) {
+    lowBytes = low;
+    highBytes = high;
+  }
+
+  final void updateWritability() {
+    if (isFull != (pendingBytes() >= (isFull ? lowBytes : highBytes))) {
+      isFull = !isFull;
+      hasWritabilityChanged = true;
+      settleSoon();
+    }
+  }
+
+  @Override
+  public long pendingBytes() {
+    return output.bytes();
+  }
+
+  @Override
+  public int pendingBuffers() {
+    return output.buffers();
+  }
+
+  @Override
+  public final int kernelBytes() {
+    return isOpen() ? descriptor.sendQueueBytes() : 0;
+  }
+
+  @Override
+  void onClose() {
+    WaterMarks.onClose();
+    output.clear();
+    if (onConnected != null) {
+      endConnect(new ClosedChannelException());
+    }
+    while (!writtenTasks.isEmpty()) {
+      execute(writtenTasks.remove().task);
+    }
+  }
+}
