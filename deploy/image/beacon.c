@@ -15,7 +15,10 @@ static char *options_of(const char *name) {
   if (strcmp(name, "relay") == 0 || strcmp(name, "prove") == 0) {
     return "@" ROOT "/lib/image-relay.options";
   }
-  return strcmp(name, "bridge") == 0 ? "@" ROOT "/lib/image-bridge.options" : "@" ROOT "/lib/image.options";
+  if (strcmp(name, "bridge") == 0 || strcmp(name, "broker") == 0) {
+    return "@" ROOT "/lib/image-endpoint.options";
+  }
+  return "@" ROOT "/lib/image.options";
 }
 
 int main(int count, char **given) {

@@ -109,7 +109,7 @@ final class ReleaseIT {
         .containsPattern("C1ProfileBranches += false")
         .contains("beacon relay");
     assertThat(run("sh", "-c", start, "bridge"))
-        .containsPattern("ProfileMaturityPercentage += 0")
+        .containsPattern("TieredStopAtLevel += 1")
         .contains("beacon bridge");
     assertThat(run("sh", "-c", start, "broker"))
         .containsPattern("SharedArchiveFile += .*/beacon.jsa")

@@ -73,8 +73,8 @@ class BeaconProcess implements AutoCloseable {
     boolean isRelay = name.equals("relay") || name.equals("prove");
     if (isRelay) {
       command.add("@" + config.resolve("relay.options"));
-    } else if (name.equals("bridge") && COMPILER.isEmpty()) { // without C2, they only cost time
-      command.add("@" + config.resolve("bridge.options"));
+    } else if (name.equals("bridge") || name.equals("broker")) {
+      command.add("@" + config.resolve("endpoint.options"));
     }
     // `prove` searches gigabytes of memory, so it needs the optimizing compiler.
     if (!COMPILER.isEmpty() && !name.equals("prove")) {

@@ -49,23 +49,22 @@ final class LauncherIT {
     assertThat(run("ls \"$folder/relay/app/target\"")).contains("beacon.jsa", "relay.jsa");
   }
 
-  /// Without a profile, bridge and broker would need two thirds more CPU time for a request.
   @ParameterizedTest
   @CsvSource({
-    "relay, relay.jsa, false, false",
-    "prove, relay.jsa, false, false",
-    "bridge, beacon.jsa, true, false",
-    "broker, beacon.jsa, true, true"
+    "relay, relay.jsa, false, 4",
+    "prove, relay.jsa, false, 4",
+    "bridge, beacon.jsa, true, 1",
+    "broker, beacon.jsa, true, 1"
   })
-  void givesEachRoleItsOptions(
-      String command, String archive, boolean profiles, boolean countsInlined) throws Exception {
+  void givesEachRoleItsOptions(String command, String archive, boolean profiles, int highestTier)
+      throws Exception {
     assertThat(
             run(
                 "JAVA_OPTS_BEACON='-Xshare:on -XX:+UnlockDiagnosticVMOptions -XX:+PrintFlagsFinal' \"$folder/beacon\" %s --help"
                     .formatted(command)))
         .containsPattern("SharedArchiveFile += .*/" + archive)
         .containsPattern("C1ProfileBranches += " + profiles)
-        .containsPattern("C1ProfileInlinedCalls += " + countsInlined);
+        .containsPattern("TieredStopAtLevel += " + highestTier);
   }
 
   /// docker compose writes them for variables that are not set.
