@@ -89,12 +89,28 @@ final class PausedWorld {
   private void pause(int ms) {
     switch (random.nextInt(8)) {
       case 0, 1 -> time.pick(world.bridges).stall(ms);
-      case 2, 3 -> time.pick(world.bridges).goOffline(ms);
+      case 2, 3 -> pausePathOfBridge(ms);
       case 4 -> time.pick(world.brokers).stall(ms);
       case 5 -> time.pick(world.brokers).goOffline(ms);
       case 6 -> time.pick(world.relays).stall(ms);
       default -> world.servicesStalledUntilMs = time.nowMs() + ms;
     }
+  }
+
+  /// A bridge that hears nothing closes its idle tunnels. A new caller in one of them then waits
+  /// only as for a killed bridge. [#run] still demands that each connection that was established is
+  /// whole.
+  private void pausePathOfBridge(int ms) {
+    time.pick(world.bridges).goOffline(ms);
+    world
+        .excuses
+        .add(this::hasUnestablishedCaller, time.nowMs() + ms, MARGIN_MS)
+        .allow(ResetReason.PEER_ENDED);
+  }
+
+  private boolean hasUnestablishedCaller(SimProcess broker) {
+    return world.exchanges.stream()
+        .anyMatch(each -> each.broker == broker && each.bridge == null && !each.isOver());
   }
 
   /// The first two are open throughout the pause.

@@ -65,6 +65,12 @@ final class RandomWorldsTest {
     assertThatNoException().isThrownBy(() -> RandomWorld.run(-2298700880361519245L));
   }
 
+  /// In this world, a broker closes a surplus tunnel just after its bridge has stalled.
+  @Test
+  void aPlannedCloseDoesNotCountAsAKilledBridge() {
+    assertThatNoException().isThrownBy(() -> PausedWorld.run(-485726774968219433L));
+  }
+
   @Test
   void aSeedReplaysExactly(Random random) {
     for (long seed : random.longs(Seeded.cases(30)).toArray()) {

@@ -32,7 +32,7 @@ public final class SharedBrokerTunnel extends SharedTunnel {
     /// @param continues whether the bridge still knows the session
     void onHello(SessionId id, boolean continues, ServiceOffer offer) throws ProtocolException;
 
-    /// The connections have begun to leave the tunnel.
+    /// The connections are about to leave the tunnel.
     ///
     /// @param relayStops whether this is because the relay stops
     void onRetiring(boolean relayStops);
@@ -207,8 +207,8 @@ public final class SharedBrokerTunnel extends SharedTunnel {
 
   @Override
   void onRetiring(boolean relayStops) {
+    owner.onRetiring(relayStops); // first, because an empty tunnel ends at once
     requireNonNull(session).retire(inSession);
-    owner.onRetiring(relayStops);
   }
 
   @Override
