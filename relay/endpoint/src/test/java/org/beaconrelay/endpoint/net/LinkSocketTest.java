@@ -22,10 +22,16 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
 import org.beaconrelay.endpoint.Identities;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.LinkEnd.Event;
+import org.beaconrelay.endpoint.pki.OwnKeyManager;
+import org.beaconrelay.endpoint.tls.CounterpartCheck;
 import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tunnel.FrameHeader;
@@ -34,6 +40,7 @@ import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -106,11 +113,16 @@ final class LinkSocketTest {
 
   private Link connect(Descriptor client) throws IOException {
     client.connect(listener.localAddress());
-    int server = -1;
-    while (server < 0) {
-      server = listener.accept(new byte[26]);
-    }
+    int server = accept();
     return new Link(endOf(client.intValue()), endOf(server));
+  }
+
+  private int accept() throws IOException {
+    int fd = -1;
+    while (fd < 0) {
+      fd = listener.accept(new byte[26]);
+    }
+    return fd;
   }
 
   private Link link(int layers) throws Exception {
@@ -254,6 +266,88 @@ final class LinkSocketTest {
     assertCarries(link.server, link.client, 100);
   }
 
+  // ---- messages after the handshake, which only the JDK's TLS sends on demand
+
+  private Socket connectJdk() throws IOException {
+    Socket socket = new Socket(ANY_PORT.getAddress(), listener.localAddress().getPort());
+    socket.setSoTimeout((int) RealSockets.PATIENCE.toMillis());
+    socket.setTcpNoDelay(true);
+    return socket;
+  }
+
+  /// Adds a layer of TLS at both ends.
+  ///
+  /// @param role of `end`
+  private SSLSocket secureWithJdk(LinkEnd end, Role role, Socket peer) throws Exception {
+    boolean isBridge = role == Role.BRIDGE;
+    EndpointIdentity own = isBridge ? IDENTITIES.brokerIdentity() : IDENTITIES.bridgeIdentity();
+    SSLContext context = SSLContext.getInstance("TLSv1.3");
+    context.init(
+        new KeyManager[] {new OwnKeyManager(own.key(), own.chain())},
+        new TrustManager[] {
+          new CounterpartCheck(own.bridgeCa(), role, InstantSource.system(), false)
+        },
+        null);
+    SSLSocket tls = (SSLSocket) context.getSocketFactory().createSocket(peer, null, 0, true);
+    tls.setUseClientMode(isBridge);
+    loop.await(() -> end.startTls(isBridge ? SERVER : CLIENT));
+    tls.startHandshake();
+    end.expect(Event.HANDSHAKE);
+    return tls;
+  }
+
+  /// Lets the peer send a message of TLS between two parts of its data, and answers it.
+  private void assertCarriesAround(Executable message, Socket peer, LinkEnd end) throws Throwable {
+    byte[] request = bytes(200);
+    loop.await(() -> end.socket.setReading(false)); // so that one read can bring all three
+    peer.getOutputStream().write(request, 0, 100);
+    message.execute();
+    peer.getOutputStream().write(request, 100, 100);
+    loop.execute(() -> end.socket.setReading(true));
+    end.expect(request);
+
+    // BoringSSL puts its own KeyUpdate in front of the first of these full records.
+    byte[] answer = bytes(20 * LoopBuffers.RECORD_BYTES);
+    end.send(answer);
+    assertThat(peer.getInputStream().readNBytes(answer.length)).isEqualTo(answer);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"BRIDGE, 1", "BRIDGE, 2", "BROKER, 1", "BROKER, 2"})
+  void thePeerCanUpdateItsKeysInMidStream(Role role, int layers) throws Throwable {
+    try (Socket tcp = connectJdk()) {
+      LinkEnd end = endOf(accept());
+      SSLSocket outer = secureWithJdk(end, role, tcp);
+      SSLSocket inner = layers == 1 ? outer : secureWithJdk(end, role, outer);
+      for (int stepBytes : List.of(1, 7, Integer.MAX_VALUE)) {
+        end.descriptor.readBytes = stepBytes;
+        // In TLS 1.3, a further handshake is a KeyUpdate that asks for one in return.
+        assertCarriesAround(outer::startHandshake, inner, end);
+        assertCarriesAround(inner::startHandshake, inner, end);
+      }
+      inner.shutdownOutput();
+      end.expect(Event.INPUT_END);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aLateSessionTicketIsIgnored(int layers) throws Throwable {
+    try (Socket tcp = connectJdk()) {
+      LinkEnd end = endOf(accept());
+      SSLSocket outer = secureWithJdk(end, Role.BROKER, tcp);
+      SSLSocket inner = layers == 1 ? outer : secureWithJdk(end, Role.BROKER, outer);
+      // The JDK sends a new ticket with the next write after a change of the session.
+      Executable ticket = () -> outer.getSession().putValue("changed", true);
+      for (int stepBytes : List.of(1, 7, Integer.MAX_VALUE)) {
+        end.descriptor.readBytes = stepBytes;
+        assertCarriesAround(ticket, inner, end);
+      }
+      inner.shutdownOutput();
+      end.expect(Event.INPUT_END);
+    }
+  }
+
   // ---- shared buffers
 
   @ParameterizedTest
@@ -307,6 +401,26 @@ final class LinkSocketTest {
     ByteBuf all = Unpooled.wrappedBuffer(kept.toArray(ByteBuf[]::new));
     assertThat(ByteBufUtil.getBytes(all)).isEqualTo(sent.toByteArray());
     all.release();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void keptSlicesOfATransferOutliveTheirLinkAndLoop(int layers) throws Exception {
+    Link link = link(layers);
+    Link other = link(layers);
+    List<ByteBuf> kept = new CopyOnWriteArrayList<>();
+    link.server.onData = data -> kept.add(data.retainedSlice());
+    byte[] sent = bytes(500_000); // with two layers, one read fills the buffer several times
+    link.client.send(sent);
+    link.server.expect(sent);
+    end(link, Ending.RESET);
+    assertCarries(other.client, other.server, sent.length);
+    loops.stop();
+
+    ByteBuf all = Unpooled.wrappedBuffer(kept.toArray(ByteBuf[]::new));
+    assertThat(ByteBufUtil.getBytes(all)).isEqualTo(sent);
+    all.release();
+    assertThat(kept).allMatch(slice -> slice.refCnt() == 0, "freed");
   }
 
   /// The other tests rely on it.
