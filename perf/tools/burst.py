@@ -5,54 +5,31 @@ and bridge, or another one of perf/peers. The chains take turns. Fails if a call
 from __future__ import annotations
 
 import argparse
-import os
-import pathlib
-import socket
-import subprocess
 import time
 
 from lib.callers import Caller, Callers, EchoService
-from lib.processes import PERF, build
+from lib.chains import running_chain
+from lib.processes import build
 from lib.report import spread, table
 from lib.site import Site
 
 TIMEOUT_S = 120
 
 
-def is_open(port: int) -> bool:
-    try:
-        socket.create_connection(("127.0.0.1", port)).close()
-        return True
-    except OSError:
-        return False
-
-
-def measure(chain: pathlib.Path, callers: int) -> tuple[float, float, float]:
+def measure(chain: str, callers: int) -> tuple[float, float, float]:
     """Returns the seconds until half of the callers and all of them have an answer, and how many have none."""
     with Site() as site, EchoService() as service:
-        port, relay, bridge = (site.free_port() for _ in range(3))
-        ports = {"FRONT_PORT": port, "BACK_PORT": int(service.address.rpartition(":")[2]), "RELAY_PORT": relay,
-                 "RELAY_VIA": relay, "BRIDGE_PORT": bridge, "BRIDGE_VIA": bridge}  # fmt: skip
-        variables = os.environ | {name: str(value) for name, value in ports.items()}
-        process = subprocess.Popen([chain], cwd=site.folder, env=variables)
-        try:
-            while not is_open(port):
-                if process.poll() is not None:
-                    raise SystemExit(f"{chain.name} did not start")
-                time.sleep(0.1)
+        with running_chain(site, int(service.address.rpartition(":")[2]), chain) as running:
             crowd = Callers()
             begun_s = time.monotonic()
             for number in range(callers):
-                crowd.add(Caller(("127.0.0.1", port), number, every_s=TIMEOUT_S))
+                crowd.add(Caller(running.address, number, every_s=TIMEOUT_S))
             while crowd.done < callers and time.monotonic() - begun_s < TIMEOUT_S:
                 crowd.run(0.1)
             answered_s = sorted(each.asked_s + each.slowest_s - begun_s for each in crowd.open.values() if each.answers)
             if not answered_s:
-                raise SystemExit(f"no caller got an answer through {chain.name}: {crowd.failures}")
+                raise SystemExit(f"no caller got an answer through {chain}: {crowd.failures}")
             return answered_s[len(answered_s) // 2], answered_s[-1], callers - len(answered_s)
-        finally:
-            process.terminate()
-            process.wait()
 
 
 def main() -> None:
@@ -66,7 +43,7 @@ def main() -> None:
     samples: dict[str, list[tuple[float, float, float]]] = {chain: [] for chain in arguments.chains}
     for _ in range(arguments.rounds):
         for chain, taken in samples.items():
-            taken.append(measure(PERF / "peers" / chain, arguments.callers))
+            taken.append(measure(chain, arguments.callers))
     rows = [["chain", "median answer, s", "last answer, s", "without an answer"]]
     for chain, taken in samples.items():
         median_s, last_s, missing = zip(*taken)
