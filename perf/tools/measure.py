@@ -48,6 +48,7 @@ COMMANDS = {
         " --set warmup=1s --set duration=2s",
         "perf/compare --scenario open-connections --contender chain-beacon --rounds 1 --set links=4000",
     ],
+    "compare-from-start": ["perf/compare --from-start"],
     "compare-path": [
         *(f"perf/compare --path {ms},100,0 {ON_PATH},direct" for ms in (2, 40, 150)),
         f"perf/compare --path 40,100,0 {ON_PATH},direct --set idle=5000",

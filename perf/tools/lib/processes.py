@@ -93,7 +93,7 @@ class Part:
         return pages * os.sysconf("SC_PAGE_SIZE") >> 20
 
     def cpu_s(self) -> float:
-        return time.clock_gettime(~self.process.pid << 3 | CPU_CLOCK_OF_PROCESS)
+        return cpu_ns(self.process.pid) / 1e9
 
     def waiting_links(self) -> int:
         return int(self.metrics()['beacon_links{state="waiting"}'])
@@ -104,6 +104,10 @@ class Part:
         with direct.open(f"http://{self.ready['admin']}/metrics", timeout=30) as answer:
             samples = (line.rpartition(" ") for line in answer.read().decode().splitlines() if line[:1] not in "#")
             return {name: float(value) for name, _, value in samples}
+
+
+def cpu_ns(pid: int) -> int:
+    return time.clock_gettime_ns(~pid << 3 | CPU_CLOCK_OF_PROCESS)
 
 
 def with_defaults(options: Sequence[str], *defaults: str) -> list[str]:

@@ -83,6 +83,29 @@ final class PythonToolsIT {
   }
 
   @Test
+  @Needs({"haproxy", "nginx", "openssl", "ss"})
+  @Tag("system")
+  void comparesChainsFromTheirStart() throws Exception {
+    List<List<String>> rows =
+        rows("./compare", "--from-start", "--rounds=1", "--scale=0.004").stream()
+            .map(row -> List.of(row.substring(2).split(" *\\| ?", -1)))
+            .toList();
+    assertThat(rows).hasSize(16);
+    for (int row = 0; row < rows.size(); row += 2) {
+      List<String> beacon = rows.get(row);
+      double total = median(beacon.get(2));
+      assertThat(median(beacon.get(3)))
+          .as("ratio of %s", beacon)
+          .isCloseTo(total / median(rows.get(row + 1).get(2)), withinPercentage(20));
+      if (beacon.getFirst().contains("CPU")) {
+        assertThat(beacon.subList(5, 8).stream().mapToDouble(Double::parseDouble).sum())
+            .as("parts of %s", beacon)
+            .isCloseTo(total, withinPercentage(5));
+      }
+    }
+  }
+
+  @Test
   @Needs("openssl")
   void measuresStarts() throws Exception {
     assertThat(rows("./startup", "--rounds=1"))

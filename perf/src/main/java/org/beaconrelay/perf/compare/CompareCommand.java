@@ -28,7 +28,8 @@ import picocli.CommandLine.Option;
     name = "perf/compare",
     description = {
       "Compares the CPU, throughput and latency of relays, or of chains from caller to service.",
-      "Each is started afresh for each measurement, unless you set --preheat."
+      "Each is started afresh for each measurement, unless you set --preheat.",
+      "For chains from their start, in short turns, see perf/compare --from-start --help."
     })
 public final class CompareCommand extends ToolCommand {
   private static final Path PERF = Path.of(System.getProperty("perf.folder", "."));
