@@ -11,6 +11,8 @@ public interface Socket {
   Loop loop();
 
   /// Runs a task on the socket's loop. During a move, the task waits for the new loop. Any thread.
+  ///
+  /// Tasks keep their order, except those of another thread during a move.
   void execute(Runnable task);
 
   /// The same after a delay, unless the socket closes before. Any thread.

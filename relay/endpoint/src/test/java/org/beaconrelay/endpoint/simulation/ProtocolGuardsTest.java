@@ -331,7 +331,7 @@ final class ProtocolGuardsTest {
         .isBetween(firstLimit() - 1_024L, 3L * firstLimit() / 2 + 8_192);
   }
 
-  /// Netty can read once more after it was told to stop.
+  /// The shortest read can exceed the credit.
   @Test
   void dataThatWasReadBeyondTheLimitIsNotSent() {
     world.settings.bytesPerS = 1L << 30;

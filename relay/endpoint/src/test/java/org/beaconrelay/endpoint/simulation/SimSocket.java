@@ -13,12 +13,9 @@ import org.beaconrelay.endpoint.machine.Socket;
 import org.beaconrelay.endpoint.tunnel.FrameHeader;
 import org.jspecify.annotations.Nullable;
 
-/// A socket that behaves as a channel of Netty does. It takes the bytes of a written buffer only
-/// after a flush, when the kernel has room. It reports changes of writability in the middle of a
-/// write or flush.
+/// A model of `StreamSocket`. It takes the bytes of a written buffer only after a flush, when the
+/// kernel has room. It reports what a command has caused in a later task.
 abstract class SimSocket implements Socket {
-  /// The overhead that Netty counts for each pending buffer.
-  private static final int ENTRY_BYTES = 96;
 
   private static final int MAX_READS_IN_A_ROW = 16;
 
@@ -27,7 +24,7 @@ abstract class SimSocket implements Socket {
   private record Entry(ByteBuf data, int countedBytes, @Nullable Runnable task, ByteBuf start) {
     boolean isUnchanged() {
       return ByteBufUtil.equals(
-          data, data.writerIndex() - (countedBytes - ENTRY_BYTES), start, 0, start.readableBytes());
+          data, data.writerIndex() - countedBytes, start, 0, start.readableBytes());
     }
   }
 
@@ -38,12 +35,13 @@ abstract class SimSocket implements Socket {
   private @Nullable Queue<Runnable> held;
   private final Queue<Entry> pending = new ArrayDeque<>();
   private final List<Runnable> closeTasks = new ArrayList<>();
+  private final Queue<Runnable> reports = new ArrayDeque<>();
   private int flushed;
   private long pendingBytes;
   private int lowBytes = 1 << 15;
   private int highBytes = 1 << 16;
   private boolean isWritable = true;
-  private boolean isWriting;
+  private boolean hasWritabilityChanged;
   private boolean isOutputShut;
   private boolean isInputShut;
   private boolean reads;
@@ -148,6 +146,7 @@ abstract class SimSocket implements Socket {
     if (open && flushed > 0) {
       writeFlushed();
     }
+    report();
     if (open && reads && !isInputShut) {
       read();
     } else if (open && tcp.wasReset() && !tcp.hasFin() && !isErrorReported) {
@@ -156,10 +155,23 @@ abstract class SimSocket implements Socket {
     }
   }
 
+  private void reportSoon(Runnable event) {
+    if (reports.isEmpty()) {
+      execute(this::report);
+    }
+    reports.add(event);
+  }
+
+  private void report() {
+    while (!reports.isEmpty()) {
+      reports.remove().run();
+    }
+  }
+
   private void read() {
     int count = 0;
     try {
-      // Netty can read once more after it was told to stop.
+      // One read too many, as when the shortest read exceeds the credit.
       for (boolean goesOn = true;
           open && goesOn && tcp.readableBytes() > 0 && count < MAX_READS_IN_A_ROW;
           count++) {
@@ -176,6 +188,7 @@ abstract class SimSocket implements Socket {
     if (count > 0) {
       onReadComplete();
     }
+    report();
     if (!open || !reads) {
       return;
     }
@@ -227,15 +240,27 @@ abstract class SimSocket implements Socket {
     int startBytes = Math.min(data.readableBytes(), FrameHeader.HEADROOM_BYTES);
     ByteBuf start =
         Unpooled.wrappedBuffer(ByteBufUtil.getBytes(data, data.readerIndex(), startBytes));
-    Entry entry = new Entry(data, data.readableBytes() + ENTRY_BYTES, task, start);
+    Entry entry = new Entry(data, data.readableBytes(), task, start);
     if (!open || isOutputShut) {
       finish(entry);
       return;
     }
     pending.add(entry);
     pendingBytes += entry.countedBytes();
-    if (isWritable && pendingBytes > highBytes) {
-      isWritable = false;
+    updateWritability();
+  }
+
+  private void updateWritability() {
+    if (isWritable != (pendingBytes < (isWritable ? highBytes : lowBytes))) {
+      isWritable = !isWritable;
+      hasWritabilityChanged = true;
+      reportSoon(this::reportWritability);
+    }
+  }
+
+  private void reportWritability() {
+    if (hasWritabilityChanged && open) {
+      hasWritabilityChanged = false;
       onWritabilityChanged();
     }
   }
@@ -244,7 +269,7 @@ abstract class SimSocket implements Socket {
     time.require(entry.isUnchanged(), process, "has changed a buffer that a socket still had");
     entry.data().release();
     if (entry.task() != null) {
-      entry.task().run();
+      reportSoon(entry.task());
     }
   }
 
@@ -256,21 +281,14 @@ abstract class SimSocket implements Socket {
   }
 
   private void writeFlushed() {
-    if (isWriting) {
-      return;
-    }
-    isWriting = true;
+
     while (flushed > 0 && writeFirst(pending.element().data())) {
       Entry entry = pending.remove();
       flushed--;
       pendingBytes -= entry.countedBytes();
       finish(entry);
-      if (open && !isOutputShut && !isWritable && pendingBytes < lowBytes) {
-        isWritable = true;
-        onWritabilityChanged();
-      }
+      updateWritability();
     }
-    isWriting = false;
   }
 
   /// @return whether the kernel has taken all of it
@@ -279,7 +297,12 @@ abstract class SimSocket implements Socket {
       boolean isReset = !tcp.hasFin() && !isErrorReported;
       isErrorReported = true;
       isOutputShut = true;
-      onBroken(isReset);
+      reportSoon(
+          () -> {
+            if (open) {
+              onBroken(isReset);
+            }
+          });
       failPending();
       return false;
     }
