@@ -27,9 +27,11 @@ final class ReplicaBehindNatIT {
   private static final InetSocketAddress PUBLIC = Replicas.clusterAddress(11);
   private static final InetSocketAddress OTHER = Replicas.clusterAddress(12);
   private static final InetSocketAddress NEVER_STARTED = Replicas.clusterAddress(13);
+  private static final InetSocketAddress SUCCESSOR = Replicas.clusterAddress(14);
 
   @TempDir private Path folder;
   private ServerSocket nat;
+  private volatile InetSocketAddress mapped = PRIVATE;
 
   @BeforeEach
   void startNat() throws Exception {
@@ -79,6 +81,19 @@ final class ReplicaBehindNatIT {
     }
   }
 
+  @Test
+  void missesAReplicaThatHasTakenOverItsMappedPort() throws Exception {
+    try (RelayJar _ = start(OTHER, PUBLIC, OTHER);
+        RelayJar relay = start(PRIVATE, PUBLIC, OTHER)) {
+      awaitAbsent(relay, 2);
+      mapped = SUCCESSOR;
+      try (RelayJar _ = start(SUCCESSOR, PUBLIC, OTHER)) {
+        awaitAbsent(relay, 3);
+      }
+      awaitAbsent(relay, 2, PUBLIC);
+    }
+  }
+
   private RelayJar start(InetSocketAddress listen, InetSocketAddress... peers) throws IOException {
     String list = Stream.of(peers).map(Addresses::format).collect(Collectors.joining(","));
     return RelayJar.readyWithAdmin(
@@ -108,11 +123,11 @@ final class ReplicaBehindNatIT {
     }
   }
 
-  private static void forward(Socket outer) {
+  private void forward(Socket outer) {
+    InetSocketAddress to = mapped;
     try (outer) {
-      if (!outer.getInetAddress().equals(PRIVATE.getAddress())) {
-        Socket inner =
-            new Socket(PRIVATE.getAddress(), PRIVATE.getPort(), outer.getInetAddress(), 0);
+      if (!outer.getInetAddress().equals(to.getAddress())) {
+        Socket inner = new Socket(to.getAddress(), to.getPort(), outer.getInetAddress(), 0);
         Thread.startVirtualThread(() -> copy(inner, outer));
         copy(outer, inner);
       }
