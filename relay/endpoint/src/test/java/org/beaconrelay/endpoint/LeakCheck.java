@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.beaconrelay.testing.Patience;
@@ -28,10 +30,28 @@ final class LeakCheck implements BeforeEachCallback, AfterEachCallback {
   }
 
   @Override
-  public void afterEach(ExtensionContext context) {
+  public void afterEach(ExtensionContext context) throws IOException {
     Patience.until(PATIENCE, "no thread of an endpoint", () -> endpointThreads().isEmpty());
-    Patience.until(
-        PATIENCE, "sockets are back at " + socketsBefore, () -> sockets() <= socketsBefore);
+    try {
+      Patience.until(
+          PATIENCE, "sockets are back at " + socketsBefore, () -> sockets() <= socketsBefore);
+    } catch (AssertionError e) {
+      throw new AssertionError("open sockets:\n" + describeSockets(), e);
+    }
+  }
+
+  /// Their lines in the tables of the kernel, with addresses and states.
+  private static String describeSockets() throws IOException {
+    List<String> inodes = socketInodes();
+    List<String> lines = new ArrayList<>();
+    for (String table : List.of("tcp", "tcp6", "unix")) {
+      Path file = Path.of("/proc/self/net", table);
+      if (Files.exists(file)) {
+        lines.addAll(Files.readAllLines(file, StandardCharsets.ISO_8859_1));
+      }
+    }
+    lines.removeIf(line -> Stream.of(line.split(" +", -1)).noneMatch(inodes::contains));
+    return String.join("\n", lines);
   }
 
   /// The first close of a blocked socket makes the JDK open another socket, which it keeps.
@@ -46,18 +66,26 @@ final class LeakCheck implements BeforeEachCallback, AfterEachCallback {
   }
 
   static int sockets() {
+    return socketInodes().size();
+  }
+
+  private static List<String> socketInodes() {
     try (Stream<Path> descriptors = Files.list(Path.of("/proc/self/fd"))) {
-      return (int) descriptors.filter(LeakCheck::isSocket).count();
+      return descriptors
+          .map(LeakCheck::target)
+          .filter(target -> target.startsWith("socket:"))
+          .map(target -> target.replaceAll("\\D", ""))
+          .toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private static boolean isSocket(Path descriptor) {
+  private static String target(Path descriptor) {
     try {
-      return Files.readSymbolicLink(descriptor).toString().startsWith("socket:");
+      return Files.readSymbolicLink(descriptor).toString();
     } catch (IOException e) {
-      return false; // it was closed since the listing
+      return ""; // it was closed since the listing
     }
   }
 

@@ -28,7 +28,12 @@ public final class EpollWatch extends NettyWatch implements EpollIoHandle {
     EpollWatch watch = new EpollWatch(fd, listener);
     watch.registration = NettyWatch.register(loop, watch);
     EpollTable.ofThisLoop().add(fd);
-    watch.watchFor(readiness);
+    try {
+      watch.watchFor(readiness);
+    } catch (RuntimeException e) {
+      watch.release(); // or Netty would later close whichever descriptor has this number
+      throw e;
+    }
     return watch;
   }
 

@@ -192,8 +192,8 @@ public final class IoLoop implements Loop {
 
   /// Call it only in a task. During a poll, the new watch could get an event of a closed socket
   /// that had the same descriptor.
-  Watch watch(Descriptor descriptor, int readiness, ReadyListener listener) {
-    return EpollWatch.begin(netty, descriptor.intValue(), readiness, listener);
+  Watch watch(int fd, int readiness, ReadyListener listener) {
+    return EpollWatch.begin(netty, fd, readiness, listener);
   }
 
   // ---- the end

@@ -71,6 +71,8 @@ public final class ListeningSocket {
       if (address instanceof InetSocketAddress ip) {
         descriptor.setReuseAddress(true);
         descriptor.setReusePort(isShared);
+        // Callers inherit it, so none gets a FIN if the process dies right after accept(2).
+        descriptor.setSoLinger(0);
         if (ip.getAddress() instanceof Inet6Address) {
           descriptor.setIntOpt(IPPROTO_IPV6, IPV6_V6ONLY, 1);
         }
@@ -109,7 +111,7 @@ public final class ListeningSocket {
     loop.execute(
         () -> {
           if (watch == null && descriptor.isOpen()) {
-            watch = loop.watch(descriptor, Readiness.READABLE, callbacks);
+            watch = loop.watch(descriptor.intValue(), Readiness.READABLE, callbacks);
           }
         });
   }
@@ -147,6 +149,8 @@ public final class ListeningSocket {
         unwatch();
         loop.schedule(PAUSE, ListeningSocket.this::start);
         owner.onFailure(e);
+      } catch (Error e) {
+        onBug(e); // it would end the thread of the loop
       }
     }
 

@@ -96,11 +96,9 @@ public abstract class LoopSocket implements Socket {
       if (!(bug instanceof OutOfMemoryError)) {
         IoLoop.reportDefect(bug);
       }
-      try {
-        onDefect(bug);
-      } finally {
-        reset();
-      }
+      // A second error would end the thread of the loop.
+      IoLoop.runTask(() -> onDefect(bug));
+      IoLoop.runTask(LoopSocket.this::reset);
     }
 
     @Override
@@ -125,11 +123,18 @@ public abstract class LoopSocket implements Socket {
       int wanted = wantedReadiness();
       int readiness = wanted == 0 ? ONLY_ERRORS : wanted;
       if (watch == null) {
-        watch = loop.watch(descriptor, readiness, callbacks);
+        watch = loop.watch(descriptor.intValue(), readiness, callbacks);
       } else if (readiness != watchedFor) {
         watch.watchFor(readiness);
       }
       watchedFor = readiness;
+    }
+  }
+
+  private void unwatch() {
+    if (watch != null) {
+      watch.release();
+      watch = null;
     }
   }
 
@@ -203,10 +208,7 @@ public abstract class LoopSocket implements Socket {
   }
 
   private void depart(IoLoop target, Runnable then) {
-    if (watch != null) {
-      watch.release();
-      watch = null;
-    }
+    unwatch();
     loop.remove(callbacks);
     loop = target;
     target.execute(() -> arrive(then));
@@ -288,12 +290,8 @@ public abstract class LoopSocket implements Socket {
     }
     isOpen = false;
     loop.remove(callbacks);
-    if (watch == null) {
-      descriptor.close();
-    } else {
-      watch.close();
-      watch = null;
-    }
+    unwatch();
+    descriptor.close();
     timers.forEach(timer -> timer.scheduled.cancel());
     timers.clear();
     onClose();
