@@ -61,6 +61,9 @@ public final class ErrorText {
     if (reason.equals("NO_SHARED_GROUP")) {
       return "TLS failed: no key exchange in common. See --require-post-quantum";
     }
+    if (reason.equals("SSLV3_ALERT_BAD_RECORD_MAC")) {
+      return "TLS failed: the peer got a damaged record";
+    }
     Matcher alert = ALERT.matcher(reason);
     return alert.matches()
         ? "the peer rejected the TLS handshake with the alert "
