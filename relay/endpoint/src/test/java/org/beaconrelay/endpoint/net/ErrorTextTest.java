@@ -64,6 +64,14 @@ final class ErrorTextTest {
   }
 
   @Test
+  void doesNotBlameTheHandshakeForADamagedRecord() {
+    String error = "error:100003fc:SSL routines:OPENSSL_internal:SSLV3_ALERT_BAD_RECORD_MAC";
+
+    assertThat(ErrorText.of(new SSLException(error)))
+        .isEqualTo("TLS failed: the peer got a damaged record");
+  }
+
+  @Test
   void isNeverNull() {
     assertThat(ErrorText.of(new ClosedChannelException())).isEqualTo("the connection was closed");
     assertThat(ErrorText.of(new UnknownHostException())).isEqualTo("no such host");
