@@ -21,7 +21,6 @@ from lib.processes import LAUNCHER, PERF
 
 RESULTS = PERF / "results"
 RELAYS = "--contender beacon,haproxy,nginx,c --rounds 7 --set duration=2s"
-WITHOUT_SPLICE = "--contender beacon,haproxy-copy --rounds 7 --preheat 15 --set warmup=0.5s --set duration=1s"
 ON_PATH = "--scenario transfers --rounds 2 --contender chain-beacon"
 # What beacon plan answers from without --calibrate.
 CALIBRATION = "perf/src/main/resources/org/beaconrelay/perf/plan/published.json"
@@ -36,12 +35,12 @@ COMMANDS = {
         "perf/compare --scenario one-pair,churn --contender beacon,haproxy --rounds 3 --set duration=5s",
     ],
     "compare-threads": [
-        "perf/compare --scenario saturation,bulk,messages --contender beacon,haproxy --threads 2 --bridge-cas 1"
-        " --rounds 7 --preheat 15 --set warmup=0.5s --set duration=2s",
+        "perf/compare --scenario saturation,bulk,messages --contender beacon,haproxy,haproxy-copy --threads 2"
+        " --bridge-cas 1 --rounds 7 --preheat 15 --set warmup=0.5s --set duration=2s",
     ],
     "compare-messages": [
-        f"perf/compare --scenario messages {WITHOUT_SPLICE}",
-        f"perf/compare --scenario saturation,messages {WITHOUT_SPLICE} --threads 2 --bridge-cas 1",
+        "perf/compare --scenario messages --contender beacon,haproxy-copy --rounds 7 --preheat 15 --set warmup=0.5s"
+        " --set duration=1s",
     ],
     "compare-chain": [
         "perf/compare --scenario connections,bulk --contender chain-beacon,chain-stunnel --rounds 5 --preheat 30"

@@ -126,7 +126,7 @@ public final class CompareCommand extends ToolCommand {
       if (!name.equals(MeasuredRun.DIRECT) && !Files.isExecutable(script(name))) {
         throw new IllegalArgumentException("--contender %s: no %s".formatted(name, script(name)));
       }
-      if (threads > 1 && !name.matches("direct|haproxy|beacon(-epoll|-io_uring|=.*)?")) {
+      if (threads > 1 && !name.matches("direct|haproxy(-copy)?|beacon(-epoll|-io_uring|=.*)?")) {
         throw new IllegalArgumentException(
             "--contender %s: --threads works only with beacon and haproxy".formatted(name));
       }

@@ -122,7 +122,7 @@ final class CompareIT {
         ToolCommand.run(
             new CompareCommand(),
             "--scenario=saturation",
-            "--contender=beacon=" + Path.of("../beacon").toAbsolutePath() + ",haproxy",
+            "--contender=beacon=" + Path.of("../beacon").toAbsolutePath() + ",haproxy,haproxy-copy",
             "--threads=2",
             "--bridge-cas=1",
             "--rounds=1",
