@@ -74,6 +74,16 @@ public class Descriptor extends io.netty.channel.unix.Socket {
     }
   }
 
+  /// For an option that older kernels lack. Netty reports that with an unchecked exception.
+  final boolean trySet(int level, int name, int value) {
+    try {
+      setIntOpt(level, name, value);
+      return true;
+    } catch (IOException | ChannelException _) {
+      return false;
+    }
+  }
+
   final int get(int level, int name) {
     try {
       return getIntOpt(level, name);
@@ -88,7 +98,7 @@ public class Descriptor extends io.netty.channel.unix.Socket {
     try {
       getRawOpt(level, name, values);
       return values.clear();
-    } catch (IOException _) {
+    } catch (IOException | ChannelException _) {
       return ByteBuffer.allocate(lengthBytes);
     }
   }

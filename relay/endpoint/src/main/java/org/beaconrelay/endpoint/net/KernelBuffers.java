@@ -3,8 +3,6 @@ package org.beaconrelay.endpoint.net;
 import static org.beaconrelay.endpoint.net.Descriptor.IPPROTO_TCP;
 import static org.beaconrelay.endpoint.net.Descriptor.SOL_SOCKET;
 
-import java.io.IOException;
-
 /// The options of the kernel's receive buffer for a caller or service. [BufferTuning] chooses them.
 ///
 /// **Thread:** the loop of its socket.
@@ -57,12 +55,7 @@ public final class KernelBuffers implements BufferTuning.Kernel {
   }
 
   private static boolean tryToUnlock(Descriptor socket) {
-    try {
-      socket.setIntOpt(SOL_SOCKET, SO_BUF_LOCK, 0);
-      return true;
-    } catch (IOException _) {
-      return false; // the kernel is too old
-    }
+    return socket.trySet(SOL_SOCKET, SO_BUF_LOCK, 0);
   }
 
   /// socket(7): Linux doubles the value, and locks the buffer.

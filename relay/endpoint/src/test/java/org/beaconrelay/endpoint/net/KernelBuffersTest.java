@@ -2,6 +2,7 @@ package org.beaconrelay.endpoint.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.channel.unix.DomainSocketAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -73,6 +74,23 @@ final class KernelBuffersTest {
       Patience.until(RealSockets.PATIENCE, "connected", () -> socket.remoteAddress() != null);
 
       assertThat(kernel.roundTripUs()).isBetween(1L, 0xFFFF_FFFEL);
+    }
+  }
+
+  /// As SO_BUF_LOCK before Linux 5.14.
+  @Test
+  void anOptionThatTheKernelLacksIsNoError() {
+    assertThat(socket.trySet(Descriptor.SOL_SOCKET, 9_999, 0)).isFalse();
+  }
+
+  /// A Unix socket refuses TCP_INFO, as a sandbox may.
+  @Test
+  void valuesThatTheKernelLacksAreZero() throws IOException {
+    Descriptor unix = Descriptor.openFor(new DomainSocketAddress("unused"));
+    try {
+      assertThat(unix.unsentBytes()).isZero();
+    } finally {
+      unix.close();
     }
   }
 }
