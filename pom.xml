@@ -474,10 +474,6 @@
         <test.casesPercent>100</test.casesPercent>
         <cyclonedx.skip>false</cyclonedx.skip>
       </properties>
-    </profile>
-    <profile>
-      <!-- The checkers of Java code. .ci/lint runs them beside the second tier. -->
-      <id>lint</id>
       <build>
         <pluginManagement>
           <plugins>
