@@ -219,7 +219,11 @@ final class AccessLogIT {
     bridge = bridgeCommand.startReady("--retention=10m");
     call(broker, 1);
     bridge.awaitErr("group 4243 can no longer read the log");
-    assertThat(Files.getAttribute(log, "unix:mode")).isEqualTo(0100600);
+    bridge.terminate();
+    bridge.awaitExitCode();
+    // A line that is written in the next second goes to a rotated file, and an empty log stays.
+    String newFile = bridge.err().replaceFirst("(?s).*?chmod 640 on (.*?)\\. Cannot.*", "$1");
+    assertThat(Files.getAttribute(Path.of(newFile), "unix:mode")).isEqualTo(0100600);
   }
 
   private List<String> rotatedFiles() {
