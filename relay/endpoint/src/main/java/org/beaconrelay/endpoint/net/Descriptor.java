@@ -9,6 +9,9 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// The system calls on a non-blocking stream socket, by Netty's JNI. That repeats a call after
 /// EINTR.
@@ -28,6 +31,8 @@ public class Descriptor extends io.netty.channel.unix.Socket {
   // Offsets in struct tcp_info of linux/tcp.h. Before Linux 4.6, these fields stay 0.
   private static final int NOTSENT_BYTES = 144;
   private static final int MIN_RTT = 148;
+
+  private static final Set<List<Integer>> REFUSED = ConcurrentHashMap.newKeySet();
 
   static {
     Epoll.ensureAvailability();
@@ -65,12 +70,13 @@ public class Descriptor extends io.netty.channel.unix.Socket {
         : writev(parts, 0, count, Integer.MAX_VALUE);
   }
 
-  /// For an option that every open socket of its kind takes.
+  /// For an option that tunes a socket. Linux takes each of them, but a sandbox may not. The socket
+  /// then works without it, and the first refusal is reported.
   final void set(int level, int name, int value) {
-    try {
-      setIntOpt(level, name, value);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    if (!trySet(level, name, value) && REFUSED.add(List.of(level, name))) {
+      IoLoop.reportDefect(
+          new IOException(
+              "this kernel refuses socket option %d of level %d".formatted(name, level)));
     }
   }
 
@@ -81,6 +87,15 @@ public class Descriptor extends io.netty.channel.unix.Socket {
       return true;
     } catch (IOException | ChannelException _) {
       return false;
+    }
+  }
+
+  /// Throws if that is refused: a FIN would pass a broken stream off as complete.
+  final void setResetOnClose(boolean resets) {
+    try {
+      setSoLinger(resets ? 0 : -1);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

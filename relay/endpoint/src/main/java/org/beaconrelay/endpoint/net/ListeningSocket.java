@@ -71,13 +71,11 @@ public final class ListeningSocket {
       if (address instanceof InetSocketAddress ip) {
         descriptor.setReuseAddress(true);
         descriptor.setReusePort(isShared);
-        // Callers inherit it, so none gets a FIN if the process dies right after accept(2).
-        descriptor.setSoLinger(0);
         if (ip.getAddress() instanceof Inet6Address) {
           descriptor.setIntOpt(IPPROTO_IPV6, IPV6_V6ONLY, 1);
         }
       }
-      KernelBuffers.prepare(descriptor);
+      prepareForCallers(descriptor);
       descriptor.bind(address);
       descriptor.listen(BACKLOG);
       return descriptor;
@@ -85,6 +83,14 @@ public final class ListeningSocket {
       descriptor.close();
       throw e;
     }
+  }
+
+  /// Sets what callers inherit. So none gets a FIN if the process dies right after accept(2).
+  private static void prepareForCallers(Descriptor listening) {
+    if (listening.isTcp()) {
+      listening.setResetOnClose(true);
+    }
+    KernelBuffers.prepare(listening);
   }
 
   /// Null for a Unix socket.
@@ -101,7 +107,7 @@ public final class ListeningSocket {
     loop.execute(
         () -> {
           if (descriptor.isOpen()) {
-            KernelBuffers.prepare(descriptor);
+            prepareForCallers(descriptor);
           }
         });
   }

@@ -2,8 +2,6 @@ package org.beaconrelay.endpoint.net;
 
 import static java.util.Objects.requireNonNull;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -252,11 +250,7 @@ public abstract class LoopSocket implements Socket {
   @Override
   public final void setResetOnClose(boolean resets) {
     if (isOpen && descriptor.isTcp() && resets != resetsOnClose) {
-      try {
-        descriptor.setSoLinger(resets ? 0 : -1);
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+      descriptor.setResetOnClose(resets);
       resetsOnClose = resets;
     }
   }
