@@ -81,6 +81,10 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
     <!-- Makes certificates and reads private keys, which the JDK cannot. -->
     <dependency>
       <groupId>org.bouncycastle</groupId>

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.beaconrelay.app.terminal.Quoted;
+import org.beaconrelay.endpoint.text.Quoted;
 
 /// Says on standard error what a tool is doing. A terminal gets one line that changes. A pipe gets
 /// plain lines: one for each step, and one every ten seconds in between.

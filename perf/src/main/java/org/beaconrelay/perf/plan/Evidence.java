@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.beaconrelay.app.terminal.Quoted;
+import org.beaconrelay.endpoint.text.Quoted;
 import org.beaconrelay.perf.load.HostTime;
 import org.beaconrelay.perf.results.Figure;
 import org.beaconrelay.perf.results.FigureSpread;

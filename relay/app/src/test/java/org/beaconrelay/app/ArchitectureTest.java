@@ -43,6 +43,7 @@ final class ArchitectureTest {
   private static final String CLUSTER = ROOT + "cluster";
   private static final String ENDPOINT = ROOT + "endpoint";
   private static final String PKI = ENDPOINT + ".pki";
+  private static final String TEXT = ENDPOINT + ".text";
   private static final String SESSION = ENDPOINT + ".session";
   private static final String TUNNEL = ENDPOINT + ".tunnel";
   private static final String MACHINE = ENDPOINT + ".machine";
@@ -131,6 +132,7 @@ final class ArchitectureTest {
                   PROTOCOL)),
           entry(CLUSTER, List.of(SERVER, REPLICAS, RENDEZVOUS, PROTOCOL)),
           entry(PKI, List.of(PROTOCOL, BOUNCY_CASTLE)),
+          entry(TEXT, List.of(PKI, JACKSON)),
           entry(MACHINE, List.of(CLIENT, PROTOCOL, BUFFERS)),
           entry(SESSION, List.of(MACHINE, BUFFERS, "io.netty.util")),
           entry(TUNNEL, List.of(SESSION, MACHINE, BUFFERS)),
@@ -286,6 +288,9 @@ final class ArchitectureTest {
     allowed.addAll(MAY_USE.get(userPackage));
     if (userPackage.startsWith(SERVER) && allowed.contains(TRANSPORT)) {
       allowed.add(WATCH);
+    }
+    if (userPackage.startsWith(APP)) {
+      allowed.add(TEXT);
     }
     if (userPackage.startsWith(APP) && allowed.contains(ENDPOINT)) {
       allowed.addAll(List.of(BRIDGE, BROKER, DIAL, STATUS, TLS, NET));

@@ -2,7 +2,7 @@ package org.beaconrelay.app.admin;
 
 import static org.beaconrelay.app.admin.Metric.word;
 import static org.beaconrelay.app.admin.StatusText.time;
-import static org.beaconrelay.app.terminal.JsonText.object;
+import static org.beaconrelay.endpoint.text.JsonText.object;
 
 import java.time.Instant;
 import java.util.Comparator;
@@ -14,11 +14,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.beaconrelay.app.admin.IdentityStatus.InvitationEnd;
 import org.beaconrelay.app.supervisor.ServiceState;
-import org.beaconrelay.app.terminal.JsonText;
 import org.beaconrelay.endpoint.status.BridgeStatus;
 import org.beaconrelay.endpoint.status.EndpointStatus;
 import org.beaconrelay.endpoint.status.EndpointStatus.Problem;
 import org.beaconrelay.endpoint.status.PeerStatus;
+import org.beaconrelay.endpoint.text.JsonText;
 import org.beaconrelay.protocol.Role;
 
 /// The status of a bridge or a broker, for programs and for people.

@@ -14,8 +14,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.beaconrelay.app.supervisor.Predecessor;
 import org.beaconrelay.app.supervisor.Signals;
 import org.beaconrelay.app.supervisor.Succession;
-import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.Terminal;
+import org.beaconrelay.endpoint.text.IoProblems;
 import org.beaconrelay.server.Addresses;
 import org.jspecify.annotations.Nullable;
 

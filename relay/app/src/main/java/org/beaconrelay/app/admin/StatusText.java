@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.beaconrelay.app.supervisor.ServiceState;
-import org.beaconrelay.app.terminal.Quoted;
+import org.beaconrelay.endpoint.text.Quoted;
 
 /// `/status.txt`: a short status for people, which `beacon status` prints.
 final class StatusText {

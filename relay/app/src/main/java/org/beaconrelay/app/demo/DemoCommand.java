@@ -2,9 +2,9 @@ package org.beaconrelay.app.demo;
 
 import java.io.IOException;
 import org.beaconrelay.app.terminal.ExitCode;
-import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.Subcommand;
 import org.beaconrelay.app.terminal.Terminal;
+import org.beaconrelay.endpoint.text.IoProblems;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.ParseResult;

@@ -15,7 +15,6 @@ import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.Service;
 import org.beaconrelay.app.store.JoinToken;
-import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.KeyValueLine;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.endpoint.broker.Broker;
@@ -26,6 +25,7 @@ import org.beaconrelay.endpoint.enrol.BrokerMembership;
 import org.beaconrelay.endpoint.enrol.Invitation;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.status.EndpointObserver;
+import org.beaconrelay.endpoint.text.IoProblems;
 import org.beaconrelay.protocol.Role;
 import org.jspecify.annotations.Nullable;
 

@@ -13,7 +13,6 @@ import java.util.stream.Collectors;
 import org.beaconrelay.app.admin.IdentityStatus;
 import org.beaconrelay.app.admin.IdentityStatus.InvitationEnd;
 import org.beaconrelay.app.store.StoreOutageException;
-import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.enrol.BridgeIdentity;
@@ -21,6 +20,7 @@ import org.beaconrelay.endpoint.enrol.InvitedBroker;
 import org.beaconrelay.endpoint.enrol.StoredIdentity;
 import org.beaconrelay.endpoint.machine.Backoff;
 import org.beaconrelay.endpoint.net.Waits;
+import org.beaconrelay.endpoint.text.IoProblems;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the list of brokers of a bridge regularly, and tells when that fails and works again.

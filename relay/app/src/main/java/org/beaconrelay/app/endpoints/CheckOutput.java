@@ -3,8 +3,6 @@ package org.beaconrelay.app.endpoints;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
-import org.beaconrelay.app.terminal.JsonText;
-import org.beaconrelay.app.terminal.Quoted;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.terminal.WrappedText;
 import org.beaconrelay.endpoint.check.Line;
@@ -12,6 +10,8 @@ import org.beaconrelay.endpoint.check.Line.Status;
 import org.beaconrelay.endpoint.check.Report;
 import org.beaconrelay.endpoint.check.Report.Section;
 import org.beaconrelay.endpoint.check.Report.TrustRoot;
+import org.beaconrelay.endpoint.text.JsonText;
+import org.beaconrelay.endpoint.text.Quoted;
 import picocli.CommandLine.Help.Ansi;
 
 /// Prints the result of `beacon check`. Every text passes [#safe].

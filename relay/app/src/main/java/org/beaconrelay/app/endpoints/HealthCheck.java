@@ -27,12 +27,12 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
-import org.beaconrelay.app.terminal.IoProblems;
-import org.beaconrelay.app.terminal.Quoted;
 import org.beaconrelay.app.values.Urls;
 import org.beaconrelay.client.RelayLink;
 import org.beaconrelay.endpoint.net.ErrorText;
 import org.beaconrelay.endpoint.net.HostNames;
+import org.beaconrelay.endpoint.text.IoProblems;
+import org.beaconrelay.endpoint.text.Quoted;
 import org.jspecify.annotations.Nullable;
 
 /// Asks a URL whether a service is healthy. It uses no proxy, and follows no redirect.

@@ -20,13 +20,13 @@ import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.InvitationText;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.supervisor.FileWatch;
-import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.endpoint.enrol.Invitation;
 import org.beaconrelay.endpoint.machine.Backoff;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.status.EndpointObserver;
+import org.beaconrelay.endpoint.text.IoProblems;
 
 /// Renews the certificate of a [KeptIdentity] at half of its life, while the endpoint runs. Moves a
 /// broker to the relay options that came with a certificate, as soon as they work, and to a

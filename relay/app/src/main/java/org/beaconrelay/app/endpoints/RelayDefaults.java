@@ -11,10 +11,10 @@ import java.util.stream.Stream;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionValues;
-import org.beaconrelay.app.terminal.Quoted;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.app.values.ValueType;
 import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.endpoint.text.Quoted;
 
 /// The relay options that a bridge passes on to its brokers.
 final class RelayDefaults {

@@ -13,13 +13,13 @@ import java.util.regex.Pattern;
 import org.beaconrelay.app.admin.PartMetrics;
 import org.beaconrelay.app.report.AdminClient;
 import org.beaconrelay.app.store.StoreOutageException;
-import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.endpoint.check.Hop;
 import org.beaconrelay.endpoint.check.Line;
 import org.beaconrelay.endpoint.check.Line.Status;
 import org.beaconrelay.endpoint.check.Report.Section;
 import org.beaconrelay.endpoint.enrol.StoredIdentity;
 import org.beaconrelay.endpoint.enrol.VersionedEntries;
+import org.beaconrelay.endpoint.text.IoProblems;
 import org.jspecify.annotations.Nullable;
 
 /// The part of `beacon check` that tests whether revocations reach a bridge with a secret store. It

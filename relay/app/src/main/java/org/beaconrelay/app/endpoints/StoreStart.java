@@ -7,10 +7,10 @@ import java.time.InstantSource;
 import org.beaconrelay.app.admin.HandOver;
 import org.beaconrelay.app.store.KvEngine;
 import org.beaconrelay.app.terminal.ExitCode;
-import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.endpoint.enrol.StoredIdentity;
 import org.beaconrelay.endpoint.net.Waits;
+import org.beaconrelay.endpoint.text.IoProblems;
 
 /// Lets a bridge that starts wait for its secret store.
 final class StoreStart {

@@ -8,10 +8,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.beaconrelay.app.terminal.IoProblems;
-import org.beaconrelay.app.terminal.Quoted;
 import org.beaconrelay.app.values.BadValueException;
-import org.beaconrelay.app.values.TypedText;
+import org.beaconrelay.endpoint.text.IoProblems;
+import org.beaconrelay.endpoint.text.Quoted;
+import org.beaconrelay.endpoint.text.TypedText;
 import org.jspecify.annotations.Nullable;
 
 /// The file of `--config`, compared with the options that a running service has started with.

@@ -8,10 +8,10 @@ import java.util.Locale;
 import java.util.Objects;
 import org.beaconrelay.app.log.Destination;
 import org.beaconrelay.app.log.LogReader;
-import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.app.values.ValueType;
 import org.beaconrelay.endpoint.pki.FileRights;
+import org.beaconrelay.endpoint.text.IoProblems;
 
 /// Reads the value of `--connection-log` or `--access-log`. Checks that the log can be written, and
 /// changes nothing.

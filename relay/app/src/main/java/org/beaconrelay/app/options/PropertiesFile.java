@@ -9,11 +9,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import org.beaconrelay.app.terminal.IoProblems;
-import org.beaconrelay.app.terminal.Quoted;
 import org.beaconrelay.app.values.BadValueException;
-import org.beaconrelay.app.values.TypedText;
 import org.beaconrelay.endpoint.pki.TextEncoding;
+import org.beaconrelay.endpoint.text.IoProblems;
+import org.beaconrelay.endpoint.text.Quoted;
+import org.beaconrelay.endpoint.text.TypedText;
 
 /// Reads options from the file of `--config`.
 final class PropertiesFile {

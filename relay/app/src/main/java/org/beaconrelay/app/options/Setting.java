@@ -1,7 +1,7 @@
 package org.beaconrelay.app.options;
 
-import org.beaconrelay.app.terminal.Quoted;
-import org.beaconrelay.app.values.TypedText;
+import org.beaconrelay.endpoint.text.Quoted;
+import org.beaconrelay.endpoint.text.TypedText;
 
 /// The text that was given for an option, and where.
 ///

@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.beaconrelay.app.terminal.ExitCode;
-import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.endpoint.enrol.BridgeRegister.Bridge;
 import org.beaconrelay.endpoint.enrol.StoredIdentity;
 import org.beaconrelay.endpoint.enrol.StoredIdentity.Confirmations;
+import org.beaconrelay.endpoint.text.IoProblems;
 
 /// The end of `beacon revoke` in a store of the second format: it waits for the bridges.
 ///

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.beaconrelay.app.terminal.JsonText;
 import org.beaconrelay.app.terminal.WrappedText;
+import org.beaconrelay.endpoint.text.JsonText;
 
 /// Tests claims, and prints date, machine, program and results.
 final class ProofReport {

@@ -8,13 +8,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.beaconrelay.app.supervisor.FileWatch;
-import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.app.values.Pins;
 import org.beaconrelay.app.values.Sizes;
-import org.beaconrelay.app.values.TypedText;
 import org.beaconrelay.endpoint.pki.TextEncoding;
+import org.beaconrelay.endpoint.text.IoProblems;
+import org.beaconrelay.endpoint.text.TypedText;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.server.settings.AllowedHashes;
 

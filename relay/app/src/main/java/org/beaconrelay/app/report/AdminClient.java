@@ -17,12 +17,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.beaconrelay.app.terminal.ExitCode;
-import org.beaconrelay.app.terminal.IoProblems;
-import org.beaconrelay.app.terminal.Quoted;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.app.values.HostPorts;
 import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.endpoint.text.IoProblems;
+import org.beaconrelay.endpoint.text.Quoted;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.beaconrelay.app.log.LinkField;
 import org.beaconrelay.app.log.LinkLines;
-import org.beaconrelay.app.terminal.JsonText;
+import org.beaconrelay.endpoint.text.JsonText;
 import org.beaconrelay.server.link.CloseReason;
 
 /// Adds up the records of a connection log, by the day on which the links ended (UTC). The report

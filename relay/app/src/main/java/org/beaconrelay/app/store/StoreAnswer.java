@@ -6,8 +6,8 @@ import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
-import org.beaconrelay.app.terminal.Quoted;
 import org.beaconrelay.endpoint.enrol.VersionedEntries.RefusedException;
+import org.beaconrelay.endpoint.text.Quoted;
 
 /// An answer of a secret store.
 ///

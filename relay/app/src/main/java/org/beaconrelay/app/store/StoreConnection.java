@@ -16,9 +16,9 @@ import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
-import org.beaconrelay.app.terminal.Quoted;
 import org.beaconrelay.app.values.Urls;
 import org.beaconrelay.client.RelayLink;
+import org.beaconrelay.endpoint.text.Quoted;
 import org.beaconrelay.endpoint.tls.ServerTrust;
 import org.jspecify.annotations.Nullable;
 

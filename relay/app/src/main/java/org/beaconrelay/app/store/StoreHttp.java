@@ -10,8 +10,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.beaconrelay.app.store.StoreConnection.Request;
-import org.beaconrelay.app.terminal.JsonText;
 import org.beaconrelay.endpoint.net.Waits;
+import org.beaconrelay.endpoint.text.JsonText;
 import org.jspecify.annotations.Nullable;
 
 /// Sends requests to a secret store, and repeats them while its rate limit refuses them.

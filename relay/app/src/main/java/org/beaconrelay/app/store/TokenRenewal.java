@@ -9,10 +9,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.endpoint.enrol.VersionedEntries.RefusedException;
 import org.beaconrelay.endpoint.machine.Backoff;
 import org.beaconrelay.endpoint.net.Waits;
+import org.beaconrelay.endpoint.text.IoProblems;
 import org.jspecify.annotations.Nullable;
 
 /// Renews the token of a bridge when a third of its time has passed, and warns if it will end.

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntSupplier;
 import org.beaconrelay.app.supervisor.ServiceState.Earlier;
-import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.Terminal;
+import org.beaconrelay.endpoint.text.IoProblems;
 
 /// The processes of a service that were replaced, and finish their connections. Each has a file in
 /// the runtime directory, with the number of its connections.

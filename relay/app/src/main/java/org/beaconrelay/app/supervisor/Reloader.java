@@ -7,9 +7,9 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.beaconrelay.app.terminal.IoProblems;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.BadValueException;
+import org.beaconrelay.endpoint.text.IoProblems;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the files of a service again when they change and on SIGHUP, and knows which of them are

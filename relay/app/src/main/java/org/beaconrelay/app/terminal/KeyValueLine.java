@@ -1,5 +1,7 @@
 package org.beaconrelay.app.terminal;
 
+import org.beaconrelay.endpoint.text.Quoted;
+
 /// A line for people and programs: a word, then `key=value` fields.
 public final class KeyValueLine {
   private final StringBuilder text;

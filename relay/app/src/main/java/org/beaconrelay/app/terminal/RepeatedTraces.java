@@ -9,6 +9,7 @@ import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
+import org.beaconrelay.endpoint.text.Quoted;
 
 /// Lets a stack trace through once for each place in the code. After that, the same failure gets
 /// one line a minute.

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongFunction;
+import org.beaconrelay.endpoint.text.Quoted;
 
 /// The environment, input and output of a command.
 ///

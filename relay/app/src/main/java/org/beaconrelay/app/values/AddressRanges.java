@@ -4,7 +4,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import org.beaconrelay.app.terminal.Quoted;
+import org.beaconrelay.endpoint.text.Quoted;
 import org.beaconrelay.server.settings.AddressRange;
 
 /// Networks as people write them: `10.0.0.0/8`, `2001:db8::/32`, or a single address. Names are not

@@ -1,8 +1,8 @@
 package org.beaconrelay.app.values;
 
 import java.net.InetAddress;
-import org.beaconrelay.app.terminal.Quoted;
 import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.endpoint.text.Quoted;
 
 /// Hosts and ports as people write them: `HOST:PORT` or `[::1]:PORT`. Names are not looked up.
 public final class HostPorts {

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLContext;
-import org.beaconrelay.app.terminal.JsonText;
+import org.beaconrelay.endpoint.text.JsonText;
 import org.beaconrelay.testing.StablePorts;
 import org.jspecify.annotations.Nullable;
 

@@ -1,4 +1,4 @@
-package org.beaconrelay.app.terminal;
+package org.beaconrelay.endpoint.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

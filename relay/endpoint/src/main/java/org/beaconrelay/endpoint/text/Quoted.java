@@ -1,4 +1,4 @@
-package org.beaconrelay.app.terminal;
+package org.beaconrelay.endpoint.text;
 
 import java.util.regex.Pattern;
 
@@ -61,7 +61,7 @@ public final class Quoted {
     }
   }
 
-  static boolean isPrintable(int codePoint) {
+  public static boolean isPrintable(int codePoint) {
     return switch (Character.getType(codePoint)) {
       case Character.CONTROL,
           Character.FORMAT,

@@ -1,4 +1,4 @@
-package org.beaconrelay.app.terminal;
+package org.beaconrelay.endpoint.text;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;

@@ -1,4 +1,4 @@
-package org.beaconrelay.app.values;
+package org.beaconrelay.endpoint.text;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
