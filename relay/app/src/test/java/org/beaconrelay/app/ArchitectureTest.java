@@ -67,6 +67,7 @@ final class ArchitectureTest {
   private static final String ADMIN = APP + ".admin";
   private static final String TERMINAL = APP + ".terminal";
   private static final String SUPERVISOR = APP + ".supervisor";
+  private static final String TAKE_OVER = APP + ".takeover";
   private static final String VERSION = APP + ".version";
   private static final String OPTIONS = APP + ".options";
   private static final String VALUES = APP + ".values";
@@ -183,6 +184,9 @@ final class ArchitectureTest {
           entry(VERSION, List.of(TERMINAL, TRANSPORT, NETTY, PICOCLI)),
           entry(VALUES, List.of(TERMINAL, CLUSTER, SERVER, SETTINGS, ENDPOINT)),
           entry(OPTIONS, List.of(VALUES, TERMINAL, LOG, CLUSTER, SETTINGS, ENDPOINT, PKI, PICOCLI)),
+          entry(
+              TAKE_OVER,
+              List.of(ADMIN, SUPERVISOR, VALUES, TERMINAL, SERVER, LINUX, ENDPOINT, PKI, PROTOCOL)),
           entry(SUPERVISOR, List.of(PKI, VALUES, TERMINAL, SERVER, LINUX)),
           entry(
               DOCTOR,
@@ -190,6 +194,7 @@ final class ArchitectureTest {
           entry(
               RELAY,
               List.of(
+                  TAKE_OVER,
                   ADMIN,
                   LOG,
                   DOCTOR,
@@ -211,6 +216,7 @@ final class ArchitectureTest {
           entry(
               ENDPOINTS,
               List.of(
+                  TAKE_OVER,
                   ADMIN,
                   REPORT,
                   STORE,

@@ -1,5 +1,6 @@
 package org.beaconrelay.app.admin;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -10,7 +11,6 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
-import org.beaconrelay.app.supervisor.Succession;
 import org.jspecify.annotations.Nullable;
 
 /// HTTP server of the admin port. It binds when it is opened and accepts connections once it is
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** any. One thread, `beacon-admin`, accepts; each connection has a virtual thread.
 /// **Owns:** the listening socket and the connections.
-public final class AdminPort implements Succession.Port {
+public final class AdminPort implements Closeable {
   /// Each uses a file descriptor of the reserve that links cannot use.
   static final int MAX_CONNECTIONS = 32;
 
@@ -39,7 +39,7 @@ public final class AdminPort implements Succession.Port {
     this.listener = listener;
   }
 
-  static AdminPort open(InetSocketAddress address, boolean isShared) throws IOException {
+  public static AdminPort open(InetSocketAddress address, boolean isShared) throws IOException {
     ServerSocket listener = new ServerSocket();
     try {
       listener.setOption(StandardSocketOptions.SO_REUSEPORT, isShared);
@@ -52,7 +52,7 @@ public final class AdminPort implements Succession.Port {
   }
 
   /// Fails if a shared port could not be opened. It does not listen, so it takes no connection.
-  static void tryShared(InetSocketAddress address) throws IOException {
+  public static void tryShared(InetSocketAddress address) throws IOException {
     try (Socket trial = new Socket()) {
       trial.setReuseAddress(true);
       trial.setOption(StandardSocketOptions.SO_REUSEPORT, true);
@@ -60,13 +60,12 @@ public final class AdminPort implements Succession.Port {
     }
   }
 
-  @Override
+  /// Whether another process of this user may listen at this port too.
   public void share(boolean isShared) throws IOException {
     listener.setOption(StandardSocketOptions.SO_REUSEPORT, isShared);
   }
 
   /// The bound address, with the real port if port 0 was requested.
-  @Override
   public InetSocketAddress address() {
     return (InetSocketAddress) listener.getLocalSocketAddress();
   }
@@ -74,7 +73,7 @@ public final class AdminPort implements Succession.Port {
   /// Starts it, or replaces its pages.
   ///
   /// @param next answer requests; several at once, and they may block
-  synchronized void start(Function<Request, Response> next) {
+  public synchronized void start(Function<Request, Response> next) {
     boolean isFirst = pages == null;
     pages = next;
     if (isFirst) {
@@ -126,6 +125,13 @@ public final class AdminPort implements Succession.Port {
         .findFirst()
         .or(() -> others.stream().findFirst())
         .ifPresent(AdminConnection::close);
+  }
+
+  /// Answers that the process is alive, but not ready.
+  public void startWaiting(String why) {
+    start(
+        request ->
+            request.path().equals("/livez") ? Response.text(200, "ok") : Response.text(503, why));
   }
 
   @Override

@@ -4,11 +4,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.function.Supplier;
-import org.beaconrelay.app.supervisor.Reloader;
 import org.beaconrelay.app.supervisor.ServiceState;
-import org.beaconrelay.app.supervisor.Succession;
 import org.beaconrelay.app.version.BuildInfo;
-import org.jspecify.annotations.Nullable;
 
 /// The admin port of a relay, a bridge or a broker, with the pages that each of them has.
 ///
@@ -45,10 +42,8 @@ public abstract class ServiceAdmin {
   }
 
   /// Starts to answer requests.
-  ///
-  /// @param succession null without systemd
-  public final void start(AdminPort port, @Nullable Succession succession, Reloader reloader) {
-    service = () -> ServiceState.of(succession, reloader);
+  public final void start(AdminPort port, Supplier<ServiceState> state) {
+    service = state;
     start(port);
   }
 

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.beaconrelay.app.admin.HandOver;
 import org.beaconrelay.app.log.AccessLog;
 import org.beaconrelay.app.log.LogSettings;
 import org.beaconrelay.app.options.BridgeOptions;
@@ -22,6 +21,7 @@ import org.beaconrelay.app.options.Service;
 import org.beaconrelay.app.options.StoreOptions;
 import org.beaconrelay.app.store.KvEngine;
 import org.beaconrelay.app.store.StoreConfig;
+import org.beaconrelay.app.takeover.TakeOver;
 import org.beaconrelay.app.terminal.KeyValueLine;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.endpoint.bridge.Bridge;
@@ -140,18 +140,18 @@ record BridgeConfig(
     return new EndpointProcess("bridge", endpoint, terminal, accessLog)
         .run(
             configLine,
-            (observer, handOver) -> {
+            (observer, takeOver) -> {
               if (store != null) { // also while the bridge waits for its identity
                 store.keepTokenValid(terminal::warn);
               }
               BridgeIdentity own =
                   store != null
-                      ? StoreStart.await(store, maxAge, handOver, terminal)
+                      ? StoreStart.await(store, maxAge, takeOver, terminal)
                       : directory != null ? open(directory) : null;
               return own == null
                   ? new EndpointProcess.Running(
                       () -> ready, start(settings, observer, accessLog), null)
-                  : start(own, observer, handOver, accessLog, ready, terminal);
+                  : start(own, observer, takeOver, accessLog, ready, terminal);
             });
   }
 
@@ -174,7 +174,7 @@ record BridgeConfig(
   private EndpointProcess.Running start(
       BridgeIdentity own,
       EndpointObserver observer,
-      HandOver handOver,
+      TakeOver takeOver,
       @Nullable AccessLog accessLog,
       KeyValueLine ready,
       Terminal terminal)
@@ -182,7 +182,7 @@ record BridgeConfig(
     Duration lifetime = endpoint.values().get(BridgeOptions.CERTIFICATE_LIFETIME);
     RelayPublisher publisher =
         new RelayPublisher(own, endpoint, e -> warnUnsaved(e, terminal), terminal::warn);
-    if (handOver.earlier() == null) {
+    if (takeOver.earlier() == null) {
       publisher.propose();
     }
     EndpointIdentity identity = own.newBridgeIdentity(lifetime);
@@ -194,7 +194,7 @@ record BridgeConfig(
     BrokerListWatch watch = new BrokerListWatch(own, place(), terminal);
     watch.start(bridge);
     // The earlier bridge hands out what is saved, and goes on if this one fails.
-    handOver.afterTakeOver(() -> publisher.follow(bridge, observer::onReady));
+    takeOver.afterCommit(() -> publisher.follow(bridge, observer::onReady));
     return new EndpointProcess.Running(
         () -> ready, bridge, new InvitingBridge(bridge, own, watch, lifetime, identity));
   }

@@ -141,9 +141,9 @@ record BrokerConfig(
     return new EndpointProcess("broker", endpoint, terminal)
         .run(
             configLine,
-            (observer, handOver) -> {
+            (observer, takeOver) -> {
               keep();
-              Broker broker = listen(observer, handOver.sockets());
+              Broker broker = listen(observer, takeOver.sockets());
               EnrolledBroker enrolled =
                   membership == null ? null : new EnrolledBroker(broker, membership);
               if (enrolled != null

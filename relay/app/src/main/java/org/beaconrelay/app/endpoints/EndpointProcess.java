@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.beaconrelay.app.admin.AdminPort;
 import org.beaconrelay.app.admin.EndpointAdmin;
-import org.beaconrelay.app.admin.HandOver;
 import org.beaconrelay.app.admin.IdentityStatus;
 import org.beaconrelay.app.admin.PartMetrics;
 import org.beaconrelay.app.log.AccessLog;
@@ -17,10 +16,12 @@ import org.beaconrelay.app.options.ConfigFile;
 import org.beaconrelay.app.supervisor.ExpiryWarnings;
 import org.beaconrelay.app.supervisor.FullCollections;
 import org.beaconrelay.app.supervisor.Notifier;
-import org.beaconrelay.app.supervisor.Predecessor;
 import org.beaconrelay.app.supervisor.Reloader;
 import org.beaconrelay.app.supervisor.Signals;
-import org.beaconrelay.app.supervisor.Succession;
+import org.beaconrelay.app.takeover.Predecessor;
+import org.beaconrelay.app.takeover.TakeOver;
+import org.beaconrelay.app.takeover.TakeOverListener;
+import org.beaconrelay.app.takeover.WorkingParts;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.KeyValueLine;
 import org.beaconrelay.app.terminal.LogLevel;
@@ -47,8 +48,8 @@ final class EndpointProcess implements EndpointObserver {
 
   /// Starts a bridge or a broker. The message of its exception is shown to the user.
   interface Starter {
-    /// @param handOver has the sockets that listen already
-    Running start(EndpointObserver observer, HandOver handOver) throws IOException;
+    /// @param takeOver has the sockets that listen already
+    Running start(EndpointObserver observer, TakeOver takeOver) throws IOException;
   }
 
   /// A stopping process waits so long for the access log on a slow disk.
@@ -64,7 +65,7 @@ final class EndpointProcess implements EndpointObserver {
   private @Nullable AdminPort adminPort;
   private @Nullable EndpointAdmin admin;
   private @Nullable Running running;
-  private volatile @Nullable Succession succession;
+  private volatile @Nullable TakeOverListener takeOverListener;
   private boolean usable;
 
   private volatile int exitCodeOfStop = ExitCode.OK;
@@ -97,11 +98,11 @@ final class EndpointProcess implements EndpointObserver {
             .add("commit", build.commit())
             .add("jdk", Runtime.version()));
     terminal.announce(configLine);
-    HandOver handOver;
+    TakeOver takeOver;
     Running started;
     try {
-      handOver = HandOver.begin(role, config.admin(), terminal);
-      started = starter.start(this, handOver);
+      takeOver = TakeOver.begin(role, config.admin(), terminal);
+      started = starter.start(this, takeOver);
     } catch (IOException e) {
       terminal.complain(String.valueOf(e.getMessage()));
       return ExitCode.UNAVAILABLE;
@@ -126,11 +127,11 @@ final class EndpointProcess implements EndpointObserver {
             ? List.of(CertificateRenewal.watch(config, endpoint, terminal))
             : keeper.watches(terminal));
     try {
-      Predecessor earlier = handOver.earlier();
+      Predecessor earlier = takeOver.earlier();
       if (earlier != null) {
-        TakeOver.await(endpoint, earlier, config.admin());
+        WorkingParts.await(endpoint, earlier, config.admin());
       }
-      takeCallers(endpoint, keeper, handOver);
+      takeCallers(endpoint, keeper, takeOver);
     } catch (IOException e) {
       if (Signals.isStopping()) {
         return ExitCode.OK;
@@ -146,8 +147,8 @@ final class EndpointProcess implements EndpointObserver {
     }
     reloader.takeCharge();
     serve(started, keeper == null ? () -> IdentityStatus.NONE : keeper::status, build);
-    if (succession != null) {
-      succession.start(adminPort);
+    if (takeOverListener != null) {
+      takeOverListener.start(adminPort);
     }
     FullCollections.start(() -> 0);
     ExpiryWarnings.keepGiving(
@@ -159,17 +160,17 @@ final class EndpointProcess implements EndpointObserver {
     return ExitCode.OK;
   }
 
-  private void takeCallers(Endpoint endpoint, @Nullable IdentityKeeper keeper, HandOver handOver)
+  private void takeCallers(Endpoint endpoint, @Nullable IdentityKeeper keeper, TakeOver takeOver)
       throws IOException {
-    succession = Succession.of(role, new Replaceable(endpoint, keeper), terminal);
-    handOver.prepare(succession);
-    Predecessor earlier = handOver.earlier();
+    takeOverListener = TakeOverListener.of(role, new Replaceable(endpoint, keeper), terminal);
+    takeOver.prepare(takeOverListener);
+    Predecessor earlier = takeOver.earlier();
     synchronized (this) { // a stop must not close the sockets half-way through
       endpoint.bind(earlier == null ? Set.of() : earlier.socketFiles());
-      handOver.takeOver();
+      takeOver.commit();
       endpoint.startListening();
     }
-    adminPort = handOver.complete();
+    adminPort = takeOver.complete();
   }
 
   /// Synchronized with [#onReady] and [#stop], because a signal can arrive directly after `ready`.
@@ -178,7 +179,7 @@ final class EndpointProcess implements EndpointObserver {
     running = started;
     if (adminPort != null) {
       admin = new EndpointAdmin(started.endpoint(), build, new PartMetrics(identity, log));
-      admin.start(adminPort, succession, reloader);
+      admin.start(adminPort, () -> TakeOverListener.stateOf(takeOverListener, reloader));
     }
     // Do not wait for a relay: systemd would stop a bridge whose relay is down.
     notifier.ready("not connected to a relay yet", started.endpoint()::responds);
@@ -186,7 +187,7 @@ final class EndpointProcess implements EndpointObserver {
   }
 
   /// Gives way to the next process.
-  private final class Replaceable implements Succession.Service {
+  private final class Replaceable implements TakeOverListener.Service {
     private final Endpoint endpoint;
     private final @Nullable IdentityKeeper keeper;
     private long untilNs;
@@ -208,7 +209,7 @@ final class EndpointProcess implements EndpointObserver {
 
     @Override
     public Map<String, Boolean> parts() throws InterruptedException {
-      return TakeOver.parts(endpoint);
+      return WorkingParts.parts(endpoint);
     }
 
     @Override
@@ -293,8 +294,8 @@ final class EndpointProcess implements EndpointObserver {
     int exitCode = ExitCode.FAILURE;
     try {
       running = null; // no `ready` after `drain`
-      if (succession != null) {
-        succession.end();
+      if (takeOverListener != null) {
+        takeOverListener.end();
       }
       notifier.stopping(config.drainTimeout());
       if (admin != null) {

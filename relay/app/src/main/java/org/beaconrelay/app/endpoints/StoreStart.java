@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.time.InstantSource;
-import org.beaconrelay.app.admin.HandOver;
 import org.beaconrelay.app.store.KvEngine;
+import org.beaconrelay.app.takeover.TakeOver;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.endpoint.enrol.StoredIdentity;
@@ -22,7 +22,7 @@ final class StoreStart {
   ///
   /// @param maxAge see [StoredIdentity#isTooOld]
   /// @throws IOException instead of waiting, if an earlier process can go on
-  static StoredIdentity await(KvEngine store, Duration maxAge, HandOver handOver, Terminal terminal)
+  static StoredIdentity await(KvEngine store, Duration maxAge, TakeOver takeOver, Terminal terminal)
       throws IOException {
     // A JVM exits with 143 after SIGTERM, which supervisors count as a failure.
     Thread stop = new Thread(() -> Runtime.getRuntime().halt(ExitCode.OK), "beacon-stop");
@@ -36,11 +36,11 @@ final class StoreStart {
           return identity;
         } catch (IOException e) {
           String why = "%s: %s".formatted(store, IoProblems.text(e));
-          if (handOver.earlier() != null) {
+          if (takeOver.earlier() != null) {
             throw new IOException(
                 "this configuration is not applied, and the earlier process goes on: " + why, e);
           }
-          handOver.tellWaiting("not ready: this bridge waits for its store: " + why);
+          takeOver.tellWaiting("not ready: this bridge waits for its store: " + why);
           log.onFailure(IoProblems.text(e) + ". This bridge waits");
         }
       } while (Waits.sleep(RETRY_INTERVAL));

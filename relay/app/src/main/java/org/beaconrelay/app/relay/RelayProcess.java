@@ -11,7 +11,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.beaconrelay.app.admin.AdminPort;
-import org.beaconrelay.app.admin.HandOver;
 import org.beaconrelay.app.admin.LogFacts;
 import org.beaconrelay.app.admin.RelayAdmin;
 import org.beaconrelay.app.admin.RelayFacts;
@@ -25,10 +24,11 @@ import org.beaconrelay.app.supervisor.ExpiryWarnings;
 import org.beaconrelay.app.supervisor.FileWatch;
 import org.beaconrelay.app.supervisor.FullCollections;
 import org.beaconrelay.app.supervisor.Notifier;
-import org.beaconrelay.app.supervisor.Predecessor;
 import org.beaconrelay.app.supervisor.Reloader;
 import org.beaconrelay.app.supervisor.Signals;
-import org.beaconrelay.app.supervisor.Succession;
+import org.beaconrelay.app.takeover.Predecessor;
+import org.beaconrelay.app.takeover.TakeOver;
+import org.beaconrelay.app.takeover.TakeOverListener;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.KeyValueLine;
 import org.beaconrelay.app.terminal.Terminal;
@@ -61,7 +61,7 @@ public final class RelayProcess {
   private @Nullable RelayAdmin admin;
   private @Nullable Cluster cluster;
   private @Nullable AdminPort adminPort;
-  private volatile @Nullable Succession succession;
+  private volatile @Nullable TakeOverListener takeOverListener;
 
   RelayProcess(RelayConfig config, Terminal terminal) {
     this.config = config;
@@ -84,15 +84,15 @@ public final class RelayProcess {
   int run(String configLine) {
     terminal.announce(startLine());
     terminal.announce(configLine);
-    HandOver handOver;
+    TakeOver takeOver;
     Relay relay;
     try {
       checkDataPath();
-      handOver = HandOver.begin("relay", config.admin(), terminal);
-      relay = start(handOver);
+      takeOver = TakeOver.begin("relay", config.admin(), terminal);
+      relay = start(takeOver);
     } catch (IOException | RelayStartException e) {
-      if (succession != null) {
-        succession.end();
+      if (takeOverListener != null) {
+        takeOverListener.end();
       }
       if (Signals.isStopping()) {
         return ExitCode.OK;
@@ -106,12 +106,12 @@ public final class RelayProcess {
     }
     reloader.takeCharge();
     if (log != null) {
-      Predecessor earlier = handOver.earlier();
+      Predecessor earlier = takeOver.earlier();
       log.startAfter(earlier == null ? CompletableFuture.completedStage(null) : earlier.end());
     }
     becomeReady(relay);
-    if (succession != null) {
-      succession.start(adminPort);
+    if (takeOverListener != null) {
+      takeOverListener.start(adminPort);
     }
     // After `ready`, to not delay it.
     FullCollections.start(() -> HeapNeeds.usualBytesFor(relay.openLinks() + unwrittenRecords()));
@@ -156,7 +156,7 @@ public final class RelayProcess {
   }
 
   /// The message of its exception is shown to the user.
-  private Relay start(HandOver handOver) throws IOException, RelayStartException {
+  private Relay start(TakeOver takeOver) throws IOException, RelayStartException {
     ServerSocket clusterPort = config.cluster() == null ? null : listen(config.cluster());
     config.tls().sha256(); // waits for the certificate, so that no event loop has to
     try {
@@ -167,17 +167,17 @@ public final class RelayProcess {
     }
     Relay relay = Relay.create(settings, log);
     try {
-      succession = Succession.of("relay", new Replaceable(relay), terminal);
+      takeOverListener = TakeOverListener.of("relay", new Replaceable(relay), terminal);
       // With replicas, the others serve during a restart.
-      handOver.prepare(config.cluster() == null ? succession : null);
-      relay.bind(handOver.sockets());
-      handOver.takeOver();
+      takeOver.prepare(config.cluster() == null ? takeOverListener : null);
+      relay.bind(takeOver.sockets());
+      takeOver.commit();
       relay.startListening();
     } catch (IOException | RelayStartException e) {
       relay.close();
       throw e;
     }
-    adminPort = handOver.complete();
+    adminPort = takeOver.complete();
     if (config.cluster() != null && clusterPort != null) {
       cluster =
           Cluster.start(
@@ -207,7 +207,7 @@ public final class RelayProcess {
   }
 
   /// Gives way to the next process.
-  private final class Replaceable implements Succession.Service {
+  private final class Replaceable implements TakeOverListener.Service {
     private final Relay relay;
 
     Replaceable(Relay relay) {
@@ -267,7 +267,7 @@ public final class RelayProcess {
     notifier.ready(ready, relay::responds);
     if (adminPort != null) {
       admin = new RelayAdmin(relay, facts());
-      admin.start(adminPort, succession, reloader);
+      admin.start(adminPort, () -> TakeOverListener.stateOf(takeOverListener, reloader));
     }
     reloader.start(files(relay));
   }
@@ -311,8 +311,8 @@ public final class RelayProcess {
   private synchronized void stop(Relay relay, RefusalSummary refusals) {
     int exitCode = ExitCode.FAILURE;
     try {
-      if (succession != null) {
-        succession.end();
+      if (takeOverListener != null) {
+        takeOverListener.end();
       }
       drain(relay);
       refusals.tellRest();

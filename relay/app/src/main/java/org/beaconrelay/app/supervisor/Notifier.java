@@ -23,7 +23,7 @@ public final class Notifier {
 
   private final Terminal terminal;
   private final @Nullable String socket;
-  private final long parent = Lease.parentPid();
+  private final long parent = Supervisor.parentPid();
   private boolean ready;
   private volatile boolean left;
 
@@ -37,7 +37,7 @@ public final class Notifier {
   /// @param status shown by `systemctl status`
   public synchronized void ready(Object status, Liveness liveness) {
     // If a second restart has ended the script `serve`, systemd waits for the next process.
-    send((parent == Lease.parentPid() ? "READY=1\n" : "") + "STATUS=" + status);
+    send((parent == Supervisor.parentPid() ? "READY=1\n" : "") + "STATUS=" + status);
     if (ready) {
       return;
     }

@@ -128,7 +128,7 @@ public final class Reloader {
   }
 
   private synchronized void answer() {
-    Path directory = Succession.directory(terminal);
+    Path directory = Supervisor.runtimeDirectory(terminal);
     if (!answers || directory == null) {
       return;
     }

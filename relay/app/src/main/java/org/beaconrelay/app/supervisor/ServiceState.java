@@ -2,7 +2,6 @@ package org.beaconrelay.app.supervisor;
 
 import java.time.Instant;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// What else belongs to the service of this process, and what of it is not in effect.
 ///
@@ -14,14 +13,6 @@ public record ServiceState(
     List<Earlier> earlier, boolean isRestartPending, List<String> notApplied) {
   /// Without systemd, and with all files applied.
   public static final ServiceState NONE = new ServiceState(List.of(), false, List.of());
-
-  /// @param succession null without systemd
-  public static ServiceState of(@Nullable Succession succession, Reloader reloader) {
-    return succession == null
-        ? new ServiceState(List.of(), false, reloader.notApplied())
-        : new ServiceState(
-            succession.earlier(), succession.isRestartPending(), reloader.notApplied());
-  }
 
   /// @param connections -1 if it is of a version that does not tell
   public record Earlier(long pid, Instant started, int connections) {}

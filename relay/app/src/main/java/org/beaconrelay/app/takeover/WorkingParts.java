@@ -1,4 +1,4 @@
-package org.beaconrelay.app.endpoints;
+package org.beaconrelay.app.takeover;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.beaconrelay.app.supervisor.Predecessor;
 import org.beaconrelay.endpoint.Endpoint;
 import org.beaconrelay.endpoint.status.EndpointStatus;
 import org.beaconrelay.endpoint.status.PeerStatus;
@@ -22,7 +21,7 @@ import org.beaconrelay.protocol.Role;
 /// compares *parts*: the way to a relay, a broker's way to a bridge, and each service.
 ///
 /// **Thread:** confined to one.
-final class TakeOver {
+public final class WorkingParts {
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(20);
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
@@ -35,10 +34,10 @@ final class TakeOver {
   private static final String BRIDGE = "bridge";
   private static final String SERVICE = "service ";
 
-  private TakeOver() {}
+  private WorkingParts() {}
 
   /// Whether each part works.
-  static Map<String, Boolean> parts(Endpoint endpoint) throws InterruptedException {
+  public static Map<String, Boolean> parts(Endpoint endpoint) throws InterruptedException {
     return faults(endpoint.freshStatus(STATUS_TIMEOUT)).entrySet().stream()
         .collect(Collectors.toMap(Map.Entry::getKey, part -> part.getValue().isEmpty()));
   }
@@ -68,7 +67,8 @@ final class TakeOver {
   ///
   /// @param admin the address of this process's admin port
   /// @throws IOException if that does not happen in time; its message says why
-  static void await(Endpoint endpoint, Predecessor earlier, Optional<InetSocketAddress> admin)
+  public static void await(
+      Endpoint endpoint, Predecessor earlier, Optional<InetSocketAddress> admin)
       throws IOException {
     long endNs = System.nanoTime() + TIMEOUT.toNanos();
     Predicate<String> needed =

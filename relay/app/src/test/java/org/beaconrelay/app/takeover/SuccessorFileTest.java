@@ -1,4 +1,4 @@
-package org.beaconrelay.app.supervisor;
+package org.beaconrelay.app.takeover;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
@@ -34,23 +34,24 @@ final class SuccessorFileTest {
   @Test
   void eachOutageGetsOneWarning() throws Exception {
     Path directory = folder.resolve("run");
-    Class<?>[] types = {Succession.Service.class};
+    Class<?>[] types = {TakeOverListener.Service.class};
     Object unused = Proxy.newProxyInstance(getClass().getClassLoader(), types, (_, _, _) -> 0);
-    Succession succession =
-        requireNonNull(Succession.of("relay", (Succession.Service) unused, terminal(directory)));
+    TakeOverListener takeOverListener =
+        requireNonNull(
+            TakeOverListener.of("relay", (TakeOverListener.Service) unused, terminal(directory)));
     for (int outage = 1; outage <= 2; outage++) {
-      succession.listen();
-      succession.listen();
+      takeOverListener.listen();
+      takeOverListener.listen();
       assertThat(err.toString(UTF_8)).contains("no other process can").hasLineCount(outage);
       Files.createDirectory(directory);
-      succession.listen();
+      takeOverListener.listen();
       Files.move(directory, folder.resolve("gone" + outage));
     }
   }
 
   @Test
   void isDeletedIfNothingListens() throws Exception {
-    Path file = folder.resolve(Succession.PREFIX + 1);
+    Path file = folder.resolve(TakeOverListener.PREFIX + 1);
     DescriptorSocket.listen(file).close();
     assertThat(Predecessor.find("relay", terminal(folder))).isNull();
     assertThat(file).doesNotExist();
@@ -60,7 +61,7 @@ final class SuccessorFileTest {
   /// A socket of the wrong type stands for any other error, because root lacks no permission.
   @Test
   void staysAfterAnyOtherError() throws Exception {
-    Path file = folder.resolve(Succession.PREFIX + 1);
+    Path file = folder.resolve(TakeOverListener.PREFIX + 1);
     try (ServerSocketChannel other = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       other.bind(UnixDomainSocketAddress.of(file));
       assertThat(Predecessor.find("relay", terminal(folder))).isNull();

@@ -1,4 +1,4 @@
-package org.beaconrelay.app.supervisor;
+package org.beaconrelay.app.takeover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -37,7 +37,7 @@ final class LeaseTest {
     assertThat(isOverLater(lease)).as("a run that has failed at once").isFalse();
     assertThat(lease.isHeldByAnother()).isTrue();
 
-    Path successor = Files.createFile(directory.resolve(Succession.PREFIX + PARENT));
+    Path successor = Files.createFile(directory.resolve(TakeOverListener.PREFIX + PARENT));
     assertThat(isOverLater(lease)).isFalse();
     Files.delete(successor);
     assertThat(isOverLater(lease)).isTrue();

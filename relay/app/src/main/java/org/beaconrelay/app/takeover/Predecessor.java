@@ -1,4 +1,4 @@
-package org.beaconrelay.app.supervisor;
+package org.beaconrelay.app.takeover;
 
 import static java.util.Objects.requireNonNull;
 
@@ -17,6 +17,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+import org.beaconrelay.app.supervisor.Signals;
+import org.beaconrelay.app.supervisor.Supervisor;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.app.values.ServiceAddresses;
@@ -28,7 +30,7 @@ import org.beaconrelay.server.linux.Errno;
 import org.beaconrelay.server.linux.ErrnoException;
 import org.jspecify.annotations.Nullable;
 
-/// The process that has served until now: see [Succession].
+/// The process that has served until now: see [TakeOverListener].
 ///
 /// **Thread:** confined to one at a time.
 ///
@@ -53,15 +55,16 @@ public record Predecessor(
   /// @return null if there is none, such as at the first start
   /// @throws IOException if there is one that makes no offer, but does not hang either
   public static @Nullable Predecessor find(String role, Terminal terminal) throws IOException {
-    Path directory = Succession.directory(terminal);
+    Path directory = Supervisor.runtimeDirectory(terminal);
     if (directory == null) {
       return null;
     }
     // The newest first: during a take-over there are two, and the older one is about to leave.
-    List<Path> files = new ArrayList<>(Succession.filesOf(directory, Succession.PREFIX).values());
+    List<Path> files =
+        new ArrayList<>(TakeOverListener.filesOf(directory, TakeOverListener.PREFIX).values());
     files.sort(Comparator.comparingLong(file -> -file.toFile().lastModified()));
     for (Path file : files) {
-      Predecessor found = ask(file, Succession.name(role), terminal);
+      Predecessor found = ask(file, TakeOverListener.name(role), terminal);
       if (found != null) {
         return found;
       }
@@ -125,7 +128,7 @@ public record Predecessor(
       return null;
     }
     Map<SocketAddress, Integer> sockets = read(lines, offer.descriptors(), connection);
-    Succession.share(sockets, true, terminal);
+    TakeOverListener.share(sockets, true, terminal);
     List<String> facts = lines.stream().skip(1L + offer.descriptors().size()).toList();
     return new Predecessor(connection, file, connection.peerPid(), sockets, facts, terminal);
   }
@@ -151,7 +154,7 @@ public record Predecessor(
   /// A process that is still starting can itself be waiting for one that hangs.
   private static int checksFor(DescriptorSocket connection, Path file) throws ErrnoException {
     boolean isStarting =
-        Files.exists(file.resolveSibling(Succession.STARTING + connection.peerPid()));
+        Files.exists(file.resolveSibling(TakeOverListener.STARTING + connection.peerPid()));
     return isStarting ? 3 * HUNG_AFTER_CHECKS : HUNG_AFTER_CHECKS;
   }
 
@@ -161,7 +164,7 @@ public record Predecessor(
   private static boolean awaitAnswer(DescriptorSocket connection, int checks, Terminal terminal)
       throws ErrnoException {
     for (int i = 0; i < checks; i++) {
-      if (connection.hasInput(Succession.CHECK_INTERVAL)) {
+      if (connection.hasInput(TakeOverListener.CHECK_INTERVAL)) {
         return true;
       }
     }
@@ -182,12 +185,12 @@ public record Predecessor(
 
   /// The kernel lets only processes of one user share a port.
   public boolean canSharePorts() {
-    return facts.contains(Succession.USER);
+    return facts.contains(TakeOverListener.USER);
   }
 
   /// Whether its admin port is in the way of one at this address.
   public boolean hasAdminAt(InetSocketAddress address) {
-    return valuesOf(Succession.ADMIN).stream()
+    return valuesOf(TakeOverListener.ADMIN).stream()
         .anyMatch(
             text -> {
               try {
@@ -199,19 +202,19 @@ public record Predecessor(
             });
   }
 
-  /// See [Succession.Service#socketFiles]. Empty for an earlier version.
+  /// See [TakeOverListener.Service#socketFiles]. Empty for an earlier version.
   public Set<String> socketFiles() {
-    return valuesOf(Succession.FILE);
+    return valuesOf(TakeOverListener.FILE);
   }
 
-  /// The parts that work: see [Succession.Service#parts].
+  /// The parts that work: see [TakeOverListener.Service#parts].
   public Set<String> working() {
-    return valuesOf(Succession.WORKS);
+    return valuesOf(TakeOverListener.WORKS);
   }
 
   /// The parts that do not.
   public Set<String> failing() {
-    return valuesOf(Succession.FAILS);
+    return valuesOf(TakeOverListener.FAILS);
   }
 
   private Set<String> valuesOf(String prefix) {
@@ -252,7 +255,7 @@ public record Predecessor(
       if (again == null) {
         return false;
       }
-      Message offer = again.receive(Succession.CHECK_INTERVAL);
+      Message offer = again.receive(TakeOverListener.CHECK_INTERVAL);
       offer.descriptors().forEach(again::discard);
       return !offer.text().isEmpty();
     }
@@ -266,7 +269,7 @@ public record Predecessor(
     if (awaitEnd(Duration.ZERO)) {
       return;
     }
-    new EarlierProcesses(requireNonNull(Succession.directory(terminal))).add(pid, terminal);
+    new EarlierProcesses(requireNonNull(Supervisor.runtimeDirectory(terminal))).add(pid, terminal);
     if (Signals.isStopping()) {
       throw failure("this process stops");
     }
@@ -274,7 +277,7 @@ public record Predecessor(
     // 1964f711 would then go on listening.
     remove(file, terminal);
     try {
-      connection.send(Succession.READY, List.of());
+      connection.send(TakeOverListener.READY, List.of());
     } catch (ErrnoException e) {
       if (e.errno() != Errno.EPIPE && e.errno() != Errno.ECONNRESET) { // else it has just ended
         throw failure(String.valueOf(e.getMessage()));

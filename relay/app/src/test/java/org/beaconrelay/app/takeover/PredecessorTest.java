@@ -1,4 +1,4 @@
-package org.beaconrelay.app.supervisor;
+package org.beaconrelay.app.takeover;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
@@ -32,7 +32,7 @@ final class PredecessorTest {
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
   private Path file() {
-    return folder.resolve(Succession.PREFIX + ProcessHandle.current().pid());
+    return folder.resolve(TakeOverListener.PREFIX + ProcessHandle.current().pid());
   }
 
   private Future<@Nullable Predecessor> find() {
@@ -49,7 +49,7 @@ final class PredecessorTest {
   /// Makes an offer, and closes the connection.
   private static void offer(DescriptorSocket listener) throws Exception {
     try (DescriptorSocket next = requireNonNull(listener.accept(PATIENCE))) {
-      next.send(Succession.name("relay") + "\n" + Succession.USER, List.of());
+      next.send(TakeOverListener.name("relay") + "\n" + TakeOverListener.USER, List.of());
     }
   }
 
@@ -111,7 +111,7 @@ final class PredecessorTest {
   /// Both listen for a moment during a take-over, and the older one is about to leave.
   @Test
   void asksTheNewerOfTwoProcesses() throws Exception {
-    Path olderFile = folder.resolve(Succession.PREFIX + 1);
+    Path olderFile = folder.resolve(TakeOverListener.PREFIX + 1);
     try (DescriptorSocket older = DescriptorSocket.listen(olderFile);
         DescriptorSocket newer = DescriptorSocket.listen(file())) {
       assertThat(olderFile.toFile().setLastModified(0)).isTrue();

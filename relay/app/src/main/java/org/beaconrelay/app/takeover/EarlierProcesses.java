@@ -1,4 +1,4 @@
-package org.beaconrelay.app.supervisor;
+package org.beaconrelay.app.takeover;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -65,7 +65,7 @@ final class EarlierProcesses {
           .start(
               () -> {
                 do {
-                  LockSupport.parkNanos(Succession.CHECK_INTERVAL.toNanos());
+                  LockSupport.parkNanos(TakeOverListener.CHECK_INTERVAL.toNanos());
                 } while (report(connections, terminal));
               });
     }
@@ -118,7 +118,7 @@ final class EarlierProcesses {
 
   /// The oldest first. Deletes the files of those that have ended.
   List<Earlier> list() {
-    return Succession.filesOf(directory, PREFIX).entrySet().stream()
+    return TakeOverListener.filesOf(directory, PREFIX).entrySet().stream()
         .flatMap(file -> read(file.getKey(), file.getValue()).stream())
         .sorted(Comparator.comparing(Earlier::started))
         .toList();
@@ -134,7 +134,7 @@ final class EarlierProcesses {
         Files.deleteIfExists(file);
         return Optional.empty();
       }
-      if (!Succession.controlGroup(process).equals(Succession.controlGroup(self))) {
+      if (!TakeOverListener.controlGroup(process).equals(TakeOverListener.controlGroup(self))) {
         return Optional.empty(); // another service with this directory
       }
       String text = Files.readString(file);

@@ -1,6 +1,5 @@
-package org.beaconrelay.app.supervisor;
+package org.beaconrelay.app.takeover;
 
-import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -17,6 +16,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.beaconrelay.app.admin.AdminPort;
+import org.beaconrelay.app.supervisor.Reloader;
+import org.beaconrelay.app.supervisor.ServiceState;
+import org.beaconrelay.app.supervisor.Supervisor;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.ServiceAddresses;
 import org.beaconrelay.endpoint.pki.HeldFile;
@@ -37,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /// each descriptor, and further lines that earlier versions neither send nor read.
 ///
 /// **Thread:** any. **Owns:** a thread, `beacon-successor`.
-public final class Succession {
+public final class TakeOverListener {
   /// What the next process changes here.
   public interface Service {
     /// The descriptors of the listening sockets.
@@ -61,14 +64,6 @@ public final class Succession {
     boolean hasFinished();
   }
 
-  /// The admin port. The next process does not inherit it, but binds its own beside it.
-  public interface Port extends Closeable {
-    InetSocketAddress address();
-
-    /// Whether another process of this user may listen at this port too.
-    void share(boolean isShared) throws IOException;
-  }
-
   static final String PREFIX = "successor.";
   static final String STARTING = "starting.";
   static final String READY = "ready";
@@ -90,14 +85,17 @@ public final class Succession {
   private final Lease lease;
   private final EarlierProcesses earlier;
   private @Nullable DescriptorSocket listener;
-  private @Nullable Port admin;
+
+  /// The next process does not inherit it, but binds its own beside it.
+  private @Nullable AdminPort admin;
+
   private boolean hasWarned;
   private volatile boolean isReplaced;
 
   /// The next processes that are connected.
   private final AtomicInteger successors = new AtomicInteger();
 
-  private Succession(Path directory, String role, Service service, Terminal terminal) {
+  private TakeOverListener(Path directory, String role, Service service, Terminal terminal) {
     this.directory = directory;
     this.file = directory.resolve(PREFIX + ProcessHandle.current().pid());
     this.startingFile = directory.resolve(STARTING + ProcessHandle.current().pid());
@@ -109,15 +107,16 @@ public final class Succession {
   }
 
   /// @return null without a runtime directory
-  public static @Nullable Succession of(String role, Service service, Terminal terminal) {
-    Path directory = directory(terminal);
-    return directory == null ? null : new Succession(directory, role, service, terminal);
+  public static @Nullable TakeOverListener of(String role, Service service, Terminal terminal) {
+    Path directory = Supervisor.runtimeDirectory(terminal);
+    return directory == null ? null : new TakeOverListener(directory, role, service, terminal);
   }
 
-  /// The runtime directory of this service, null without systemd.
-  static @Nullable Path directory(Terminal terminal) {
-    String directories = terminal.environment().getOrDefault("RUNTIME_DIRECTORY", "");
-    return directories.isEmpty() ? null : Path.of(directories.split(":", -1)[0]);
+  /// @param listener null without systemd
+  public static ServiceState stateOf(@Nullable TakeOverListener listener, Reloader reloader) {
+    return listener == null
+        ? new ServiceState(List.of(), false, reloader.notApplied())
+        : new ServiceState(listener.earlier(), listener.isRestartPending(), reloader.notApplied());
   }
 
   /// Tells services apart that share a runtime directory: by role and control group, which a unit
@@ -193,7 +192,7 @@ public final class Succession {
   /// Watches the earlier processes from now on. After [#listen], it also answers the next one.
   ///
   /// @param adminPort null for none
-  public void start(@Nullable Port adminPort) {
+  public void start(@Nullable AdminPort adminPort) {
     admin = adminPort;
     endSharing();
     earlier.endSurplus(terminal);

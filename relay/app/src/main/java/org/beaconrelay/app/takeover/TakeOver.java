@@ -1,4 +1,4 @@
-package org.beaconrelay.app.admin;
+package org.beaconrelay.app.takeover;
 
 import java.io.IOException;
 import java.net.BindException;
@@ -11,9 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
-import org.beaconrelay.app.supervisor.Predecessor;
+import org.beaconrelay.app.admin.AdminPort;
 import org.beaconrelay.app.supervisor.Signals;
-import org.beaconrelay.app.supervisor.Succession;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.endpoint.text.IoProblems;
 import org.beaconrelay.server.Addresses;
@@ -22,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 /// Gets the admin port for a process that starts, and lets it replace the earlier one, if there is
 /// one. Both listen at the admin port for a moment, so that it is never free.
 ///
-/// Call [#begin], [#prepare], [#takeOver] and [#complete] in this order. Do all that can fail
-/// before [#takeOver], and all that the earlier process or its callers could notice after it.
+/// Call [#begin], [#prepare], [#commit] and [#complete] in this order. Do all that can fail before
+/// [#commit], and all that the earlier process or its callers could notice after it.
 ///
 /// **Thread:** confined to one.
-public final class HandOver {
+public final class TakeOver {
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
   private static final int ATTEMPTS = 50;
 
@@ -36,10 +35,10 @@ public final class HandOver {
   private final Optional<InetSocketAddress> address;
   private final @Nullable Predecessor earlier;
   private final Terminal terminal;
-  private final List<Runnable> afterTakeOver = new ArrayList<>();
+  private final List<Runnable> afterCommit = new ArrayList<>();
   private @Nullable AdminPort port;
 
-  private HandOver(
+  private TakeOver(
       Optional<InetSocketAddress> address, @Nullable Predecessor earlier, Terminal terminal) {
     this.address = address;
     this.earlier = earlier;
@@ -50,26 +49,26 @@ public final class HandOver {
   ///
   /// @param address port 0 picks a free port; empty for none
   /// @throws IOException if the address cannot be bound; the message says what to do
-  public static HandOver begin(String role, Optional<InetSocketAddress> address, Terminal terminal)
+  public static TakeOver begin(String role, Optional<InetSocketAddress> address, Terminal terminal)
       throws IOException {
     Predecessor earlier = Predecessor.find(role, terminal);
-    HandOver handOver = new HandOver(address, earlier, terminal);
+    TakeOver takeOver = new TakeOver(address, earlier, terminal);
     if (earlier != null) {
       Signals.onSecondStop(() -> {}); // installs the handler behind `isStopping`
     }
     try {
       if (address.isPresent() && (earlier == null || !earlier.hasAdminAt(address.get()))) {
-        handOver.port = AdminPort.open(address.get(), false);
+        takeOver.port = AdminPort.open(address.get(), false);
       } else if (address.isPresent() && earlier != null && earlier.canSharePorts()) {
         AdminPort.tryShared(address.get()); // before a bridge takes brokers to test its relays
       }
     } catch (IOException e) {
       // An earlier version does not tell where its admin port is.
       if (earlier == null || !earlier.isOfEarlierVersion() || !(e instanceof BindException)) {
-        throw handOver.explain(e);
+        throw takeOver.explain(e);
       }
     }
-    return handOver;
+    return takeOver;
   }
 
   /// Null if there is none, such as at the first start.
@@ -84,34 +83,32 @@ public final class HandOver {
 
   /// Runs a task that the earlier process could notice: at once if there is none, else in
   /// [#complete]. It must not block.
-  public void afterTakeOver(Runnable task) {
+  public void afterCommit(Runnable task) {
     if (earlier == null) {
       task.run();
     } else {
-      afterTakeOver.add(task);
+      afterCommit.add(task);
     }
   }
 
   /// Lets the admin port say that the process is alive, but cannot start yet.
   public void tellWaiting(String why) {
     if (port != null) {
-      port.start(
-          request ->
-              request.path().equals("/livez") ? Response.text(200, "ok") : Response.text(503, why));
+      port.startWaiting(why);
     }
   }
 
   /// Lets this process survive a further restart. The script `serve` sends no SIGTERM from now on,
   /// but one can be on its way, and must arrive before the take-over.
   ///
-  /// @param succession null if no process can take over from this one
+  /// @param takeOverListener null if no process can take over from this one
   /// @throws IOException if a signal has arrived
-  public void prepare(@Nullable Succession succession) throws IOException {
-    if (succession != null) {
+  public void prepare(@Nullable TakeOverListener takeOverListener) throws IOException {
+    if (takeOverListener != null) {
       if (earlier != null) {
-        succession.markStarting();
+        takeOverListener.markStarting();
       }
-      succession.listen();
+      takeOverListener.listen();
     }
     if (earlier != null && Signals.awaitStop(SIGNAL_DELAY)) {
       throw new IOException("this process stops");
@@ -122,7 +119,7 @@ public final class HandOver {
   ///
   /// @throws IOException if the earlier process goes on, such as when the admin port cannot be
   ///   bound
-  public void takeOver() throws IOException {
+  public void commit() throws IOException {
     if (earlier == null) {
       return;
     }
@@ -141,7 +138,7 @@ public final class HandOver {
   /// @return the admin port of this one; null for none
   public @Nullable AdminPort complete() {
     if (earlier != null) {
-      afterTakeOver.forEach(Runnable::run);
+      afterCommit.forEach(Runnable::run);
       earlier.awaitRelease();
     }
     return isPortMissing() ? openWhenFree() : port;

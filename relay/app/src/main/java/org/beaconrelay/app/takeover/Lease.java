@@ -1,4 +1,4 @@
-package org.beaconrelay.app.supervisor;
+package org.beaconrelay.app.takeover;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -7,6 +7,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.LongSupplier;
+import org.beaconrelay.app.supervisor.Supervisor;
 
 /// Ends a process that a stop of its systemd service has missed.
 ///
@@ -29,7 +30,7 @@ final class Lease {
 
   private final Path directory;
   private final LongSupplier clockNs;
-  private final long parent = parentPid();
+  private final long parent = Supervisor.parentPid();
   private final boolean applies;
   private long holder;
   private long renewedNs;
@@ -40,10 +41,6 @@ final class Lease {
     this.holder = readHolder();
     this.applies = holder == parent;
     this.renewedNs = clockNs.getAsLong();
-  }
-
-  static long parentPid() {
-    return ProcessHandle.current().parent().map(ProcessHandle::pid).orElse(0L);
   }
 
   private long readHolder() {
@@ -78,7 +75,7 @@ final class Lease {
 
   /// The run of an earlier version writes no file, so after a rollback only this renews the lease.
   private boolean hasSuccessor() {
-    return Succession.filesOf(directory, Succession.PREFIX).keySet().stream()
+    return TakeOverListener.filesOf(directory, TakeOverListener.PREFIX).keySet().stream()
         .anyMatch(
             pid -> holder == OTHER_USER ? pid != ProcessHandle.current().pid() : isAnother(pid));
   }

@@ -1,0 +1,20 @@
+package org.beaconrelay.app.supervisor;
+
+import java.nio.file.Path;
+import org.beaconrelay.app.terminal.Terminal;
+import org.jspecify.annotations.Nullable;
+
+/// What a process knows of the program that has started it.
+public final class Supervisor {
+  private Supervisor() {}
+
+  /// Null without systemd.
+  public static @Nullable Path runtimeDirectory(Terminal terminal) {
+    String directories = terminal.environment().getOrDefault("RUNTIME_DIRECTORY", "");
+    return directories.isEmpty() ? null : Path.of(directories.split(":", -1)[0]);
+  }
+
+  public static long parentPid() {
+    return ProcessHandle.current().parent().map(ProcessHandle::pid).orElse(0L);
+  }
+}
