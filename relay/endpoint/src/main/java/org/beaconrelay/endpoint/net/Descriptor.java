@@ -74,9 +74,11 @@ public class Descriptor extends io.netty.channel.unix.Socket {
   /// then works without it, and the first refusal is reported.
   final void set(int level, int name, int value) {
     if (!trySet(level, name, value) && REFUSED.add(List.of(level, name))) {
-      IoLoop.reportDefect(
-          new IOException(
-              "this kernel refuses socket option %d of level %d".formatted(name, level)));
+      System.getLogger(Descriptor.class.getName())
+          .log(
+              System.Logger.Level.WARNING,
+              "this kernel refuses socket option %d of level %d, so sockets work without it"
+                  .formatted(name, level));
     }
   }
 

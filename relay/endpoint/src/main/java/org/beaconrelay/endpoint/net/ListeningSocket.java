@@ -71,11 +71,12 @@ public final class ListeningSocket {
       if (address instanceof InetSocketAddress ip) {
         descriptor.setReuseAddress(true);
         descriptor.setReusePort(isShared);
+        // No SO_LINGER: after a take-over, a broker of 0.1.0 would not clear it for its callers.
         if (ip.getAddress() instanceof Inet6Address) {
           descriptor.setIntOpt(IPPROTO_IPV6, IPV6_V6ONLY, 1);
         }
       }
-      prepareForCallers(descriptor);
+      KernelBuffers.prepare(descriptor);
       descriptor.bind(address);
       descriptor.listen(BACKLOG);
       return descriptor;
@@ -83,14 +84,6 @@ public final class ListeningSocket {
       descriptor.close();
       throw e;
     }
-  }
-
-  /// Sets what callers inherit. So none gets a FIN if the process dies right after accept(2).
-  private static void prepareForCallers(Descriptor listening) {
-    if (listening.isTcp()) {
-      listening.setResetOnClose(true);
-    }
-    KernelBuffers.prepare(listening);
   }
 
   /// Null for a Unix socket.
@@ -107,7 +100,7 @@ public final class ListeningSocket {
     loop.execute(
         () -> {
           if (descriptor.isOpen()) {
-            prepareForCallers(descriptor);
+            KernelBuffers.prepare(descriptor);
           }
         });
   }

@@ -63,6 +63,7 @@ final class IoLoopTest {
     InetSocketAddress address =
         listen(
             caller -> {
+              caller.setResetOnClose(true);
               caller.close();
               throw new OutOfMemoryError("planted by the test");
             });
@@ -74,12 +75,6 @@ final class IoLoopTest {
     assertIsReset(address);
 
     assertThat(reported.getNow(null)).hasMessage("planted by the test");
-  }
-
-  /// The kernel closes it in the same way if the process is killed.
-  @Test
-  void aCallerThatWasOnlyAcceptedGetsNoFin() throws IOException {
-    assertIsReset(listen(Descriptor::close));
   }
 
   private static void assertIsReset(InetSocketAddress address) {
