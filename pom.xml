@@ -169,6 +169,11 @@
       </dependency>
       <dependency>
         <groupId>org.beaconrelay</groupId>
+        <artifactId>beacon-identity</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.beaconrelay</groupId>
         <artifactId>beacon-protocol</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -21,6 +21,7 @@
     <module>server</module>
     <module>cluster</module>
     <module>endpoint</module>
+    <module>identity</module>
     <module>app</module>
   </modules>
 

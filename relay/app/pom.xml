@@ -23,6 +23,10 @@
     </dependency>
     <dependency>
       <groupId>org.beaconrelay</groupId>
+      <artifactId>beacon-identity</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.beaconrelay</groupId>
       <artifactId>beacon-server</artifactId>
     </dependency>
     <dependency>

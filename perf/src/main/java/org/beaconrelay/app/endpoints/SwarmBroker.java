@@ -10,9 +10,9 @@ import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.endpoint.broker.Broker;
-import org.beaconrelay.endpoint.enrol.BrokerMembership;
 import org.beaconrelay.endpoint.net.IoLoop;
 import org.beaconrelay.endpoint.status.EndpointObserver;
+import org.beaconrelay.identity.invitation.BrokerMembership;
 import org.jspecify.annotations.NullMarked;
 
 /// An invited broker as `beacon broker` runs it, but without a process of its own. It is in the

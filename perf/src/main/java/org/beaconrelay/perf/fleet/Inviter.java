@@ -10,12 +10,12 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.beaconrelay.endpoint.enrol.BridgeFolder;
-import org.beaconrelay.endpoint.enrol.BrokerMembership;
-import org.beaconrelay.endpoint.enrol.Invitation;
-import org.beaconrelay.endpoint.enrol.InvitedBrokers;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
+import org.beaconrelay.identity.InvitedBrokers;
+import org.beaconrelay.identity.directory.BridgeFolder;
+import org.beaconrelay.identity.invitation.BrokerMembership;
+import org.beaconrelay.identity.invitation.Invitation;
 
 /// Adds brokers to the directory of a bridge, without a process or a tunnel for each.
 final class Inviter {

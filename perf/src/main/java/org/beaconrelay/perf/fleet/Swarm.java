@@ -18,10 +18,10 @@ import org.beaconrelay.app.endpoints.SwarmBroker;
 import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.Option;
-import org.beaconrelay.endpoint.enrol.Invitation;
 import org.beaconrelay.endpoint.net.IoLoops;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.status.EndpointObserver;
+import org.beaconrelay.identity.invitation.Invitation;
 
 /// Runs many brokers on shared event loops, until its input ends. `tools/lib/swarm.py` controls it.
 ///

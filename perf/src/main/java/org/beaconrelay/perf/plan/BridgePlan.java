@@ -12,7 +12,7 @@ import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.StoreOptions;
 import org.beaconrelay.endpoint.bridge.plan.LinkPool;
 import org.beaconrelay.endpoint.bridge.plan.TunnelLimit;
-import org.beaconrelay.endpoint.enrol.StoreSetup;
+import org.beaconrelay.identity.list.StoreSetup;
 import org.beaconrelay.perf.plan.Usage.Basis;
 import org.beaconrelay.perf.plan.Usage.Remedy;
 import org.beaconrelay.perf.plan.Usage.Unit;

@@ -6,6 +6,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.beaconrelay.identity.BridgeIdentity;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -57,7 +59,11 @@ final class ArchitectureTest {
   private static final String BRIDGE_PLAN = BRIDGE + ".plan";
   private static final String BROKER = ENDPOINT + ".broker";
   private static final String BROKER_PLAN = BROKER + ".plan";
-  private static final String ENROL = ENDPOINT + ".enrol";
+  private static final String IDENTITY = ROOT + "identity";
+  private static final String INVITATION = IDENTITY + ".invitation";
+  private static final String DIRECTORY = IDENTITY + ".directory";
+  private static final String LIST = IDENTITY + ".list";
+  private static final String STORE_CLIENT = IDENTITY + ".store";
   private static final String CHECK = ENDPOINT + ".check";
   private static final String APP = ROOT + "app";
   private static final String CURVES = APP + ".curves";
@@ -148,21 +154,26 @@ final class ArchitectureTest {
           entry(ENDPOINT, List.of(STATUS, TLS)),
           entry(BRIDGE, withSharedByRoles(BRIDGE_PLAN)),
           entry(BROKER, withSharedByRoles(BROKER_PLAN)),
+          entry(INVITATION, List.of(BROKER, TLS, NET, TUNNEL, PKI, PROTOCOL, BOUNCY_CASTLE)),
           entry(
-              ENROL,
-              List.of(BRIDGE, BROKER, TLS, NET, TUNNEL, MACHINE, PKI, PROTOCOL, BOUNCY_CASTLE)),
+              IDENTITY,
+              List.of(INVITATION, BRIDGE, TLS, NET, TUNNEL, MACHINE, TEXT, PKI, PROTOCOL)),
+          entry(DIRECTORY, List.of(IDENTITY, TUNNEL, TEXT, PKI)),
+          entry(LIST, List.of(DIRECTORY, IDENTITY, INVITATION, NET, TUNNEL, MACHINE, TEXT, PKI)),
+          entry(
+              STORE_CLIENT,
+              List.of(LIST, IDENTITY, INVITATION, TLS, NET, MACHINE, TEXT, PKI, CLIENT, JACKSON)),
           entry(
               CHECK,
               List.of(
-                  ENROL, BRIDGE, BROKER, DIAL, TLS, NET, V1, SHARED, TUNNEL, SESSION, MACHINE, PKI,
-                  CLIENT, PROTOCOL, NETTY)),
-          entry(
-              STORE,
-              List.of(OPTIONS, VALUES, TERMINAL, ENROL, TLS, NET, MACHINE, PKI, CLIENT, JACKSON)),
+                  BRIDGE, BROKER, DIAL, TLS, NET, V1, SHARED, TUNNEL, SESSION, MACHINE, PKI, CLIENT,
+                  PROTOCOL, NETTY)),
+          entry(STORE, List.of(OPTIONS, VALUES, STORE_CLIENT, TLS, NET, PKI)),
           entry(LOG, List.of(LINK, SERVER, BRIDGE, NET, PKI, PROTOCOL, JACKSON, "io.netty.util")),
           entry(
               ADMIN,
               List.of(
+                  IDENTITY,
                   LOG,
                   VERSION,
                   SUPERVISOR,
@@ -231,14 +242,23 @@ final class ArchitectureTest {
                   ENDPOINT,
                   MACHINE,
                   CHECK,
-                  ENROL,
+                  IDENTITY + "..",
                   PKI,
                   CLIENT,
                   PROTOCOL,
                   PICOCLI)),
           entry(
               APP_PKI,
-              List.of(STORE, OPTIONS, VALUES, TERMINAL, ENDPOINT, ENROL, PKI, PROTOCOL, PICOCLI)),
+              List.of(
+                  STORE,
+                  OPTIONS,
+                  VALUES,
+                  TERMINAL,
+                  ENDPOINT,
+                  IDENTITY + "..",
+                  PKI,
+                  PROTOCOL,
+                  PICOCLI)),
           entry(
               REPORT,
               List.of(OPTIONS, VALUES, TERMINAL, LOG, LINK, ENDPOINT, PROTOCOL, JACKSON, PICOCLI)),
@@ -273,7 +293,7 @@ final class ArchitectureTest {
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
-          .importPackages(WATCH, PROTOCOL, CLIENT, SERVER, CLUSTER, ENDPOINT, APP);
+          .importPackages(WATCH, PROTOCOL, CLIENT, SERVER, CLUSTER, ENDPOINT, IDENTITY, APP);
 
   @Test
   void hasNoPackageWithoutARule() {
@@ -336,6 +356,24 @@ final class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .haveNameMatching("java\\.lang\\.foreign\\.(Linker|SymbolLookup).*"));
+  }
+
+  /// Commands invite and revoke. Only the module itself looks up or edits a record, or has the CA's
+  /// key.
+  @Test
+  void decidesAboutAccessInOneModule() {
+    check(
+        noClasses()
+            .that()
+            .resideOutsideOfPackage(IDENTITY + "..")
+            .should()
+            .accessTargetWhere(
+                DescribedPredicate.describe(
+                    "is the list of brokers or the CA",
+                    access ->
+                        access.getTargetOwner().isAssignableTo(BridgeIdentity.class)
+                            && Set.of("find", "add", "change", "recordSeen", "authority")
+                                .contains(access.getName()))));
   }
 
   /// There is one way to do I/O: descriptors.

@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.beaconrelay.app.store.StandInStore;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.StablePorts;
+import org.beaconrelay.testing.StandInStore;
 import org.beaconrelay.testing.TestCertificates;
 import org.beaconrelay.testing.TestCertificates.Issued;
 

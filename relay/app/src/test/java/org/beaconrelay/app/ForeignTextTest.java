@@ -14,7 +14,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeSet;
 import org.beaconrelay.app.terminal.ExitCode;
-import org.beaconrelay.endpoint.enrol.BridgeFolder;
+import org.beaconrelay.identity.directory.BridgeFolder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -14,7 +14,7 @@ import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.OptionSet;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.terminal.ExitCode;
-import org.beaconrelay.endpoint.enrol.BridgeFolder;
+import org.beaconrelay.identity.directory.BridgeFolder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -73,7 +73,7 @@ public final class AdminPort implements Closeable {
   /// Starts it, or replaces its pages.
   ///
   /// @param next answer requests; several at once, and they may block
-  public synchronized void start(Function<Request, Response> next) {
+  synchronized void start(Function<Request, Response> next) {
     boolean isFirst = pages == null;
     pages = next;
     if (isFirst) {

@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.beaconrelay.app.version.BuildInfo;
 import org.beaconrelay.endpoint.Endpoint;
 import org.beaconrelay.endpoint.status.EndpointStatus;
+import org.beaconrelay.identity.IdentityStatus;
 import org.beaconrelay.server.HostLimits;
 
 /// The admin port of a bridge or a broker.

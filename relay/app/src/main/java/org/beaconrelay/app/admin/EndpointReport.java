@@ -12,13 +12,14 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.beaconrelay.app.admin.IdentityStatus.InvitationEnd;
 import org.beaconrelay.app.supervisor.ServiceState;
 import org.beaconrelay.endpoint.status.BridgeStatus;
 import org.beaconrelay.endpoint.status.EndpointStatus;
 import org.beaconrelay.endpoint.status.EndpointStatus.Problem;
 import org.beaconrelay.endpoint.status.PeerStatus;
 import org.beaconrelay.endpoint.text.JsonText;
+import org.beaconrelay.identity.IdentityStatus;
+import org.beaconrelay.identity.IdentityStatus.InvitationEnd;
 import org.beaconrelay.protocol.Role;
 
 /// The status of a bridge or a broker, for programs and for people.

@@ -7,9 +7,10 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
-import org.beaconrelay.app.admin.IdentityStatus.InvitationEnd;
 import org.beaconrelay.app.admin.Metric.Sample;
 import org.beaconrelay.app.log.AccessLog;
+import org.beaconrelay.identity.IdentityStatus;
+import org.beaconrelay.identity.IdentityStatus.InvitationEnd;
 import org.jspecify.annotations.Nullable;
 
 /// The metrics of the parts that a bridge or a broker can have.

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.HashMap;
@@ -23,15 +24,17 @@ import org.beaconrelay.endpoint.bridge.NamedService;
 import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.endpoint.check.BridgeCheck;
 import org.beaconrelay.endpoint.check.BrokerCheck;
+import org.beaconrelay.endpoint.check.Invited;
 import org.beaconrelay.endpoint.check.PathCheck;
 import org.beaconrelay.endpoint.check.RelayRoute;
 import org.beaconrelay.endpoint.check.ServiceNames;
-import org.beaconrelay.endpoint.enrol.BridgeFolder;
-import org.beaconrelay.endpoint.enrol.StoreSetup;
-import org.beaconrelay.endpoint.enrol.VersionedEntries;
 import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.endpoint.pki.CertificateFile;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
+import org.beaconrelay.identity.directory.BridgeFolder;
+import org.beaconrelay.identity.invitation.BrokerMembership;
+import org.beaconrelay.identity.list.StoreSetup;
+import org.beaconrelay.identity.list.VersionedEntries;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.server.HostLimits;
 import org.jspecify.annotations.Nullable;
@@ -114,7 +117,7 @@ final class CheckConfig {
         new BrokerCheck.Settings(
             routeOf(config.endpoint()),
             config.settings().identity(),
-            config.membership(),
+            invitedOf(config.membership()),
             hasListeners
                 ? config.settings().listen().stream()
                     .map(Listener::service)
@@ -182,5 +185,22 @@ final class CheckConfig {
 
   private static RelayRoute routeOf(EndpointConfig endpoint) {
     return new RelayRoute(endpoint.relays(), endpoint.proxies(), endpoint.trust());
+  }
+
+  private static @Nullable Invited invitedOf(@Nullable BrokerMembership broker) {
+    if (broker == null) {
+      return null;
+    }
+    Invited.Enrolment enrolment =
+        bridge -> {
+          BrokerMembership copy = Objects.requireNonNull(broker.disposableCopy());
+          copy.renew((_, request) -> bridge.certify(request), InstantSource.system());
+          return copy.identity(Instant.now());
+        };
+    return new Invited(
+        broker.certificate(),
+        broker.renewalTime(),
+        broker.needsToken(),
+        broker.disposableCopy() == null ? null : enrolment);
   }
 }

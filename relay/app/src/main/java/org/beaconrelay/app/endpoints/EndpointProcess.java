@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.beaconrelay.app.admin.AdminPort;
 import org.beaconrelay.app.admin.EndpointAdmin;
-import org.beaconrelay.app.admin.IdentityStatus;
 import org.beaconrelay.app.admin.PartMetrics;
 import org.beaconrelay.app.log.AccessLog;
 import org.beaconrelay.app.options.ConfigFile;
@@ -31,6 +30,8 @@ import org.beaconrelay.app.version.BuildInfo;
 import org.beaconrelay.endpoint.Endpoint;
 import org.beaconrelay.endpoint.status.EndpointObserver;
 import org.beaconrelay.endpoint.text.Quoted;
+import org.beaconrelay.identity.IdentityStatus;
+import org.beaconrelay.identity.IdentityWarnings;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.server.Addresses;
 import org.jspecify.annotations.Nullable;
@@ -116,7 +117,7 @@ final class EndpointProcess implements EndpointObserver {
     IdentityKeeper keeper =
         started.identity() == null ? null : IdentityKeeper.start(config, started.identity(), this);
     if (keeper != null) {
-      IdentityWarnings.start(keeper.identity(), terminal);
+      IdentityWarnings.start(keeper.identity()::status, terminal);
     }
     ConfigFile file = config.values().configFile();
     if (file != null) {

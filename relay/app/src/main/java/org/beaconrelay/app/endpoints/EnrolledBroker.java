@@ -7,11 +7,11 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
-import org.beaconrelay.app.admin.IdentityStatus;
-import org.beaconrelay.app.admin.IdentityStatus.InvitationEnd;
 import org.beaconrelay.endpoint.broker.Broker;
-import org.beaconrelay.endpoint.enrol.BrokerMembership;
 import org.beaconrelay.endpoint.pki.Validity;
+import org.beaconrelay.identity.IdentityStatus;
+import org.beaconrelay.identity.IdentityStatus.InvitationEnd;
+import org.beaconrelay.identity.invitation.BrokerMembership;
 
 /// The certificate of a broker that was invited. Its bridge issues it.
 record EnrolledBroker(Broker broker, BrokerMembership membership) implements KeptIdentity {

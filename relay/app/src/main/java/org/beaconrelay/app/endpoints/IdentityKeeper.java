@@ -14,7 +14,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import org.beaconrelay.app.admin.IdentityStatus;
 import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.InvitationText;
@@ -22,11 +21,12 @@ import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.supervisor.FileWatch;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.BadValueException;
-import org.beaconrelay.endpoint.enrol.Invitation;
 import org.beaconrelay.endpoint.machine.Backoff;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.status.EndpointObserver;
 import org.beaconrelay.endpoint.text.IoProblems;
+import org.beaconrelay.identity.IdentityStatus;
+import org.beaconrelay.identity.invitation.Invitation;
 
 /// Renews the certificate of a [KeptIdentity] at half of its life, while the endpoint runs. Moves a
 /// broker to the relay options that came with a certificate, as soon as they work, and to a

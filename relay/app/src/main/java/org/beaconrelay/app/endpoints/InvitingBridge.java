@@ -5,11 +5,12 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
-import org.beaconrelay.app.admin.IdentityStatus;
 import org.beaconrelay.endpoint.bridge.Bridge;
-import org.beaconrelay.endpoint.enrol.BridgeIdentity;
 import org.beaconrelay.endpoint.pki.Validity;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
+import org.beaconrelay.identity.BridgeIdentity;
+import org.beaconrelay.identity.BrokerListWatch;
+import org.beaconrelay.identity.IdentityStatus;
 
 /// The certificate of a bridge that has its own CA. Its key is only in memory.
 final class InvitingBridge implements KeptIdentity {

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
-import org.beaconrelay.app.admin.IdentityStatus;
+import org.beaconrelay.identity.IdentityStatus;
 
 /// The identity of a bridge or broker that creates and renews its certificates itself.
 ///

@@ -12,11 +12,11 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.endpoint.bridge.Bridge;
-import org.beaconrelay.endpoint.enrol.BridgeIdentity;
-import org.beaconrelay.endpoint.enrol.InvitedBroker;
 import org.beaconrelay.endpoint.net.HostPort;
 import org.beaconrelay.endpoint.status.EndpointObserver;
 import org.beaconrelay.endpoint.status.PeerStatus;
+import org.beaconrelay.identity.BridgeIdentity;
+import org.beaconrelay.identity.InvitedBroker;
 
 /// Saves the relay options of a bridge for its brokers, when they have connected. All bridges of
 /// the identity hand out what is saved there, so wrong options would reach the brokers.

@@ -12,14 +12,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.beaconrelay.app.admin.PartMetrics;
 import org.beaconrelay.app.report.AdminClient;
-import org.beaconrelay.app.store.StoreOutageException;
 import org.beaconrelay.endpoint.check.Hop;
 import org.beaconrelay.endpoint.check.Line;
 import org.beaconrelay.endpoint.check.Line.Status;
 import org.beaconrelay.endpoint.check.Report.Section;
-import org.beaconrelay.endpoint.enrol.StoredIdentity;
-import org.beaconrelay.endpoint.enrol.VersionedEntries;
 import org.beaconrelay.endpoint.text.IoProblems;
+import org.beaconrelay.identity.BridgeIdentity;
+import org.beaconrelay.identity.list.StoreOutageException;
+import org.beaconrelay.identity.list.StoredIdentity;
+import org.beaconrelay.identity.list.VersionedEntries;
 import org.jspecify.annotations.Nullable;
 
 /// The part of `beacon check` that tests whether revocations reach a bridge with a secret store. It
@@ -105,7 +106,7 @@ record StoreCheck(VersionedEntries store, @Nullable InetSocketAddress admin) {
     }
     double ageS = Double.parseDouble(metric.group(1));
     String result = "the running bridge has read it %.0f s ago".formatted(ageS);
-    return ageS <= StoredIdentity.REVOCATION_TIME.toSeconds()
+    return ageS <= BridgeIdentity.REVOCATION_TIME.toSeconds()
         ? age(Status.OK, result, "")
         : age(
             Status.FAIL, result, "Later revocations do not apply there. `beacon status` says why");

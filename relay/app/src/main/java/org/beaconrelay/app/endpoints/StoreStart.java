@@ -4,13 +4,14 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.time.InstantSource;
-import org.beaconrelay.app.store.KvEngine;
 import org.beaconrelay.app.takeover.TakeOver;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.Terminal;
-import org.beaconrelay.endpoint.enrol.StoredIdentity;
 import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.endpoint.text.IoProblems;
+import org.beaconrelay.identity.OutageLog;
+import org.beaconrelay.identity.list.StoredIdentity;
+import org.beaconrelay.identity.store.KvEngine;
 
 /// Lets a bridge that starts wait for its secret store.
 final class StoreStart {

@@ -6,9 +6,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.Terminal;
-import org.beaconrelay.endpoint.enrol.BridgeIdentity;
-import org.beaconrelay.endpoint.enrol.InvitedBroker;
-import org.beaconrelay.endpoint.enrol.StoredIdentity;
+import org.beaconrelay.identity.BridgeIdentity;
+import org.beaconrelay.identity.InvitedBroker;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
@@ -24,7 +23,7 @@ public final class BrokersCommand extends IdentityCommand {
 
   @Override
   int run(BridgeIdentity identity, Terminal terminal) throws IOException {
-    if (identity instanceof StoredIdentity stored && !stored.isVouchedFor()) {
+    if (!identity.isVouchedFor()) {
       terminal.warn(
           "no node of the store has said in sys/health that it is active, on a connection that"
               + " stays open. So this list may be a standby's old copy");

@@ -2,7 +2,7 @@ package org.beaconrelay.app.pki;
 
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.Terminal;
-import org.beaconrelay.endpoint.enrol.BridgeIdentity;
+import org.beaconrelay.identity.BridgeIdentity;
 import picocli.CommandLine.Command;
 
 /// `beacon ca`: prints the certificate of the bridge CA.

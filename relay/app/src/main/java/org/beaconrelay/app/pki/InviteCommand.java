@@ -13,11 +13,10 @@ import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.app.values.Durations;
 import org.beaconrelay.endpoint.bridge.NamedService;
-import org.beaconrelay.endpoint.enrol.BridgeIdentity;
-import org.beaconrelay.endpoint.enrol.Invitation;
-import org.beaconrelay.endpoint.enrol.Login;
-import org.beaconrelay.endpoint.enrol.StoredIdentity;
 import org.beaconrelay.endpoint.pki.PkiException;
+import org.beaconrelay.identity.BridgeIdentity;
+import org.beaconrelay.identity.invitation.Invitation;
+import org.beaconrelay.identity.invitation.Login;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -173,7 +172,7 @@ public final class InviteCommand extends IdentityCommand {
       terminal.inform(
           "a broker also needs a token for the audience " + Login.audienceOf(identity.infoHash()));
     }
-    if (identity instanceof StoredIdentity stored && stored.isNearlyFull()) {
+    if (identity.isNearlyFull()) {
       terminal.warn(
           "the list of brokers is one entry, which holds about 1,400 brokers in Vault, and 490 in"
               + " OpenBao. For more, run `beacon store upgrade`: see its --help");

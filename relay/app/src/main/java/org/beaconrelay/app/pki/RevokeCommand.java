@@ -3,15 +3,15 @@ package org.beaconrelay.app.pki;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
-import org.beaconrelay.app.store.KvEngine;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.app.values.Durations;
-import org.beaconrelay.endpoint.enrol.BridgeIdentity;
-import org.beaconrelay.endpoint.enrol.StoredIdentity;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.text.IoProblems;
+import org.beaconrelay.identity.BridgeIdentity;
+import org.beaconrelay.identity.list.StoredIdentity;
+import org.beaconrelay.identity.store.KvEngine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
@@ -67,18 +67,7 @@ public final class RevokeCommand extends IdentityCommand {
     if (!revoke(identity)) {
       throw new PkiException("there is no such broker. `beacon brokers` lists them");
     }
-    if (identity instanceof StoredIdentity stored && stored.hasPages()) {
-      return new RevocationWait(stored, name, terminal).run(wait);
-    }
-    terminal.inform(
-        (identity instanceof StoredIdentity
-                ? "broker %s is revoked in the store. Each bridge that can read the store ends its"
-                    + " connections within %d seconds. This command cannot see whether they can:"
-                    + " `beacon status` at each bridge tells"
-                : "broker %s is locked out. Bridges that use this directory end its connections"
-                    + " within %d seconds")
-            .formatted(name, identity.revocationTime().toSeconds()));
-    return ExitCode.OK;
+    return identity.awaitRevocation(name, wait, terminal) ? ExitCode.OK : ExitCode.FAILURE;
   }
 
   @Override

@@ -1,7 +1,6 @@
 package org.beaconrelay.app.store;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -12,10 +11,14 @@ import org.beaconrelay.app.options.CertificateFiles;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.StoreOptions;
-import org.beaconrelay.app.values.Urls;
+import org.beaconrelay.endpoint.net.Urls;
 import org.beaconrelay.endpoint.pki.CertificateFile;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.tls.HostAuthorities;
+import org.beaconrelay.identity.store.Credential;
+import org.beaconrelay.identity.store.KvEngine;
+import org.beaconrelay.identity.store.StoreLogin;
+import org.beaconrelay.identity.store.StoreTls;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the [StoreOptions]. It does not connect to the store.
@@ -96,22 +99,18 @@ public final class StoreConfig {
       return null;
     }
     String peer = name == null ? Urls.server(address).host() : name;
-    StoreNodes nodes =
-        new StoreNodes(
-            address,
-            host -> List.of(InetAddress.getAllByName(host)),
-            () -> {
-              try {
-                return StoreTls.context(authorities.load(), peer);
-              } catch (PkiException e) {
-                throw new IOException("--store-ca: " + e.problem(), e);
-              } catch (GeneralSecurityException e) {
-                throw new IOException(cannotLoad(e), e);
-              }
-            },
-            timeout);
-    return new KvEngine(
-        new StoreLogin(new StoreHttp(nodes, namespace), method, System::nanoTime), mount, path);
+    return KvEngine.of(
+        new KvEngine.Settings(address, namespace, mount, path, timeout),
+        method,
+        () -> {
+          try {
+            return StoreTls.context(authorities.load(), peer);
+          } catch (PkiException e) {
+            throw new IOException("--store-ca: " + e.problem(), e);
+          } catch (GeneralSecurityException e) {
+            throw new IOException(cannotLoad(e), e);
+          }
+        });
   }
 
   private interface Authorities {

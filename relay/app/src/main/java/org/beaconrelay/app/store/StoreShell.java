@@ -9,6 +9,7 @@ import org.beaconrelay.app.options.CertificateFiles;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.StoreOptions;
+import org.beaconrelay.identity.store.Credential;
 import org.jspecify.annotations.Nullable;
 
 /// What the programs `bao` and `vault` take from an operator's shell. A command uses it if its

@@ -1,4 +1,4 @@
-/// Reads and writes a bridge's identity in OpenBao or Vault.
+/// Reads the options and variables that lead to OpenBao or Vault.
 @NullMarked
 package org.beaconrelay.app.store;
 

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongFunction;
+import org.beaconrelay.endpoint.text.Messages;
 import org.beaconrelay.endpoint.text.Quoted;
 
 /// The environment, input and output of a command.
@@ -33,7 +34,8 @@ public record Terminal(
     boolean colour,
     Stamp outStamp,
     Stamp errStamp,
-    LogLevel logLevel) {
+    LogLevel logLevel)
+    implements Messages {
   private static final Duration LAST_LINES_TIMEOUT = Duration.ofSeconds(1);
 
   private static final String BROKEN_PIPE = "Broken pipe"; // strerror(3) of EPIPE
@@ -124,14 +126,17 @@ public record Terminal(
     out.flush();
   }
 
+  @Override
   public void complain(String text) {
     log(LogLevel.ERROR, text);
   }
 
+  @Override
   public void warn(String text) {
     log(LogLevel.WARNING, text);
   }
 
+  @Override
   public void inform(String text) {
     log(LogLevel.INFO, text);
   }

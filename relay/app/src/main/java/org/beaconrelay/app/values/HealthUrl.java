@@ -30,7 +30,7 @@ public record HealthUrl(String service, URI url) {
     } catch (URISyntaxException _) {
       throw new BadValueException(FORM);
     }
-    if (Urls.findServer(url) == null) {
+    if (HostPorts.findServer(url) == null) {
       throw new BadValueException(FORM);
     }
     if (url.getPort() == 0 || url.getPort() > MAX_PORT) {

@@ -1,8 +1,11 @@
 package org.beaconrelay.app.values;
 
 import java.net.InetAddress;
+import java.net.URI;
 import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.endpoint.net.Urls;
 import org.beaconrelay.endpoint.text.Quoted;
+import org.jspecify.annotations.Nullable;
 
 /// Hosts and ports as people write them: `HOST:PORT` or `[::1]:PORT`. Names are not looked up.
 public final class HostPorts {
@@ -34,6 +37,23 @@ public final class HostPorts {
     }
     String host = text.contains(":") && !text.startsWith("[") ? "[" + text + "]" : text;
     return new HostPort(parse(host + ":" + MAX_PORT).host(), defaultPort);
+  }
+
+  /// The server of an http or https URL.
+  ///
+  /// @return null if it names none, or has a user
+  static @Nullable HostPort findServer(URI url) {
+    if (url.getRawAuthority() == null || url.getRawUserInfo() != null) {
+      return null;
+    }
+    try {
+      if (url.getHost() == null) {
+        HostPort _ = parse(url.getRawAuthority(), MAX_PORT);
+      }
+      return Urls.server(url);
+    } catch (BadValueException | NumberFormatException _) {
+      return null; // its message could quote a password
+    }
   }
 
   /// Splits a text into host and port.

@@ -29,7 +29,7 @@ public final class StoreAddresses {
     } catch (URISyntaxException _) {
       throw new BadValueException(FORM);
     }
-    HostPort server = Urls.findServer(url);
+    HostPort server = HostPorts.findServer(url);
     boolean isPlain = "http".equals(url.getScheme());
     if (server == null
         || url.toString().endsWith(":")

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.beaconrelay.app.admin.IdentityStatus.InvitationEnd;
+import org.beaconrelay.identity.IdentityStatus;
+import org.beaconrelay.identity.IdentityStatus.InvitationEnd;
 import org.junit.jupiter.api.Test;
 
 final class PartMetricsTest {

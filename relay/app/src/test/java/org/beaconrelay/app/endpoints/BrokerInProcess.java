@@ -11,9 +11,9 @@ import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.endpoint.broker.Broker;
-import org.beaconrelay.endpoint.enrol.BrokerMembership;
 import org.beaconrelay.endpoint.net.IoLoops;
 import org.beaconrelay.endpoint.status.EndpointObserver;
+import org.beaconrelay.identity.invitation.BrokerMembership;
 import org.jspecify.annotations.Nullable;
 
 /// A broker that joins with a token as `beacon broker` does, but without a process of its own.

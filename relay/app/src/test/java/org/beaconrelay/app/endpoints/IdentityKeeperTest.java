@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import org.beaconrelay.app.admin.IdentityStatus;
 import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.Flags;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.endpoint.status.EndpointObserver;
+import org.beaconrelay.identity.IdentityStatus;
 import org.beaconrelay.protocol.Role;
 import org.junit.jupiter.api.Test;
 

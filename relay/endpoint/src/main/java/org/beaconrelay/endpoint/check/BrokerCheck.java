@@ -10,7 +10,6 @@ import java.util.stream.Stream;
 import org.beaconrelay.endpoint.check.BridgeHops.Accepted;
 import org.beaconrelay.endpoint.check.Report.Section;
 import org.beaconrelay.endpoint.dial.Replica;
-import org.beaconrelay.endpoint.enrol.BrokerMembership;
 import org.beaconrelay.endpoint.net.ByteStream;
 import org.beaconrelay.endpoint.net.IoLoops;
 import org.beaconrelay.endpoint.net.ServiceProbe;
@@ -26,14 +25,14 @@ public final class BrokerCheck {
   /// Longer than a bridge tries to connect.
   private static final Duration SERVICE_TIMEOUT = Duration.ofSeconds(10);
 
-  /// @param invited null if the broker has certificate files; the check does not change it
+  /// @param invited null if the broker has certificate files
   /// @param used the services of its listeners, with the empty name for the default one. Empty if
   ///   it is not known which it uses.
   /// @param pairingTimeout how long to wait for a bridge at each address; at least 1 ms
   public record Settings(
       RelayRoute route,
       EndpointIdentity identity,
-      @Nullable BrokerMembership invited,
+      @Nullable Invited invited,
       Set<String> used,
       Duration pairingTimeout,
       boolean requirePostQuantum,

@@ -3,11 +3,9 @@ package org.beaconrelay.endpoint.check;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.Objects;
 import org.beaconrelay.endpoint.check.Report.Kind;
-import org.beaconrelay.endpoint.enrol.BrokerMembership;
 import org.beaconrelay.endpoint.pki.Validity;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tunnel.v1.ProbeTunnel;
@@ -15,7 +13,7 @@ import org.beaconrelay.protocol.EnrolmentMark;
 import org.jspecify.annotations.Nullable;
 
 /// What a check shows to relay and bridge. It asks for a certificate only through
-/// [BrokerMembership#disposableCopy], so it cannot lock a broker out, and writes no file.
+/// [Invited#enrolment], so it cannot lock a broker out, and writes no file.
 ///
 /// **Thread:** confined to one.
 final class BrokerCredentials {
@@ -24,17 +22,16 @@ final class BrokerCredentials {
   /// A broker that runs has renewed its certificate this long after it was due.
   private static final Duration RENEWAL_TIME = Duration.ofMinutes(5);
 
-  private final @Nullable BrokerMembership invited;
-  private final @Nullable BrokerMembership disposable;
+  private final @Nullable Invited invited;
+  private final Invited.@Nullable Enrolment enrolment;
   private final TrustRoots roots;
   private EndpointIdentity identity;
 
   /// @param invited null if the broker has certificate files
-  BrokerCredentials(
-      EndpointIdentity identity, @Nullable BrokerMembership invited, TrustRoots roots) {
+  BrokerCredentials(EndpointIdentity identity, @Nullable Invited invited, TrustRoots roots) {
     this.identity = identity;
     this.invited = invited;
-    this.disposable = invited == null ? null : invited.disposableCopy();
+    this.enrolment = invited == null ? null : invited.enrolment();
     this.roots = roots;
   }
 
@@ -49,12 +46,12 @@ final class BrokerCredentials {
 
   /// Whether it is only an invitation, which another broker may have used.
   boolean isOneTimeInvitation() {
-    return invited != null && invited.certificate() == null && disposable == null;
+    return invited != null && invited.certificate() == null && enrolment == null;
   }
 
   /// Whether [#enrol] may be called.
   boolean mayEnrol() {
-    return disposable != null;
+    return enrolment != null;
   }
 
   /// Tests the own certificate against the clock.
@@ -108,20 +105,17 @@ final class BrokerCredentials {
 
   /// Gets a certificate that exists only in memory, and makes it the [#identity].
   void enrol(BridgeHops.Accepted bridge) throws BrokenHop {
-    BrokerMembership copy = Objects.requireNonNull(disposable, "this would lock a broker out");
+    Invited.Enrolment safe = Objects.requireNonNull(enrolment, "this would lock a broker out");
     ProbeTunnel tunnel = (ProbeTunnel) bridge.tunnel(); // an invitation gets no other version
     identity =
         BrokenHop.unless(
             Hop.ENROLMENT,
-            copy.needsToken()
+            invited != null && invited.needsToken()
                 ? "See the bridge's log. It must reach the store, and the token must fit the role"
                 : "See the bridge's log. It must be able to write its list of brokers",
-            () -> {
-              copy.renew(
-                  (_, request) -> tunnel.certify(request.create(bridge.offer()), CERTIFY_TIMEOUT),
-                  InstantSource.system());
-              return copy.identity(Instant.now());
-            });
+            () ->
+                safe.enrol(
+                    request -> tunnel.certify(request.create(bridge.offer()), CERTIFY_TIMEOUT)));
     roots.add(Kind.BROKER, "only for this check", identity.certificate());
   }
 }

@@ -1,0 +1,466 @@
+package org.beaconrelay.identity;
+
+import java.io.IOException;
+import java.io.StringReader;
+import java.security.KeyPair;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.beaconrelay.endpoint.pki.CertificateAuthority;
+import org.beaconrelay.endpoint.pki.KeyedCertificate;
+import org.beaconrelay.endpoint.pki.PkiException;
+import org.beaconrelay.endpoint.pki.Sha256;
+import org.beaconrelay.endpoint.text.Messages;
+import org.beaconrelay.endpoint.tls.EndpointIdentity;
+import org.beaconrelay.identity.invitation.Invitation;
+import org.beaconrelay.identity.invitation.Login;
+import org.jspecify.annotations.Nullable;
+
+/// The identity of a bridge: the bridge CA with its key, the invited brokers, and how they reach
+/// the relay. Subclasses keep it somewhere. Several bridges and commands can use it at the same
+/// time.
+///
+/// **Thread:** any; blocks.
+public abstract class BridgeIdentity {
+  /// How often a bridge has to call [#refresh].
+  public static final Duration REFRESH_INTERVAL = Duration.ofSeconds(4);
+
+  /// The [#REFRESH_INTERVAL], a second for the read, and one until the bridge checks its tunnels.
+  public static final Duration REVOCATION_TIME = Duration.ofSeconds(6);
+
+  public static final String CA_NAME = "Beacon bridge CA";
+  public static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
+  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
+
+  /// Begins the relay options until a bridge has connected. Earlier versions skip it as a comment.
+  private static final String UNTRIED = "# no bridge has connected yet\n";
+
+  /// Follows the id in the certificate of a join invitation. A bridge that knows no logins then
+  /// finds no record for it, and one that does wants a token even if the record has lost its login.
+  private static final String JOIN_MARK = "01";
+
+  private static final Pattern MARKED_ID = Pattern.compile(ID.pattern() + JOIN_MARK);
+
+  private static final String NO_REUSABLE =
+      "there is no valid reusable invitation of this name: see beacon brokers";
+
+  public final InstantSource clock;
+
+  /// Subclasses pass each record that they read through it.
+  protected final Revocations revocations = new Revocations();
+
+  private final CertificateAuthority authority;
+  private volatile long readNs = System.nanoTime();
+
+  protected BridgeIdentity(KeyedCertificate ca, InstantSource clock) throws PkiException {
+    this.authority = new CertificateAuthority(ca, clock);
+    this.clock = clock;
+  }
+
+  // ---- what subclasses keep
+
+  /// @return empty if none were saved
+  public abstract String readRelay() throws IOException;
+
+  /// @param replaces decides by the saved text
+  protected abstract void writeRelay(String text, Predicate<String> replaces) throws IOException;
+
+  /// @return null if this identity has not invited it, or does not know it any more
+  public abstract @Nullable InvitedBroker find(String id) throws IOException;
+
+  /// All brokers that have been invited, sorted by name.
+  public abstract List<InvitedBroker> all() throws IOException;
+
+  /// Adds each broker in place of one of the same name, unless that is active.
+  ///
+  /// @param brokers with different names
+  /// @param onAdded gets each as soon as it is saved, because a later one can fail
+  public abstract void add(List<InvitedBroker> brokers, Consumer<InvitedBroker> onAdded)
+      throws IOException;
+
+  /// Changes what is known of a broker.
+  ///
+  /// @param change can be called several times, also with its own result
+  /// @return the changed broker; null if it is unknown
+  public abstract @Nullable InvitedBroker change(String id, UnaryOperator<InvitedBroker> change)
+      throws IOException;
+
+  /// See [InvitedBroker#seen].
+  public abstract void recordSeen(String id, Instant minute) throws IOException;
+
+  /// Locks a broker out permanently. A bridge that can read this identity ends its tunnels within
+  /// [#revocationTime].
+  ///
+  /// @return whether there is such a broker
+  /// @throws IOException if that cannot be saved; the broker may still have access then
+  public abstract boolean revoke(String name) throws IOException;
+
+  public abstract Duration revocationTime();
+
+  /// Call it after [#revoke]. It tells what the bridges do, and waits for them if they confirm.
+  ///
+  /// @param atMost zero not to ask the bridges
+  /// @return false if a bridge has not confirmed it
+  public abstract boolean awaitRevocation(String name, Duration atMost, Messages messages);
+
+  /// Makes this process known as a bridge, if bridges confirm revocations here.
+  ///
+  /// @param apply ends the access of brokers that are revoked by now; false if it is not done yet
+  public void register(String hostAndProcess, BooleanSupplier apply) {}
+
+  /// Call it when this process serves no broker any more.
+  public void unregister() throws IOException {}
+
+  /// What an identity without [#hasPages] lacks for an invitation with a login.
+  protected abstract String needOfLogins();
+
+  /// Whether the list may soon have no room for further brokers.
+  public boolean isNearlyFull() {
+    return false;
+  }
+
+  /// Whether it is in a store, and that had the second format at the last read.
+  public boolean hasPages() {
+    return false;
+  }
+
+  /// A number that grows when a broker may have lost its access. A bridge asks for it every second,
+  /// so it must cost no request to a store, and no work for each broker.
+  public abstract long withdrawals() throws IOException;
+
+  /// Reads the list of brokers again, and writes back the revocations that it has lost.
+  ///
+  /// @return all brokers, in any order
+  public abstract Collection<InvitedBroker> refresh() throws IOException;
+
+  // ---- the age of the list
+
+  /// @param begunNs when a read of the whole list began that has succeeded
+  protected void onRead(long begunNs) {
+    readNs = begunNs;
+  }
+
+  /// The time since the list was read. Later revocations may be missing here.
+  public Duration age() {
+    return Duration.ofNanos(System.nanoTime() - readNs);
+  }
+
+  /// Whether the list is so old that no broker is served.
+  public boolean isTooOld() {
+    return false;
+  }
+
+  /// Whether the part of the list with this broker is so old that it is not served.
+  protected boolean isTooOldFor(InvitedBroker broker) {
+    return isTooOld();
+  }
+
+  /// Whether the last read is known to have found the latest list, without a write as its test.
+  public boolean isVouchedFor() {
+    return true;
+  }
+
+  /// Whether a failed [#refresh] means that others can still revoke brokers, unseen by this
+  /// process.
+  protected boolean isRefusal(IOException failure) {
+    return false;
+  }
+
+  /// Completes "the list is old, so".
+  protected String effectOfOldList() {
+    return "revoked brokers may still be served";
+  }
+
+  /// The log line for a [#refresh] that has not read the list.
+  protected String explainFailedRead(String why) {
+    return why;
+  }
+
+  /// The brokers whose revocation the list was found to have lost, since the last call.
+  public List<String> takeUndoneRevocations() {
+    return revocations.takeUndone();
+  }
+
+  // ---- the bridge
+
+  /// The certificate of the bridge CA in PEM form, without its key.
+  public String caPem() {
+    return authority.own().certificatePem();
+  }
+
+  /// When the bridge CA expires.
+  public Instant caEnd() {
+    return authority.own().certificate().getNotAfter().toInstant();
+  }
+
+  public String infoHash() {
+    return infoHashOf(authority.own());
+  }
+
+  public static String infoHashOf(KeyedCertificate ca) {
+    return Sha256.of(ca.certificate());
+  }
+
+  /// Issues a certificate for a bridge, with a new key that exists only in memory.
+  public EndpointIdentity newBridgeIdentity(Duration lifetime) {
+    KeyedCertificate own = authority.issueBridge(lifetime);
+    return new EndpointIdentity(authority.own().certificate(), own.chain(), own.key());
+  }
+
+  public CertificateAuthority authority() {
+    return authority;
+  }
+
+  /// Saves how brokers reach the relay: see [Invitation#relay]. Writes nothing if that is known.
+  ///
+  /// @param settings with which a bridge has connected
+  public void setRelay(Map<String, String> settings) throws IOException {
+    String text = textOf(settings);
+    writeRelay(text, saved -> !saved.equals(text));
+  }
+
+  /// Saves untried settings, unless a bridge of this identity has ever connected. So brokers can be
+  /// invited before the relay runs.
+  public void proposeRelay(Map<String, String> settings) throws IOException {
+    String text = UNTRIED + textOf(settings);
+    writeRelay(
+        text, saved -> saved.isEmpty() || (saved.startsWith(UNTRIED) && !saved.equals(text)));
+  }
+
+  private static String textOf(Map<String, String> settings) {
+    return settings.entrySet().stream()
+        .map(setting -> setting + "\n")
+        .sorted()
+        .collect(Collectors.joining());
+  }
+
+  /// How brokers reach the relay; empty if no bridge has started yet.
+  public SequencedMap<String, String> relay() throws IOException {
+    Properties settings = new Properties();
+    settings.load(new StringReader(readRelay()));
+    SequencedMap<String, String> sorted = new TreeMap<>();
+    settings.forEach((key, value) -> sorted.put((String) key, (String) value));
+    return sorted;
+  }
+
+  // ---- the brokers
+
+  /// Invites a broker.
+  ///
+  /// @param name up to 64 letters, digits, dots, hyphens and underscores
+  /// @param services see [InvitedBroker#services]
+  /// @param reusable see [InvitedBroker#reusable]
+  /// @param valid how long the invitation can be used
+  /// @throws PkiException if the name is invalid, or a broker has it
+  public Invitation invite(
+      String name, SortedSet<String> services, boolean reusable, Duration valid)
+      throws IOException, PkiException {
+    List<Invitation> made = new ArrayList<>();
+    invite(List.of(name), services, reusable, valid, (_, invitation) -> made.add(invitation));
+    return made.getFirst();
+  }
+
+  /// Invites several brokers, with few writes. If a name is invalid or taken, it invites none,
+  /// unless another process takes the name at the same time.
+  ///
+  /// @param onSaved gets each name with its invitation, in any order. These are valid even if the
+  ///   call fails later.
+  public void invite(
+      List<String> names,
+      SortedSet<String> services,
+      boolean reusable,
+      Duration valid,
+      BiConsumer<String, Invitation> onSaved)
+      throws IOException, PkiException {
+    invite(names, new Terms(services, reusable, null, valid), onSaved);
+  }
+
+  /// Like [#invite(List, SortedSet, boolean, Duration, BiConsumer)] with `reusable`, but a broker
+  /// also needs a token that passes the login.
+  ///
+  /// @throws PkiException also if earlier bridges could read the records, which would drop the
+  ///   login
+  public void inviteToJoin(
+      List<String> names,
+      SortedSet<String> services,
+      Login login,
+      Duration valid,
+      BiConsumer<String, Invitation> onSaved)
+      throws IOException, PkiException {
+    if (!hasPages()) {
+      throw new PkiException("--login needs " + needOfLogins());
+    }
+    invite(names, new Terms(services, true, login, valid), onSaved);
+  }
+
+  private record Terms(
+      SortedSet<String> services, boolean reusable, @Nullable Login login, Duration valid) {}
+
+  private void invite(List<String> names, Terms terms, BiConsumer<String, Invitation> onSaved)
+      throws IOException, PkiException {
+    requireValid(names);
+    SequencedMap<String, String> relay = relay();
+    if (relay.isEmpty()) {
+      throw new PkiException("no bridge has used this identity yet. Start the bridge first");
+    }
+    if (names.size() > 1) { // for one name, the write decides alone
+      requireFree(Set.copyOf(names));
+    }
+    Map<String, Invitation> unsaved = new LinkedHashMap<>();
+    List<InvitedBroker> brokers = new ArrayList<>();
+    for (String name : names) {
+      Invitation invitation = newInvitation(newId(), terms, relay);
+      X509Certificate certificate = invitation.certificate();
+      Instant end = certificate.getNotAfter().toInstant();
+      brokers.add(
+          new InvitedBroker(
+              idOf(certificate),
+              name,
+              terms.services(),
+              terms.reusable(),
+              clock.instant(),
+              end,
+              "",
+              null,
+              null,
+              null,
+              terms.login(),
+              ""));
+      unsaved.put(name, invitation);
+    }
+    add(
+        brokers,
+        broker ->
+            onSaved.accept(broker.name(), Objects.requireNonNull(unsaved.remove(broker.name()))));
+    if (!unsaved.isEmpty()) {
+      throw taken(unsaved.keySet().iterator().next());
+    }
+  }
+
+  private Invitation newInvitation(String id, Terms terms, SequencedMap<String, String> relay) {
+    Invitation.Kind kind =
+        terms.login() != null
+            ? Invitation.Kind.JOIN
+            : terms.reusable() ? Invitation.Kind.REUSABLE : Invitation.Kind.ONE_TIME;
+    KeyPair keys = CertificateAuthority.newKeys();
+    X509Certificate certificate =
+        authority.issueEnrolment(
+            terms.login() == null ? id : id + JOIN_MARK, keys.getPublic(), terms.valid());
+    return new Invitation(
+        relay, authority.own().certificate(), certificate, keys.getPrivate(), kind);
+  }
+
+  private static void requireValid(List<String> names) throws PkiException {
+    Set<String> earlier = new HashSet<>();
+    for (String name : names) {
+      if (!NAME.matcher(name).matches()) {
+        throw new PkiException(
+            "a name has 1 to 64 letters, digits, dots, hyphens and underscores, and begins with a"
+                + " letter or digit"
+                + (names.size() == 1 ? "" : ". Check name number " + (earlier.size() + 1)));
+      }
+      if (!earlier.add(name)) {
+        throw new PkiException("the name %s is given twice".formatted(name));
+      }
+    }
+  }
+
+  private void requireFree(Set<String> names) throws IOException, PkiException {
+    for (InvitedBroker broker : all()) {
+      if (names.contains(broker.name()) && broker.isActive(clock.instant())) {
+        throw taken(broker.name());
+      }
+    }
+  }
+
+  private PkiException taken(String name) throws IOException {
+    return new PkiException(
+        (findReusable(name) == null
+                ? "there is a broker %s already. To invite it again, revoke it first: beacon"
+                    + " revoke %1$s"
+                : "there is a reusable invitation %s already. To extend it: beacon invite %1$s"
+                    + " --again --valid 365d. To replace it, revoke it first, which cuts off"
+                    + " its brokers")
+            .formatted(name));
+  }
+
+  /// Issues a reusable invitation again, with the present relay options. Earlier copies stay valid
+  /// until their own end.
+  ///
+  /// @param valid how long this copy can be used; null to end with the copy that lasts longest
+  public Invitation inviteAgain(String name, @Nullable Duration valid)
+      throws IOException, PkiException {
+    Instant now = clock.instant();
+    InvitedBroker broker = findReusable(name);
+    if (broker == null) {
+      throw new PkiException(NO_REUSABLE);
+    }
+    if (valid == null && !broker.isActive(now)) {
+      throw new PkiException("this invitation has ended. To extend it, add --valid");
+    }
+    Duration left = valid == null ? Duration.between(now, broker.invitedUntil()) : valid;
+    Invitation invitation =
+        newInvitation(
+            broker.id(), new Terms(broker.services(), true, broker.login(), left), relay());
+    if (valid != null) {
+      extend(broker.id(), invitation.certificate().getNotAfter().toInstant());
+    }
+    return invitation;
+  }
+
+  private @Nullable InvitedBroker findReusable(String name) throws IOException {
+    return all().stream()
+        .filter(broker -> broker.name().equals(name) && broker.reusable())
+        .filter(broker -> broker.denied() == null)
+        .findAny()
+        .orElse(null);
+  }
+
+  private void extend(String id, Instant end) throws IOException, PkiException {
+    InvitedBroker extended =
+        change(id, each -> end.isAfter(each.invitedUntil()) ? each.withInvitedUntil(end) : each);
+    if (extended == null || extended.denied() != null) { // revoked meanwhile
+      throw new PkiException(NO_REUSABLE);
+    }
+  }
+
+  private static String newId() {
+    return UUID.randomUUID().toString().replace("-", "");
+  }
+
+  /// The id in a certificate that this identity has issued to a broker.
+  public static String idOf(X509Certificate certificate) {
+    String name = commonNameOf(certificate);
+    return isToJoin(certificate) ? name.substring(0, name.length() - JOIN_MARK.length()) : name;
+  }
+
+  /// Whether it is the certificate of an invitation that needs a token.
+  static boolean isToJoin(X509Certificate certificate) {
+    return MARKED_ID.matcher(commonNameOf(certificate)).matches();
+  }
+
+  private static String commonNameOf(X509Certificate certificate) {
+    return certificate.getSubjectX500Principal().getName().replaceFirst("^CN=", "");
+  }
+}

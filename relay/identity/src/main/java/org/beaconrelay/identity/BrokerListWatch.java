@@ -1,0 +1,226 @@
+package org.beaconrelay.identity;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.beaconrelay.endpoint.bridge.Bridge;
+import org.beaconrelay.endpoint.machine.Backoff;
+import org.beaconrelay.endpoint.net.Waits;
+import org.beaconrelay.endpoint.text.IoProblems;
+import org.beaconrelay.endpoint.text.Messages;
+import org.beaconrelay.identity.IdentityStatus.InvitationEnd;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the list of brokers of a bridge regularly, and tells when that fails and works again.
+///
+/// **Thread:** any. **Owns:** a thread, until the process ends.
+public final class BrokerListWatch {
+  /// Most failures pass at once, such as a token that an agent is just replacing. The pause doubles
+  /// up to the usual interval.
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
+
+  /// How long a store has to refuse a process before that counts as meant.
+  private static final Duration MAX_REFUSED_TIME = Duration.ofSeconds(10);
+
+  private static final Duration MAX_LEAVE_TIME = Duration.ofSeconds(1);
+
+  /// Waiting for the bridge's checks must not delay the next read.
+  private static final Duration MAX_APPLY_TIME = Duration.ofSeconds(2);
+
+  /// So many reads in a row that need a write are no longer those of a failover.
+  private static final int LASTING_WRITES = 2;
+
+  private final BridgeIdentity identity;
+  private final Object place;
+  private final Messages messages;
+  private final OutageLog log;
+  private volatile List<InvitationEnd> invitations = List.of();
+  private volatile String problem = "";
+
+  /// The age of the list when the store began to refuse this process; negative if it does not.
+  private volatile Duration ageAtRefusal = Duration.ofNanos(-1);
+
+  private List<String> undone = List.of();
+  private int provenByWrites;
+
+  /// From which [#invitations] was made.
+  private List<InvitedBroker> brokers = List.of();
+
+  private Instant firstEnd = Instant.MAX;
+
+  /// @param place what messages call the identity
+  public BrokerListWatch(BridgeIdentity identity, Object place, Messages messages) {
+    this.identity = identity;
+    this.place = place;
+    this.messages = messages;
+    this.log = new OutageLog(place, messages);
+  }
+
+  public void start(Bridge bridge) {
+    identity.register(
+        hostName() + "/" + ProcessHandle.current().pid(), () -> bridge.applyRules(MAX_APPLY_TIME));
+    // A virtual thread would queue behind all handshakes after each answer of the store.
+    Thread.ofPlatform().daemon().name("beacon-broker-list").start(this::run);
+  }
+
+  /// From the kernel, because the JDK would ask DNS.
+  private static String hostName() {
+    try {
+      return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+    } catch (IOException _) { // a unit can hide it
+      return System.getenv().getOrDefault("HOSTNAME", "unknown-host");
+    }
+  }
+
+  /// Tells a store that `beacon revoke` need not wait for this process any more.
+  public void onStop() throws InterruptedException {
+    Thread.ofVirtual().name("beacon-leave").start(this::leave).join(MAX_LEAVE_TIME);
+  }
+
+  private void leave() {
+    try {
+      identity.unregister();
+    } catch (IOException e) {
+      messages.warn(
+          "%s: %s. `beacon revoke` will name this process, although it has stopped"
+              .formatted(place, IoProblems.text(e)));
+    }
+  }
+
+  public IdentityStatus status() {
+    Duration age = identity.age();
+    boolean isTooOld = identity.isTooOld();
+    String why = problem;
+    String text =
+        age.compareTo(BridgeIdentity.REVOCATION_TIME) <= 0
+            ? ""
+            : "the list of brokers is %d s old, so %s: %s"
+                .formatted(
+                    age.toSeconds(),
+                    identity.effectOfOldList(),
+                    why.isEmpty() ? "reading it takes too long" : why);
+    return new IdentityStatus(
+        new IdentityStatus.BrokerList(age, text, isTooOld), invitations, identity.caEnd());
+  }
+
+  /// Whether the store works, but no longer for this process. Then others can revoke brokers, and
+  /// this one does not learn of it.
+  public boolean isRefused() {
+    Duration then = ageAtRefusal;
+    return !then.isNegative() && identity.age().minus(then).compareTo(MAX_REFUSED_TIME) > 0;
+  }
+
+  private void run() {
+    Backoff backoff = new Backoff(FIRST_PAUSE, BridgeIdentity.REFRESH_INTERVAL);
+    Duration pause;
+    long begunNs;
+    do {
+      begunNs = System.nanoTime();
+      if (refresh()) {
+        backoff.afterSuccess();
+        pause = BridgeIdentity.REFRESH_INTERVAL;
+      } else {
+        pause = backoff.afterFailure();
+      }
+    } while (Waits.sleep(pause.minusNanos(System.nanoTime() - begunNs)));
+  }
+
+  /// @return whether the list was read, even if a write has failed
+  private boolean refresh() {
+    long begunNs = System.nanoTime();
+    Exception failure = null;
+    try {
+      use(List.copyOf(identity.refresh()), Instant.now());
+    } catch (IOException | RuntimeException e) { // without this thread, no revocation would arrive
+      failure = e;
+    }
+    boolean isRead = identity.age().toNanos() <= System.nanoTime() - begunNs;
+    boolean isRefusal = !isRead && failure instanceof IOException e && identity.isRefusal(e);
+    if (!isRefusal) {
+      ageAtRefusal = Duration.ofNanos(-1);
+    } else if (ageAtRefusal.isNegative()) {
+      ageAtRefusal = identity.age();
+    }
+    warnOfUndone();
+    tellOfWrites(isRead);
+    report(failure, isRead);
+    return isRead;
+  }
+
+  /// An identity returns the same list while nothing changes, so the comparison costs nothing then.
+  void use(List<InvitedBroker> latest, Instant now) {
+    if (!latest.equals(brokers) || !now.isBefore(firstEnd)) {
+      brokers = latest;
+      invitations = invitationsOf(latest, now);
+      firstEnd =
+          invitations.stream().map(InvitationEnd::end).min(Instant::compareTo).orElse(Instant.MAX);
+    }
+  }
+
+  private void report(@Nullable Exception failure, boolean isRead) {
+    if (failure == null) {
+      problem = "";
+      log.onSuccess();
+      return;
+    }
+    String why =
+        failure instanceof IOException e ? IoProblems.text(e) : failure.getClass().getName();
+    problem = why;
+    log.onFailure(
+        isRead ? "cannot write to the list of brokers: " + why : identity.explainFailedRead(why));
+  }
+
+  /// Says it once, because these writes fill the store's audit log.
+  private void tellOfWrites(boolean isRead) {
+    if (isRead && provenByWrites < LASTING_WRITES) {
+      provenByWrites = identity.isVouchedFor() ? 0 : provenByWrites + 1;
+      if (provenByWrites == LASTING_WRITES) {
+        messages.inform(
+            "%s: no node of the store says in sys/health that it is active, on a connection that stays open. So this bridge tests its copy of the list with a write every %d s. See \"Standbys\" in the manual's page on the store"
+                .formatted(place, BridgeIdentity.REFRESH_INTERVAL.toSeconds()));
+      }
+    }
+  }
+
+  private void warnOfUndone() {
+    List<String> names = identity.takeUndoneRevocations();
+    for (String name : names) {
+      if (!undone.contains(name)) {
+        messages.warn(
+            "%s: the list has lost the revocation of broker %s, as after a restore. This bridge keeps it, and writes it back"
+                .formatted(place, name));
+      }
+    }
+    undone = names;
+  }
+
+  /// The reusable invitations that a broker has used. A directory that was restored can have a name
+  /// twice.
+  static List<InvitationEnd> invitationsOf(Collection<InvitedBroker> brokers, Instant now) {
+    return brokers.stream()
+        .filter(broker -> broker.reusable() && broker.isActive(now))
+        .filter(broker -> broker.certifiedUntil() != null || broker.seen() != null)
+        .collect(
+            Collectors.toMap(
+                InvitedBroker::name, BrokerListWatch::endOf, (one, _) -> one, TreeMap::new))
+        .values()
+        .stream()
+        .sorted(Comparator.comparing(InvitationEnd::nearFrom))
+        .toList();
+  }
+
+  private static InvitationEnd endOf(InvitedBroker broker) {
+    Instant end = broker.invitedUntil();
+    return new InvitationEnd(
+        broker.name(),
+        end,
+        broker.invited() == null ? InvitationEnd.LONG : Duration.between(broker.invited(), end));
+  }
+}

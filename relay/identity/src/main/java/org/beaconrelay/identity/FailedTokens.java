@@ -1,0 +1,55 @@
+package org.beaconrelay.identity;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+import org.beaconrelay.endpoint.pki.Sha256;
+import org.jspecify.annotations.Nullable;
+
+/// Remembers the tokens whose last login has failed, by their hashes. When it is full, it forgets
+/// the one that no broker has sent for the longest time.
+///
+/// **Thread:** any.
+final class FailedTokens {
+  /// For all invitations together: a few megabytes.
+  static final int MAX_TOKENS = 10_000;
+
+  /// @param isRefusal whether the store has said no; otherwise it could not say
+  record Failure(Instant time, String why, boolean isRefusal) {
+    private static final Duration REFUSAL_PAUSE = Duration.ofMinutes(1);
+
+    /// Short, because the token may be valid.
+    private static final Duration ERROR_PAUSE = Duration.ofSeconds(5);
+
+    /// Whether the store should see the token again. The clock may have been set back.
+    boolean isDue(Instant now) {
+      return now.isBefore(time)
+          || !now.isBefore(time.plus(isRefusal ? REFUSAL_PAUSE : ERROR_PAUSE));
+    }
+  }
+
+  private final SequencedMap<String, Failure> byHash = new LinkedHashMap<>(16, 0.75f, true);
+
+  synchronized @Nullable Failure find(String invitation, String token) {
+    return byHash.get(hashOf(invitation, token));
+  }
+
+  synchronized void add(String invitation, String token, Failure failure) {
+    byHash.put(hashOf(invitation, token), failure);
+    if (byHash.size() > MAX_TOKENS) {
+      byHash.pollFirstEntry();
+    }
+  }
+
+  synchronized void remove(String invitation, String token) {
+    byHash.remove(hashOf(invitation, token));
+  }
+
+  /// A token that fails the login of one invitation can pass that of another.
+  private static String hashOf(String invitation, String token) {
+    return Sha256.hex((invitation + " " + token).getBytes(UTF_8));
+  }
+}

@@ -1,0 +1,302 @@
+package org.beaconrelay.identity;
+
+import java.io.IOException;
+import java.io.StringReader;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Properties;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.beaconrelay.endpoint.pki.PkiException;
+import org.beaconrelay.endpoint.tunnel.DenyReason;
+import org.beaconrelay.identity.invitation.Login;
+import org.jspecify.annotations.Nullable;
+
+/// What a bridge remembers of a broker that it has invited.
+///
+/// @param id the common name in its certificates: random hexadecimal digits
+/// @param name what the operator calls it
+/// @param services names of the services that it may use; empty for all
+/// @param reusable whether several brokers can use the invitation
+/// @param invited when it was invited; null in a record of an older version
+/// @param invitedUntil when the invitation ends; for a reusable one, its copy that lasts longest
+/// @param key SHA-256 of the latest public key that got a certificate; empty if none did, or if the
+///   invitation is reusable
+/// @param certifiedUntil when its latest certificate expires; null if it has none, or has a login
+/// @param seen when it was last connected, to the minute; null if never
+/// @param denied why it is locked out; null if it is not
+/// @param login that the token of each of its brokers has to pass; null if it needs no token
+/// @param laterFields lines that a later version has added. They are written back as they are.
+public record InvitedBroker(
+    String id,
+    String name,
+    SortedSet<String> services,
+    boolean reusable,
+    @Nullable Instant invited,
+    Instant invitedUntil,
+    String key,
+    @Nullable Instant certifiedUntil,
+    @Nullable Instant seen,
+    @Nullable DenyReason denied,
+    @Nullable Login login,
+    String laterFields) {
+  /// How long after its certificate has expired a broker can still get a new one.
+  static final Duration MAX_ABSENCE = Duration.ofDays(90);
+
+  /// A broker that stays connected is seen once an hour, and a store gets that half an hour later.
+  private static final Duration SEEN_LATELY = Duration.ofHours(2);
+
+  private static final Set<String> FIELDS =
+      Set.of(
+          "name",
+          "services",
+          "reusable",
+          "invited",
+          "invited-until",
+          "key",
+          "certified-until",
+          "seen",
+          "denied",
+          "login");
+
+  public InvitedBroker {
+    // The end of one broker's certificate must not keep the connections of another open.
+    certifiedUntil = login == null ? certifiedUntil : null;
+  }
+
+  public InvitedBroker(
+      String id,
+      String name,
+      SortedSet<String> services,
+      boolean reusable,
+      @Nullable Instant invited,
+      Instant invitedUntil,
+      String key,
+      @Nullable Instant certifiedUntil,
+      @Nullable Instant seen,
+      @Nullable DenyReason denied) {
+    this(
+        id,
+        name,
+        services,
+        reusable,
+        invited,
+        invitedUntil,
+        key,
+        certifiedUntil,
+        seen,
+        denied,
+        null,
+        "");
+  }
+
+  public InvitedBroker withName(String newName) {
+    return new InvitedBroker(
+        id,
+        newName,
+        services,
+        reusable,
+        invited,
+        invitedUntil,
+        key,
+        certifiedUntil,
+        seen,
+        denied,
+        login,
+        laterFields);
+  }
+
+  public InvitedBroker withCertificate(String newKey, Instant until) {
+    return new InvitedBroker(
+        id,
+        name,
+        services,
+        reusable,
+        invited,
+        invitedUntil,
+        newKey,
+        until,
+        seen,
+        denied,
+        login,
+        laterFields);
+  }
+
+  InvitedBroker withInvitedUntil(Instant until) {
+    return new InvitedBroker(
+        id,
+        name,
+        services,
+        reusable,
+        invited,
+        until,
+        key,
+        certifiedUntil,
+        seen,
+        denied,
+        login,
+        laterFields);
+  }
+
+  /// This broker as the successor of others. It counts as invited after those of its name even if
+  /// clocks differ, because [Revocations] tells the older one by that time.
+  public InvitedBroker after(Collection<InvitedBroker> others) {
+    Instant time = invited;
+    for (InvitedBroker other : others) {
+      if (other.name.equals(name)
+          && !other.id.equals(id)
+          && other.invited != null
+          && (time == null || !time.isAfter(other.invited))) {
+        time = other.invited.plusMillis(1);
+      }
+    }
+    return new InvitedBroker(
+        id,
+        name,
+        services,
+        reusable,
+        time,
+        invitedUntil,
+        key,
+        certifiedUntil,
+        seen,
+        denied,
+        login,
+        laterFields);
+  }
+
+  public InvitedBroker withSeen(Instant now) {
+    return new InvitedBroker(
+        id,
+        name,
+        services,
+        reusable,
+        invited,
+        invitedUntil,
+        key,
+        certifiedUntil,
+        now,
+        denied,
+        login,
+        laterFields);
+  }
+
+  public InvitedBroker withDenied(DenyReason reason) {
+    return new InvitedBroker(
+        id,
+        name,
+        services,
+        reusable,
+        invited,
+        invitedUntil,
+        key,
+        certifiedUntil,
+        seen,
+        reason,
+        login,
+        laterFields);
+  }
+
+  /// Whether it can use the bridge: now, after enrolment, or when it is back.
+  public boolean isActive(Instant now) {
+    Instant end =
+        certifiedUntil == null || reusable ? invitedUntil : certifiedUntil.plus(MAX_ABSENCE);
+    return denied == null && now.isBefore(end);
+  }
+
+  /// In a word or two: `invited`, `enrolled`, `offline`, `expired`, or why it is locked out.
+  public String state(Instant now) {
+    if (denied != null) {
+      return denied.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+    if (!isActive(now)) {
+      return "expired";
+    }
+    Instant until = login == null || seen == null ? certifiedUntil : seen.plus(SEEN_LATELY);
+    if (until == null) {
+      return "invited";
+    }
+    return now.isBefore(until) ? "enrolled" : "offline";
+  }
+
+  // ---- the form on disk
+
+  /// Lines of `key=value`. No value needs an escape.
+  public String toText() {
+    return """
+    name=%s
+    services=%s
+    reusable=%s
+    invited=%s
+    invited-until=%s
+    key=%s
+    certified-until=%s
+    seen=%s
+    denied=%s
+    """
+            .formatted(
+                name,
+                String.join(",", services),
+                reusable,
+                orEmpty(invited),
+                invitedUntil,
+                key,
+                orEmpty(certifiedUntil),
+                orEmpty(seen),
+                orEmpty(denied))
+        + (login == null ? "" : "login=%s\n".formatted(login))
+        + laterFields;
+  }
+
+  private static String orEmpty(@Nullable Object value) {
+    return value == null ? "" : value.toString();
+  }
+
+  /// @throws IOException if it is damaged
+  public static InvitedBroker parse(String id, String text) throws IOException {
+    Properties values = new Properties();
+    values.load(new StringReader(text));
+    try {
+      SortedSet<String> services = new TreeSet<>();
+      if (!values.getProperty("services").isEmpty()) {
+        services.addAll(List.of(values.getProperty("services").split(",")));
+      }
+      String denied = values.getProperty("denied");
+      String login = values.getProperty("login");
+      return new InvitedBroker(
+          id,
+          values.getProperty("name"),
+          services,
+          Boolean.parseBoolean(values.getProperty("reusable")),
+          instant(values.getProperty("invited", "")),
+          Instant.parse(values.getProperty("invited-until")),
+          values.getProperty("key"),
+          instant(values.getProperty("certified-until")),
+          instant(values.getProperty("seen")),
+          denied.isEmpty() ? null : DenyReason.valueOf(denied),
+          login == null ? null : Login.parse(login),
+          FIELDS.containsAll(values.keySet()) ? "" : laterFieldsOf(text));
+    } catch (PkiException | RuntimeException e) { // a value is missing or has another form
+      throw new IOException(
+          "brokers/%s is damaged. Restore it from a backup, or delete it and invite again"
+              .formatted(id),
+          e);
+    }
+  }
+
+  private static String laterFieldsOf(String text) {
+    return text.lines()
+        .filter(line -> line.matches("[\\w.-]+=.*") && !FIELDS.contains(line.split("=", 2)[0]))
+        .map(line -> line + "\n")
+        .collect(Collectors.joining());
+  }
+
+  private static @Nullable Instant instant(String text) {
+    return text.isEmpty() ? null : Instant.parse(text);
+  }
+}

@@ -1,0 +1,36 @@
+package org.beaconrelay.identity;
+
+import java.util.HashSet;
+import java.util.Set;
+import org.beaconrelay.endpoint.text.Messages;
+
+/// Tells each problem of an outage once, and its end. The nodes of a store fail in different words,
+/// and are tried in turn.
+///
+/// **Thread:** confined to one.
+public final class OutageLog {
+  private static final int MAX_PROBLEMS = 16;
+
+  private final Object place;
+  private final Messages messages;
+  private final Set<String> told = new HashSet<>();
+
+  /// @param place what messages call the thing that fails
+  public OutageLog(Object place, Messages messages) {
+    this.place = place;
+    this.messages = messages;
+  }
+
+  public void onFailure(String problem) {
+    if (told.size() < MAX_PROBLEMS && told.add(problem)) {
+      messages.warn("%s: %s".formatted(place, problem));
+    }
+  }
+
+  public void onSuccess() {
+    if (!told.isEmpty()) {
+      told.clear();
+      messages.inform(place + ": it works now");
+    }
+  }
+}

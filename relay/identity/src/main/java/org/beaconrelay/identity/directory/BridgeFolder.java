@@ -1,0 +1,312 @@
+package org.beaconrelay.identity.directory;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.beaconrelay.endpoint.pki.CertificateAuthority;
+import org.beaconrelay.endpoint.pki.GitIgnore;
+import org.beaconrelay.endpoint.pki.KeyedCertificateFile;
+import org.beaconrelay.endpoint.pki.PkiException;
+import org.beaconrelay.endpoint.pki.SecretFile;
+import org.beaconrelay.endpoint.text.Messages;
+import org.beaconrelay.endpoint.tunnel.DenyReason;
+import org.beaconrelay.identity.BridgeIdentity;
+import org.beaconrelay.identity.InvitedBroker;
+import org.jspecify.annotations.Nullable;
+
+/// The identity of a bridge in a directory.
+///
+/// | file | content |
+/// |---|---|
+/// | `bridge-ca.pem` | certificate and key of the bridge CA |
+/// | `relay` | how brokers reach the relay |
+/// | `brokers/ID` | an [InvitedBroker] |
+/// | `imported` | is there if the identity was copied to a secret store |
+/// | `lock` | is locked while one of them changes |
+///
+/// Root uses it with the rights of its owner: see [SecretFile].
+///
+/// **Thread:** any; blocks.
+public final class BridgeFolder extends BridgeIdentity {
+  private static final String IMPORTED = "imported";
+  private static final String CA = "bridge-ca.pem";
+  private final Path directory;
+  private final FolderIndex index;
+
+  private BridgeFolder(Path directory, InstantSource clock) throws PkiException {
+    super(caFile(directory).read(), clock);
+    this.directory = directory;
+    this.index = new FolderIndex(directory.resolve("brokers"), this::read, revocations);
+  }
+
+  private static KeyedCertificateFile caFile(Path directory) {
+    return new KeyedCertificateFile(directory.resolve(CA));
+  }
+
+  /// Whether a bridge has created its identity there.
+  public static boolean exists(Path directory) {
+    return caFile(directory).exists();
+  }
+
+  /// Whether this user may read the CA in a directory.
+  public static boolean isReadable(Path directory) {
+    return Files.isReadable(caFile(directory).path());
+  }
+
+  /// Opens the identity of a bridge.
+  ///
+  /// @throws PkiException if there is none, or it cannot be read
+  public static BridgeFolder open(Path directory, InstantSource clock) throws PkiException {
+    if (!caFile(directory).exists()) {
+      throw new PkiException("has no bridge CA. The first start of the bridge creates it");
+    }
+    return new BridgeFolder(directory, clock);
+  }
+
+  /// Opens the identity of a bridge, and creates it if there is none.
+  public static BridgeFolder openOrCreate(Path directory, InstantSource clock)
+      throws IOException, PkiException {
+    if (!caFile(directory).exists()) {
+      SecretFile.createDirectory(directory);
+      try (Change _ = new Change(directory)) {
+        if (!caFile(directory).exists()) {
+          GitIgnore.add(directory, "*");
+          SecretFile.createSubdirectory(directory.resolve("brokers"));
+          caFile(directory).write(CertificateAuthority.create(CA_NAME, clock).own());
+        }
+      }
+    }
+    return new BridgeFolder(directory, clock);
+  }
+
+  /// Locks the directory, for other processes too.
+  private static final class Change implements AutoCloseable {
+    private static final ReentrantLock IN_PROCESS = new ReentrantLock();
+
+    private final FileChannel channel;
+    private final FileLock lock;
+
+    Change(Path directory) throws IOException {
+      IN_PROCESS.lock();
+      try {
+        channel = SecretFile.openForWriting(directory.resolve("lock"));
+        lock = channel.lock();
+      } catch (IOException | RuntimeException e) {
+        IN_PROCESS.unlock();
+        throw e;
+      }
+    }
+
+    @Override
+    public void close() throws IOException {
+      try {
+        lock.release();
+        channel.close();
+      } finally {
+        IN_PROCESS.unlock();
+      }
+    }
+  }
+
+  /// Notes that the identity is in a secret store now, where changes here do not arrive.
+  public void markImported() throws IOException {
+    SecretFile.write(
+        directory.resolve(IMPORTED), "This identity was copied by `beacon store import`.\n");
+  }
+
+  public boolean isImported() {
+    return isImported(directory);
+  }
+
+  public static boolean isImported(Path directory) {
+    return Files.exists(directory.resolve(IMPORTED));
+  }
+
+  // ---- the relay
+
+  @Override
+  protected void writeRelay(String text, Predicate<String> replaces) throws IOException {
+    if (replaces.test(readRelay())) { // first without the lock, which needs a writable disk
+      try (Change _ = new Change(directory)) {
+        if (replaces.test(readRelay())) {
+          SecretFile.write(directory.resolve("relay"), text);
+        }
+      }
+    }
+  }
+
+  @Override
+  public String readRelay() throws IOException {
+    Path file = directory.resolve("relay");
+    return Files.exists(file) ? SecretFile.read(file) : "";
+  }
+
+  // ---- the brokers
+
+  @Override
+  public void add(List<InvitedBroker> brokers, Consumer<InvitedBroker> onAdded) throws IOException {
+    List<InvitedBroker> added = new ArrayList<>();
+    try (Change _ = new Change(directory)) {
+      Map<String, List<InvitedBroker>> byName =
+          all().stream().collect(Collectors.groupingBy(InvitedBroker::name));
+      for (InvitedBroker broker : brokers) {
+        List<InvitedBroker> earlier = byName.getOrDefault(broker.name(), List.of());
+        if (earlier.stream().noneMatch(other -> other.isActive(clock.instant()))) {
+          for (InvitedBroker other : earlier) {
+            SecretFile.delete(file(other.id()));
+          }
+          write(broker.after(earlier));
+          added.add(broker);
+        }
+      }
+    } finally {
+      added.forEach(onAdded); // without the lock, because output can block
+    }
+  }
+
+  @Override
+  public void recordSeen(String id, Instant minute) throws IOException {
+    change(id, broker -> broker.withSeen(minute));
+  }
+
+  @Override
+  public Duration revocationTime() {
+    return Duration.ofSeconds(2);
+  }
+
+  @Override
+  public boolean awaitRevocation(String name, Duration atMost, Messages messages) {
+    messages.inform(
+        "broker %s is locked out. Bridges that use this directory end its connections within %d seconds"
+            .formatted(name, revocationTime().toSeconds()));
+    return true;
+  }
+
+  @Override
+  protected String needOfLogins() {
+    return "the identity in OpenBao or Vault: see beacon store import --help";
+  }
+
+  @Override
+  public long withdrawals() throws IOException {
+    return index.withdrawals();
+  }
+
+  /// A bridge looks at a record whenever it needs it. This finds the revocations of brokers that
+  /// are not connected.
+  @Override
+  public Collection<InvitedBroker> refresh() throws IOException {
+    long begunNs = System.nanoTime();
+    if (isImported()) {
+      throw new IOException(
+          "this identity was imported into a store, and revocations there do not arrive here."
+              + " Restart this bridge with --identity-store");
+    }
+    FolderIndex.Listing listing = index.scan();
+    onRead(begunNs);
+    for (String id : listing.undone()) {
+      change(id, broker -> broker);
+    }
+    return listing.brokers();
+  }
+
+  private Path file(String id) {
+    return directory.resolve("brokers").resolve(id);
+  }
+
+  private void write(InvitedBroker broker) throws IOException {
+    SecretFile.write(file(broker.id()), broker.toText());
+    revocations.remember(broker);
+  }
+
+  @Override
+  public @Nullable InvitedBroker find(String id) throws IOException {
+    return index.find(id);
+  }
+
+  /// @return what the file has, which can lack a revocation
+  private @Nullable InvitedBroker read(String id) throws IOException {
+    if (!ID.matcher(id).matches()) {
+      return null;
+    }
+    try {
+      InvitedBroker saved = InvitedBroker.parse(id, SecretFile.read(file(id)));
+      revocations.remember(saved);
+      return saved;
+    } catch (NoSuchFileException e) {
+      return null;
+    }
+  }
+
+  @Override
+  public List<InvitedBroker> all() throws IOException {
+    List<InvitedBroker> brokers = new ArrayList<>();
+    for (String id : SecretFile.list(directory.resolve("brokers"))) {
+      InvitedBroker broker = find(id);
+      if (broker != null) {
+        brokers.add(broker);
+      }
+    }
+    brokers.sort(Comparator.comparing(InvitedBroker::name));
+    return brokers;
+  }
+
+  @Override
+  public @Nullable InvitedBroker change(String id, UnaryOperator<InvitedBroker> change)
+      throws IOException {
+    try (Change _ = new Change(directory)) {
+      InvitedBroker saved = read(id);
+      if (saved == null) {
+        return null;
+      }
+      InvitedBroker changed = change.apply(revocations.applyTo(saved));
+      if (!changed.equals(saved)) {
+        write(changed);
+      }
+      return changed;
+    }
+  }
+
+  @Override
+  public boolean revoke(String name) throws IOException {
+    boolean found = false;
+    for (InvitedBroker broker : all()) {
+      if (broker.name().equals(name)) {
+        revoke(broker);
+        found = true;
+      }
+    }
+    return found;
+  }
+
+  /// Deletes the record if it cannot be written, because that needs no space on the disk. Bridges
+  /// deny access to unknown brokers, too.
+  private void revoke(InvitedBroker broker) throws IOException {
+    try (Change _ = new Change(directory)) {
+      InvitedBroker latest = find(broker.id());
+      if (latest != null) {
+        try {
+          write(latest.withDenied(DenyReason.REVOKED));
+        } catch (IOException _) {
+          SecretFile.delete(file(broker.id()));
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,143 @@
+package org.beaconrelay.identity.directory;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.beaconrelay.endpoint.pki.SecretFile;
+import org.beaconrelay.identity.InvitedBroker;
+import org.beaconrelay.identity.Revocations;
+import org.jspecify.annotations.Nullable;
+
+/// The records in the directory of brokers. It reads only the files that have changed, and notices
+/// when a broker loses its access. The files themselves are the signal, because `beacon revoke` of
+/// an earlier version writes nothing else, and neither does a restore.
+///
+/// **Thread:** any; blocks.
+final class FolderIndex {
+  interface Reader {
+    /// @return what the file has; null if it is no record
+    @Nullable InvitedBroker read(String id) throws IOException;
+  }
+
+  /// @param brokers with all revocations that this process knows
+  /// @param undone the ids of those whose file lacks their revocation
+  record Listing(List<InvitedBroker> brokers, List<String> undone) {}
+
+  private record Saved(Object stamp, InvitedBroker broker) {}
+
+  private final Path directory;
+  private final Reader reader;
+  private final Revocations revocations;
+
+  /// The ids of the brokers that were found to have access, and have not lost it since.
+  private final Set<String> allowed = ConcurrentHashMap.newKeySet();
+
+  /// Replaced as a whole, so that [#find] does not wait for a scan.
+  private volatile Map<String, Saved> files = Map.of();
+
+  private Listing listing = new Listing(List.of(), List.of());
+  private long withdrawals;
+  private @Nullable Object directoryStamp;
+
+  /// Whether the last call of [#withdrawals] found the directory changed. A further change in the
+  /// same tick of the clock would have left its stamp as it is.
+  private boolean wasChanged;
+
+  private volatile boolean hasNewlyAllowed;
+
+  FolderIndex(Path directory, Reader reader, Revocations revocations) {
+    this.directory = directory;
+    this.reader = reader;
+    this.revocations = revocations;
+  }
+
+  /// The record of a broker as it is now, with all revocations that this process knows. It reads
+  /// the file only if that has changed since the last scan.
+  @Nullable InvitedBroker find(String id) throws IOException {
+    Saved known = files.get(id);
+    InvitedBroker saved = known != null && isUnchanged(known) ? known.broker() : reader.read(id);
+    if (saved == null) {
+      return null;
+    }
+    InvitedBroker broker = revocations.applyTo(saved);
+    // The broker may be admitted by this record, and its file can be gone before the next scan.
+    if (broker.denied() == null && allowed.add(id)) {
+      hasNewlyAllowed = true;
+    }
+    return broker;
+  }
+
+  private boolean isUnchanged(Saved known) {
+    try {
+      return known.stamp().equals(SecretFile.stampOfFile(directory.resolve(known.broker().id())));
+    } catch (IOException _) {
+      return false; // the reader finds out why
+    }
+  }
+
+  /// See `BridgeIdentity.withdrawals`. While nothing changes, it looks only at the directory.
+  synchronized long withdrawals() throws IOException {
+    Object stamp = SecretFile.stampOf(directory);
+    boolean isChanged = !stamp.equals(directoryStamp);
+    if (isChanged || wasChanged || hasNewlyAllowed) {
+      Listing _ = scan();
+    }
+    directoryStamp = stamp;
+    wasChanged = isChanged;
+    return withdrawals;
+  }
+
+  /// Looks at each file, and so also finds those that were overwritten in place.
+  synchronized Listing scan() throws IOException {
+    Map<String, Object> stamps = SecretFile.stampsIn(directory);
+    Map<String, Saved> next = new HashMap<>();
+    stamps.forEach(
+        (id, stamp) -> {
+          Saved known = files.get(id);
+          Saved saved = known != null && known.stamp().equals(stamp) ? known : read(id, stamp);
+          if (saved != null) {
+            next.put(id, saved);
+          }
+        });
+    if (!next.equals(files) || hasNewlyAllowed) {
+      hasNewlyAllowed = false;
+      files = next;
+      list();
+    }
+    return listing;
+  }
+
+  private @Nullable Saved read(String id, Object stamp) {
+    try {
+      InvitedBroker broker = reader.read(id);
+      return broker == null ? null : new Saved(stamp, broker);
+    } catch (IOException _) {
+      return null; // this concerns one broker, and its own check reports the reason
+    }
+  }
+
+  private void list() {
+    List<InvitedBroker> brokers = new ArrayList<>();
+    List<String> undone = new ArrayList<>();
+    for (Saved saved : files.values()) {
+      brokers.add(revocations.applyTo(saved.broker()));
+      if (!brokers.getLast().equals(saved.broker())) {
+        undone.add(saved.broker().id());
+      }
+    }
+    listing = new Listing(List.copyOf(brokers), List.copyOf(undone));
+    Set<String> stillAllowed =
+        brokers.stream()
+            .filter(broker -> broker.denied() == null)
+            .map(InvitedBroker::id)
+            .collect(Collectors.toSet());
+    withdrawals += allowed.retainAll(stillAllowed) ? 1 : 0;
+    allowed.addAll(stillAllowed);
+  }
+}

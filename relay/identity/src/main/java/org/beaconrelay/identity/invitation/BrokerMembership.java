@@ -1,0 +1,412 @@
+package org.beaconrelay.identity.invitation;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.KeyPair;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Objects;
+import java.util.SequencedMap;
+import org.beaconrelay.endpoint.broker.Broker;
+import org.beaconrelay.endpoint.pki.CertificateAuthority;
+import org.beaconrelay.endpoint.pki.PkiException;
+import org.beaconrelay.endpoint.pki.Sha256;
+import org.beaconrelay.endpoint.pki.Validity;
+import org.beaconrelay.endpoint.tls.EndpointIdentity;
+import org.beaconrelay.endpoint.tunnel.ServiceOffer;
+import org.beaconrelay.protocol.Role;
+import org.jspecify.annotations.Nullable;
+
+/// The identity of a broker that was invited: its own key, the certificate for it, and the
+/// invitation or enrolment certificate with which it gets the next one. If there is a directory, it
+/// is also saved in a file there. Several brokers can use the same directory.
+///
+/// Each renewal uses a new key, so that the bridge notices a copy: see `InvitedBrokers`. Save the
+/// first key with [#keep] before its first use, because an invitation belongs to the first key that
+/// uses it.
+///
+/// Relay options that come with a certificate can be wrong. They replace the old ones only with
+/// [#useNextRelay].
+///
+/// **Thread:** confined to one at a time.
+public final class BrokerMembership {
+  /// Asks a bridge for certificates: see [Broker#certify].
+  public interface Bridge {
+    byte[] certify(EndpointIdentity shown, Broker.Request request) throws IOException;
+  }
+
+  /// The token of a pod or a CI job, for an invitation that needs one.
+  public interface Token {
+    /// What fits into a frame behind the request.
+    int MAX_BYTES = 3_800;
+
+    /// Called for each request.
+    ///
+    /// @return printable ASCII, at most [#MAX_BYTES]
+    String read() throws IOException;
+  }
+
+  private final @Nullable BrokerFolder folder;
+  private final boolean isFromFile;
+  private volatile MembershipState state;
+
+  private Token token = () -> "";
+
+  /// See [#offer].
+  private @Nullable Invitation offered;
+
+  private SequencedMap<String, String> relayBeforeOffer;
+
+  private BrokerMembership(
+      @Nullable BrokerFolder folder, boolean isFromFile, MembershipState state) {
+    this.folder = folder;
+    this.isFromFile = isFromFile;
+    this.state = state;
+    this.relayBeforeOffer = state.issuedRelay();
+  }
+
+  /// Loads the identity from the directory, or creates one from the invitation. A new invitation
+  /// replaces the identity in the directory. Nothing is written before [#keep].
+  ///
+  /// @param directory null for none
+  /// @param invitation null for none
+  /// @throws PkiException if there is neither, the invitation has expired, or the file is damaged
+  public static BrokerMembership open(
+      @Nullable Path directory, @Nullable Invitation invitation, Instant now) throws PkiException {
+    BrokerFolder folder = directory == null ? null : new BrokerFolder(directory);
+    MembershipState kept = folder == null ? null : folder.read(); // reports a damaged file
+    if (folder != null && invitation != null) {
+      kept = folder.find(originOf(invitation));
+    }
+    if (kept != null) {
+      return new BrokerMembership(folder, true, kept);
+    }
+    if (invitation == null) {
+      throw new PkiException("has no identity of a broker yet: add --invite");
+    }
+    requireValid(invitation, now);
+    return new BrokerMembership(
+        folder,
+        false,
+        new MembershipState(
+            originOf(invitation),
+            CertificateAuthority.newKeys(),
+            null,
+            invitation,
+            null,
+            invitation.relay()));
+  }
+
+  private static void requireValid(Invitation invitation, Instant now) throws PkiException {
+    String fault = Validity.fault(invitation.certificate(), now);
+    if (fault != null) {
+      throw new PkiException(
+          "%s. If the clock is right, %s at the bridge"
+              .formatted(
+                  fault,
+                  invitation.reusable()
+                      ? "extend it with `beacon invite NAME --again --valid 365d`"
+                      : "create a new one with `beacon invite`"));
+    }
+  }
+
+  private static String originOf(Invitation invitation) {
+    return Sha256.hex(invitation.certificate().getPublicKey().getEncoded());
+  }
+
+  // ---- the directory
+
+  /// Writes the file, if there is a directory and it has no such identity yet.
+  ///
+  /// @throws IOException if the directory cannot be written
+  public void keep() throws IOException {
+    if (folder == null) {
+      return;
+    }
+    try (BrokerFolder.Lock lock = folder.openLock()) { // fails now, and not only at a renewal
+      lock.takeBriefly();
+      reload(folder);
+      if (!folder.isCurrent(state.origin())) {
+        save(state);
+      }
+    }
+  }
+
+  /// Reads the file again, because another broker can have renewed the identity.
+  private void reload(BrokerFolder from) {
+    state = Objects.requireNonNullElse(from.find(state.origin()), state);
+  }
+
+  /// Nothing changes if this fails.
+  private void save(MembershipState next) throws IOException {
+    if (folder != null) {
+      folder.write(next);
+    }
+    state = next;
+  }
+
+  // ---- the relay
+
+  /// Options that say where the relay is: see [Invitation#relay].
+  public SequencedMap<String, String> relay() {
+    return state.enrolment().relay();
+  }
+
+  /// Other options that the bridge has sent, and that have not worked yet; null if there are none.
+  public @Nullable SequencedMap<String, String> nextRelay() {
+    return state.issuedRelay().equals(relay()) ? null : state.issuedRelay();
+  }
+
+  /// Replaces [#relay] with [#nextRelay]. Call it when those options have led to a bridge.
+  ///
+  /// @throws IOException if that cannot be saved; they are replaced in memory anyway
+  public void useNextRelay() throws IOException {
+    state = state.withIssuedRelayInUse();
+    if (folder == null) {
+      return;
+    }
+    try (BrokerFolder.Lock lock = folder.openLock()) {
+      lock.take();
+      MembershipState saved =
+          folder.find(state.origin()); // another broker can have saved a newer key
+      if (saved != null && saved.issuedRelay().equals(relay())) {
+        folder.write(saved.withIssuedRelayInUse());
+      }
+    }
+  }
+
+  // ---- tokens
+
+  /// Whether the bridge wants a token with each request: see [#setToken].
+  public boolean needsToken() {
+    return state.enrolment().kind() == Invitation.Kind.JOIN;
+  }
+
+  /// See [Login#audienceOf].
+  public String audience() {
+    return Login.audienceOf(Sha256.of(state.enrolment().bridgeCa()));
+  }
+
+  /// Call it before the first request.
+  public void setToken(Token source) {
+    token = source;
+  }
+
+  // ---- reusable invitations
+
+  /// The reusable invitation in use; null if the broker has none. Any thread.
+  public @Nullable X509Certificate reusableInvitation() {
+    Invitation invitation = state.enrolment();
+    return invitation.reusable() ? invitation.certificate() : null;
+  }
+
+  /// Offers another reusable invitation in place of [#reusableInvitation]. It may be a mistake, so
+  /// it replaces that only when [#renew] has got a certificate with it. Its relay options become
+  /// the [#nextRelay].
+  ///
+  /// @return false if it is the one in use
+  /// @throws PkiException if it is not valid now, or needs a restart
+  public boolean offer(Invitation invitation, Instant now) throws IOException, PkiException {
+    withdrawOffer();
+    if (originOf(invitation).equals(state.origin())) {
+      return false;
+    }
+    String difference = differenceOf(invitation);
+    if (difference != null) {
+      throw new PkiException(difference + ". Restart the broker to use it");
+    }
+    requireValid(invitation, now);
+    offered = invitation;
+    relayBeforeOffer = state.issuedRelay();
+    if (!invitation.relay().equals(state.issuedRelay())) {
+      save(state.withIssuedRelay(invitation.relay()));
+    }
+    return true;
+  }
+
+  /// @return null if a running broker can change to it
+  private @Nullable String differenceOf(Invitation invitation) {
+    if (invitation.kind() != state.enrolment().kind()) {
+      return switch (invitation.kind()) {
+        case ONE_TIME -> "works only once";
+        case REUSABLE -> "needs no token";
+        case JOIN -> "needs --token-file";
+      };
+    }
+    return invitation.bridgeCa().equals(state.enrolment().bridgeCa())
+        ? null
+        : "is of another bridge CA";
+  }
+
+  private void withdrawOffer() throws IOException {
+    Invitation withdrawn = offered;
+    offered = null;
+    if (withdrawn != null && withdrawn.relay().equals(nextRelay())) {
+      save(state.withIssuedRelay(relayBeforeOffer));
+    }
+  }
+
+  // ---- certificates
+
+  /// Whether a restart needs a new invitation.
+  public boolean isLostAtEnd() {
+    return folder == null && !state.enrolment().reusable();
+  }
+
+  /// A copy that can get a certificate without an effect on any broker, and that writes no file.
+  ///
+  /// @return null unless it needs a token, or is a new identity from a reusable invitation. With
+  ///   any other, the bridge could see two keys, and lock the broker out.
+  public @Nullable BrokerMembership disposableCopy() {
+    if (!needsToken() && (!state.enrolment().reusable() || isFromFile)) {
+      return null;
+    }
+    BrokerMembership copy = new BrokerMembership(null, false, state);
+    copy.setToken(token);
+    return copy;
+  }
+
+  /// The latest certificate, valid or not; null before the first one.
+  public @Nullable X509Certificate certificate() {
+    return state.certificate();
+  }
+
+  /// When the next certificate should be requested.
+  public Instant renewalTime() {
+    return offered != null ? Instant.MIN : halfTime();
+  }
+
+  /// How much of this time a renewal that is due can wait: at most a quarter of what the
+  /// certificate has left, so that further tries fit in. None without a valid one, or with a new
+  /// invitation.
+  public Duration canWait(Duration time, Instant now) {
+    X509Certificate certificate = state.certificate();
+    if (certificate == null || offered != null || Validity.fault(certificate, now) != null) {
+      return Duration.ZERO;
+    }
+    Duration most = Duration.between(now, certificate.getNotAfter().toInstant()).dividedBy(4);
+    return time.compareTo(most) < 0 ? time : most;
+  }
+
+  /// From when a request that has failed should be repeated soon. A token or its role can be mended
+  /// at any moment, and callers wait for that once the certificate has ended.
+  public Instant urgentTime() {
+    X509Certificate certificate = state.certificate();
+    if (certificate == null || offered != null) {
+      return Instant.MIN;
+    }
+    return needsToken() ? certificate.getNotAfter().toInstant() : Instant.MAX;
+  }
+
+  private Instant halfTime() {
+    X509Certificate certificate = state.certificate();
+    return certificate == null ? Instant.MIN : Validity.halfTime(certificate);
+  }
+
+  /// The identity to connect with: it can only enrol as long as there is no valid certificate.
+  public EndpointIdentity identity(Instant now) {
+    X509Certificate certificate = state.certificate();
+    return certificate == null || Validity.fault(certificate, now) != null
+        ? enrolmentIdentity()
+        : identity(certificate, state.keys());
+  }
+
+  private EndpointIdentity identity(X509Certificate certificate, KeyPair keys) {
+    return new EndpointIdentity(
+        state.enrolment().bridgeCa(), List.of(certificate), keys.getPrivate());
+  }
+
+  /// The identity with which a certificate is requested.
+  public EndpointIdentity enrolmentIdentity() {
+    return (offered != null ? offered : state.enrolment()).identity();
+  }
+
+  /// Gets the next certificate, and saves it. Blocks.
+  ///
+  /// @throws IOException if there is none, or it cannot be saved; then the old one stays in use
+  public void renew(Bridge bridge, InstantSource clock) throws IOException {
+    if (folder == null) {
+      ask(bridge, clock);
+      return;
+    }
+    try (BrokerFolder.Lock lock = folder.openLock()) {
+      lock.take();
+      X509Certificate before = state.certificate();
+      reload(folder);
+      if (Objects.equals(state.certificate(), before)) {
+        ask(bridge, clock);
+      }
+    }
+  }
+
+  private void ask(Bridge bridge, InstantSource clock) throws IOException {
+    Invitation next = offered;
+    if (next != null) {
+      try {
+        byte[] answer = bridge.certify(next.identity(), this::request);
+        accept(answer, originOf(next), next.withRelay(relay()), clock.instant());
+        offered = null;
+        return;
+      } catch (IOException e) {
+        Instant now = clock.instant();
+        boolean isOldOneValid = Validity.fault(state.enrolment().certificate(), now) == null;
+        if (!isOldOneValid || now.isBefore(halfTime())) {
+          throw new IOException("the new invitation does not work: " + e.getMessage(), e);
+        }
+      }
+    }
+    accept(bridge.certify(state.enrolment().identity(), this::request), clock.instant());
+  }
+
+  /// Creates the request for a certificate. A new key is saved before its first use, so that a
+  /// broker that crashes can ask for the same again.
+  ///
+  /// @param offer see [Broker.Request]
+  public byte[] request(ServiceOffer offer) throws IOException {
+    if (needsToken() && !offer.acceptsToken()) {
+      throw new IOException("this bridge is too old to take a token. Update all bridges");
+    }
+    boolean mayChange = offer.acceptsNewKey() || state.enrolment().reusable();
+    if (state.nextKeys() != null && !mayChange) {
+      // It is unknown which key the list of brokers has. The wrong one would lock this broker out.
+      throw new IOException(
+          "the answer to the last request was lost, and this bridge is too old to continue. Update"
+              + " all bridges, or invite this broker again");
+    }
+    if (state.nextKeys() == null && state.certificate() != null && mayChange) {
+      save(state.withNextKeys(CertificateAuthority.newKeys()));
+    }
+    return CertificateRequest.make(state.requestedKeys(), needsToken() ? token.read() : "");
+  }
+
+  /// Takes the answer of the bridge, and saves it.
+  ///
+  /// @throws IOException if it cannot be used or written; then nothing has changed
+  void accept(byte[] answer, Instant now) throws IOException {
+    accept(answer, state.origin(), state.enrolment(), now);
+  }
+
+  /// @param old the invitation or enrolment certificate that was shown
+  private void accept(byte[] answer, String origin, Invitation old, Instant now)
+      throws IOException {
+    IssuedCertificates issued = IssuedCertificates.parse(answer);
+    KeyPair keys = state.requestedKeys();
+    String fault =
+        issued.certificate().getPublicKey().equals(keys.getPublic())
+            ? identity(issued.certificate(), keys).fault(Role.BROKER, now)
+            : "is for another key";
+    if (fault != null) {
+      throw new IOException("the bridge has issued a certificate that " + fault);
+    }
+    X509Certificate next = issued.enrolment();
+    Invitation enrolment =
+        next == null
+            ? old
+            : new Invitation(
+                old.relay(), old.bridgeCa(), next, keys.getPrivate(), Invitation.Kind.ONE_TIME);
+    save(new MembershipState(origin, keys, null, enrolment, issued.certificate(), issued.relay()));
+  }
+}

@@ -1,0 +1,209 @@
+package org.beaconrelay.identity.list;
+
+import java.io.IOException;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.beaconrelay.identity.list.VersionedEntries.Entry;
+import org.jspecify.annotations.Nullable;
+
+/// The entry `bridges` of the second format, with a field for each process of a bridge. There it
+/// confirms the revocations that it has applied, so that `beacon revoke` can name those that have
+/// not.
+///
+/// A field stays until its process leaves. Time proves nothing: a bridge that is cut off goes on
+/// serving the certificates that other bridges renew.
+///
+/// A bridge that may not write this entry puts its field into the [ListHead], and confirms nothing.
+///
+/// **Thread:** any; blocks.
+final class BridgeRegister {
+  /// @param name host and process
+  /// @param reported when it has written its field last
+  /// @param version of the [ListHead] that it had read then
+  record Bridge(String id, String name, Instant reported, long version) {
+    /// Whether it has missed its hourly report. It was killed, or is cut off from the store.
+    boolean isSilent(Instant now) {
+      return reported.plus(INTERVAL).plus(GRACE).isBefore(now);
+    }
+  }
+
+  static final String ENTRY = "bridges";
+
+  /// Bounds the entry, also if a bridge crashes in a loop.
+  static final int MAX_BRIDGES = 200;
+
+  /// Stands for those that [#MAX_BRIDGES] has pushed out.
+  private static final String OVERFLOW_ID = new UUID(0, 0).toString();
+
+  private static final String OVERFLOW_NAME = "further-bridges-whose-names-are-lost";
+
+  private static final Duration INTERVAL = Duration.ofHours(1);
+  private static final Duration GRACE = Duration.ofMinutes(10);
+
+  private record Report(Instant time, long version, long revocations) {
+    /// Shows only that the bridge runs. No head has these numbers, so the next report is due.
+    Report unconfirmed() {
+      return new Report(time, 0, -1);
+    }
+  }
+
+  private final StoreTurns store;
+  private final InstantSource clock;
+  private final String id = UUID.randomUUID().toString();
+
+  /// Null unless this process is a bridge that serves.
+  private volatile @Nullable String name;
+
+  private volatile BooleanSupplier apply = () -> true;
+  private volatile @Nullable Report last;
+  private volatile boolean isInHead;
+
+  BridgeRegister(StoreTurns store, InstantSource clock) {
+    this.store = store;
+    this.clock = clock;
+  }
+
+  /// Makes this process report as a bridge, from the next refresh on.
+  ///
+  /// @param apply ends the access of brokers that are revoked by now; false if it is not done yet
+  void join(String hostAndProcess, BooleanSupplier apply) {
+    this.apply = apply;
+    name = hostAndProcess.replaceAll("[^!-~]", "_");
+  }
+
+  /// Call it when this process serves no broker any more.
+  void leave() throws IOException {
+    name = null;
+    if (isInHead) {
+      change(StoreSetup.BROKERS, fields -> fields.remove(id));
+    }
+    if (last != null) {
+      change(ENTRY, fields -> fields.remove(id));
+    }
+  }
+
+  /// Writes once an hour, and after each revocation.
+  ///
+  /// @param head up to which this process knows all changes
+  void report(StoredList.Head head) throws IOException {
+    Report report =
+        new Report(clock.instant(), head.entry().version(), head.content().revocations());
+    if (!head.content().hasPages()) {
+      last = null;
+    } else if (name != null && isDue(report)) {
+      Report written = apply.getAsBoolean() ? report : report.unconfirmed();
+      write(ENTRY, written.time(), written.version());
+      last = written;
+      if (head.entry().fields().containsKey(id)) {
+        change(StoreSetup.BROKERS, fields -> fields.remove(id));
+        isInHead = false;
+      }
+    }
+  }
+
+  /// Call it if the store refuses what a [#report] needs. It writes if no report is in force.
+  void reportInHead(StoredList.Head head) throws IOException {
+    Instant now = clock.instant();
+    Report before = last;
+    if (name != null
+        && head.content().hasPages()
+        && (before == null || !isRecent(before.time(), now))
+        && parse(head.entry().fields()).stream()
+            .noneMatch(each -> each.id().equals(id) && isRecent(each.reported(), now))) {
+      isInHead = true;
+      write(StoreSetup.BROKERS, now, 0);
+    }
+  }
+
+  private void write(String entry, Instant now, long version) throws IOException {
+    change(
+        entry,
+        fields -> {
+          String own = name;
+          fields.compute(id, (_, _) -> own == null ? null : textOf(own, now, version));
+          limit(fields);
+        });
+  }
+
+  private static String textOf(String name, Instant reported, long version) {
+    return name + " " + reported.truncatedTo(ChronoUnit.SECONDS) + " " + version;
+  }
+
+  private boolean isDue(Report report) {
+    Report before = last;
+    return before == null
+        || report.revocations() != before.revocations()
+        || report.version() < before.version() // a restore
+        || !isRecent(before.time(), report.time());
+  }
+
+  private static boolean isRecent(Instant reported, Instant now) {
+    return Duration.between(reported, now).abs().compareTo(INTERVAL) < 0;
+  }
+
+  private void limit(Map<String, String> fields) {
+    List<Bridge> all = parse(fields);
+    if (all.size() > MAX_BRIDGES) {
+      List<Bridge> oldest =
+          all.stream()
+              .filter(each -> !each.id().equals(id) && !each.id().equals(OVERFLOW_ID))
+              .skip(MAX_BRIDGES - 2)
+              .toList();
+      oldest.forEach(each -> fields.remove(each.id()));
+      fields.put(OVERFLOW_ID, textOf(OVERFLOW_NAME, oldest.getFirst().reported(), 0));
+    }
+  }
+
+  /// The latest report comes first.
+  List<Bridge> read() throws IOException {
+    return store.run(
+        _ -> {
+          // The head first, because a bridge leaves it after its report in the other entry.
+          List<Bridge> inHead = parse(store.read(StoreSetup.BROKERS).fields());
+          Map<String, Bridge> byId = new LinkedHashMap<>();
+          Stream.concat(parse(store.read(ENTRY).fields()).stream(), inHead.stream())
+              .sorted(Comparator.comparing(Bridge::reported).reversed())
+              .forEach(bridge -> byId.putIfAbsent(bridge.id(), bridge));
+          return List.copyOf(byId.values());
+        });
+  }
+
+  private static List<Bridge> parse(Map<String, String> fields) {
+    return fields.entrySet().stream()
+        .filter(field -> field.getKey().matches("[0-9a-f-]{36}"))
+        .map(field -> parse(field.getKey(), field.getValue()))
+        .sorted(Comparator.comparing(Bridge::reported).reversed())
+        .toList();
+  }
+
+  private static Bridge parse(String id, String text) {
+    String[] words = text.split(" ", -1);
+    try {
+      return new Bridge(id, words[0], Instant.parse(words[1]), Long.parseLong(words[2]));
+    } catch (DateTimeException | NumberFormatException | IndexOutOfBoundsException _) {
+      return new Bridge(id, id, Instant.EPOCH, 0); // it has confirmed nothing
+    }
+  }
+
+  private void change(String entry, Consumer<Map<String, String>> editor) throws IOException {
+    store.run(
+        writer -> {
+          Entry before = store.read(entry);
+          Map<String, String> fields = new HashMap<>(before.fields());
+          editor.accept(fields);
+          return writer.write(entry, fields, before.version()) ? fields : null;
+        });
+  }
+}

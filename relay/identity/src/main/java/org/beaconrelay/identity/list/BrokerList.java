@@ -1,0 +1,149 @@
+package org.beaconrelay.identity.list;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.beaconrelay.identity.BridgeIdentity;
+import org.beaconrelay.identity.InvitedBroker;
+
+/// The brokers in one entry of a store: in its [ListHead], or in a [ListPage].
+///
+/// @param infoHash of the bridge CA that has invited them
+/// @param relay how they reach the relay
+/// @param brokers by their ids
+/// @param others the remaining fields of the entry, also those of a later version
+record BrokerList(
+    String infoHash, String relay, Map<String, InvitedBroker> brokers, Map<String, String> others) {
+  /// What Consul takes as storage of a secret store. Raft takes twice as much.
+  static final int MAX_BYTES = 512 << 10;
+
+  /// What a record needs besides its name, services and login, with all that can be added to it
+  /// later. So a full list never prevents a renewal or a revocation.
+  private static final int RECORD_BYTES = 340;
+
+  private static final int OTHER_BYTES = 16 << 10;
+
+  /// OpenBao takes 1,000 strings in a request by default, and the first format has two for each.
+  private static final int MANY_BROKERS = 400;
+
+  static final String INFO_HASH = "info_hash";
+  private static final String RELAY = "relay";
+
+  BrokerList {
+    brokers = Map.copyOf(brokers);
+    others = Map.copyOf(others);
+  }
+
+  BrokerList(String infoHash, String relay, Map<String, InvitedBroker> brokers) {
+    this(infoHash, relay, brokers, Map.of());
+  }
+
+  /// @throws IOException if it is damaged
+  static BrokerList parse(Map<String, String> fields) throws IOException {
+    Map<String, InvitedBroker> brokers = new HashMap<>();
+    Map<String, String> others = new HashMap<>();
+    for (Map.Entry<String, String> field : fields.entrySet()) {
+      if (BridgeIdentity.ID.matcher(field.getKey()).matches()) {
+        brokers.put(field.getKey(), InvitedBroker.parse(field.getKey(), field.getValue()));
+      } else {
+        others.put(field.getKey(), field.getValue());
+      }
+    }
+    others.keySet().removeAll(Set.of(INFO_HASH, RELAY));
+    return new BrokerList(
+        fields.getOrDefault(INFO_HASH, ""), fields.getOrDefault(RELAY, ""), brokers, others);
+  }
+
+  Map<String, String> toFields() {
+    Map<String, String> fields = new HashMap<>(others);
+    fields.putAll(Map.of(INFO_HASH, infoHash, RELAY, relay));
+    brokers.forEach((id, broker) -> fields.put(id, broker.toText()));
+    return fields;
+  }
+
+  BrokerList withRelay(String text) {
+    return new BrokerList(infoHash, text, brokers, others);
+  }
+
+  /// A copy with other brokers.
+  BrokerList edit(Consumer<Map<String, InvitedBroker>> editor) {
+    Map<String, InvitedBroker> next = new HashMap<>(brokers);
+    editor.accept(next);
+    return new BrokerList(infoHash, relay, next, others);
+  }
+
+  BrokerList with(InvitedBroker broker) {
+    return edit(next -> next.put(broker.id(), broker));
+  }
+
+  BrokerList without(Predicate<InvitedBroker> goes) {
+    return edit(next -> next.values().removeIf(goes));
+  }
+
+  BrokerList map(UnaryOperator<InvitedBroker> change) {
+    return edit(next -> next.replaceAll((_, broker) -> change.apply(broker)));
+  }
+
+  List<InvitedBroker> named(String name) {
+    return brokers.values().stream().filter(broker -> broker.name().equals(name)).toList();
+  }
+
+  boolean locksOutAnyOf(BrokerList earlier) {
+    return earlier.brokers.values().stream()
+        .filter(broker -> broker.denied() == null)
+        .anyMatch(broker -> brokers.getOrDefault(broker.id(), broker).denied() != null);
+  }
+
+  /// Adds each broker in place of those of its name, unless one of them is active.
+  BrokerList withNew(Collection<InvitedBroker> invited, Instant now) {
+    Map<String, List<InvitedBroker>> byName =
+        brokers.values().stream().collect(Collectors.groupingBy(InvitedBroker::name));
+    return edit(
+        next -> {
+          for (InvitedBroker broker : invited) {
+            List<InvitedBroker> earlier = byName.getOrDefault(broker.name(), List.of());
+            if (earlier.stream().noneMatch(other -> other.isActive(now))) {
+              earlier.forEach(other -> next.remove(other.id()));
+              next.put(broker.id(), broker.after(earlier));
+            }
+          }
+        });
+  }
+
+  /// Drops the brokers without access if the list is too large. Bridges deny unknown ones too.
+  ///
+  /// @param advice what to do if that is not enough
+  /// @throws IOException if that is not enough
+  BrokerList withinLimit(Instant now, String advice) throws IOException {
+    BrokerList list = bytes() <= MAX_BYTES ? this : without(broker -> !broker.isActive(now));
+    if (list.bytes() > MAX_BYTES) {
+      throw new IOException(
+          "the list of brokers would have more than %d KiB in one entry. %s"
+              .formatted(MAX_BYTES >> 10, advice));
+    }
+    return list;
+  }
+
+  /// Whether a store may soon refuse it in the first format.
+  boolean isNearlyFull() {
+    return brokers.size() >= MANY_BROKERS || bytes() > MAX_BYTES / 5 * 4;
+  }
+
+  private long bytes() {
+    long bytes = OTHER_BYTES;
+    for (InvitedBroker broker : brokers.values()) {
+      bytes += RECORD_BYTES + broker.name().length() + String.join(",", broker.services()).length();
+      bytes += Objects.toString(broker.login(), "").length();
+    }
+    return bytes;
+  }
+}

@@ -1,0 +1,95 @@
+package org.beaconrelay.identity.list;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.zip.CRC32;
+import org.beaconrelay.endpoint.pki.Sha256;
+import org.beaconrelay.identity.BridgeIdentity;
+import org.beaconrelay.identity.InvitedBroker;
+
+/// The entries `pages/00` to `pages/31` of the second format. A broker's page follows from its
+/// name, so one check-and-set keeps names unique.
+///
+/// All records of a page are one field, because a store's audit log has a hash for each field, and
+/// OpenBao limits their number. A record begins with its id, and ends with an empty line.
+final class ListPage {
+  static final int COUNT = 32;
+
+  static final String FULL_ADVICE =
+      "Revoke those that are not needed, or let several share a reusable invitation";
+
+  private static final String BROKERS = "brokers";
+  private static final int DIGEST_CHARS = 16;
+
+  private ListPage() {}
+
+  static int of(String name) {
+    CRC32 sum = new CRC32();
+    sum.update(name.getBytes(UTF_8));
+    return (int) (sum.getValue() % COUNT);
+  }
+
+  static int of(InvitedBroker broker) {
+    return of(broker.name());
+  }
+
+  static String entryOf(int page) {
+    return String.format(Locale.ROOT, "pages/%02d", page);
+  }
+
+  /// @throws IOException if it is damaged
+  static BrokerList parse(int page, Map<String, String> fields) throws IOException {
+    Map<String, String> others = new HashMap<>(fields);
+    String text = others.remove(BROKERS);
+    String infoHash = others.remove(BrokerList.INFO_HASH);
+    if (text == null || infoHash == null) {
+      throw damaged(page);
+    }
+    Map<String, InvitedBroker> brokers = new HashMap<>();
+    for (String record : text.isEmpty() ? new String[0] : text.split("\n\n")) {
+      String[] parts = record.split("\n", 2);
+      if (parts.length < 2 || !BridgeIdentity.ID.matcher(parts[0]).matches()) {
+        throw damaged(page);
+      }
+      InvitedBroker broker = InvitedBroker.parse(parts[0], parts[1]);
+      if (of(broker) != page) { // no revocation would find it
+        throw damaged(page);
+      }
+      brokers.put(broker.id(), broker);
+    }
+    return new BrokerList(infoHash, "", brokers, others);
+  }
+
+  private static IOException damaged(int page) {
+    return new IOException(
+        "the entry `%s` is damaged. Restore an earlier version of it".formatted(entryOf(page)));
+  }
+
+  static Map<String, String> toFields(BrokerList page) {
+    StringBuilder text = new StringBuilder();
+    new TreeMap<>(page.brokers())
+        .forEach((id, broker) -> text.append(id).append('\n').append(broker.toText()).append('\n'));
+    Map<String, String> fields = new HashMap<>(page.others());
+    fields.putAll(Map.of(BrokerList.INFO_HASH, page.infoHash(), BROKERS, text.toString()));
+    return fields;
+  }
+
+  /// Changes with what every bridge has to learn at once: who is invited, until when, and who is
+  /// locked out. A renewal does not change it.
+  static String digestOf(BrokerList page) {
+    StringBuilder text = new StringBuilder();
+    new TreeMap<>(page.brokers())
+        .forEach(
+            (id, broker) ->
+                text.append(id)
+                    .append(broker.denied() == null ? '+' : '-')
+                    .append(broker.invitedUntil().getEpochSecond())
+                    .append('\n'));
+    return Sha256.hex(text.toString().getBytes(UTF_8)).substring(0, DIGEST_CHARS);
+  }
+}

@@ -1,0 +1,72 @@
+package org.beaconrelay.identity.list;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.beaconrelay.endpoint.net.TokenBucket;
+import org.beaconrelay.identity.InvitedBroker;
+
+/// Collects when brokers were seen, until that is written to a store.
+///
+/// **Thread:** any; blocks to write.
+final class SeenTimes {
+  /// The store audits each request, so a broker that was seen is not written more often.
+  private static final Duration BROKER_INTERVAL = Duration.ofHours(1);
+
+  /// In a fleet, some broker of a page is always due. This keeps the number of writes constant.
+  private static final Duration PAGE_INTERVAL = Duration.ofMinutes(30);
+
+  private record Page(Map<String, Instant> unwritten, TokenBucket writes) {}
+
+  private final StoredList list;
+  private final List<Page> pages =
+      Stream.generate(() -> new Page(new ConcurrentHashMap<>(), new TokenBucket(2, PAGE_INTERVAL)))
+          .limit(ListPage.COUNT)
+          .toList();
+
+  SeenTimes(StoredList list) {
+    this.list = list;
+  }
+
+  void add(InvitedBroker broker, Instant minute) {
+    if (isDue(broker, minute)) {
+      pages.get(ListPage.of(broker)).unwritten().put(broker.id(), minute);
+    }
+  }
+
+  private static boolean isDue(InvitedBroker broker, Instant minute) {
+    return broker.seen() == null || !minute.isBefore(broker.seen().plus(BROKER_INTERVAL));
+  }
+
+  /// For the first format. It reads the head even if there is nothing to write.
+  void writeToHead() throws IOException {
+    Map<String, Instant> seen = new HashMap<>();
+    pages.forEach(page -> seen.putAll(page.unwritten()));
+    list.changeHead(head -> head.with(apply(seen, head.list())));
+    pages.forEach(page -> page.unwritten().entrySet().removeIf(seen.entrySet()::contains));
+  }
+
+  /// Does nothing if the page was written too recently.
+  void writeToPage(int number, Instant now) throws IOException {
+    Page page = pages.get(number);
+    if (!page.unwritten().isEmpty() && page.writes().delay(now).isZero()) {
+      Map<String, Instant> seen = Map.copyOf(page.unwritten());
+      list.changePage(number, brokers -> apply(seen, brokers));
+      page.writes().take(now);
+      seen.forEach(page.unwritten()::remove);
+    }
+  }
+
+  private static BrokerList apply(Map<String, Instant> seen, BrokerList brokers) {
+    return brokers.map(
+        broker -> {
+          Instant minute = seen.get(broker.id());
+          return minute != null && isDue(broker, minute) ? broker.withSeen(minute) : broker;
+        });
+  }
+}

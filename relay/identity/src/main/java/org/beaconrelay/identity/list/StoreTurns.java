@@ -1,0 +1,119 @@
+package org.beaconrelay.identity.list;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.ReentrantLock;
+import org.beaconrelay.endpoint.machine.Backoff;
+import org.beaconrelay.endpoint.net.Waits;
+import org.beaconrelay.identity.list.VersionedEntries.Entry;
+import org.jspecify.annotations.Nullable;
+
+/// Lets the threads of a process use a store in turns, so that an old answer never replaces a newer
+/// one. It repeats a change until no other process has come between its read and its write.
+///
+/// **Thread:** any; blocks.
+final class StoreTurns {
+  interface Writer {
+    /// @return false if the attempt has to be repeated
+    boolean write(String name, Map<String, String> fields, long version) throws IOException;
+  }
+
+  interface Attempt<T> {
+    /// @return null to be called again
+    @Nullable T run(Writer writer) throws IOException;
+  }
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(10);
+  private static final Duration MAX_PAUSE = Duration.ofMillis(500);
+
+  private final VersionedEntries store;
+  private final ReentrantLock turn = new ReentrantLock(true);
+
+  StoreTurns(VersionedEntries store) {
+    this.store = store;
+  }
+
+  /// A write without an answer may have happened, so the first such failure is repeated too.
+  private final class TolerantWriter implements Writer {
+    private boolean hasFailed;
+
+    @Override
+    public boolean write(String name, Map<String, String> fields, long version) throws IOException {
+      try {
+        return store.write(name, fields, version);
+      } catch (IOException e) {
+        if (hasFailed) {
+          throw e;
+        }
+        hasFailed = true;
+        return false;
+      }
+    }
+  }
+
+  <T> T run(Attempt<T> attempt) throws IOException {
+    long endNs = System.nanoTime() + TIMEOUT.toNanos();
+    Writer writer = new TolerantWriter();
+    // With jitter, or two writers would meet again.
+    Backoff backoff = new Backoff(ThreadLocalRandom.current(), FIRST_PAUSE, MAX_PAUSE);
+    while (true) {
+      takeTurn();
+      try {
+        T result = attempt.run(writer);
+        if (result != null) {
+          return result;
+        }
+      } finally {
+        turn.unlock();
+      }
+      if (System.nanoTime() - endNs > 0) {
+        throw new IOException(
+            "others keep changing the list of brokers, or a standby of the store lags. Try again");
+      }
+      pause(backoff.afterFailure());
+    }
+  }
+
+  /// @throws IOException if it is missing
+  Entry read(String name) throws IOException {
+    return require(name, store.read(name));
+  }
+
+  /// See [VersionedEntries#readLatest].
+  VersionedEntries.Copy readLatest(String name) throws IOException {
+    return store.readLatest(name);
+  }
+
+  /// See [VersionedEntries#confirm].
+  boolean confirm(String name, Entry copy) throws IOException {
+    return store.confirm(name, copy);
+  }
+
+  static Entry require(String name, @Nullable Entry entry) throws IOException {
+    if (entry == null) {
+      throw new IOException(
+          "the entry `%s` is missing. Restore it if it was deleted, or repeat the `beacon store` command that has failed"
+              .formatted(name));
+    }
+    return entry;
+  }
+
+  /// See [VersionedEntries#read(String, long)].
+  @Nullable Entry read(String name, long version) throws IOException {
+    return store.read(name, version);
+  }
+
+  private void takeTurn() throws IOException {
+    Waits.lock(turn, TIMEOUT, "the store answers too slowly");
+  }
+
+  static void pause(Duration time) throws InterruptedIOException {
+    if (time.isPositive() && !Waits.sleep(time)) {
+      throw new InterruptedIOException();
+    }
+  }
+}

@@ -1,0 +1,426 @@
+package org.beaconrelay.identity.list;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.beaconrelay.endpoint.pki.PkiException;
+import org.beaconrelay.endpoint.text.Messages;
+import org.beaconrelay.endpoint.tunnel.DenyReason;
+import org.beaconrelay.identity.BridgeIdentity;
+import org.beaconrelay.identity.InvitedBroker;
+import org.beaconrelay.identity.RefusedException;
+import org.beaconrelay.identity.list.BridgeRegister.Bridge;
+import org.jspecify.annotations.Nullable;
+
+/// The identity of a bridge in a secret store: see [StoreSetup].
+///
+/// It decides from the list of brokers that it has read last, so a store that is sealed or gone
+/// ends no connection, unless that list has a maximum age. Each change reads its entry again, and
+/// is written only if nobody else came first.
+///
+/// **Thread:** any; blocks, but not to look up a broker that it has known before.
+public final class StoredIdentity extends BridgeIdentity {
+
+  /// Limits the reads that unknown brokers can cause.
+  private static final long LOOKUP_INTERVAL_NS = 250_000_000;
+
+  /// After this time, a refresh leaves further pages to the next one, which must not be late.
+  private static final long UPKEEP_NS = 2_000_000_000;
+
+  private static final String UPGRADE_ADVICE =
+      "`beacon store upgrade` makes room for 40,000 brokers";
+
+  private final StoreTurns store;
+  private final Duration maxAge;
+  private final StoredList list;
+  private final RecordChanges changes;
+  private final SeenTimes seen;
+  private final BridgeRegister bridges;
+
+  private volatile long lookupNs = System.nanoTime() - LOOKUP_INTERVAL_NS;
+  private volatile int upkeepPage;
+
+  /// The version of the head with the latest revocation by this process.
+  private volatile long revokedVersion;
+
+  private StoredIdentity(VersionedEntries entries, InstantSource clock, Duration maxAge)
+      throws IOException, PkiException {
+    super(StoreSetup.readKey(entries), clock);
+    this.store = new StoreTurns(entries);
+    this.maxAge = maxAge;
+    this.list = new StoredList(store, infoHash(), revocations, clock, this::onRead);
+    this.changes = new RecordChanges(list, clock);
+    this.seen = new SeenTimes(list);
+    this.bridges = new BridgeRegister(store, clock);
+  }
+
+  /// Reads the identity. It never creates one: a wrong mount looks like an empty store.
+  public static StoredIdentity open(VersionedEntries store, InstantSource clock)
+      throws IOException {
+    return open(store, clock, Duration.ZERO);
+  }
+
+  /// @param maxAge see [#isTooOld]; zero for no limit
+  public static StoredIdentity open(VersionedEntries store, InstantSource clock, Duration maxAge)
+      throws IOException {
+    StoredIdentity identity = openUnread(store, clock, maxAge);
+    identity.list.read();
+    return identity;
+  }
+
+  /// For a command that only reads, and whose token may allow no more. See [#isVouchedFor].
+  public static StoredIdentity openToRead(VersionedEntries store, InstantSource clock)
+      throws IOException {
+    StoredIdentity identity = openUnread(store, clock, Duration.ZERO);
+    identity.list.readAnyCopy();
+    return identity;
+  }
+
+  @Override
+  public boolean isVouchedFor() {
+    return list.isVouchedFor();
+  }
+
+  /// For [#revoke] and what follows it. That needs one page, and reading all can take seconds.
+  public static StoredIdentity openToRevoke(VersionedEntries store, InstantSource clock)
+      throws IOException {
+    StoredIdentity identity = openUnread(store, clock, Duration.ZERO);
+    identity.list.readOnlyHead();
+    return identity;
+  }
+
+  private static StoredIdentity openUnread(
+      VersionedEntries store, InstantSource clock, Duration maxAge) throws IOException {
+    try {
+      return new StoredIdentity(store, clock, maxAge);
+    } catch (PkiException e) {
+      throw new IOException("the entry `key` " + e.problem(), e);
+    }
+  }
+
+  /// Reads the list as a bridge does, but not the key. It may write the head again, unchanged.
+  ///
+  /// @return the number of brokers in it
+  public static int countBrokers(VersionedEntries entries) throws IOException {
+    StoreTurns store = new StoreTurns(entries);
+    ListHead head =
+        store.run(
+            _ -> {
+              VersionedEntries.Copy copy = store.readLatest(StoreSetup.BROKERS);
+              VersionedEntries.Entry entry = StoreTurns.require(StoreSetup.BROKERS, copy.entry());
+              ListHead content = ListHead.parse(entry);
+              return copy.isLatest() || store.confirm(StoreSetup.BROKERS, entry) ? content : null;
+            });
+    Set<String> ids = new HashSet<>(head.list().brokers().keySet());
+    for (int page = 0; page < head.stamps().size(); page++) {
+      ids.addAll(
+          ListPage.parse(page, store.read(ListPage.entryOf(page)).fields()).brokers().keySet());
+    }
+    return ids.size();
+  }
+
+  @Override
+  public boolean hasPages() {
+    return list.head().content().hasPages();
+  }
+
+  @Override
+  public boolean isNearlyFull() {
+    return !hasPages() && list.head().list().isNearlyFull();
+  }
+
+  /// Whether a later version has changed the format. Then no broker is served.
+  boolean hasLaterFormat() {
+    return list.hasLaterFormat();
+  }
+
+  BridgeRegister bridges() {
+    return bridges;
+  }
+
+  @Override
+  public void register(String hostAndProcess, BooleanSupplier apply) {
+    bridges.join(hostAndProcess, apply);
+  }
+
+  @Override
+  public void unregister() throws IOException {
+    bridges.leave();
+  }
+
+  @Override
+  protected String needOfLogins() {
+    return "format 2 of the store: see beacon store upgrade --help";
+  }
+
+  /// Also writes which brokers were seen, and the report of a bridge that has called [#register].
+  @Override
+  public Collection<InvitedBroker> refresh() throws IOException {
+    long begunNs = System.nanoTime();
+    if (!hasPages()) {
+      seen.writeToHead(); // also reads the list, and writes back what it has lost
+      if (!hasPages()) {
+        return list.known.all();
+      }
+    }
+    try {
+      refreshPages(begunNs);
+    } catch (RefusedException e) {
+      bridges.reportInHead(list.head());
+      throw e;
+    }
+    return list.known.all();
+  }
+
+  private void refreshPages(long begunNs) throws IOException {
+    StoredList.Head head = list.read();
+    try {
+      list.mendStamps(); // first, or the report could confirm a revocation that is missing here
+      bridges.report(head);
+    } finally { // a policy without the register must not keep revocations from being written back
+      keepUp(begunNs);
+    }
+  }
+
+  private void keepUp(long begunNs) throws IOException {
+    if (list.head().lacksRevocations() || list.head().content().isStripped()) {
+      list.changeHead(head -> head);
+    }
+    list.checkNames();
+    for (int left = ListPage.COUNT; left > 0 && hasPages(); left--) {
+      int page = (upkeepPage + 1) % ListPage.COUNT;
+      upkeepPage = page;
+      seen.writeToPage(page, clock.instant());
+      if (list.lacksRevocations(page) || list.mayLackRenewal(page) || list.isRereadDue(page)) {
+        list.changePage(page, brokers -> brokers);
+      }
+      if (System.nanoTime() - begunNs > UPKEEP_NS) {
+        return;
+      }
+    }
+  }
+
+  @Override
+  public boolean isTooOld() {
+    return hasLaterFormat() || (maxAge.isPositive() && age().compareTo(maxAge) > 0);
+  }
+
+  @Override
+  protected boolean isTooOldFor(InvitedBroker broker) {
+    return isTooOld() || list.refused.isSuspended(broker);
+  }
+
+  /// Whether some brokers are not served because the store refuses their page.
+  boolean hasSuspendedPages() {
+    return list.refused.hasSuspended();
+  }
+
+  @Override
+  protected boolean isRefusal(IOException failure) {
+    return !(failure instanceof StoreOutageException);
+  }
+
+  @Override
+  protected String effectOfOldList() {
+    if (isTooOld()) {
+      return "no broker is served" + (hasLaterFormat() ? "" : " (--store-max-age)");
+    }
+    return hasSuspendedPages()
+        ? "the brokers of changed pages are not served"
+        : super.effectOfOldList();
+  }
+
+  @Override
+  protected String explainFailedRead(String why) {
+    String start = why + ". This bridge learns of no revocation, and issues no certificates. ";
+    if (isTooOld()) {
+      return start
+          + (hasLaterFormat()
+              ? "It serves no broker"
+              : "Its list is older than --store-max-age, so it serves no broker");
+    }
+    return hasSuspendedPages()
+        ? why
+            + ". This bridge may have missed a revocation, so it serves no broker of a changed page"
+        : start + "It goes on with the list of brokers that it has read last";
+  }
+
+  @Override
+  public Duration revocationTime() {
+    return REVOCATION_TIME;
+  }
+
+  @Override
+  public long withdrawals() {
+    return list.known.withdrawals() + list.refused.suspensions();
+  }
+
+  // ---- reading
+
+  @Override
+  public String readRelay() {
+    return list.head().list().relay();
+  }
+
+  @Override
+  public List<InvitedBroker> all() {
+    return list.known.all().stream().sorted(Comparator.comparing(InvitedBroker::name)).toList();
+  }
+
+  /// A broker that is unknown may have been invited since the last read.
+  @Override
+  public @Nullable InvitedBroker find(String id) throws IOException {
+    if (ID.matcher(id).matches() && !list.known.wasKnown(id)) {
+      long askedNs = System.nanoTime();
+      StoreTurns.pause(Duration.ofNanos(lookupNs + LOOKUP_INTERVAL_NS - askedNs));
+      store.run(
+          _ -> {
+            if (!list.known.wasKnown(id) && age().toNanos() > System.nanoTime() - askedNs) {
+              lookupNs = System.nanoTime();
+              list.read();
+            }
+            return id;
+          });
+    }
+    InvitedBroker broker = list.known.find(id);
+    if (broker != null) {
+      list.onAsked(broker);
+    }
+    return broker;
+  }
+
+  // ---- changing
+
+  @Override
+  protected void writeRelay(String text, Predicate<String> replaces) throws IOException {
+    list.changeHead(
+        head -> replaces.test(head.list().relay()) ? head.with(head.list().withRelay(text)) : head);
+  }
+
+  @Override
+  public void add(List<InvitedBroker> brokers, Consumer<InvitedBroker> onAdded) throws IOException {
+    Instant now = clock.instant();
+    StoredList.Head after =
+        list.changeHead(
+            head ->
+                head.hasPages()
+                    ? head
+                    : head.with(
+                        head.list().withNew(brokers, now).withinLimit(now, UPGRADE_ADVICE)));
+    if (!after.content().hasPages()) {
+      tell(brokers, after.list(), onAdded);
+      return;
+    }
+    // Only the page decides whether a name is free.
+    Set<String> names = brokers.stream().map(InvitedBroker::name).collect(Collectors.toSet());
+    list.moveToPages(broker -> names.contains(broker.name()));
+    Map<Integer, List<InvitedBroker>> byPage =
+        brokers.stream()
+            .collect(Collectors.groupingBy(ListPage::of, TreeMap::new, Collectors.toList()));
+    for (Map.Entry<Integer, List<InvitedBroker>> part : byPage.entrySet()) {
+      list.changePage(
+          part.getKey(),
+          before -> before.withNew(part.getValue(), now).withinLimit(now, ListPage.FULL_ADVICE),
+          page -> tell(part.getValue(), page, onAdded));
+    }
+  }
+
+  private static void tell(
+      List<InvitedBroker> wanted, BrokerList saved, Consumer<InvitedBroker> onAdded) {
+    wanted.stream().filter(broker -> saved.brokers().containsKey(broker.id())).forEach(onAdded);
+  }
+
+  @Override
+  public @Nullable InvitedBroker change(String id, UnaryOperator<InvitedBroker> change)
+      throws IOException {
+    return changes.apply(id, change);
+  }
+
+  @Override
+  public void recordSeen(String id, Instant minute) {
+    InvitedBroker broker = list.known.find(id);
+    if (broker != null) {
+      seen.add(broker, minute);
+    }
+  }
+
+  // ---- revoking
+
+  /// In both formats, that is one write of the head, where bridges find it with their next request.
+  @Override
+  public boolean revoke(String name) throws IOException {
+    AtomicBoolean isFound = new AtomicBoolean();
+    StoredList.Head after =
+        list.changeHead(
+            head -> {
+              List<InvitedBroker> named = new ArrayList<>();
+              if (head.hasPages()) { // a mere read could return a page without the latest broker
+                named.addAll(list.changePage(ListPage.of(name), page -> page).named(name));
+              }
+              named.addAll(head.list().named(name)); // last, because these count
+              isFound.set(!named.isEmpty());
+              BrokerList revoked =
+                  head.list()
+                      .edit(
+                          brokers ->
+                              named.forEach(
+                                  each ->
+                                      brokers.put(each.id(), each.withDenied(DenyReason.REVOKED))));
+              return head.hasPages() && isFound.get()
+                  ? head.with(revoked).withRevocation()
+                  : head.with(revoked);
+            });
+    revokedVersion = after.entry().version();
+    return isFound.get();
+  }
+
+  @Override
+  public boolean awaitRevocation(String name, Duration atMost, Messages messages) {
+    if (hasPages()) {
+      return new RevocationWait(this, name, messages).run(atMost);
+    }
+    messages.inform(
+        ("broker %s is revoked in the store. Each bridge that can read the store ends its"
+                + " connections within %d seconds. This command cannot see whether they can:"
+                + " `beacon status` at each bridge tells")
+            .formatted(name, revocationTime().toSeconds()));
+    return true;
+  }
+
+  /// @param awaited have not confirmed yet
+  /// @param silent have not confirmed, and have missed their hourly report
+  record Confirmations(List<Bridge> confirmed, List<Bridge> awaited, List<Bridge> silent) {}
+
+  /// For the second format: reads which bridges have confirmed the last [#revoke] of this object.
+  Confirmations readConfirmations() throws IOException {
+    Confirmations all = new Confirmations(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    for (Bridge bridge : bridges.read()) {
+      if (bridge.version() >= revokedVersion) {
+        all.confirmed().add(bridge);
+      } else {
+        (bridge.isSilent(clock.instant()) ? all.silent() : all.awaited()).add(bridge);
+      }
+    }
+    return all;
+  }
+
+  /// Moves revoked brokers to their pages, so that the head stays small.
+  void fileRevocations() throws IOException {
+    list.moveToPages(broker -> broker.denied() != null);
+  }
+}

@@ -1,0 +1,104 @@
+package org.beaconrelay.identity.store;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.beaconrelay.identity.invitation.BrokerMembership;
+import org.beaconrelay.identity.store.Credential.UnusableException;
+import org.jspecify.annotations.Nullable;
+
+/// The JWT (RFC 7519) in the file of `--token-file`. It gives out only a token that is for this
+/// bridge alone: with the default token of a pod, a bridge could use the API of the cluster.
+///
+/// **Thread:** confined to one at a time; blocks.
+public final class JoinToken implements BrokerMembership.Token {
+  private static final Pattern JWT = Pattern.compile("[\\w-]+\\.([\\w-]+)\\.[\\w-]+");
+  private static final JsonFactory JSON = new JsonFactory();
+
+  private final Credential file;
+  private final String audience;
+
+  public JoinToken(Path file, String audience) {
+    this.file = Credential.ofFile("--token-file", file);
+    this.audience = audience;
+  }
+
+  /// @throws IOException with a message that contains nothing of the token
+  @Override
+  public String read() throws IOException {
+    return readChecked();
+  }
+
+  /// Why [#read] would fail now; null if it would not.
+  public @Nullable String fault() {
+    try {
+      readChecked();
+      return null;
+    } catch (UnusableException e) {
+      return e.problem;
+    }
+  }
+
+  private String readChecked() throws UnusableException {
+    String token = file.read();
+    if (token.length() > MAX_BYTES) {
+      throw problem(
+          "the token has %d bytes, and a bridge takes %d. Let its issuer add fewer claims"
+              .formatted(token.length(), MAX_BYTES));
+    }
+    List<String> audiences = audiencesOf(token);
+    if (audiences == null) {
+      throw problem("the file has no JWT. That is three parts of base64, with dots between them");
+    }
+    if (!audiences.equals(List.of(audience))) {
+      throw problem(
+          "the token is not sent, because %s. Its only audience must be beacon:INFO_HASH, as `beacon invite` has printed it"
+              .formatted(
+                  audiences.contains(audience)
+                      ? "others would accept it too"
+                      : "it is not for this bridge"));
+    }
+    return token;
+  }
+
+  private UnusableException problem(String text) {
+    return new UnusableException(file, text);
+  }
+
+  /// @return null if it is no JWT
+  static @Nullable List<String> audiencesOf(String token) {
+    Matcher parts = JWT.matcher(token);
+    if (!parts.matches()) {
+      return null;
+    }
+    try (JsonParser claims = JSON.createParser(Base64.getUrlDecoder().decode(parts.group(1)))) {
+      return claims.nextToken() == JsonToken.START_OBJECT ? audiencesOf(claims) : null;
+    } catch (IOException | IllegalArgumentException _) {
+      return null; // without the cause, because parsers quote their input
+    }
+  }
+
+  private static List<String> audiencesOf(JsonParser claims) throws IOException {
+    List<String> audiences = new ArrayList<>();
+    while (claims.nextToken() == JsonToken.FIELD_NAME) {
+      boolean isAudience = claims.currentName().equals("aud");
+      if (claims.nextToken() == JsonToken.START_ARRAY && isAudience) {
+        while (claims.nextToken() != JsonToken.END_ARRAY) {
+          audiences.add(claims.getText());
+          claims.skipChildren();
+        }
+      } else if (isAudience) {
+        audiences.add(claims.getText());
+      }
+      claims.skipChildren();
+    }
+    return audiences;
+  }
+}

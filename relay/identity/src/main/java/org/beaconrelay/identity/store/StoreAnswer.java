@@ -1,0 +1,175 @@
+package org.beaconrelay.identity.store;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import org.beaconrelay.endpoint.text.Quoted;
+import org.beaconrelay.identity.RefusedException;
+import org.beaconrelay.identity.list.StoreOutageException;
+
+/// An answer of a secret store.
+///
+/// **Thread:** immutable.
+final class StoreAnswer {
+  static final int OK = 200;
+  static final int NO_CONTENT = 204;
+  static final int REDIRECT = 307;
+  static final int BAD_REQUEST = 400;
+  static final int FORBIDDEN = 403;
+  static final int NOT_FOUND = 404;
+  static final int TOO_MANY_REQUESTS = 429;
+  private static final int SERVER_ERROR = 500;
+  private static final int MAX_ERROR_CHARS = 200;
+  private static final JsonFactory JSON = new JsonFactory();
+
+  final int status;
+
+  /// All values but null, by their JSON pointers (RFC 6901).
+  private final Map<String, String> values;
+
+  private final String error;
+
+  /// Whether the active node has answered this read. False if that is not known.
+  final boolean isLatest;
+
+  /// @param secret the token or JWT of the request, which no message may repeat
+  StoreAnswer(int status, byte[] body, String secret) {
+    this.status = status;
+    this.values = parse(body);
+    String text = text("/errors/0").replace(secret, "(hidden)").replaceAll("\\s+", " ").strip();
+    this.error = Quoted.plain(text.substring(0, Math.min(text.length(), MAX_ERROR_CHARS)));
+    this.isLatest = false;
+  }
+
+  private StoreAnswer(StoreAnswer other) {
+    this.status = other.status;
+    this.values = other.values;
+    this.error = other.error;
+    this.isLatest = true;
+  }
+
+  /// See [#isLatest].
+  StoreAnswer asLatest() {
+    return new StoreAnswer(this);
+  }
+
+  /// A proxy may answer with HTML. The message of the parser is dropped, because it can quote a
+  /// key.
+  private static Map<String, String> parse(byte[] body) {
+    Map<String, String> values = new HashMap<>();
+    try (JsonParser json = JSON.createParser(body)) {
+      for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
+        if (token.isScalarValue() && token != JsonToken.VALUE_NULL) {
+          values.put(json.getParsingContext().pathAsPointer().toString(), json.getText());
+        } else if (token == JsonToken.END_ARRAY) { // tells `{"errors":[]}` from no JSON
+          values.put(json.getParsingContext().pathAsPointer().toString(), "");
+        }
+      }
+      return values;
+    } catch (IOException _) {
+      return Map.of();
+    }
+  }
+
+  /// @return empty if it is missing
+  String text(String pointer) {
+    return values.getOrDefault(pointer, "");
+  }
+
+  long number(String pointer) throws IOException {
+    try {
+      return Long.parseLong(text(pointer));
+    } catch (NumberFormatException _) {
+      throw unexpected();
+    }
+  }
+
+  /// The fields of an object.
+  Map<String, String> fields(String pointer) {
+    Map<String, String> fields = new HashMap<>();
+    values.forEach(
+        (key, value) -> {
+          if (key.startsWith(pointer + "/")) {
+            fields.put(key.substring(pointer.length() + 1), value);
+          }
+        });
+    return fields;
+  }
+
+  boolean isConflict() {
+    return status == BAD_REQUEST && text("/errors/0").contains("check-and-set");
+  }
+
+  /// Whether the KV engine has no such entry. A 404 for a namespace or a mount names its cause.
+  boolean isMissingEntry() {
+    return status == NOT_FOUND && error.isEmpty() && !values.isEmpty();
+  }
+
+  /// For an answer of `sys/health`.
+  boolean isOfActiveNode() {
+    return status == OK
+        && text("/standby").equals("false")
+        && !text("/performance_standby").equals("true");
+  }
+
+  /// For an answer of `sys/health`: whether this is the free edition of Vault, whose standbys
+  /// answer no read themselves. OpenBao has never had this field.
+  boolean isOfStoreThatAlwaysForwards() {
+    return status == OK && text("/enterprise").equals("false");
+  }
+
+  /// Whether a working store has answered, and has accepted the token.
+  boolean isExpected() {
+    return (status == OK && !values.isEmpty()) || status == NO_CONTENT || isConflict();
+  }
+
+  /// Whether another node may do better: this one is sealed, has no leader, or redirects to it.
+  boolean isOfUnfitNode() {
+    return status >= SERVER_ERROR || isRedirect();
+  }
+
+  boolean isRedirect() {
+    return status / 100 == 3;
+  }
+
+  /// Status and error, for a message.
+  String summary() {
+    return "the store answers %d%s".formatted(status, error.isEmpty() ? "" : " (" + error + ")");
+  }
+
+  /// @param refusalAdvice what to do after a 403
+  /// @throws IOException unless the request has succeeded
+  StoreAnswer requireOk(String refusalAdvice) throws IOException {
+    if (status == OK) {
+      return this;
+    }
+    String said = summary();
+    if (status == TOO_MANY_REQUESTS) {
+      throw new StoreOutageException(
+          said + ". Give the mount of the identity a rate limit quota of its own", null);
+    }
+    if (status >= SERVER_ERROR) {
+      throw new StoreOutageException(said, null);
+    }
+    if (status == NOT_FOUND) {
+      throw new IOException(said + ". Check --identity-store, --store-namespace and the mount");
+    }
+    if (status == FORBIDDEN) {
+      throw new RefusedException(said + ". " + refusalAdvice);
+    }
+    throw new IOException(
+        switch (status / 100) {
+          case 2 -> said + ", unlike a KV engine of version 2";
+          case 3 -> said + ", and no token follows a redirect. Give the address of its active node";
+          default -> said;
+        });
+  }
+
+  static IOException unexpected() {
+    return new IOException(
+        "the answer is not one of OpenBao or Vault. Check --identity-store and --store-mount");
+  }
+}

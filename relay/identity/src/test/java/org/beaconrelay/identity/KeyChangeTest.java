@@ -1,0 +1,275 @@
+package org.beaconrelay.identity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.PublicKey;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.Random;
+import org.beaconrelay.endpoint.broker.Broker;
+import org.beaconrelay.endpoint.pki.CertificateAuthority;
+import org.beaconrelay.endpoint.pki.Sha256;
+import org.beaconrelay.endpoint.tls.EndpointIdentity;
+import org.beaconrelay.endpoint.tunnel.DeniedException;
+import org.beaconrelay.endpoint.tunnel.DenyReason;
+import org.beaconrelay.endpoint.tunnel.ServiceOffer;
+import org.beaconrelay.identity.directory.BridgeFolder;
+import org.beaconrelay.identity.invitation.BrokerMembership;
+import org.beaconrelay.identity.invitation.CertificateRequest;
+import org.beaconrelay.identity.invitation.Invitation;
+import org.beaconrelay.identity.invitation.IssuedCertificates;
+import org.beaconrelay.testing.Seeded;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// A broker changes its key at each renewal, so that the bridge notices a copy. Some bridges are of
+/// an earlier version, which locks out every second key.
+///
+/// `-Dbeacon.rounds=1000` tries more histories.
+@ExtendWith(Seeded.class)
+@ParameterizedClass
+@EnumSource(Enrolments.Form.class)
+final class KeyChangeTest {
+  private static final int ROUNDS = Integer.getInteger("beacon.rounds", Seeded.cases(10));
+  private static final int RENEWALS = 10;
+  private static final Duration DAY = Duration.ofDays(1);
+
+  @RegisterExtension private final Enrolments site;
+  @TempDir private Path directory;
+
+  KeyChangeTest(Enrolments.Form form) {
+    site = new Enrolments(form);
+  }
+
+  /// What happens to a request and its answer.
+  private enum Fate {
+    ARRIVE,
+    LOSE_REQUEST,
+    LOSE_ANSWER
+  }
+
+  private static final class LostException extends IOException {
+    private static final long serialVersionUID = 1L;
+  }
+
+  private BrokerMembership open(Path folder, @Nullable Invitation invitation) throws Exception {
+    BrokerMembership broker = BrokerMembership.open(folder, invitation, site.now);
+    broker.keep();
+    return broker;
+  }
+
+  private void renew(BrokerMembership broker, boolean isOldBridge, Fate fate) throws IOException {
+    broker.renew((shown, request) -> certify(shown, request, isOldBridge, fate), () -> site.now);
+  }
+
+  private byte[] certify(
+      EndpointIdentity identity, Broker.Request request, boolean isOldBridge, Fate fate)
+      throws IOException {
+    X509Certificate shown = identity.chain().getFirst();
+    byte[] sent = request.create(isOldBridge ? ServiceOffer.NONE : ServiceOffer.ENROLMENT);
+    if (fate == Fate.LOSE_REQUEST) {
+      throw new LostException();
+    }
+    byte[] answer =
+        isOldBridge ? certifyAsBefore(shown, sent) : site.bridge().certify(shown, sent).answer();
+    if (fate == Fate.LOSE_ANSWER) {
+      throw new LostException();
+    }
+    return answer;
+  }
+
+  /// The rule of earlier versions.
+  private byte[] certifyAsBefore(X509Certificate shown, byte[] request) throws IOException {
+    PublicKey key = Objects.requireNonNull(CertificateRequest.parse(request)).key();
+    String hash = Sha256.hex(key.getEncoded());
+    InvitedBroker broker =
+        site.folder()
+            .change(
+                BridgeFolder.idOf(shown),
+                each ->
+                    each.key().isEmpty() || each.key().equals(hash)
+                        ? each.withCertificate(hash, site.now.plus(Enrolments.LIFETIME))
+                        : each.withDenied(DenyReason.TWO_KEYS));
+    if (broker == null || broker.denied() != null) {
+      throw new DeniedException("a broker", DenyReason.TWO_KEYS);
+    }
+    CertificateAuthority authority = site.folder().authority();
+    Duration lifetime = Enrolments.LIFETIME;
+    return new IssuedCertificates(
+            site.folder().relay(),
+            authority.issueBroker(broker.id(), key, lifetime),
+            authority.issueEnrolment(broker.id(), key, lifetime.plus(InvitedBroker.MAX_ABSENCE)))
+        .toBytes();
+  }
+
+  private static Fate anyFate(Random random) {
+    return Fate.values()[random.nextInt(Fate.values().length)];
+  }
+
+  private static PublicKey keyOf(BrokerMembership broker) {
+    return broker.enrolmentIdentity().chain().getFirst().getPublicKey();
+  }
+
+  @Test
+  void aSingleBrokerIsNeverLockedOut(Random random) throws Exception {
+    for (int round = 0; round < ROUNDS; round++) {
+      Path folder = directory.resolve("broker" + round);
+      Invitation invitation = site.invite("broker" + round);
+      String id = BridgeIdentity.idOf(invitation.certificate());
+      List<InvitedBroker> backups =
+          new ArrayList<>(List.of(Objects.requireNonNull(site.folder().find(id))));
+      // An earlier version cannot tell that the list is from a backup.
+      boolean hasOldBridges = random.nextBoolean();
+      BrokerMembership broker = open(folder, invitation);
+      for (int i = 0; i < RENEWALS; i++) {
+        try {
+          renew(broker, hasOldBridges && random.nextBoolean(), anyFate(random));
+        } catch (DeniedException e) {
+          throw e;
+        } catch (IOException e) {
+          // Lost, or the bridge is too old to continue: it tries again.
+        }
+        backups.add(site.folder().find(id));
+        if (!hasOldBridges && random.nextInt(3) == 0) {
+          site.restore(backups.get(random.nextInt(backups.size())));
+        }
+        if (random.nextBoolean()) {
+          broker = open(folder, invitation); // it crashed
+        }
+        site.pass(Duration.ofMinutes(1 + random.nextInt(5)));
+      }
+      renew(broker, false, Fate.ARRIVE);
+      X509Certificate certificate = broker.identity(site.now).chain().getFirst();
+      assertThat(site.bridge().admit(certificate).name()).isEqualTo("broker" + round);
+    }
+  }
+
+  @Test
+  void aCopyIsNoticedWhenBothHaveRenewedTwice(Random random) throws Exception {
+    for (int round = 0; round < ROUNDS; round++) {
+      Path folder = directory.resolve("broker" + round);
+      BrokerMembership original = open(folder, site.invite("broker" + round));
+      renew(original, false, Fate.ARRIVE);
+      if (random.nextBoolean()) {
+        assertThatThrownBy(() -> renew(original, false, anyLoss(random)))
+            .isInstanceOf(LostException.class);
+      }
+      Path copied = Files.createDirectory(directory.resolve("copy" + round));
+      Files.copy(folder.resolve("broker"), copied.resolve("broker"));
+      List<BrokerMembership> both = List.of(original, open(copied, null));
+      assertThatThrownBy(() -> renewBothTwice(both, random))
+          .isInstanceOfSatisfying(
+              DeniedException.class, e -> assertThat(e.reason()).isEqualTo(DenyReason.TWO_KEYS));
+      for (BrokerMembership each : both) {
+        assertThatThrownBy(() -> renew(each, false, Fate.ARRIVE))
+            .isInstanceOf(DeniedException.class);
+      }
+    }
+  }
+
+  private static Fate anyLoss(Random random) {
+    return random.nextBoolean() ? Fate.LOSE_REQUEST : Fate.LOSE_ANSWER;
+  }
+
+  private void renewBothTwice(List<BrokerMembership> both, Random random) throws IOException {
+    int[] renewals = new int[2];
+    while (renewals[0] < 2 || renewals[1] < 2) {
+      int next = random.nextInt(2);
+      site.pass(DAY);
+      try {
+        renew(both.get(next), false, anyFate(random));
+        renewals[next]++;
+      } catch (LostException e) {
+        // It tries again.
+      }
+    }
+  }
+
+  @Test
+  void asksAnOldBridgeOnlyForTheKeyThatItKnows() throws Exception {
+    BrokerMembership broker = open(directory, site.invite("broker"));
+    renew(broker, true, Fate.ARRIVE);
+    PublicKey first = keyOf(broker);
+    renew(broker, true, Fate.ARRIVE);
+    assertThat(keyOf(broker)).isEqualTo(first);
+
+    assertThatThrownBy(() -> renew(broker, false, Fate.LOSE_ANSWER))
+        .isInstanceOf(LostException.class);
+    assertThatThrownBy(() -> renew(broker, true, Fate.ARRIVE))
+        .hasMessageContaining("this bridge is too old to continue");
+    renew(broker, false, Fate.ARRIVE);
+    assertThat(keyOf(broker)).isNotEqualTo(first);
+    renew(broker, true, Fate.ARRIVE);
+  }
+
+  @Test
+  void brokersCanShareADirectory() throws Exception {
+    BrokerMembership one = open(directory, site.invite("broker"));
+    renew(one, false, Fate.ARRIVE);
+    BrokerMembership other = open(directory, null);
+    for (int i = 0; i < 3; i++) {
+      site.pass(DAY.multipliedBy(4));
+      renew(one, false, Fate.ARRIVE);
+      renew(other, false, Fate.ARRIVE);
+      assertThat(other.identity(site.now).chain()).isEqualTo(one.identity(site.now).chain());
+    }
+
+    BrokerMembership starting = BrokerMembership.open(directory, null, site.now);
+    renew(one, false, Fate.ARRIVE);
+    starting.keep(); // must not bring back the old key
+    renew(open(directory, null), false, Fate.ARRIVE);
+  }
+
+  /// Earlier versions read five properties, and ignore others.
+  @Test
+  void theFileCanBeUsedByEarlierVersionsAndIsLikeTheirs() throws Exception {
+    BrokerMembership broker = open(directory, site.invite("broker"));
+    renew(broker, true, Fate.ARRIVE);
+    PublicKey first = keyOf(broker);
+    Properties before = file();
+    assertThat(before)
+        .containsOnlyKeys("origin", "public-key", "private-key", "enrolment", "certificate");
+
+    broker.request(ServiceOffer.ENROLMENT);
+    assertThat(file()).hasSize(7).containsAllEntriesOf(before);
+
+    Files.writeString(
+        directory.resolve("broker"),
+        """
+        origin=%s
+        public-key=%s
+        private-key=%s
+        enrolment=%s
+        certificate=%s
+        """
+            .formatted(
+                before.get("origin"),
+                before.get("public-key"),
+                before.get("private-key"),
+                before.get("enrolment"),
+                before.get("certificate")));
+    BrokerMembership updated = open(directory, null);
+    renew(updated, false, Fate.ARRIVE);
+    assertThat(keyOf(updated)).isNotEqualTo(first);
+  }
+
+  private Properties file() throws IOException {
+    Properties values = new Properties();
+    values.load(new StringReader(Files.readString(directory.resolve("broker"))));
+    return values;
+  }
+}

@@ -1,0 +1,323 @@
+package org.beaconrelay.identity.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.URI;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import org.beaconrelay.endpoint.pki.KeyedCertificate;
+import org.beaconrelay.endpoint.pki.SelfSigned;
+import org.beaconrelay.identity.InvitedBroker;
+import org.beaconrelay.identity.InvitedBrokers;
+import org.beaconrelay.identity.invitation.Invitation;
+import org.beaconrelay.identity.list.StoreOutageException;
+import org.beaconrelay.identity.list.StoreSetup;
+import org.beaconrelay.identity.list.StoreUpgrade;
+import org.beaconrelay.identity.list.StoredIdentity;
+import org.beaconrelay.testing.StandInStore;
+import org.beaconrelay.testing.StandInStore.Node;
+import org.beaconrelay.testing.StandInStore.Role;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The identity in a cluster whose standbys lag, or are cut off. StandbyIT has real processes.
+@Tag("slow")
+final class StandbyTest {
+  private static final String NAME = "store.example";
+  private static final String ACTIVE = "127.0.0.2";
+  private static final String STANDBY = "127.0.0.3";
+  private static final String THIRD = "127.0.0.4";
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final InstantSource CLOCK = InstantSource.system();
+
+  private StandInStore store;
+  private SSLContext trust;
+  private Node active;
+  private Node standby;
+
+  @BeforeEach
+  void start() throws Exception {
+    KeyedCertificate certificate = SelfSigned.make("store", List.of(NAME), CLOCK);
+    trust = StoreTls.context(certificate.chain(), NAME);
+    store = new StandInStore(certificate.serverContext());
+    active = store.start(ACTIVE, Role.ACTIVE);
+    standby = store.start(STANDBY, Role.STANDBY);
+    standby.lag = Duration.ZERO;
+  }
+
+  @AfterEach
+  void stop() {
+    store.close();
+  }
+
+  private KvEngine engine(@Nullable String namespace, Duration timeout, String... addresses) {
+    StoreNodes nodes =
+        new StoreNodes(
+            URI.create("https://%s:%d".formatted(NAME, store.port)),
+            _ -> Stream.of(addresses).<InetAddress>map(InetAddress::ofLiteral).toList(),
+            () -> trust,
+            timeout);
+    StoreLogin.Method token = new StoreLogin.Token(Credential.ofVariable("TOKEN", "-"));
+    return new KvEngine(new StoreLogin(new StoreHttp(nodes, namespace), token, () -> 0), "m", "p");
+  }
+
+  private KvEngine at(String... addresses) {
+    return engine("team", PATIENCE, addresses);
+  }
+
+  private StoredIdentity open(String... addresses) throws IOException {
+    return StoredIdentity.open(at(addresses), CLOCK);
+  }
+
+  /// @return at the active node, with the broker `app`
+  private StoredIdentity create(boolean hasPages) throws Exception {
+    StoreSetup.create(at(ACTIVE), CLOCK, hasPages);
+    StoredIdentity operator = open(ACTIVE);
+    operator.setRelay(Map.of("relay", "relay.example:443"));
+    invite(operator, "app");
+    return operator;
+  }
+
+  private static Invitation invite(StoredIdentity identity, String name) throws Exception {
+    return identity.invite(name, new TreeSet<>(), false, Duration.ofHours(1));
+  }
+
+  private static List<String> served(StoredIdentity identity) {
+    return identity.all().stream()
+        .filter(broker -> broker.denied() == null)
+        .map(InvitedBroker::name)
+        .toList();
+  }
+
+  private static void assertRefreshes(StoredIdentity bridge) throws IOException {
+    long begunNs = System.nanoTime();
+    bridge.refresh();
+    assertThat(bridge.age().toNanos()).isLessThanOrEqualTo(System.nanoTime() - begunNs);
+  }
+
+  private static void assertStaysOld(StoredIdentity bridge) {
+    long begunNs = System.nanoTime();
+    assertThatThrownBy(bridge::refresh).isInstanceOf(StoreOutageException.class);
+    long sinceNs = System.nanoTime() - begunNs;
+    assertThat(bridge.age().toNanos()).isGreaterThan(sinceNs);
+  }
+
+  /// A slow host can repeat a read, but no write.
+  private void assertOnlyReads(StoredIdentity bridge) throws IOException {
+    store.audit.clear();
+    assertRefreshes(bridge);
+    assertThat(store.audit).containsOnly("GET /v1/m/data/p/brokers");
+  }
+
+  // ---- a standby that is cut off
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aStandbyThatIsCutOffKeepsNoListFresh(boolean hasPages) throws Exception {
+    StoredIdentity operator = create(hasPages);
+    StoredIdentity bridge = open(STANDBY);
+    assertRefreshes(bridge);
+    standby.cut();
+    operator.revoke("app");
+    assertStaysOld(bridge);
+    assertThatThrownBy(() -> open(STANDBY)).hasMessageContaining("may have lost its cluster");
+    assertThatThrownBy(() -> StoredIdentity.countBrokers(at(STANDBY)))
+        .hasMessageContaining("may have lost its cluster");
+
+    standby.rejoin();
+    assertRefreshes(bridge);
+    assertThat(served(bridge)).isEmpty();
+  }
+
+  @Test
+  void norDoesAFormerLeader() throws Exception {
+    create(false);
+    StoredIdentity bridge = open(ACTIVE);
+    active.cut();
+    assertStaysOld(bridge);
+  }
+
+  @Test
+  void norDoesOneThatForwards() throws Exception {
+    create(false);
+    standby.role = Role.FORWARDING;
+    StoredIdentity bridge = open(STANDBY);
+    assertOnlyReads(bridge);
+    standby.cut();
+    assertThatThrownBy(bridge::refresh).hasMessageContaining("307");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"STANDBY", "FORWARDING"})
+  void aBridgeFollowsTheActiveNode(Role other) throws Exception {
+    StoredIdentity operator = create(false);
+    standby.role = other;
+    standby.cut();
+    StoredIdentity bridge = open(STANDBY, ACTIVE);
+    operator.revoke("app");
+    assertOnlyReads(bridge);
+    assertThat(served(bridge)).isEmpty();
+
+    active.cut();
+    standby.rejoin();
+    standby.role = Role.ACTIVE;
+    invite(open(STANDBY), "next");
+    assertOnlyReads(bridge);
+    assertThat(served(bridge)).containsExactly("next");
+  }
+
+  @Test
+  void aBridgeLeavesItBehindALoadBalancer() throws Exception {
+    StoredIdentity operator = create(false);
+    Node other = store.start("127.0.0.5", Role.STANDBY);
+    store.balance(THIRD, standby, other);
+    StoredIdentity bridge = open(THIRD);
+    standby.cut();
+    operator.revoke("app");
+    assertRefreshes(bridge);
+    assertThat(served(bridge)).isEmpty();
+  }
+
+  @Test
+  void aBridgeLeavesAStandbyThatForwardsButGetsNoWrites() throws Exception {
+    StoredIdentity operator = create(false);
+    store.start(THIRD, Role.STANDBY);
+    StoredIdentity bridge = open(STANDBY, THIRD);
+    standby.stall();
+    operator.revoke("app");
+    assertRefreshes(bridge);
+    assertThat(served(bridge)).isEmpty();
+  }
+
+  @Test
+  void theStateOfOneNodeSaysNothingOfAnother() throws Exception {
+    create(false);
+    KvEngine engine = at(ACTIVE, STANDBY);
+    assertThat(engine.readLatest("brokers").isLatest()).isTrue();
+    standby.cut();
+    active.afterHealth = () -> active.role = Role.SILENT;
+    assertThat(engine.readLatest("brokers").isLatest()).isFalse();
+  }
+
+  @Test
+  void norDoesThatOfAConnectionThatWasClosed() throws Exception {
+    create(false);
+    store.balance(THIRD, active, standby);
+    store.closesConnections = true;
+    standby.cut();
+    assertThat(at(THIRD).readLatest("brokers").isLatest()).isFalse();
+  }
+
+  /// OpenBao 2.5.0 says `performance_standby: false` of a standby that answers reads.
+  @Test
+  void onlyVaultsFreeEditionNeedsNoProof() throws Exception {
+    create(false);
+    store.health.put("performance_standby", false);
+    assertThat(at(STANDBY).readLatest("brokers").isLatest()).isFalse();
+    store.health.put("enterprise", false);
+    store.closesConnections = true;
+    assertOnlyReads(open(STANDBY));
+  }
+
+  @Test
+  void anEarlierCopyEndsNobodysAccess() throws Exception {
+    StoredIdentity operator = create(false);
+    standby.cut();
+    invite(operator, "later");
+    StoredIdentity bridge = open(ACTIVE, STANDBY);
+    active.role = Role.FORWARDING;
+    active.cut();
+    assertStaysOld(bridge);
+    assertThat(served(bridge)).containsExactly("app", "later");
+  }
+
+  @Test
+  void aRevocationDoesNotTrustAnEarlierOneInACopy() throws Exception {
+    StoredIdentity operator = create(false);
+    operator.revoke("app");
+    standby.cut();
+    invite(operator, "app");
+    StoredIdentity command = StoredIdentity.openToRevoke(at(STANDBY), CLOCK);
+    assertThatThrownBy(() -> command.revoke("app")).isInstanceOf(StoreOutageException.class);
+  }
+
+  // ---- a standby that lags
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void everyChangeWorksThroughIt(boolean hasPages) throws Exception {
+    standby.lag = Duration.ofMillis(150);
+    KvEngine engine = at(STANDBY);
+    assertThat(StoreSetup.create(engine, CLOCK, hasPages)).isTrue();
+    StoredIdentity identity = StoredIdentity.open(engine, CLOCK);
+    identity.setRelay(Map.of("relay", "relay.example:443"));
+    invite(identity, "app");
+    assertThat(identity.revoke("app")).isTrue();
+    invite(identity, "app");
+    assertThat(StoreUpgrade.run(engine, CLOCK)).isEqualTo(!hasPages);
+    assertThat(served(open(STANDBY))).containsExactly("app");
+  }
+
+  @Test
+  void aSecondCreationFindsTheFirst() throws Exception {
+    standby.lag = Duration.ofMillis(500);
+    String infoHash = create(false).infoHash();
+    KvEngine engine = at(STANDBY);
+    assertThat(StoreSetup.create(engine, CLOCK, false)).isFalse();
+    assertThat(StoredIdentity.open(engine, CLOCK).infoHash()).isEqualTo(infoHash);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aBridgeFindsABrokerThatWasJustInvited(boolean hasPages) throws Exception {
+    StoredIdentity operator = create(hasPages);
+    InvitedBrokers bridge = new InvitedBrokers(open(STANDBY), Duration.ofDays(1), CLOCK, _ -> {});
+    standby.lag = Duration.ofMillis(500);
+    assertThat(bridge.admit(invite(operator, "new").certificate()).name()).isEqualTo("new");
+  }
+
+  @Test
+  void aSilentNodeDoesNotHoldUpABridgeAtAHealthyStandby() throws Exception {
+    create(false);
+    store.start(THIRD, Role.SILENT);
+    StoredIdentity bridge =
+        StoredIdentity.open(engine("team", Duration.ofDays(1), STANDBY, THIRD), CLOCK);
+    assertRefreshes(bridge);
+  }
+
+  @Test
+  void aRestoreIsNotTakenForLag() throws Exception {
+    create(false);
+    Runnable restore = store.snapshot();
+    StoredIdentity atActive = open(ACTIVE);
+    invite(atActive, "lost");
+    StoredIdentity atStandby =
+        StoredIdentity.open(engine("team", Duration.ofSeconds(2), STANDBY), CLOCK);
+    restore.run();
+    assertRefreshes(atActive);
+    assertStaysOld(atStandby); // it waits once for its own write
+    assertRefreshes(atStandby);
+    assertThat(List.of(served(atActive), served(atStandby))).containsOnly(List.of("app"));
+  }
+
+  @Test
+  void aWrongNamespaceIsNoEmptyStore() {
+    assertThatThrownBy(() -> StoredIdentity.open(engine("other", PATIENCE, ACTIVE), CLOCK))
+        .hasMessageContainingAll("namespace not found", "--store-namespace");
+    assertThatThrownBy(() -> open(ACTIVE)).hasMessageContaining("there is no bridge CA");
+  }
+}
