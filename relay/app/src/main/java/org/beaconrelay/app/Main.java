@@ -47,7 +47,7 @@ public final class Main {
   /// Runs one command.
   ///
   /// @return an [ExitCode]
-  static int run(Terminal terminal, String... given) {
+  public static int run(Terminal terminal, String... given) {
     String[] arguments = given.length > 0 && given[0].equals(HELP) ? helpOf(given) : given;
     CommandLine commandLine = CommandLines.create(arguments);
     try {

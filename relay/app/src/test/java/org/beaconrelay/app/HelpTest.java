@@ -3,6 +3,7 @@ package org.beaconrelay.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.regex.Pattern;
+import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.beaconrelay.app.Outcome;
+import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.Terminal;
 import org.junit.jupiter.api.BeforeEach;

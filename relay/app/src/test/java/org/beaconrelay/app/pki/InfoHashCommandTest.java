@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
-import org.beaconrelay.app.Outcome;
+import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.endpoint.pki.CertificateFile;
 import org.junit.jupiter.api.Test;

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.beaconrelay.app.Outcome;
+import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import org.beaconrelay.app.Outcome;
+import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.app.log.LogReader;
 import org.beaconrelay.app.log.Retention;
 import org.beaconrelay.app.terminal.ExitCode;

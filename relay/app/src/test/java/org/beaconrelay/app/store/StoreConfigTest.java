@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.beaconrelay.app.Outcome;
+import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.StoreOptions;

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.beaconrelay.app.NotifySocket;
+import org.beaconrelay.app.fixtures.NotifySocket;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.Test;

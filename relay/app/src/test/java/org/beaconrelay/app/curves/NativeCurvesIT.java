@@ -1,0 +1,81 @@
+package org.beaconrelay.app.curves;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
+
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.beaconrelay.app.fixtures.BeaconProcess;
+import org.beaconrelay.app.fixtures.CountingService;
+import org.beaconrelay.app.fixtures.Outcome;
+import org.beaconrelay.app.fixtures.Programs;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Real processes with and without the library.
+final class NativeCurvesIT {
+  /// The JDK loads it for any computation on a curve.
+  private static final String JAVA_CURVES = "sun.security.ec.ECOperations";
+
+  @TempDir private Path folder;
+
+  private String createCertificates(String... javaOptions) throws Exception {
+    List<String> command = BeaconProcess.program("pki");
+    command.addAll(command.indexOf("-jar"), List.of(javaOptions));
+    command.addAll(command.indexOf("-jar"), List.of("-Xlog:class+load:file=classes"));
+    command.add("pki");
+    return Programs.run(folder, command.toArray(String[]::new));
+  }
+
+  @Test
+  void javaComputesNoCurveAndWritesNoLibrary() throws Exception {
+    assertThat(createCertificates("-Djava.io.tmpdir=/proc")).doesNotContain("AWS-LC");
+    assertThat(Files.readString(folder.resolve("classes")).contains(JAVA_CURVES)).isFalse();
+  }
+
+  @Test
+  void norForAnEnrolmentAndATunnel() throws Exception {
+    List<String> logged =
+        List.of("env", "_JAVA_OPTIONS=-Xlog:class+load:file=%s/classes-%%p".formatted(folder));
+    String identity = "--identity=" + folder.resolve("bridge");
+    try (CountingService service = new CountingService();
+        BeaconProcess relay =
+            BeaconProcess.start(logged, folder, List.of("relay", "--listen=127.0.0.1:0"));
+        BeaconProcess bridge =
+            BeaconProcess.start(
+                logged,
+                folder,
+                List.of(
+                    "bridge",
+                    "--relay=127.0.0.1:" + relay.awaitReady().address().getPort(),
+                    "--relay-pin=" + relay.awaitReady().certificateSha256(),
+                    "--service=" + service.address(),
+                    identity))) {
+      bridge.awaitReady();
+      String invitation = "--invite=" + Outcome.of("invite", "app", identity).out();
+      try (BeaconProcess broker =
+              BeaconProcess.start(
+                  logged, folder, List.of("broker", invitation, "--listen=127.0.0.1:0"));
+          Socket caller = CountingService.connect(broker.awaitReady().address())) {
+        assertThat(CountingService.answers(caller, 1)).isTrue();
+      }
+    }
+    try (Stream<Path> files = Files.list(folder)) {
+      assertThat(files.filter(file -> file.toString().contains("/classes-")))
+          .hasSize(3)
+          .allMatch(file -> contentOf(file.toFile()).contains("NativeSignature"))
+          .noneMatch(file -> contentOf(file.toFile()).contains(JAVA_CURVES));
+    }
+  }
+
+  @Test
+  void withoutTheLibraryItSaysSoAndWorks() throws Exception {
+    assertThat(createCertificates("-Djava.library.path=" + folder))
+        .containsOnlyOnce("AWS-LC cannot be loaded")
+        .contains("java.library.path");
+    assertThat(Files.readString(folder.resolve("classes")).contains(JAVA_CURVES)).isTrue();
+  }
+}

@@ -1,0 +1,74 @@
+package org.beaconrelay.app.documents;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.beaconrelay.app.CommandLines;
+import org.beaconrelay.app.fixtures.ProjectFiles;
+import org.beaconrelay.app.options.BridgeOptions;
+import org.beaconrelay.app.options.BrokerOptions;
+import org.beaconrelay.app.options.CheckOptions;
+import org.beaconrelay.app.options.EndpointOptions;
+import org.beaconrelay.app.options.Option;
+import org.beaconrelay.app.options.OptionHelp.Entry;
+import org.beaconrelay.app.options.RelayOptions;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Checks the option tables of docs/reference.md against the options.
+final class OptionDocTest {
+  private static final String PAGE = "docs/reference.md";
+
+  static Stream<Arguments> services() {
+    return Stream.of(
+        Arguments.of("relay`", RelayOptions.ALL.all()),
+        Arguments.of("bridge` and `beacon broker`", EndpointOptions.ALL.all()),
+        Arguments.of("bridge`", ownOnly(BridgeOptions.ALL.own())),
+        Arguments.of("broker`", ownOnly(BrokerOptions.ALL.own())),
+        Arguments.of("check`", CheckOptions.OWN));
+  }
+
+  private static List<Option<?>> ownOnly(List<Option<?>> options) {
+    return options.stream().filter(option -> !EndpointOptions.ALL.own().contains(option)).toList();
+  }
+
+  @ParameterizedTest
+  @MethodSource("services")
+  void hasEveryOptionOfServices(String command, List<Option<?>> options) throws IOException {
+    check(command, options.stream().<Entry>map(Entry::of).toList());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"invite", "setup", "pki", "status", "disclose", "retention", "prove", "report"})
+  void hasEveryOptionOfOtherCommands(String command) throws IOException {
+    check(
+        command + "`",
+        CommandLines.create(command).getSubcommands().values().stream()
+            .flatMap(created -> created.getCommandSpec().options().stream())
+            .filter(option -> !option.usageHelp() && !option.hidden())
+            .map(Entry::of)
+            .toList());
+  }
+
+  private static void check(String command, List<Entry> options) throws IOException {
+    String heading = "## Options of `beacon " + command;
+    List<String> expected =
+        new ArrayList<>(List.of("| option | default | meaning |", "|---|---|---|"));
+    options.stream().map(OptionDocTest::row).forEach(expected::add);
+    assertThat(ProjectFiles.table(PAGE, heading))
+        .as("%s in %s; it should be:%n%s", heading, PAGE, String.join("\n", expected))
+        .containsExactlyElementsOf(expected);
+  }
+
+  private static String row(Entry option) {
+    // A bar ends a cell of the table, even in code.
+    return "| `%s` | %s | %s |"
+        .formatted(option.name().replace("|", "\\|"), option.defaultText(), option.meaning());
+  }
+}

@@ -1,0 +1,221 @@
+package org.beaconrelay.app.supervisor;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.beaconrelay.app.fixtures.BeaconProcess;
+import org.beaconrelay.app.fixtures.EndpointFiles;
+import org.beaconrelay.app.fixtures.Metrics;
+import org.beaconrelay.app.fixtures.Outcome;
+import org.beaconrelay.app.fixtures.Processes;
+import org.beaconrelay.app.fixtures.ProjectFiles;
+import org.beaconrelay.testing.Patience;
+import org.beaconrelay.testing.StablePorts;
+import org.beaconrelay.testing.TestPair;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A service tells its operator when its files are not applied: in the log, the status and the
+/// metrics, and by the result of the script behind `systemctl reload`.
+@Tag("slow")
+final class NotAppliedIT {
+  private static final String APPLIED = "beacon_config_applied";
+  private static final String PENDING = "beacon_restart_pending";
+
+  @TempDir private Path folder;
+  @TempDir private Path runtime;
+
+  private final URI admin = URI.create("http://127.0.0.1:" + StablePorts.next());
+  private Processes processes;
+  private Path config;
+
+  @BeforeEach
+  void prepare() throws Exception {
+    processes = new Processes(folder);
+    EndpointFiles.make(folder);
+    config = folder.resolve("conf");
+  }
+
+  @AfterEach
+  void close() {
+    processes.close();
+  }
+
+  /// @param launcher see [BeaconProcess#start]
+  private BeaconProcess start(List<String> launcher, String role, String text) throws IOException {
+    Files.writeString(config, text);
+    List<String> arguments =
+        new ArrayList<>(List.of(role, "--config=" + config, "--admin", admin.getAuthority()));
+    if (role.equals("relay")) {
+      arguments.addAll(List.of("--tls=off", "--listen=127.0.0.1:0"));
+    } else {
+      arguments.addAll(List.of("--relay-tls=off", "--relay=127.0.0.1:" + StablePorts.next()));
+      arguments.addAll(new EndpointFiles(folder).options(role));
+    }
+    BeaconProcess process = processes.command(arguments).launchedBy(launcher).start();
+    process.awaitLine("start");
+    awaitAdminPort();
+    return process;
+  }
+
+  /// Without a relay, a bridge prints no `ready` line.
+  private void awaitAdminPort() {
+    Patience.until(
+        Duration.ofMinutes(1),
+        "the admin port answers",
+        () -> {
+          try {
+            return !page("/livez").isEmpty();
+          } catch (IOException _) {
+            return false;
+          }
+        });
+  }
+
+  private List<String> asService() {
+    return List.of("env", "RUNTIME_DIRECTORY=" + runtime);
+  }
+
+  private static String options(String role) {
+    return switch (role) {
+      case "relay" -> "allow-from=127.0.0.0/8\nallow-from=10.0.0.0/8\n";
+      case "bridge" -> "service=a=unix:/no/a\nservice=b=unix:/no/b\n";
+      default -> "listen=127.0.0.1:0=a\nlisten=127.0.0.2:0=b\n";
+    };
+  }
+
+  private String page(String path) throws IOException {
+    try (InputStream in = admin.resolve(path).toURL().openStream()) {
+      return new String(in.readAllBytes(), UTF_8);
+    }
+  }
+
+  private Outcome reload(long mainPid) throws Exception {
+    ProcessBuilder builder =
+        new ProcessBuilder(
+            ProjectFiles.root().resolve("deploy/systemd/reload").toString(), "" + mainPid);
+    builder.environment().put("RUNTIME_DIRECTORY", runtime.toString());
+    Process script = builder.start();
+    String err = new String(script.getErrorStream().readAllBytes(), UTF_8);
+    return new Outcome(script.waitFor(), "", err);
+  }
+
+  private void assertReloads(BeaconProcess process) throws Exception {
+    assertThat(reload(process.figures().pid())).isEqualTo(new Outcome(0, "", ""));
+    assertThat(Metrics.read(admin).get(APPLIED)).isOne();
+    assertThat(page("/status.txt")).doesNotContain("not applied", "cannot be used");
+  }
+
+  private void assertReloadFails(BeaconProcess process, String why) throws Exception {
+    Outcome reload = reload(process.figures().pid());
+    assertThat(reload.exitCode()).isOne();
+    assertThat(List.of(reload.err(), page("/status.txt"), page("/status")))
+        .allSatisfy(text -> assertThat(text).contains(why).doesNotContain("SECRET"));
+    assertThat(Metrics.read(admin).get(APPLIED)).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"relay", "bridge", "broker"})
+  void aReloadFailsUntilTheFileIsAsBefore(String role) throws Exception {
+    List<String> lines = options(role).lines().toList();
+    BeaconProcess process = start(asService(), role, options(role));
+    assertReloads(process);
+
+    Files.writeString(config, lines.getFirst());
+    assertReloadFails(process, "only at the start. Restart the " + role);
+    Files.writeString(config, options(role) + "SECRET");
+    assertReloadFails(process, "it has errors");
+    Files.delete(config);
+    assertReloadFails(process, "it cannot be read");
+
+    Files.writeString(config, "# as before\r\n" + String.join("\r\n", lines.reversed()));
+    assertReloads(process);
+    process.awaitErr("has the options that are in use again");
+    assertThat(process.err()).doesNotContain("SECRET");
+  }
+
+  @Test
+  void withoutSystemdTheLogWarnsOfAChangeAndAtEachSighup() throws Exception {
+    BeaconProcess bridge = start(List.of(), "bridge", options("bridge"));
+    Files.writeString(config, "service=a=unix:/no/a");
+    String warning = "warning: " + config + " is not applied: it changes \"service\"";
+    bridge.awaitErr(warning);
+    assertThat(Metrics.read(admin).get(APPLIED)).isZero();
+    bridge.hangUp();
+    bridge.awaitErr("SIGHUP: reading the files again\nbeacon: " + warning);
+  }
+
+  @Test
+  void aReloadFailsIfAListCannotBeUsed() throws Exception {
+    Path list = Files.writeString(folder.resolve("hashes"), "ab".repeat(32));
+    BeaconProcess relay = start(asService(), "relay", "allow-hash-file=" + list);
+    Files.writeString(list, "SECRET");
+    assertReloadFails(relay, "its earlier content stays in use");
+    Files.writeString(list, "cd".repeat(32));
+    assertReloads(relay);
+    relay.awaitErr("the list has changed");
+  }
+
+  @Test
+  void aMetricShowsARestartThatHasFailed() throws Exception {
+    Path lease = Files.writeString(runtime.resolve("lease"), "" + ProcessHandle.current().pid());
+    start(asService(), "relay", "");
+    assertThat(Metrics.read(admin).get(PENDING)).isZero();
+    Files.writeString(lease, "1"); // as the next run of the unit does
+    assertThat(Metrics.read(admin).get(PENDING)).isOne();
+    assertThat(page("/status")).contains("\"restart_pending\":true");
+  }
+
+  @Test
+  void aReplacedProcessLeavesTheFileToTheNextOne() throws Exception {
+    BeaconProcess first = start(asService(), "relay", "require-proof=off\ndrain-timeout=1m");
+    try (TestPair _ = TestPair.open(first.awaitReady().address())) { // lets it drain for a while
+      BeaconProcess next = start(asService(), "relay", "");
+      next.awaitReady();
+      first.hangUp();
+      first.awaitErr("SIGHUP: there are no files to read again");
+      assertReloads(next);
+    }
+  }
+
+  /// It has left the answer of another process in place, as after a rollback.
+  @Test
+  void aProcessOfAnEarlierVersionGetsItsSignal() throws Exception {
+    Files.writeString(runtime.resolve("reload"), "1 0 7 a problem of another process\n");
+    Process earlier = new ProcessBuilder("env", "--default-signal=HUP", "sleep", "60").start();
+    try {
+      Outcome reload = reload(earlier.pid());
+      assertThat(reload.exitCode()).isZero();
+      assertThat(reload.err()).contains("does not tell whether its files are applied");
+      assertThat(earlier.waitFor()).as("ended by SIGHUP").isEqualTo(128 + 1);
+    } finally {
+      earlier.destroyForcibly();
+    }
+  }
+
+  @Test
+  void aReloadFailsIfTheProcessEndsWithoutAnAnswer() throws Exception {
+    Process main = new ProcessBuilder("env", "--default-signal=HUP", "sleep", "60").start();
+    try {
+      Files.writeString(runtime.resolve("reload"), "1 %d 0 \n".formatted(main.pid()));
+      Outcome reload = reload(main.pid());
+      assertThat(reload.exitCode()).isOne();
+      assertThat(reload.err()).contains("the process has ended");
+    } finally {
+      main.destroyForcibly();
+    }
+  }
+}

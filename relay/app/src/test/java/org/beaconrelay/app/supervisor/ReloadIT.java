@@ -1,0 +1,157 @@
+package org.beaconrelay.app.supervisor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import org.beaconrelay.app.fixtures.BeaconProcess;
+import org.beaconrelay.app.fixtures.EndpointFiles;
+import org.beaconrelay.app.fixtures.RelayJar;
+import org.beaconrelay.app.fixtures.Stalls;
+import org.beaconrelay.app.fixtures.SteadyRequests;
+import org.beaconrelay.app.terminal.ExitCode;
+import org.beaconrelay.endpoint.pki.CertificateAuthority;
+import org.beaconrelay.endpoint.pki.KeyedCertificate;
+import org.beaconrelay.endpoint.pki.SelfSigned;
+import org.beaconrelay.testing.Patience;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/// SIGHUP makes services reload their files, and never stops them.
+@ExtendWith(Stalls.class)
+@Tag("slow")
+final class ReloadIT {
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration LIFETIME = Duration.ofDays(90);
+  private static final int RENEWALS = 3;
+
+  @TempDir private Path folder;
+
+  private EndpointFiles files;
+  private CertificateAuthority ca;
+
+  @BeforeEach
+  void issueCertificates() throws Exception {
+    files = new EndpointFiles(folder);
+    ca = CertificateAuthority.create("bridge CA", InstantSource.system());
+    Files.writeString(folder.resolve("ca.pem"), ca.own().certificatePem());
+    issueToEndpoints();
+    files.write("relay", relayCertificate());
+    Files.copy(folder.resolve("relay.pem"), folder.resolve("relay-ca.pem"));
+  }
+
+  private void issueToEndpoints() throws Exception {
+    files.write("bridge", ca.issueBridge(LIFETIME));
+    files.write("broker", ca.issueBroker(LIFETIME));
+  }
+
+  private static KeyedCertificate relayCertificate() throws Exception {
+    return SelfSigned.make("relay", List.of("127.0.0.1"), InstantSource.system());
+  }
+
+  private RelayJar startRelay() throws IOException {
+    return RelayJar.readyWithTls(
+        folder, "--tls-cert", files.path("relay.pem"), "--tls-key", files.path("relay.key"));
+  }
+
+  private BeaconProcess startEndpoint(
+      List<String> launcher, String role, RelayJar relay, String... options) throws IOException {
+    List<String> arguments = new ArrayList<>(List.of(role));
+    arguments.addAll(List.of(options));
+    arguments.addAll(List.of("--relay", "127.0.0.1:" + relay.address().getPort()));
+    arguments.addAll(List.of("--relay-ca", files.path("relay-ca.pem")));
+    arguments.addAll(files.options(role));
+    BeaconProcess endpoint = BeaconProcess.start(launcher, folder, arguments);
+    endpoint.awaitReady();
+    return endpoint;
+  }
+
+  private static void reload(BeaconProcess process) throws Exception {
+    int before = changes(process);
+    process.hangUp();
+    Patience.until(PATIENCE, "it uses the new files", () -> changes(process) > before);
+  }
+
+  private static int changes(BeaconProcess process) {
+    return process.allErr().split("certificates? ha(s|ve) changed", -1).length - 1;
+  }
+
+  @Test
+  void renewsAllCertificatesWithoutLosingARequest() throws Exception {
+    try (SteadyRequests requests = SteadyRequests.open();
+        RelayJar relay = startRelay();
+        BeaconProcess bridge =
+            startEndpoint(List.of(), "bridge", relay, "--service", requests.service());
+        BeaconProcess broker =
+            startEndpoint(List.of(), "broker", relay, "--listen", "127.0.0.1:0")) {
+      requests.startThrough(broker.readyLine().address());
+      for (int i = 0; i < RENEWALS; i++) {
+        KeyedCertificate ofRelay = relayCertificate();
+        Files.writeString(
+            folder.resolve("relay-ca.pem"),
+            Files.readString(folder.resolve("relay.pem")) + ofRelay.certificatePem());
+        issueToEndpoints();
+        reload(bridge);
+        reload(broker);
+        files.write("relay", ofRelay);
+        reload(relay);
+        int answered = requests.answered();
+        Patience.until(PATIENCE, "more requests", () -> requests.answered() > answered + 200);
+      }
+      requests.assertNoneFailed();
+      for (BeaconProcess each : List.of(broker, bridge, relay)) {
+        each.terminate();
+        assertThat(each.awaitEnd().exitCode()).isEqualTo(ExitCode.OK);
+      }
+    }
+  }
+
+  @Test
+  void keepsTheOldCertificatesIfTheNewOnesAreUnusable() throws Exception {
+    try (RelayJar relay = startRelay();
+        BeaconProcess bridge =
+            startEndpoint(List.of(), "bridge", relay, "--service", "127.0.0.1:9")) {
+      String key = Files.readString(folder.resolve("bridge.key"));
+      Files.writeString(folder.resolve("bridge.key"), key.substring(0, key.length() / 2));
+      bridge.hangUp();
+      bridge.awaitErr("the old certificates stay in use: flag --key ");
+
+      Files.writeString(folder.resolve("bridge.key"), key);
+      Files.writeString(
+          folder.resolve("ca.pem"),
+          CertificateAuthority.create("new CA", InstantSource.system()).own().certificatePem());
+      bridge.hangUp();
+      bridge.awaitErr("ca.pem is another bridge CA now. Restart the bridge with both");
+    }
+  }
+
+  @Test
+  void doesNotEndAServiceThatIsNotReadyYet() throws Exception {
+    try (RelayJar relay = RelayJar.start(folder, "--listen", "127.0.0.1:0")) {
+      relay.awaitLine("start");
+      relay.hangUp();
+      relay.awaitReady();
+      relay.awaitErr("SIGHUP: ");
+    }
+  }
+
+  /// nohup(1) starts its program with SIGHUP ignored.
+  @Test
+  void worksUnderNohup() throws Exception {
+    List<String> nohup = List.of("bash", "-c", "trap '' HUP; exec \"$@\"", "bash");
+    try (RelayJar relay = RelayJar.readyBy(nohup, folder)) {
+      relay.hangUp();
+      relay.awaitErr("SIGHUP: there are no files to read again");
+      relay.terminate();
+      assertThat(relay.awaitEnd().exitCode()).isEqualTo(ExitCode.OK);
+    }
+  }
+}

@@ -1,0 +1,126 @@
+package org.beaconrelay.app.terminal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import org.beaconrelay.app.fixtures.Outcome;
+import org.beaconrelay.app.options.BrokerOptions;
+import org.beaconrelay.app.options.OptionSet;
+import org.beaconrelay.app.options.OptionValues;
+import org.beaconrelay.identity.directory.BridgeFolder;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// No message shows a password or an invitation, wherever it was given by mistake.
+final class SecretsTest {
+  @TempDir private Path folder;
+
+  private static void assertHidden(Outcome outcome) {
+    assertThat(outcome.exitCode()).isNotEqualTo(ExitCode.OK);
+    assertThat(outcome.err()).startsWith("beacon: ").doesNotContain("hunter2");
+    assertThat(outcome.out()).doesNotContain("hunter2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "bridge --proxy user:hunter2:host:3128",
+        "bridge --proxy \"user:hunter2\"",
+        "bridge --proxy hunter2",
+        "bridge --poxy=user:hunter2@host:3128",
+        "bridge --poxy user:hunter2@host:3128",
+        "bridge --proxyuser:hunter2@host:3128",
+        "bridge --proxy http://user:with hunter2@host:3128",
+        "bridge --proxy http://user:with -hunter2@host:3128",
+        "bridge http://user:hunter2@host:3128",
+        "bridge --relay http://user:hunter2@host:3128",
+        "relay http://user:hunter2@host:3128",
+        "http://user:hunter2@host:3128",
+        "broker --invite hunter2",
+        "broker --invite beacon1_hunter2",
+        "broker --invite @beacon1_hunter2",
+        "broker --inivte=beacon1_hunter2",
+        "broker beacon1_hunter2",
+        "broker hunter2",
+        "info-hash beacon1_hunter2",
+        "beacon1_hunter2"
+      })
+  void onTheCommandLine(String arguments) {
+    assertHidden(Outcome.of(arguments.split(" ", -1)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "BEACON_PROXY, user:hunter2:host:3128",
+    "BEACON_PROXY, \"user:hunter2\"",
+    "HTTPS_PROXY, user:hunter2:host:3128",
+    "https_proxy, socks5://user:hunter2@host:3128",
+    "BEACON_INVITE, hunter2"
+  })
+  void inTheEnvironment(String variable, String value) {
+    assertHidden(Outcome.of(Map.of(variable, value), new byte[0], "broker"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "proxy=user:hunter2:host:3128",
+        "poxy=user:hunter2@host:3128",
+        "invite=hunter2",
+        "beacon1_hunter2"
+      })
+  void inAFile(String line) throws Exception {
+    Path file = Files.writeString(folder.resolve("broker.properties"), line);
+    assertHidden(Outcome.of("broker", "--config", file.toString()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "proxy=http://user:hunter2@host:3128, true",
+    "invite=beacon1_hunter2, true",
+    "proxy=http://host:3128, false",
+    "invite=@/etc/beacon/invitation, false"
+  })
+  void warnsOfAConfigurationWithASecretThatEverybodyCanRead(String line, boolean warns)
+      throws Exception {
+    Path file = Files.writeString(folder.resolve("bridge.conf"), line);
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+    List<String> warnings =
+        new OptionValues(BrokerOptions.ALL, Map.of(OptionSet.CONFIG, file.toString()), Map.of())
+            .warnings();
+    assertThat(warnings).hasSize(warns ? 1 : 0).noneMatch(text -> text.contains("hunter2"));
+  }
+
+  @Test
+  void warnsOfAnInvitationThatEverybodyCanRead() throws Exception {
+    BridgeFolder bridge = BridgeFolder.openOrCreate(folder, InstantSource.system());
+    bridge.setRelay(Map.of("relay", "relay:443"));
+    Path file = folder.resolve("invitation");
+    Files.writeString(
+        file, bridge.invite("broker", new TreeSet<>(), true, Duration.ofHours(1)).toText());
+    String[] command = {
+      "broker", "--check-config", "--invite=@" + file, "--listen=127.0.0.1:0", "--max-connections=1"
+    };
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-x---"));
+    assertThat(Outcome.of(command).err()).as("others cannot enter the directory").isEmpty();
+    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-x--x"));
+    assertThat(Outcome.of(command).err())
+        .isEqualTo(
+            "beacon: warning: every user of this host can read the invitation %s: run chmod o-rwx %1$s\n"
+                .formatted(file));
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+    assertThat(Outcome.of(command).err()).isEmpty();
+  }
+}
