@@ -65,17 +65,18 @@ public abstract class BridgeIdentity {
   private static final String NO_REUSABLE =
       "there is no valid reusable invitation of this name: see beacon brokers";
 
-  public final InstantSource clock;
+  public final Timing clock;
 
   /// Subclasses pass each record that they read through it.
   protected final Revocations revocations = new Revocations();
 
   private final CertificateAuthority authority;
-  private volatile long readNs = System.nanoTime();
+  private volatile long readNs;
 
   protected BridgeIdentity(KeyedCertificate ca, InstantSource clock) throws PkiException {
     this.authority = new CertificateAuthority(ca, clock);
-    this.clock = clock;
+    this.clock = Timing.of(clock);
+    this.readNs = this.clock.nanoTime();
   }
 
   // ---- what subclasses keep
@@ -163,7 +164,7 @@ public abstract class BridgeIdentity {
 
   /// The time since the list was read. Later revocations may be missing here.
   public Duration age() {
-    return Duration.ofNanos(System.nanoTime() - readNs);
+    return Duration.ofNanos(clock.nanoTime() - readNs);
   }
 
   /// Whether the list is so old that no broker is served.

@@ -212,7 +212,7 @@ public final class BridgeFolder extends BridgeIdentity {
   /// are not connected.
   @Override
   public Collection<InvitedBroker> refresh() throws IOException {
-    long begunNs = System.nanoTime();
+    long begunNs = clock.nanoTime();
     if (isImported()) {
       throw new IOException(
           "this identity was imported into a store, and revocations there do not arrive here."

@@ -35,7 +35,7 @@ public record IssuedCertificates(
   }
 
   /// @throws IOException if it is not what a bridge answers
-  static IssuedCertificates parse(byte[] answer) throws IOException {
+  public static IssuedCertificates parse(byte[] answer) throws IOException {
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(answer));
     return new IssuedCertificates(
         Fields.readSettings(in),

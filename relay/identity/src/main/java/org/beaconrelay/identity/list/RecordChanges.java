@@ -1,6 +1,7 @@
 package org.beaconrelay.identity.list;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -15,6 +16,7 @@ import java.util.function.UnaryOperator;
 import org.beaconrelay.endpoint.net.TokenBucket;
 import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.identity.InvitedBroker;
+import org.beaconrelay.identity.Timing;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the changes that brokers cause in a [StoredIdentity]: all that wait with one write for
@@ -35,14 +37,14 @@ final class RecordChanges {
       CompletableFuture<Optional<InvitedBroker>> result) {}
 
   private final StoredList list;
-  private final InstantSource clock;
+  private final Timing clock;
   private final TokenBucket writes = new TokenBucket(BURST, INTERVAL);
   private List<Change> waiting = new ArrayList<>();
   private boolean isWriting;
 
   RecordChanges(StoredList list, InstantSource clock) {
     this.list = list;
-    this.clock = clock;
+    this.clock = Timing.of(clock);
   }
 
   /// See `BridgeIdentity.change`.
@@ -54,17 +56,26 @@ final class RecordChanges {
   }
 
   private synchronized void add(Change change) {
-    if (!isWriting) {
-      // A virtual thread would queue behind all handshakes after each answer of the store.
-      Thread.ofPlatform().daemon().name("beacon-store-changes").start(this::writeAll);
-      isWriting = true; // only now, because the start can fail
-    }
     waiting.add(change);
+    if (!isWriting) {
+      isWriting = true;
+      try {
+        clock.start("beacon-store-changes", this::writeAll);
+      } catch (OutOfMemoryError noThread) {
+        isWriting = false;
+        waiting.clear();
+        throw noThread;
+      }
+    }
   }
 
   private void writeAll() {
     do {
-      Waits.sleep(writes.delay(clock.instant()));
+      try {
+        clock.pause(writes.delay(clock.instant()));
+      } catch (InterruptedIOException _) {
+        // The round then fails its requests.
+      }
       new Round().run();
       writes.take(clock.instant());
     } while (goesOn());

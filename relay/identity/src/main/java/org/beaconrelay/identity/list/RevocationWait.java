@@ -1,6 +1,7 @@
 package org.beaconrelay.identity.list;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -31,22 +32,21 @@ record RevocationWait(StoredIdentity identity, String broker, Messages messages)
   }
 
   private boolean await(Duration atMost) {
-    long endNs = System.nanoTime() + atMost.toNanos();
+    long endNs = identity.clock.nanoTime() + atMost.toNanos();
     try {
       Confirmations bridges = identity.readConfirmations();
-      while (!bridges.awaited().isEmpty() && System.nanoTime() - endNs < 0) {
-        Thread.sleep(POLL_INTERVAL);
+      while (!bridges.awaited().isEmpty() && identity.clock.nanoTime() - endNs < 0) {
+        identity.clock.pause(POLL_INTERVAL);
         bridges = identity.readConfirmations();
       }
       return tell(bridges);
+    } catch (InterruptedIOException _) {
+      messages.complain("interrupted before the bridges have confirmed it");
+      return false;
     } catch (IOException e) {
       messages.complain(
           "cannot read which bridges have confirmed it: %s. Repeat this command"
               .formatted(IoProblems.text(e)));
-      return false;
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      messages.complain("interrupted before the bridges have confirmed it");
       return false;
     }
   }

@@ -1,13 +1,14 @@
 package org.beaconrelay.identity.list;
 
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
 import org.beaconrelay.endpoint.machine.Backoff;
 import org.beaconrelay.endpoint.net.Waits;
+import org.beaconrelay.identity.Timing;
 import org.beaconrelay.identity.list.VersionedEntries.Entry;
 import org.jspecify.annotations.Nullable;
 
@@ -31,9 +32,11 @@ final class StoreTurns {
   private static final Duration MAX_PAUSE = Duration.ofMillis(500);
 
   private final VersionedEntries store;
+  private final Timing clock;
   private final ReentrantLock turn = new ReentrantLock(true);
 
-  StoreTurns(VersionedEntries store) {
+  StoreTurns(VersionedEntries store, InstantSource clock) {
+    this.clock = Timing.of(clock);
     this.store = store;
   }
 
@@ -56,7 +59,7 @@ final class StoreTurns {
   }
 
   <T> T run(Attempt<T> attempt) throws IOException {
-    long endNs = System.nanoTime() + TIMEOUT.toNanos();
+    long endNs = clock.nanoTime() + TIMEOUT.toNanos();
     Writer writer = new TolerantWriter();
     // With jitter, or two writers would meet again.
     Backoff backoff = new Backoff(ThreadLocalRandom.current(), FIRST_PAUSE, MAX_PAUSE);
@@ -70,11 +73,11 @@ final class StoreTurns {
       } finally {
         turn.unlock();
       }
-      if (System.nanoTime() - endNs > 0) {
+      if (clock.nanoTime() - endNs > 0) {
         throw new IOException(
             "others keep changing the list of brokers, or a standby of the store lags. Try again");
       }
-      pause(backoff.afterFailure());
+      clock.pause(backoff.afterFailure());
     }
   }
 
@@ -109,11 +112,5 @@ final class StoreTurns {
 
   private void takeTurn() throws IOException {
     Waits.lock(turn, TIMEOUT, "the store answers too slowly");
-  }
-
-  static void pause(Duration time) throws InterruptedIOException {
-    if (time.isPositive() && !Waits.sleep(time)) {
-      throw new InterruptedIOException();
-    }
   }
 }

@@ -27,7 +27,7 @@ public final class StoreUpgrade {
   private StoreUpgrade(VersionedEntries store, InstantSource clock) throws IOException {
     this.store = store;
     String infoHash = BridgeIdentity.infoHashOf(StoreSetup.readKey(store));
-    this.list = new StoredList(new StoreTurns(store), infoHash, revocations, clock, _ -> {});
+    this.list = new StoredList(new StoreTurns(store, clock), infoHash, revocations, clock, _ -> {});
   }
 
   /// @return false if the store had the second format already

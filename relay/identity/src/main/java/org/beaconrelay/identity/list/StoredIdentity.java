@@ -52,7 +52,7 @@ public final class StoredIdentity extends BridgeIdentity {
   private final SeenTimes seen;
   private final BridgeRegister bridges;
 
-  private volatile long lookupNs = System.nanoTime() - LOOKUP_INTERVAL_NS;
+  private volatile long lookupNs;
   private volatile int upkeepPage;
 
   /// The version of the head with the latest revocation by this process.
@@ -61,7 +61,8 @@ public final class StoredIdentity extends BridgeIdentity {
   private StoredIdentity(VersionedEntries entries, InstantSource clock, Duration maxAge)
       throws IOException, PkiException {
     super(StoreSetup.readKey(entries), clock);
-    this.store = new StoreTurns(entries);
+    this.store = new StoreTurns(entries, clock);
+    this.lookupNs = this.clock.nanoTime() - LOOKUP_INTERVAL_NS;
     this.maxAge = maxAge;
     this.list = new StoredList(store, infoHash(), revocations, clock, this::onRead);
     this.changes = new RecordChanges(list, clock);
@@ -117,7 +118,7 @@ public final class StoredIdentity extends BridgeIdentity {
   ///
   /// @return the number of brokers in it
   public static int countBrokers(VersionedEntries entries) throws IOException {
-    StoreTurns store = new StoreTurns(entries);
+    StoreTurns store = new StoreTurns(entries, InstantSource.system());
     ListHead head =
         store.run(
             _ -> {
@@ -171,7 +172,7 @@ public final class StoredIdentity extends BridgeIdentity {
   /// Also writes which brokers were seen, and the report of a bridge that has called [#register].
   @Override
   public Collection<InvitedBroker> refresh() throws IOException {
-    long begunNs = System.nanoTime();
+    long begunNs = clock.nanoTime();
     if (!hasPages()) {
       seen.writeToHead(); // also reads the list, and writes back what it has lost
       if (!hasPages()) {
@@ -209,7 +210,7 @@ public final class StoredIdentity extends BridgeIdentity {
       if (list.lacksRevocations(page) || list.mayLackRenewal(page) || list.isRereadDue(page)) {
         list.changePage(page, brokers -> brokers);
       }
-      if (System.nanoTime() - begunNs > UPKEEP_NS) {
+      if (clock.nanoTime() - begunNs > UPKEEP_NS) {
         return;
       }
     }
@@ -286,12 +287,12 @@ public final class StoredIdentity extends BridgeIdentity {
   @Override
   public @Nullable InvitedBroker find(String id) throws IOException {
     if (ID.matcher(id).matches() && !list.known.wasKnown(id)) {
-      long askedNs = System.nanoTime();
-      StoreTurns.pause(Duration.ofNanos(lookupNs + LOOKUP_INTERVAL_NS - askedNs));
+      long askedNs = clock.nanoTime();
+      clock.pause(Duration.ofNanos(lookupNs + LOOKUP_INTERVAL_NS - askedNs));
       store.run(
           _ -> {
-            if (!list.known.wasKnown(id) && age().toNanos() > System.nanoTime() - askedNs) {
-              lookupNs = System.nanoTime();
+            if (!list.known.wasKnown(id) && age().toNanos() > clock.nanoTime() - askedNs) {
+              lookupNs = clock.nanoTime();
               list.read();
             }
             return id;

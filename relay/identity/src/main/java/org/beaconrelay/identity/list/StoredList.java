@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import org.beaconrelay.identity.InvitedBroker;
 import org.beaconrelay.identity.RefusedException;
 import org.beaconrelay.identity.Revocations;
+import org.beaconrelay.identity.Timing;
 import org.beaconrelay.identity.list.VersionedEntries.Entry;
 import org.jspecify.annotations.Nullable;
 
@@ -92,7 +93,7 @@ final class StoredList {
   private final StoreTurns store;
   private final String infoHash;
   private final Revocations revocations;
-  private final InstantSource clock;
+  private final Timing clock;
   private final LongConsumer onRead;
   private final Map<Integer, Page> pages = new ConcurrentHashMap<>();
 
@@ -116,7 +117,7 @@ final class StoredList {
     this.store = store;
     this.infoHash = infoHash;
     this.revocations = revocations;
-    this.clock = clock;
+    this.clock = Timing.of(clock);
     this.onRead = onRead;
     this.head =
         new Head(
@@ -173,7 +174,7 @@ final class StoredList {
   private void loadStalePages(Reading first) throws IOException {
     Reading last = first;
     for (int page = 0; page < ListPage.COUNT; page++) {
-      if (isStale(page) && System.nanoTime() - last.begunNs() > HEAD_INTERVAL_NS) {
+      if (isStale(page) && clock.nanoTime() - last.begunNs() > HEAD_INTERVAL_NS) {
         last = readHead();
       }
       if (isStale(page)) {
@@ -196,7 +197,7 @@ final class StoredList {
 
   /// Uses what it reads, unless that [#isBehind].
   private Reading readHead() throws IOException {
-    long begunNs = System.nanoTime();
+    long begunNs = clock.nanoTime();
     VersionedEntries.Copy copy = store.readLatest(StoreSetup.BROKERS);
     Entry entry = StoreTurns.require(StoreSetup.BROKERS, copy.entry());
     Reading reading = new Reading(entry, copy.isLatest(), begunNs);
@@ -531,7 +532,7 @@ final class StoredList {
   ///
   /// @return whether all have moved; false if one has changed meanwhile
   boolean moveToPages(Predicate<InvitedBroker> moves) throws IOException {
-    for (int number : inHead(moves).stream().map(ListPage::of).distinct().toList()) {
+    for (int number : inHead(moves).stream().map(ListPage::of).distinct().sorted().toList()) {
       moveToPage(number, moves.and(broker -> ListPage.of(broker) == number));
     }
     return inHead(moves).isEmpty();

@@ -444,7 +444,8 @@ final class PagedStoreTest {
   @Test
   void theRegisterIsBounded() throws Exception {
     for (int i = 0; i < BridgeRegister.MAX_BRIDGES + 5; i++) {
-      BridgeRegister register = new BridgeRegister(new StoreTurns(store), () -> site.now);
+      BridgeRegister register =
+          new BridgeRegister(new StoreTurns(store, () -> site.now), () -> site.now);
       VersionedEntries.Entry head = store.entry("brokers");
       register.join("crashes", () -> true);
       register.report(new StoredList.Head(head, ListHead.parse(head), false));
