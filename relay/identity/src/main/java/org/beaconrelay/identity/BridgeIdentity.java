@@ -158,8 +158,10 @@ public abstract class BridgeIdentity {
   // ---- the age of the list
 
   /// @param begunNs when a read of the whole list began that has succeeded
-  protected void onRead(long begunNs) {
-    readNs = begunNs;
+  protected synchronized void onRead(long begunNs) {
+    if (begunNs - readNs > 0) {
+      readNs = begunNs;
+    }
   }
 
   /// The time since the list was read. Later revocations may be missing here.

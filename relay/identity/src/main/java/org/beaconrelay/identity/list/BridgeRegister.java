@@ -52,6 +52,11 @@ final class BridgeRegister {
   private static final Duration INTERVAL = Duration.ofHours(1);
   private static final Duration GRACE = Duration.ofMinutes(10);
 
+  /// Changes the [ListHead] without an effect on any broker.
+  interface HeadMark {
+    void write() throws IOException;
+  }
+
   private record Report(Instant time, long version, long revocations) {
     /// Shows only that the bridge runs. No head has these numbers, so the next report is due.
     Report unconfirmed() {
@@ -69,6 +74,11 @@ final class BridgeRegister {
   private volatile BooleanSupplier apply = () -> true;
   private volatile @Nullable Report last;
   private volatile boolean isInHead;
+
+  /// The fields of the head when this entry was last seen to have the report of this process.
+  private volatile Map<String, String> checkedHead = Map.of();
+
+  private volatile boolean isMarkDue = true;
 
   BridgeRegister(StoreTurns store, InstantSource clock) {
     this.store = store;
@@ -94,18 +104,26 @@ final class BridgeRegister {
     }
   }
 
-  /// Writes once an hour, and after each revocation.
+  /// Writes once an hour, after each revocation, and when a restore has undone the last report.
+  ///
+  /// A bridge polls only the head. So it marks that when it registers: each snapshot that lacks
+  /// this process then has another head. After each change of the head, it looks for its report.
   ///
   /// @param head up to which this process knows all changes
-  void report(StoredList.Head head) throws IOException {
+  void report(StoredList.Head head, HeadMark mark) throws IOException {
     Report report =
         new Report(clock.instant(), head.entry().version(), head.content().revocations());
     if (!head.content().hasPages()) {
       last = null;
-    } else if (name != null && isDue(report)) {
+    } else if (name != null && (isMarkDue || isDue(report) || isUndone(head))) {
       Report written = apply.getAsBoolean() ? report : report.unconfirmed();
       write(ENTRY, written.time(), written.version());
       last = written;
+      checkedHead = Map.of();
+      if (isMarkDue) {
+        mark.write();
+        isMarkDue = false;
+      }
       if (head.entry().fields().containsKey(id)) {
         change(StoreSetup.BROKERS, fields -> fields.remove(id));
         isInHead = false;
@@ -132,6 +150,7 @@ final class BridgeRegister {
         entry,
         fields -> {
           String own = name;
+          isMarkDue |= !fields.containsKey(id);
           fields.compute(id, (_, _) -> own == null ? null : textOf(own, now, version));
           limit(fields);
         });
@@ -147,6 +166,26 @@ final class BridgeRegister {
         || report.revocations() != before.revocations()
         || report.version() < before.version() // a restore
         || !isRecent(before.time(), report.time());
+  }
+
+  private boolean isUndone(StoredList.Head head) throws IOException {
+    Report written = last;
+    if (written == null || head.entry().fields().equals(checkedHead)) {
+      return false;
+    }
+    Instant time = written.time().truncatedTo(ChronoUnit.SECONDS);
+    // With too many bridges, each new report would push out another one.
+    boolean isThere =
+        parse(store.run(_ -> store.read(ENTRY)).fields()).stream()
+            .anyMatch(
+                each ->
+                    each.id().equals(id)
+                        ? each.reported().equals(time) && each.version() == written.version()
+                        : each.id().equals(OVERFLOW_ID) && !each.reported().isBefore(time));
+    if (isThere) {
+      checkedHead = head.entry().fields();
+    }
+    return !isThere;
   }
 
   private static boolean isRecent(Instant reported, Instant now) {

@@ -154,6 +154,11 @@ record ListHead(
     return new ListHead(list, next, revocations, false, unchecked);
   }
 
+  /// Means the same, but differs from each earlier head.
+  ListHead marked() {
+    return hasPages() ? withStamp(0, stamps.getFirst().split("-", 2)[0]) : this;
+  }
+
   /// With a stamp that fits no content. Each bridge then writes the page, so it either reads a
   /// change that is under way, or makes its check-and-set fail.
   ListHead withSpoiltStamp(int page) {

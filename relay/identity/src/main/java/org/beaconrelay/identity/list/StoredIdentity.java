@@ -81,6 +81,9 @@ public final class StoredIdentity extends BridgeIdentity {
       throws IOException {
     StoredIdentity identity = openUnread(store, clock, maxAge);
     identity.list.read();
+    if (maxAge.isPositive()) { // its age counts from now
+      identity.list.mendStamps();
+    }
     return identity;
   }
 
@@ -176,6 +179,7 @@ public final class StoredIdentity extends BridgeIdentity {
     if (!hasPages()) {
       seen.writeToHead(); // also reads the list, and writes back what it has lost
       if (!hasPages()) {
+        report(list.head());
         return list.known.all();
       }
     }
@@ -192,10 +196,15 @@ public final class StoredIdentity extends BridgeIdentity {
     StoredList.Head head = list.read();
     try {
       list.mendStamps(); // first, or the report could confirm a revocation that is missing here
-      bridges.report(head);
+      onRead(begunNs);
+      report(head);
     } finally { // a policy without the register must not keep revocations from being written back
       keepUp(begunNs);
     }
+  }
+
+  private void report(StoredList.Head head) throws IOException {
+    bridges.report(head, () -> list.changeHead(ListHead::marked));
   }
 
   private void keepUp(long begunNs) throws IOException {
@@ -291,7 +300,7 @@ public final class StoredIdentity extends BridgeIdentity {
       clock.pause(Duration.ofNanos(lookupNs + LOOKUP_INTERVAL_NS - askedNs));
       store.run(
           _ -> {
-            if (!list.known.wasKnown(id) && age().toNanos() > clock.nanoTime() - askedNs) {
+            if (!list.known.wasKnown(id) && !list.wasReadSince(askedNs)) {
               lookupNs = clock.nanoTime();
               list.read();
             }

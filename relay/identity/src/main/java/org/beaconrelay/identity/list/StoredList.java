@@ -107,6 +107,8 @@ final class StoredList {
   /// When the last read of the head began that is known to have found the latest one.
   private long latestNs;
 
+  private long readNs;
+
   /// @param onRead see `BridgeIdentity.onRead`
   StoredList(
       StoreTurns store,
@@ -119,6 +121,7 @@ final class StoredList {
     this.revocations = revocations;
     this.clock = Timing.of(clock);
     this.onRead = onRead;
+    this.readNs = this.clock.nanoTime();
     this.head =
         new Head(
             new Entry(Map.of(), 0), new ListHead(new BrokerList(infoHash, "", Map.of())), false);
@@ -152,7 +155,7 @@ final class StoredList {
           Head first = head;
           loadStalePages(reading);
           refused.onCurrent(first.content());
-          onRead.accept(isCurrent() ? latestNs : reading.begunNs());
+          onRead(isCurrent() ? latestNs : reading.begunNs());
           return first;
         });
   }
@@ -233,8 +236,21 @@ final class StoredList {
   private void onLatest(Reading reading) {
     latestNs = reading.begunNs();
     if (isCurrent()) {
-      onRead.accept(latestNs);
+      onRead(latestNs);
     }
+  }
+
+  /// A page that does not fit its stamp can lack a revocation, until [#mendStamps] has settled it.
+  private void onRead(long begunNs) {
+    readNs = begunNs;
+    if (pages.entrySet().stream().allMatch(page -> isStamped(page.getKey(), page.getValue()))) {
+      onRead.accept(begunNs);
+    }
+  }
+
+  /// Whether a read of the whole list has begun since then. Needs the turn.
+  boolean wasReadSince(long thenNs) {
+    return readNs - thenNs >= 0;
   }
 
   private void use(Entry entry) throws IOException {

@@ -448,7 +448,7 @@ final class PagedStoreTest {
           new BridgeRegister(new StoreTurns(store, () -> site.now), () -> site.now);
       VersionedEntries.Entry head = store.entry("brokers");
       register.join("crashes", () -> true);
-      register.report(new StoredList.Head(head, ListHead.parse(head), false));
+      register.report(new StoredList.Head(head, ListHead.parse(head), false), () -> {});
     }
     assertThat(open().bridges().read())
         .hasSize(BridgeRegister.MAX_BRIDGES)
