@@ -193,4 +193,9 @@ public final class Enrolments implements BeforeEachCallback, AfterEachCallback {
       Files.createDirectory(lock);
     }
   }
+
+  /// The rules of a bridge that starts no thread, and logs nothing.
+  public static InvitedBrokers rulesOf(BridgeIdentity identity, Logins logins) {
+    return new InvitedBrokers(identity, logins, LIFETIME, identity.clock, _ -> {}, Runnable::run);
+  }
 }

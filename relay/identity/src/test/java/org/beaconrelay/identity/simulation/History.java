@@ -1,0 +1,348 @@
+package org.beaconrelay.identity.simulation;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import org.beaconrelay.endpoint.pki.PkiException;
+import org.beaconrelay.endpoint.tunnel.DeniedException;
+import org.beaconrelay.endpoint.tunnel.DenyReason;
+import org.beaconrelay.identity.Enrolments;
+import org.beaconrelay.identity.RecordedMessages;
+import org.beaconrelay.identity.invitation.Invitation;
+import org.beaconrelay.identity.invitation.Login;
+import org.beaconrelay.identity.list.StoreSetup;
+import org.beaconrelay.identity.list.StoreUpgrade;
+import org.beaconrelay.identity.list.StoredIdentity;
+import org.beaconrelay.identity.simulation.SimStore.Node;
+
+/// A random history of bridges, brokers, thieves and commands on one store, which must keep the
+/// [Promises]. It has one thread: processes overlap because others take steps before a request.
+final class History implements SimStore.Faults {
+  private static final int STEPS = 30;
+  private static final int MAX_BRIDGES = 3;
+  private static final int MAX_OVERLAP = 2;
+  private static final List<Duration> TIMES =
+      List.of(Duration.ofMinutes(1), Duration.ofHours(2), Duration.ofDays(4), Duration.ofDays(40));
+
+  /// The first two share a page.
+  private static final List<String> NAMES = List.of("site-0", "site-13", "pods");
+
+  private interface Step {
+    void take() throws IOException, PkiException;
+  }
+
+  /// @param revokedNs of each broker in it
+  private record Backup(Map<String, SimStore.Versions> entries, Map<SimBroker, Long> revokedNs) {}
+
+  private final RandomGenerator random;
+  private final SimTime time = new SimTime();
+  private final SimStore store;
+  private final List<SimBridge> bridges = new ArrayList<>();
+  private final List<SimBroker> brokers = new ArrayList<>();
+  private final List<String> events = new ArrayList<>();
+
+  /// The names of the revocations that have begun in this step. They can hit a new invitation.
+  private final Set<String> revoking = new HashSet<>();
+
+  private Backup backup;
+  private boolean hasFaults;
+  private int overlap;
+  private int processes;
+
+  History(long seed, Map<String, SimStore.Versions> entries) {
+    this.random = new SplittableRandom(seed);
+    this.store = new SimStore(entries, this);
+    this.backup = new Backup(entries, Map.of());
+  }
+
+  /// The entries of a new identity.
+  static Map<String, SimStore.Versions> newStore(boolean hasPages)
+      throws IOException, PkiException {
+    History empty = new History(0, Map.of());
+    SimStore.Client client = empty.start("setup");
+    StoreSetup.create(client, empty.time, hasPages);
+    StoredIdentity.open(client, empty.time).setRelay(Enrolments.RELAY);
+    return empty.store.snapshot();
+  }
+
+  List<String> events() {
+    return events;
+  }
+
+  void run() throws IOException, PkiException {
+    startBridge();
+    invite();
+    backUp();
+    hasFaults = true;
+    for (int i = 0; i < STEPS; i++) {
+      step();
+      revoking.clear();
+    }
+    hasFaults = false;
+    settle();
+  }
+
+  // ---- faults
+
+  @Override
+  public boolean happens(int oneIn) {
+    return hasFaults && random.nextInt(oneIn) == 0;
+  }
+
+  @Override
+  public void letOthersRun() {
+    if (overlap < MAX_OVERLAP && happens(12)) {
+      overlap++;
+      do {
+        step();
+      } while (happens(3));
+      overlap--;
+    }
+  }
+
+  @Override
+  public void note(String event) {
+    events.add("    ".repeat(overlap) + event);
+  }
+
+  private <T> T any(List<T> all) {
+    return all.get(random.nextInt(all.size()));
+  }
+
+  private SimStore.Client start(String kind) {
+    SimStore.Client client = store.new Client(kind + "-" + ++processes + "/1");
+    if (happens(4)) {
+      changeNode(client);
+    }
+    return client;
+  }
+
+  private void changeNode(SimStore.Client client) {
+    client.reach(
+        random.nextInt(4) == 0 ? Node.ACTIVE : any(List.of(Node.values())), random.nextInt(8));
+  }
+
+  // ---- steps
+
+  private void step() {
+    time.pass(Duration.ofSeconds(1));
+    bridges.removeIf(bridge -> bridge.client.isKilled);
+    List<SimBridge> idle = bridges.stream().filter(bridge -> !bridge.isBusy).toList();
+    try {
+      switch (random.nextInt(24)) {
+        case 0, 1 -> invite();
+        case 2, 3 -> revoke(any(brokers).name);
+        case 4 -> StoreUpgrade.run(start("upgrade"), time);
+        case 5, 6 -> startBridge();
+        case 7, 8, 9, 10 -> {
+          if (overlap == 0) {
+            any(List.<Step>of(this::backUp, this::restore, this::passTime)).take();
+          }
+        }
+        default -> {
+          if (idle.isEmpty()) {
+            startBridge();
+          } else {
+            stepAt(any(idle));
+          }
+        }
+      }
+    } catch (IOException | PkiException e) {
+      note("fails: " + e.getMessage());
+    }
+  }
+
+  private void stepAt(SimBridge bridge) throws IOException, PkiException {
+    switch (random.nextInt(13)) {
+      case 0, 1 -> changeNode(bridge.client);
+      case 2, 3, 4 -> renew(bridge, any(brokers), false);
+      case 5 -> renew(bridge, any(brokers), true);
+      case 6, 7 -> checkAccess(bridge);
+      default -> refresh(bridge);
+    }
+  }
+
+  private static void occupy(SimBridge bridge, Step step) throws IOException, PkiException {
+    bridge.isBusy = true;
+    try {
+      step.take();
+    } finally {
+      bridge.isBusy = false;
+    }
+  }
+
+  private void passTime() {
+    Duration passed = any(TIMES);
+    note("time passes: " + passed);
+    time.pass(passed);
+  }
+
+  private void startBridge() throws IOException, PkiException {
+    if (bridges.size() >= MAX_BRIDGES && !bridges.getFirst().isBusy) {
+      bridges.removeFirst().stop();
+    }
+    SimBridge bridge =
+        new SimBridge(start("bridge"), time, Duration.ofSeconds(random.nextBoolean() ? 30 : 0));
+    bridges.add(bridge);
+    refresh(bridge);
+  }
+
+  private void refresh(SimBridge bridge) throws IOException, PkiException {
+    List<SimBroker> due =
+        brokers.stream().filter(broker -> broker.revokedNs != SimBroker.NEVER).toList();
+    note(bridge.client.name + " refreshes");
+    try {
+      occupy(bridge, bridge::refresh);
+      bridge.knownAsRevoked.addAll(due);
+    } finally {
+      checkAccess(bridge);
+    }
+  }
+
+  private void checkAccess(SimBridge bridge) throws IOException, PkiException {
+    for (SimBroker broker : List.copyOf(brokers)) {
+      if (!bridge.client.isKilled) {
+        occupy(bridge, () -> Promises.ofAccess(bridge, broker, time));
+      }
+    }
+  }
+
+  private void invite() throws IOException, PkiException {
+    String name = any(NAMES);
+    Duration valid = any(TIMES.subList(1, TIMES.size()));
+    note("invite " + name + " for " + valid);
+    StoredIdentity command = StoredIdentity.open(start("invite"), time);
+    List<Invitation> printed = new ArrayList<>();
+    BiConsumer<String, Invitation> print = (_, invitation) -> printed.add(invitation);
+    try {
+      if (command.hasPages() && random.nextInt(4) == 0) {
+        command.inviteToJoin(
+            List.of(name), new TreeSet<>(), new Login("pods", "broker"), valid, print);
+      } else {
+        command.invite(List.of(name), new TreeSet<>(), random.nextInt(3) == 0, valid, print);
+      }
+    } finally { // a printed invitation is valid, even if the command fails later
+      for (Invitation invitation : printed) {
+        note("invited " + name + " " + invitation.kind());
+        brokers.add(new SimBroker(name, invitation, time));
+        brokers.getLast().isInnocent = !revoking.contains(name);
+      }
+    }
+    if (!bridges.isEmpty() && !happens(4)) {
+      renew(any(bridges), brokers.getLast(), false);
+    }
+  }
+
+  private void renew(SimBridge bridge, SimBroker broker, boolean isThief)
+      throws IOException, PkiException {
+    if (broker.isBusy || bridge.isBusy) {
+      return;
+    }
+    note((isThief ? "the thief of " : "") + broker.name + " renews at " + bridge.client.name);
+    boolean wasRevoked = broker.revokedNs != SimBroker.NEVER;
+    boolean hadExpired = !isThief && !broker.canRenewAt(time.instant());
+    broker.isBusy = true;
+    try {
+      occupy(
+          bridge,
+          isThief ? () -> broker.renewAsThief(bridge) : () -> broker.renew(bridge, happens(6)));
+      Promises.ofCertificate(broker, wasRevoked, hadExpired);
+    } catch (DeniedException e) {
+      if (e.reason() == DenyReason.TWO_KEYS && !broker.wasLockedOut) {
+        broker.wasLockedOut = true;
+        broker.revokedNs = Math.min(broker.revokedNs, time.nanoTime());
+      }
+      throw e;
+    } finally {
+      broker.isBusy = false;
+    }
+  }
+
+  private void revoke(String name) throws IOException {
+    note("revoke " + name);
+    List<SimBroker> named =
+        brokers.stream().filter(broker -> broker.name.equals(name) && broker.isListed).toList();
+    List<SimBridge> registered = bridges.stream().filter(bridge -> bridge.mustBeNamed).toList();
+    named.forEach(broker -> broker.isInnocent = false);
+    revoking.add(name);
+    StoredIdentity command = StoredIdentity.openToRevoke(start("revoke"), time);
+    boolean isFound = command.revoke(name);
+    for (SimBroker broker : named) {
+      Promises.ofSearch(broker, isFound);
+      broker.revokedNs = Math.min(broker.revokedNs, time.nanoTime());
+    }
+    if (!isFound) {
+      return;
+    }
+    RecordedMessages report = new RecordedMessages();
+    command.awaitRevocation(name, Duration.ofMillis(400), report);
+    note("revoked " + name);
+    if (!report.problems.toString().contains("Repeat this command")) {
+      checkReport(registered, named, report);
+    }
+  }
+
+  private void checkReport(
+      List<SimBridge> registered, List<SimBroker> revoked, RecordedMessages report) {
+    hasFaults = false;
+    for (SimBridge bridge : registered) {
+      if (bridges.contains(bridge) && !bridge.client.isKilled) {
+        revoked.forEach(broker -> Promises.ofReport(bridge, broker, report));
+      }
+    }
+    hasFaults = true;
+  }
+
+  private void backUp() {
+    note("BACKUP");
+    backup =
+        new Backup(
+            store.snapshot(),
+            brokers.stream()
+                .filter(broker -> broker.isListed)
+                .collect(Collectors.toMap(broker -> broker, broker -> broker.revokedNs)));
+  }
+
+  private void restore() {
+    note("RESTORE");
+    store.restore(backup.entries());
+    bridges.forEach(bridge -> bridge.mustBeNamed = false);
+    for (SimBroker broker : brokers) {
+      broker.isListed = backup.revokedNs().containsKey(broker);
+      broker.wasLockedOut |= !broker.isInnocent;
+      broker.isInnocent &= broker.isListed;
+      broker.revokedNs = backup.revokedNs().getOrDefault(broker, SimBroker.NEVER);
+      broker.forgetRenewals();
+    }
+  }
+
+  /// The bridges that still run write back what they know. Then a new one must know it too.
+  private void settle() throws IOException, PkiException {
+    note("ALL FAULTS END");
+    bridges.removeIf(bridge -> bridge.client.isKilled);
+    for (SimBridge bridge : bridges) {
+      bridge.client.reach(Node.ACTIVE, 0);
+      refresh(bridge);
+      bridge.knownAsRevoked.forEach(
+          broker -> broker.revokedNs = Math.min(broker.revokedNs, time.nanoTime()));
+    }
+    startBridge();
+    for (SimBroker broker : brokers) {
+      if (broker.isInnocent && broker.canRenewAt(time.instant().plusSeconds(60))) {
+        renew(bridges.getLast(), broker, false);
+        for (SimBridge bridge : bridges) {
+          Promises.ofInnocence(bridge, broker);
+        }
+      }
+    }
+  }
+}

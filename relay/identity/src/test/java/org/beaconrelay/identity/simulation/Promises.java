@@ -1,0 +1,64 @@
+package org.beaconrelay.identity.simulation;
+
+import java.io.IOException;
+import org.beaconrelay.identity.RecordedMessages;
+
+/// The sentences of docs/trust-model.md, as invariants of a [History].
+final class Promises {
+  private Promises() {}
+
+  private static void require(boolean holds, SimBroker broker, String promise) {
+    if (!holds) {
+      throw new AssertionError("broken for %s: %s".formatted(broker.name, promise));
+    }
+  }
+
+  /// Tries to connect.
+  static void ofAccess(SimBridge bridge, SimBroker broker, SimTime time) throws IOException {
+    boolean isOverdue =
+        bridge.maxAge.isPositive() && time.nanoTime() - bridge.maxAge.toNanos() > broker.revokedNs;
+    boolean hasEnded = broker.invitation.reusable() && !broker.canRenewAt(time.instant());
+    bridge.tick();
+    boolean isAdmitted = bridge.connect(broker);
+    bridge.tick();
+    if (isAdmitted || bridge.hasConnectionOf(broker)) {
+      require(
+          !bridge.knownAsRevoked.contains(broker),
+          broker,
+          "a revoked broker reaches no service through a bridge that has read the revocation");
+      require(!isOverdue, broker, "a bridge goes on with an old list only for --store-max-age");
+    }
+    require(!isAdmitted || !hasEnded, broker, "a reusable invitation gives access until it ends");
+  }
+
+  /// Call it when a broker or its thief has got a certificate.
+  static void ofCertificate(SimBroker broker, boolean wasRevoked, boolean hadExpired) {
+    require(!wasRevoked, broker, "a revoked broker gets no certificate");
+    require(!hadExpired, broker, "an invitation that has expired is worth nothing");
+    require(
+        !broker.isTheftUnnoticed(),
+        broker,
+        "a copy is locked out when both have renewed twice, and a login needs its token");
+  }
+
+  static void ofSearch(SimBroker broker, boolean isFound) {
+    require(isFound || !broker.isListed, broker, "beacon revoke finds an invited broker");
+  }
+
+  /// Call it at the end of `beacon revoke` in format 2.
+  static void ofReport(SimBridge bridge, SimBroker broker, RecordedMessages report) {
+    boolean isServed = bridge.hasConnectionOf(broker) || (!bridge.isBusy && bridge.connect(broker));
+    require(
+        !isServed || report.problems.toString().contains(bridge.client.name),
+        broker,
+        "beacon revoke names each bridge that has not confirmed the end of access");
+  }
+
+  /// Call it when all faults are over.
+  static void ofInnocence(SimBridge bridge, SimBroker broker) {
+    require(
+        bridge.connect(broker),
+        broker,
+        "a broker that nobody has revoked or copied keeps its access");
+  }
+}

@@ -1,0 +1,102 @@
+package org.beaconrelay.identity.simulation;
+
+import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.beaconrelay.identity.Enrolments;
+import org.beaconrelay.identity.InvitedBrokers;
+import org.beaconrelay.identity.RefusedException;
+import org.beaconrelay.identity.invitation.Login;
+import org.beaconrelay.identity.list.StoredIdentity;
+
+/// The process of a bridge: its real identity and rules, and the connections that are open.
+final class SimBridge {
+  static final String GOOD_TOKEN = "good";
+
+  final SimStore.Client client;
+  final Duration maxAge;
+
+  /// The brokers whose end of access it must have read.
+  final Set<SimBroker> knownAsRevoked = new LinkedHashSet<>();
+
+  /// Whether it has read the list in format 2 since the last restore.
+  boolean mustBeNamed;
+
+  /// Its threads use the store in turns.
+  boolean isBusy;
+
+  private final StoredIdentity identity;
+  private final InvitedBrokers rules;
+  private final Map<X509Certificate, SimBroker> open = new LinkedHashMap<>();
+  private long revision;
+
+  SimBridge(SimStore.Client client, SimTime time, Duration maxAge) throws IOException {
+    this.client = client;
+    this.maxAge = maxAge;
+    this.identity = StoredIdentity.open(client, time, maxAge);
+    this.rules = Enrolments.rulesOf(identity, SimBridge::logIn);
+    identity.register(client.name, this::checkConnections);
+  }
+
+  private static SortedMap<String, String> logIn(Login login, String token) throws IOException {
+    if (!token.equals(GOOD_TOKEN)) {
+      throw new RefusedException("no token for " + login);
+    }
+    return new TreeMap<>();
+  }
+
+  void refresh() throws IOException {
+    identity.refresh();
+    mustBeNamed = identity.hasPages();
+  }
+
+  void stop() throws IOException {
+    open.clear();
+    identity.unregister();
+  }
+
+  byte[] certify(X509Certificate shown, byte[] request) throws IOException {
+    return rules.certify(shown, request).answer();
+  }
+
+  /// @return whether the broker or its thief gets a new connection, which stays open
+  boolean connect(SimBroker broker) {
+    List<X509Certificate> admitted = broker.certificates().stream().filter(this::admits).toList();
+    admitted.forEach(shown -> open.put(shown, broker));
+    return !admitted.isEmpty();
+  }
+
+  boolean hasConnectionOf(SimBroker broker) {
+    return open.containsValue(broker);
+  }
+
+  private boolean admits(X509Certificate shown) {
+    try {
+      rules.admit(shown);
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  /// What a bridge does every second.
+  void tick() throws IOException {
+    long latest = rules.revision();
+    if (latest != revision) {
+      revision = latest;
+      checkConnections();
+    }
+  }
+
+  private boolean checkConnections() {
+    open.keySet().removeIf(shown -> !admits(shown));
+    return true;
+  }
+}

@@ -1,0 +1,110 @@
+package org.beaconrelay.identity.simulation;
+
+import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.beaconrelay.endpoint.pki.CertificateAuthority;
+import org.beaconrelay.endpoint.pki.PkiException;
+import org.beaconrelay.endpoint.tunnel.ServiceOffer;
+import org.beaconrelay.identity.invitation.BrokerMembership;
+import org.beaconrelay.identity.invitation.CertificateRequest;
+import org.beaconrelay.identity.invitation.Invitation;
+import org.beaconrelay.identity.invitation.IssuedCertificates;
+import org.jspecify.annotations.Nullable;
+
+/// An invitation with its real broker, perhaps a thief, and what the history has done to them.
+final class SimBroker {
+  static final long NEVER = Long.MAX_VALUE;
+
+  final String name;
+  final Invitation invitation;
+
+  /// Since when the store has its revocation or lockout.
+  long revokedNs = NEVER;
+
+  /// False once anything may have ended its access by right.
+  boolean isInnocent = true;
+
+  /// False if a restore may have removed it.
+  boolean isListed = true;
+
+  /// Whether a bridge may remember a lockout. Its denial then says nothing of the store.
+  boolean wasLockedOut;
+
+  boolean isBusy;
+
+  private final BrokerMembership membership;
+  private final SimTime time;
+  private @Nullable X509Certificate stolenEnrolment;
+  private @Nullable X509Certificate stolenCertificate;
+
+  /// Since the theft, or the last restore.
+  private int ownRenewals;
+
+  private int thiefRenewals;
+
+  SimBroker(String name, Invitation invitation, SimTime time) throws PkiException {
+    this.name = name;
+    this.invitation = invitation;
+    this.time = time;
+    this.membership = BrokerMembership.open(null, invitation, time.instant());
+    membership.setToken(() -> SimBridge.GOOD_TOKEN);
+  }
+
+  List<X509Certificate> certificates() {
+    return Stream.of(membership.certificate(), stolenCertificate).filter(Objects::nonNull).toList();
+  }
+
+  boolean canRenewAt(Instant when) {
+    return !membership.enrolmentIdentity().certificate().getNotAfter().toInstant().isBefore(when);
+  }
+
+  void renew(SimBridge bridge, boolean losesAnswer) throws IOException {
+    membership.renew(
+        (shown, request) -> {
+          byte[] answer =
+              bridge.certify(shown.certificate(), request.create(ServiceOffer.ENROLMENT));
+          if (losesAnswer) {
+            throw new IOException("the answer is lost");
+          }
+          return answer;
+        },
+        time);
+    ownRenewals++;
+  }
+
+  /// The thief has copied the broker's directory, or the invitation before its use, but no token.
+  void renewAsThief(SimBridge bridge) throws IOException {
+    if (stolenEnrolment == null) {
+      stolenEnrolment = membership.enrolmentIdentity().certificate();
+      stolenCertificate = membership.certificate();
+      forgetRenewals();
+      isInnocent &= invitation.reusable();
+    }
+    IssuedCertificates issued =
+        IssuedCertificates.parse(
+            bridge.certify(
+                stolenEnrolment,
+                CertificateRequest.make(
+                    CertificateAuthority.newKeys(), membership.needsToken() ? "wrong" : "")));
+    stolenEnrolment = Objects.requireNonNullElse(issued.enrolment(), stolenEnrolment);
+    stolenCertificate = issued.certificate();
+    thiefRenewals++;
+  }
+
+  void forgetRenewals() {
+    ownRenewals = 0;
+    thiefRenewals = 0;
+  }
+
+  boolean isTheftUnnoticed() {
+    return switch (invitation.kind()) {
+      case ONE_TIME -> Math.min(ownRenewals, thiefRenewals) >= 2;
+      case REUSABLE -> false;
+      case JOIN -> thiefRenewals > 0;
+    };
+  }
+}
