@@ -112,7 +112,18 @@ final class StoreAnswer {
   boolean isOfActiveNode() {
     return status == OK
         && text("/standby").equals("false")
-        && !text("/performance_standby").equals("true");
+        && !text("/performance_standby").equals("true")
+        && !mayBeOfSecondaryCluster();
+  }
+
+  /// For an answer of `sys/health`. In a secondary cluster of Vault Enterprise, even the active
+  /// node has only a copy. A standby says `unknown` while it has no news from its active node.
+  boolean mayBeOfSecondaryCluster() {
+    return switch (text("/replication_performance_mode")) {
+      case "secondary", "bootstrapping" -> true;
+      case "unknown" -> text("/enterprise").equals("true");
+      default -> false;
+    };
   }
 
   /// For an answer of `sys/health`: whether this is the free edition of Vault, whose standbys

@@ -77,6 +77,9 @@ final class StoreHttp {
   StoreAnswer readLatest(String path, String token) throws IOException {
     for (int attempt = 1; ; attempt++) {
       StoreAnswer health = findActiveNode();
+      if (health.mayBeOfSecondaryCluster()) {
+        return send(path, null, token);
+      }
       if (health.isOfStoreThatAlwaysForwards()) {
         return send(path, null, token).asLatest();
       }

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -141,6 +142,26 @@ final class StandbyTest {
     standby.rejoin();
     assertRefreshes(bridge);
     assertThat(served(bridge)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ACTIVE,secondary",
+    "FORWARDING,secondary",
+    "ACTIVE,bootstrapping",
+    "FORWARDING,unknown"
+  })
+  void aSecondaryClusterNeedsAWriteAsItsProof(Role role, String mode) throws Exception {
+    create(false);
+    standby.role = role;
+    store.health.putAll(Map.of("enterprise", true, "replication_performance_mode", "primary"));
+    StoredIdentity bridge = open(STANDBY);
+    assertOnlyReads(bridge);
+
+    store.health.put("replication_performance_mode", mode);
+    assertRefreshes(bridge);
+
+    assertThat(store.audit).contains("POST /v1/m/data/p/brokers");
   }
 
   @Test
