@@ -47,6 +47,9 @@ bridge:
       tokenSecret: ""
       # Still mounts the volume, so that `beacon store import` can copy the identity from it.
       importVolume: false
+  # Name of an existing secret with tls.crt and tls.key, for a store or a health check that requires a
+  # client certificate. A renewed secret needs no restart.
+  storeClientSecret: ""
   # Writes to the log of the pods which broker has reached which service, and who was refused.
   accessLog: false
 

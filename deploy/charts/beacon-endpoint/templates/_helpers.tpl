@@ -114,6 +114,10 @@ true
 {{- end -}}
 {{- if eq (include "endpoint.role" .) "bridge" -}}
 {{- $_ := set $options "service" .Values.bridge.services -}}
+{{- if .Values.bridge.storeClientSecret -}}
+{{- $_ := set $options "store-client-cert" "/etc/beacon/store-client/tls.crt" -}}
+{{- $_ := set $options "store-client-key" "/etc/beacon/store-client/tls.key" -}}
+{{- end -}}
 {{- if .Values.bridge.accessLog -}}
 {{- $_ := set $options "access-log" "stdout" -}}
 {{- end -}}

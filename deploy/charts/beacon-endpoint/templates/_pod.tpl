@@ -78,6 +78,12 @@ volumes:
       name: {{ include "endpoint.name" . }}-store
   {{- end }}
   {{- end }}
+  {{- with .Values.bridge.storeClientSecret }}
+  - name: store-client
+    secret:
+      secretName: {{ . | quote }}
+      defaultMode: 0440
+  {{- end }}
   {{- if include "endpoint.hasVolume" . }}
   - name: identity
     persistentVolumeClaim:
@@ -147,6 +153,11 @@ volumeMounts:
     mountPath: /etc/beacon/store
     readOnly: true
   {{- end }}
+  {{- end }}
+  {{- if .Values.bridge.storeClientSecret }}
+  - name: store-client
+    mountPath: /etc/beacon/store-client
+    readOnly: true
   {{- end }}
   {{- if include "endpoint.hasVolume" . }}
   - name: identity

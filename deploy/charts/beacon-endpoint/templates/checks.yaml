@@ -73,6 +73,9 @@
 {{- fail "the invitation is missing: set operator.broker.join, operator.broker.invitation, certificate.secret or certificate.issuer" }}
 {{- end }}
 {{- end }}
+{{- if and $bridge.storeClientSecret (not $bridge.beacon.address) }}
+{{- fail "bridge.storeClientSecret is set for a broker: remove it" }}
+{{- end }}
 {{- $store := $bridge.identity.store | default dict }}
 {{- if not $store.address }}
 {{- if compact (values $store) }}

@@ -93,6 +93,7 @@ broker-at-https:
   operator: { broker: { invitation: beacon-invitation, listeners: [{ port: 443 }, { port: 9443 }] } }
 bridge-with-store:
   bridge:
+    storeClientSecret: bridge-at-openbao
     beacon: { address: "relay.example.com:443" }
     services: ["openbao.openbao:8200"]
     identity:

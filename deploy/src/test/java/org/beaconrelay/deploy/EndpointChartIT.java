@@ -239,6 +239,7 @@ final class EndpointChartIT {
             entry("BEACON_STORE_PATH", "shop"),
             entry("BEACON_STORE_ROLE", "beacon-bridge"),
             entry("BEACON_STORE_LOGIN", "jwt"),
+            entry("BEACON_STORE_CLIENT_CERT", "/etc/beacon/store-client/tls.crt"),
             entry("BEACON_STORE_CA", "/etc/beacon/store/ca.crt"),
             entry("BEACON_ACCESS_LOG", "stdout"));
     assertThat(Chart.ENDPOINT.notes(values)).contains("store create").doesNotContain("Only one");

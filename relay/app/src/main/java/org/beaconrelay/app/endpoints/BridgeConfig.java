@@ -19,6 +19,7 @@ import org.beaconrelay.app.options.LogOptions;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.Service;
 import org.beaconrelay.app.options.StoreOptions;
+import org.beaconrelay.app.store.ClientCertificateConfig;
 import org.beaconrelay.app.store.StoreConfig;
 import org.beaconrelay.app.takeover.TakeOver;
 import org.beaconrelay.app.terminal.KeyValueLine;
@@ -36,6 +37,7 @@ import org.beaconrelay.identity.BrokerListWatch;
 import org.beaconrelay.identity.InvitedBrokers;
 import org.beaconrelay.identity.Logins;
 import org.beaconrelay.identity.directory.BridgeFolder;
+import org.beaconrelay.identity.store.ClientCertificate;
 import org.beaconrelay.identity.store.KvEngine;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.server.settings.AddressRange;
@@ -49,6 +51,7 @@ record BridgeConfig(
     EndpointConfig endpoint,
     Bridge.Settings settings,
     Map<String, URI> healthChecks,
+    ClientCertificate clientCertificate,
     @Nullable KvEngine store,
     LogSettings log)
     implements Service {
@@ -64,7 +67,8 @@ record BridgeConfig(
         values.get(
             BridgeOptions.MAX_TUNNELS_PER_BROKER, Bridge.defaultMaxTunnelsPerBroker(tunnels));
     values.get(BridgeOptions.CERTIFICATE_LIFETIME);
-    KvEngine store = StoreConfig.ofBridge(values);
+    ClientCertificate clientCertificate = ClientCertificateConfig.read(values);
+    KvEngine store = StoreConfig.ofBridge(values, clientCertificate);
     values.get(StoreOptions.MAX_AGE);
     if (values.isGiven(StoreOptions.ADDRESS)) {
       values.refuse(
@@ -92,6 +96,7 @@ record BridgeConfig(
                 BrokerRules.CERTIFICATE_IS_ENOUGH,
                 endpoint.requirePostQuantum()),
             healthChecks,
+            clientCertificate,
             store,
             log);
   }
@@ -168,7 +173,8 @@ record BridgeConfig(
   Map<String, Supplier<String>> newHealthChecks() {
     Map<String, Supplier<String>> checks = new LinkedHashMap<>();
     healthChecks.forEach(
-        (name, url) -> checks.put(name, new HealthCheck(url, HealthCheck.TIMEOUT)));
+        (name, url) ->
+            checks.put(name, new HealthCheck(url, HealthCheck.TIMEOUT, clientCertificate)));
     return checks;
   }
 

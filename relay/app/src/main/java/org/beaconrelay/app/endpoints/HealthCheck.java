@@ -6,14 +6,13 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.UnknownHostException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -24,18 +23,18 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
-import org.beaconrelay.client.RelayLink;
 import org.beaconrelay.endpoint.net.ErrorText;
 import org.beaconrelay.endpoint.net.HostNames;
 import org.beaconrelay.endpoint.net.Urls;
 import org.beaconrelay.endpoint.text.IoProblems;
 import org.beaconrelay.endpoint.text.Quoted;
+import org.beaconrelay.identity.store.ClientCertificate;
+import org.beaconrelay.identity.store.HttpConnection;
 import org.jspecify.annotations.Nullable;
 
-/// Asks a URL whether a service is healthy. It uses no proxy, and follows no redirect.
+/// Asks a URL whether a service is healthy.
 ///
 /// It keeps its connection only while the answers are good, and for a limited time. Behind a load
 /// balancer, an old connection can lead to another node than those of new callers.
@@ -58,25 +57,31 @@ final class HealthCheck implements Supplier<String> {
   private final URI url;
   private final Duration timeout;
   private final LongSupplier clockNs;
-  private final Function<HttpClient.Builder, HttpClient> clients;
-  private final SSLContext tls = AnyCertificate.context();
+  private final ClientCertificate own;
+  private final Function<InetAddress, HttpConnection> connections;
   private @Nullable Connection kept;
   private String problem = "";
   private int passes;
 
-  /// The JDK's client cannot drop a connection from its pool, so each has a client of its own.
-  private record Connection(HttpClient client, HttpRequest request, long openedNs) {}
+  private record Connection(HttpConnection http, long openedNs) {}
 
-  HealthCheck(URI url, Duration timeout) {
-    this(url, timeout, System::nanoTime, HttpClient.Builder::build);
+  HealthCheck(URI url, Duration timeout, ClientCertificate own) {
+    this(
+        url,
+        timeout,
+        own,
+        System::nanoTime,
+        node -> new HttpConnection(url, node, AnyCertificate.context(own)));
   }
 
   HealthCheck(
       URI url,
       Duration timeout,
+      ClientCertificate own,
       LongSupplier clockNs,
-      Function<HttpClient.Builder, HttpClient> clients) {
-    this.clients = clients;
+      Function<InetAddress, HttpConnection> connections) {
+    this.own = own;
+    this.connections = connections;
     this.url = url;
     this.timeout = timeout;
     this.clockNs = clockNs;
@@ -111,6 +116,10 @@ final class HealthCheck implements Supplier<String> {
       return NO_ANSWER;
     } catch (ExecutionException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
+      String refusal = own.explain(cause);
+      if (refusal != null) {
+        return "has failed: the service " + Quoted.plain(refusal);
+      }
       return switch (cause) {
         case UnknownHostException _ -> "cannot resolve the host of --health-check";
         case ConnectException _ -> "cannot connect to the host and port of --health-check";
@@ -134,7 +143,7 @@ final class HealthCheck implements Supplier<String> {
     Thread.ofVirtual().name("beacon-health-lookup").start(lookup);
     Iterator<InetAddress> addresses = await(lookup, endNs).iterator();
     while (true) {
-      kept = connect(addresses.next());
+      kept = new Connection(connections.apply(addresses.next()), clockNs.getAsLong());
       try {
         return status(kept, endNs);
       } catch (ExecutionException e) {
@@ -146,12 +155,17 @@ final class HealthCheck implements Supplier<String> {
     }
   }
 
-  private static int status(Connection connection, long endNs)
+  private int status(Connection connection, long endNs)
       throws ExecutionException, InterruptedException, TimeoutException {
+    String target = url.getRawPath() + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery());
     return await(
             connection
-                .client()
-                .sendAsync(connection.request(), HttpResponse.BodyHandlers.discarding()),
+                .http()
+                .send(
+                    target,
+                    Map.of("User-Agent", "beacon"),
+                    null,
+                    HttpResponse.BodyHandlers.discarding()),
             endNs)
         .statusCode();
   }
@@ -161,38 +175,19 @@ final class HealthCheck implements Supplier<String> {
     return result.get(endNs - System.nanoTime(), TimeUnit.NANOSECONDS);
   }
 
-  private Connection connect(InetAddress address) {
-    SSLParameters parameters = tls.getDefaultSSLParameters();
-    parameters.setServerNames(RelayLink.serverNames(Urls.server(url).host()));
-    String query = url.getRawQuery() == null ? "" : "?" + url.getRawQuery();
-    return new Connection(
-        clients.apply(
-            HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .followRedirects(HttpClient.Redirect.NEVER)
-                .proxy(HttpClient.Builder.NO_PROXY)
-                .sslContext(tls)
-                .sslParameters(parameters)),
-        HttpRequest.newBuilder(URI.create(Urls.at(url, address) + url.getRawPath() + query))
-            .header("Host", url.getRawAuthority()) // Main allows that
-            .header("User-Agent", "beacon")
-            .build(),
-        clockNs.getAsLong());
-  }
-
   private void disconnect() {
     if (kept != null) {
-      kept.client().shutdownNow();
+      kept.http().close();
       kept = null;
     }
   }
 
   /// The JDK would add its own checks to a plain `X509TrustManager`.
   private static final class AnyCertificate extends X509ExtendedTrustManager {
-    static SSLContext context() {
+    static SSLContext context(ClientCertificate own) {
       try {
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, new TrustManager[] {new AnyCertificate()}, null);
+        context.init(own.keyManagers(), new TrustManager[] {new AnyCertificate()}, null);
         return context;
       } catch (GeneralSecurityException e) {
         throw new IllegalStateException("each JDK has TLS", e);

@@ -62,6 +62,17 @@ public final class StoreOptions {
       ALL.add(STORE, "store-server-name", StoreAddresses.PATH.labelled("NAME"))
           .help("Name in the store's certificate, if that is not the host in `--identity-store`.");
 
+  public static final Option<Path> CLIENT_CERT =
+      ALL.add(STORE, "store-client-cert", ValueType.FILE)
+          .help(
+              "Client certificate (PEM) for the store and for `--health-check`. It is read again"
+                  + " for each connection. Without it, `BAO_CLIENT_CERT` or `VAULT_CLIENT_CERT`"
+                  + " names one.");
+
+  public static final Option<Path> CLIENT_KEY =
+      ALL.add(STORE, "store-client-key", SECRET_FILE)
+          .help("Private key (PEM) of `--store-client-cert`.");
+
   public static final Option<String> NAMESPACE =
       ALL.add(STORE, "store-namespace", StoreAddresses.PATH).help("Namespace in the store.");
 

@@ -14,6 +14,7 @@ import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.StoreOptions;
 import org.beaconrelay.app.pki.NewFiles.NewFile;
+import org.beaconrelay.app.store.ClientCertificateConfig;
 import org.beaconrelay.app.store.StoreConfig;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.Subcommand;
@@ -125,6 +126,11 @@ public final class SetupCommand implements Subcommand {
       requireRoom(setup.with(null));
       write(setup.with(store == null ? null : createCa(store, terminal)));
       report(setup, store != null, terminal);
+      if (ClientCertificateConfig.isGiven(values)) {
+        terminal.inform(
+            "your client certificate was not copied. If the store requires one, give each bridge"
+                + " its own, and remove the # from the two lines for it in bridge.conf");
+      }
       return ExitCode.OK;
     } catch (IOException e) {
       terminal.complain("%s: no file was written: %s".formatted(out, IoProblems.text(e)));
@@ -166,6 +172,10 @@ public final class SetupCommand implements Subcommand {
       lines.add("store-token-file=/etc/beacon/store-token");
     } else {
       lines.add("identity=/var/lib/beacon-bridge");
+    }
+    if (ClientCertificateConfig.isGiven(values)) { // the operator's key stays on this host
+      lines.add("#store-client-cert=/etc/beacon/store-client.pem");
+      lines.add("#store-client-key=/etc/beacon/store-client.key");
     }
     services.forEach(service -> lines.add("service=" + service));
     healthChecks.forEach(check -> lines.add("health-check=" + check.strip()));

@@ -15,6 +15,7 @@ import org.beaconrelay.endpoint.net.Urls;
 import org.beaconrelay.endpoint.pki.CertificateFile;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.tls.HostAuthorities;
+import org.beaconrelay.identity.store.ClientCertificate;
 import org.beaconrelay.identity.store.Credential;
 import org.beaconrelay.identity.store.KvEngine;
 import org.beaconrelay.identity.store.StoreLogin;
@@ -37,14 +38,14 @@ public final class StoreConfig {
   private StoreConfig() {}
 
   /// @return null if no store is given, or there are problems
-  public static @Nullable KvEngine ofBridge(OptionValues values) {
+  public static @Nullable KvEngine ofBridge(OptionValues values, ClientCertificate own) {
     if (!hasStore(values)) {
       return null;
     }
     if (!hasLogin(values)) {
       values.refuse(StoreOptions.ADDRESS, NO_LOGIN);
     }
-    return engine(values, method(values), BRIDGE_TIMEOUT);
+    return engine(values, method(values), own, BRIDGE_TIMEOUT);
   }
 
   /// Like [#ofBridge], but without a login in the options, it uses that of the [StoreShell].
@@ -52,24 +53,27 @@ public final class StoreConfig {
     if (!hasStore(values)) {
       return null;
     }
+    ClientCertificate own = ClientCertificateConfig.read(values);
     if (hasLogin(values)) {
-      return engine(values, method(values), COMMAND_TIMEOUT);
+      return engine(values, method(values), own, COMMAND_TIMEOUT);
     }
     Credential token = StoreShell.token(values);
     if (token == null) {
       values.refuse(
           StoreOptions.ADDRESS, NO_LOGIN + ". Or run `bao login`, or set BAO_TOKEN or VAULT_TOKEN");
-      return engine(values, null, COMMAND_TIMEOUT);
+      return engine(values, null, own, COMMAND_TIMEOUT);
     }
     StoreShell.addSettings(values, !isPlain(values.again().find(StoreOptions.ADDRESS)));
-    return engine(values, new StoreLogin.Token(token), COMMAND_TIMEOUT);
+    return engine(values, new StoreLogin.Token(token), own, COMMAND_TIMEOUT);
   }
 
   private static boolean hasStore(OptionValues values) {
     values.show(StoreOptions.CA, "host"); // until a file is read
     if (!values.isGiven(StoreOptions.ADDRESS)) {
       for (Option<?> option : StoreOptions.options()) {
-        values.refuse(option, "has no effect without --identity-store");
+        if (!ClientCertificateConfig.OPTIONS.contains(option)) { // a health check uses them too
+          values.refuse(option, "has no effect without --identity-store");
+        }
       }
     }
     return values.isGiven(StoreOptions.ADDRESS);
@@ -84,7 +88,10 @@ public final class StoreConfig {
   }
 
   private static @Nullable KvEngine engine(
-      OptionValues values, StoreLogin.@Nullable Method method, Duration timeout) {
+      OptionValues values,
+      StoreLogin.@Nullable Method method,
+      ClientCertificate own,
+      Duration timeout) {
     URI address = values.find(StoreOptions.ADDRESS);
     String mount = values.get(StoreOptions.MOUNT);
     String path = values.get(StoreOptions.PATH);
@@ -100,17 +107,24 @@ public final class StoreConfig {
     }
     String peer = name == null ? Urls.server(address).host() : name;
     return KvEngine.of(
-        new KvEngine.Settings(address, namespace, mount, path, timeout),
+        new KvEngine.Settings(
+            address,
+            namespace,
+            mount,
+            path,
+            timeout,
+            isPlain(address) ? null : StoreShell.proxy(values)),
         method,
         () -> {
           try {
-            return StoreTls.context(authorities.load(), peer);
+            return StoreTls.context(authorities.load(), peer, own.keyManagers());
           } catch (PkiException e) {
             throw new IOException("--store-ca: " + e.problem(), e);
           } catch (GeneralSecurityException e) {
             throw new IOException(cannotLoad(e), e);
           }
-        });
+        },
+        own);
   }
 
   private interface Authorities {

@@ -5,7 +5,9 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.beaconrelay.app.options.CertificateFiles;
+import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.StoreOptions;
@@ -13,7 +15,7 @@ import org.beaconrelay.identity.store.Credential;
 import org.jspecify.annotations.Nullable;
 
 /// What the programs `bao` and `vault` take from an operator's shell. A command uses it if its
-/// options have no login. A bridge never does.
+/// options have no login. A bridge takes only the client certificate.
 ///
 /// The address is left out: a variable that is there for other work must not decide which identity
 /// a command changes.
@@ -65,6 +67,22 @@ public final class StoreShell {
     }
   }
 
+  /// @return the variable or option by which an operator could expect a proxy; null if there is
+  ///   none
+  static @Nullable String proxy(OptionValues values) {
+    Map<String, String> environment = values.environment();
+    return Stream.of(
+            "BAO_PROXY_ADDR",
+            "VAULT_PROXY_ADDR",
+            "BAO_HTTP_PROXY",
+            "VAULT_HTTP_PROXY",
+            "HTTPS_PROXY",
+            "https_proxy")
+        .filter(variable -> !environment.getOrDefault(variable, "").isBlank())
+        .findFirst()
+        .orElse(values.isGiven(EndpointOptions.PROXY) ? EndpointOptions.PROXY.flag() : null);
+  }
+
   /// How to select the store of this shell; empty if it has none.
   public static String advice(Map<String, String> environment) {
     String variable = variable("ADDR", environment);
@@ -74,7 +92,7 @@ public final class StoreShell {
   }
 
   /// @return the whole name; null if no such variable is set
-  private static @Nullable String variable(String name, Map<String, String> environment) {
+  static @Nullable String variable(String name, Map<String, String> environment) {
     return PREFIXES.stream()
         .map(prefix -> prefix + name)
         .filter(variable -> !environment.getOrDefault(variable, "").isBlank())

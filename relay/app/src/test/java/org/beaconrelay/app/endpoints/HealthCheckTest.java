@@ -11,13 +11,14 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.beaconrelay.identity.store.ClientCertificate;
+import org.beaconrelay.identity.store.HttpConnection;
 import org.beaconrelay.testing.StablePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,7 @@ final class HealthCheckTest {
   private final ServerSocket service = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
   private final URI url =
       URI.create("http://127.0.0.1:%d/health".formatted(service.getLocalPort()));
-  private final HealthCheck check = new HealthCheck(url, PATIENCE);
+  private final HealthCheck check = new HealthCheck(url, PATIENCE, ClientCertificate.NONE);
   private final AtomicInteger connections = new AtomicInteger();
   private final Semaphore closed = new Semaphore(0);
   private volatile String answer = status(200);
@@ -90,7 +91,7 @@ final class HealthCheckTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n"})
   void anAnswerThatDoesNotEndLeavesNoConnection(String part) throws Exception {
-    HealthCheck impatient = new HealthCheck(url, Duration.ofMillis(200));
+    HealthCheck impatient = new HealthCheck(url, Duration.ofMillis(200), ClientCertificate.NONE);
     answer = part;
 
     do {
@@ -109,7 +110,8 @@ final class HealthCheckTest {
   @Test
   void aClosedPortIsNamed() {
     URI closedPort = URI.create("http://127.0.0.1:%d/".formatted(StablePorts.next()));
-    assertThat(new HealthCheck(closedPort, PATIENCE).get()).contains("cannot connect");
+    assertThat(new HealthCheck(closedPort, PATIENCE, ClientCertificate.NONE).get())
+        .contains("cannot connect");
   }
 
   @Test
@@ -123,7 +125,13 @@ final class HealthCheckTest {
   @Test
   void keepsAGoodConnectionOnlyForAWhile() {
     AtomicLong nowNs = new AtomicLong();
-    HealthCheck timed = new HealthCheck(url, PATIENCE, nowNs::get, HttpClient.Builder::build);
+    HealthCheck timed =
+        new HealthCheck(
+            url,
+            PATIENCE,
+            ClientCertificate.NONE,
+            nowNs::get,
+            node -> new HttpConnection(url, node, null));
     for (int second = 0; second < 45; second++) {
       nowNs.set(TimeUnit.SECONDS.toNanos(second));
       assertThat(timed.get()).isEmpty();
@@ -138,12 +146,13 @@ final class HealthCheckTest {
         new HealthCheck(
             url,
             PATIENCE,
+            ClientCertificate.NONE,
             System::nanoTime,
-            builder -> {
+            node -> {
               if (clients.incrementAndGet() == 1) {
                 throw new UncheckedIOException(new IOException("Too many open files"));
               }
-              return builder.build();
+              return new HttpConnection(url, node, null);
             });
     assertThat(starved.get()).contains("Too many open files");
     assertThat(List.of(starved.get(), starved.get(), starved.get()).getLast()).isEmpty();

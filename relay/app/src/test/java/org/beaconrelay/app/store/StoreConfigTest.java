@@ -21,6 +21,7 @@ import org.beaconrelay.app.options.StoreOptions;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.endpoint.pki.SelfSigned;
 import org.beaconrelay.identity.store.KvEngine;
+import org.beaconrelay.testing.StablePorts;
 import org.beaconrelay.testing.StandInStore;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -162,6 +163,36 @@ final class StoreConfigTest {
       Files.writeString(ca, next.certificatePem());
       assertThat(engine.read("x")).isNull();
     }
+  }
+
+  @Test
+  void saysThatAProxyIsNotUsed() {
+    String store = "--identity-store=https://127.0.0.1:" + StablePorts.next();
+    assertThat(
+            ca(Map.of("VAULT_TOKEN", TOKEN, "HTTPS_PROXY", "http://me:hunter2@127.0.0.1:1"), store)
+                .err())
+        .contains("cannot connect to the store. HTTPS_PROXY is set")
+        .doesNotContain("hunter2");
+    assertThat(ca(Map.of("VAULT_TOKEN", TOKEN), store).err()).doesNotContain("proxy");
+  }
+
+  @Test
+  void aWrongVariableForTheClientCertificateOnlyWarns() {
+    String bridge =
+        "bridge --check-config --relay=a:1 --service=a:1 --health-check=https://a --identity="
+            + folder;
+    Outcome byShell =
+        Outcome.of(
+            Map.of("VAULT_CLIENT_CERT", "gone", "VAULT_CLIENT_KEY", "hunter2"),
+            new byte[0],
+            bridge.split(" "));
+    Outcome byOption =
+        Outcome.of((bridge + " --store-client-cert=gone --store-client-key=hunter2").split(" "));
+
+    assertThat(byShell.exitCode()).isZero();
+    assertThat(byShell.err()).contains("VAULT_CLIENT_CERT is not used").doesNotContain("hunter2");
+    assertThat(byOption.exitCode()).isEqualTo(78);
+    assertThat(byOption.err()).contains("--store-client-cert").doesNotContain("hunter2");
   }
 
   private static KvEngine engineAt(StandInStore secure, Map<String, String> variables) {

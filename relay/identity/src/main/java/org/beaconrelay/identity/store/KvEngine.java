@@ -46,17 +46,25 @@ public final class KvEngine implements VersionedEntries {
 
   /// @param namespace null for none
   /// @param timeout for a request, with all its attempts
+  /// @param unusedProxy the variable or option that names a proxy; null if none does
   public record Settings(
-      URI address, @Nullable String namespace, String mount, String folder, Duration timeout) {}
+      URI address,
+      @Nullable String namespace,
+      String mount,
+      String folder,
+      Duration timeout,
+      @Nullable String unusedProxy) {}
 
   /// Connects with the first request.
-  public static KvEngine of(Settings settings, StoreLogin.Method login, StoreTls.Source tls) {
+  public static KvEngine of(
+      Settings settings, StoreLogin.Method login, StoreTls.Source tls, ClientCertificate own) {
     StoreNodes nodes =
         new StoreNodes(
             settings.address(),
             host -> List.of(InetAddress.getAllByName(host)),
             tls,
-            settings.timeout());
+            settings.timeout(),
+            new StoreNodes.Advice(own, settings.unusedProxy()));
     return new KvEngine(
         new StoreLogin(new StoreHttp(nodes, settings.namespace()), login, System::nanoTime),
         settings.mount(),
@@ -67,12 +75,15 @@ public final class KvEngine implements VersionedEntries {
   /// with a right in the mount may ask this, as `bao kv` does.
   public void requireVersion2() throws IOException {
     StoreAnswer answer = store.send("sys/internal/ui/mounts/" + mount, null);
-    if (answer.status == StoreAnswer.FORBIDDEN) {
+    if (answer.isHiddenMount()) {
       throw new IOException(
-          "there is no such mount, or the token may not use it. To create it: bao secrets enable -path=%s kv-v2"
-              .formatted(mount));
+          "%s. So there is no such mount, or the token may not use it. To create it: bao secrets enable -path=%s kv-v2"
+              .formatted(answer.summary(), mount));
     }
-    if (!answer.requireOk(store.refusalAdvice()).text("/data/options/version").equals("2")
+    if (!answer
+            .requireOk("The token may have expired: log in again. " + store.refusalAdvice())
+            .text("/data/options/version")
+            .equals("2")
         || !answer.text("/data/type").equals("kv")) {
       throw new IOException("the mount is not a KV engine of version 2");
     }

@@ -4,8 +4,10 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
+import java.net.http.HttpHeaders;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.beaconrelay.endpoint.text.Quoted;
 import org.beaconrelay.identity.RefusedException;
 import org.beaconrelay.identity.list.StoreOutageException;
@@ -32,14 +34,23 @@ final class StoreAnswer {
 
   private final String error;
 
+  /// Whether it lacks the form that OpenBao and Vault give their answers.
+  private final boolean isForeign;
+
   /// Whether the active node has answered this read. False if that is not known.
   final boolean isLatest;
 
   /// @param secret the token or JWT of the request, which no message may repeat
-  StoreAnswer(int status, byte[] body, String secret) {
+  StoreAnswer(int status, HttpHeaders headers, byte[] body, String secret) {
     this.status = status;
     this.values = parse(body);
-    String text = text("/errors/0").replace(secret, "(hidden)").replaceAll("\\s+", " ").strip();
+    this.isForeign =
+        status / 100 == 2
+            ? status != NO_CONTENT && !hasAny("/")
+            : !hasAny("/errors", "/warnings", "/data/")
+                && !ForeignAnswer.isRedirectOfStandby(status, headers);
+    String said = isForeign ? ForeignAnswer.describe(headers, body) : text("/errors/0");
+    String text = said.replace(secret, "(hidden)").replaceAll("\\s+", " ").strip();
     this.error = Quoted.plain(text.substring(0, Math.min(text.length(), MAX_ERROR_CHARS)));
     this.isLatest = false;
   }
@@ -48,7 +59,12 @@ final class StoreAnswer {
     this.status = other.status;
     this.values = other.values;
     this.error = other.error;
+    this.isForeign = other.isForeign;
     this.isLatest = true;
+  }
+
+  private boolean hasAny(String... prefixes) {
+    return values.keySet().stream().anyMatch(key -> Stream.of(prefixes).anyMatch(key::startsWith));
   }
 
   /// See [#isLatest].
@@ -105,7 +121,12 @@ final class StoreAnswer {
 
   /// Whether the KV engine has no such entry. A 404 for a namespace or a mount names its cause.
   boolean isMissingEntry() {
-    return status == NOT_FOUND && error.isEmpty() && !values.isEmpty();
+    return status == NOT_FOUND && error.isEmpty() && !isForeign;
+  }
+
+  /// For `sys/internal/ui/mounts`: the token is valid, but has no right in such a mount.
+  boolean isHiddenMount() {
+    return status == FORBIDDEN && error.contains("preflight capability check");
   }
 
   /// For an answer of `sys/health`.
@@ -148,12 +169,18 @@ final class StoreAnswer {
 
   /// Status and error, for a message.
   String summary() {
-    return "the store answers %d%s".formatted(status, error.isEmpty() ? "" : " (" + error + ")");
+    return (isForeign
+            ? "something else than the store answers %d%s, such as a proxy in front of it"
+            : "the store answers %d%s")
+        .formatted(status, error.isEmpty() ? "" : " (" + error + ")");
   }
 
   /// @param refusalAdvice what to do after a 403
   /// @throws IOException unless the request has succeeded
   StoreAnswer requireOk(String refusalAdvice) throws IOException {
+    if (isForeign) {
+      throw foreign();
+    }
     if (status == OK) {
       return this;
     }
@@ -177,6 +204,16 @@ final class StoreAnswer {
           case 3 -> said + ", and no token follows a redirect. Give the address of its active node";
           default -> said;
         });
+  }
+
+  private IOException foreign() {
+    if (status == TOO_MANY_REQUESTS || status >= SERVER_ERROR) {
+      return new StoreOutageException(summary(), null);
+    }
+    String problem =
+        summary()
+            + ". Check --identity-store, and that this host may reach /v1/ there without a sign-on";
+    return status == FORBIDDEN ? new RefusedException(problem) : new IOException(problem);
   }
 
   static IOException unexpected() {

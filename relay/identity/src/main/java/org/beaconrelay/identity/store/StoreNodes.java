@@ -41,10 +41,31 @@ final class StoreNodes {
     List<InetAddress> resolve(String host) throws UnknownHostException;
   }
 
+  /// Adds to a failure what this process knows of its own settings.
+  ///
+  /// @param unusedProxy see [KvEngine.Settings]
+  record Advice(ClientCertificate own, @Nullable String unusedProxy) {
+    static final Advice NONE = new Advice(ClientCertificate.NONE, null);
+
+    IOException on(IOException failure) {
+      String refusal = own.explain(failure);
+      if (refusal != null) {
+        return new IOException("the store " + refusal, failure);
+      }
+      return unusedProxy != null && failure instanceof StoreOutageException
+          ? new StoreOutageException(
+              "%s. %s is set, but Beacon uses no proxy for the store"
+                  .formatted(failure.getMessage(), unusedProxy),
+              failure.getCause())
+          : failure;
+    }
+  }
+
   private final URI store;
   private final Resolver resolver;
   private final StoreTls.Source trust;
   private final Duration timeout;
+  private final Advice advice;
   private @Nullable StoreConnection kept;
 
   /// Null if no fit node has answered the last request.
@@ -57,6 +78,11 @@ final class StoreNodes {
 
   /// @param timeout for a request, with all its attempts
   StoreNodes(URI store, Resolver resolver, StoreTls.Source trust, Duration timeout) {
+    this(store, resolver, trust, timeout, Advice.NONE);
+  }
+
+  StoreNodes(URI store, Resolver resolver, StoreTls.Source trust, Duration timeout, Advice advice) {
+    this.advice = advice;
     this.store = store;
     this.resolver = resolver;
     this.trust = trust;
@@ -65,7 +91,7 @@ final class StoreNodes {
 
   /// The same store, with a connection of its own. Any thread.
   StoreNodes another() {
-    return new StoreNodes(store, resolver, trust, timeout);
+    return new StoreNodes(store, resolver, trust, timeout, advice);
   }
 
   /// Whether a fit node answers on a new connection within this time.
@@ -194,7 +220,7 @@ final class StoreNodes {
                 .formatted(cause.getMessage()),
             cause);
       }
-      throw cause;
+      throw advice.on(cause);
     }
 
     private StoreAnswer keep(Answered answered) {

@@ -33,11 +33,12 @@ public final class StoreTls extends SSLContextSpi {
   }
 
   /// @param serverName a name that the certificate may have, besides the one that is sent as SNI
-  public static SSLContext context(List<X509Certificate> authorities, String serverName)
+  public static SSLContext context(
+      List<X509Certificate> authorities, String serverName, KeyManager... own)
       throws GeneralSecurityException, IOException {
     SSLContext java = SSLContext.getInstance("TLS");
     java.init(
-        null, new TrustManager[] {new ServerTrust(ServerTrust.Server.STORE, authorities)}, null);
+        own, new TrustManager[] {new ServerTrust(ServerTrust.Server.STORE, authorities)}, null);
     return new SSLContext(
         new StoreTls(java, serverName), java.getProvider(), java.getProtocol()) {};
   }

@@ -334,4 +334,24 @@ final class KvEngineTest {
     assertThat(engine("https", StoreTls.context(own.chain(), "store.example"), token).read("x"))
         .isNotNull();
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          403 | {'errors':['permission denied']}              | (permission denied). The token may have expired
+          403 | {'errors':['preflight capability check ...']} | there is no such mount
+          403 | <title>Only from the VPN</title>              | else than the store answers 403 (page: Only from the VPN)
+          403 | {'message':'Forbidden'}                       | else than the store answers 403,
+          302 | <title>hvs.secret-token</title>               | else than the store answers 302 (page: (hidden))
+          307 | sign on                                       | else than the store answers 307
+          200 | <title>Sign on</title>                        | else than the store answers 200 (page: Sign on)
+          """)
+  void saysWhoHasAnsweredAndWhat(int code, String text, String problem) {
+    status = code;
+    body = text;
+    assertThatThrownBy(() -> withToken().requireVersion2()).hasMessageContaining(problem);
+  }
 }
