@@ -135,13 +135,14 @@ def extend_an_invitation(site: Deployment) -> None:
 
 
 def revoke_and_restore_the_store(site: Deployment) -> None:
-    save, restore = PROCEDURES.under("An identity in the store")
+    save, restore, stop_and_start = PROCEDURES.under("An identity in the store")
     site.bridges[0].run("beacon invite retired")
     with site.under_load("remove a broker, and restore the store"):
         site.follow(save, *PROCEDURES.under("Remove a broker"))
         site.bridges[0].run("beacon invite newer")
         site.follow(restore)
         site.bridges[0].wait_for("beacon brokers >list && ! grep ^newer list && grep '^retired  *revoked' list")
+    site.follow(stop_and_start)
 
 
 def shown_certificate(relay: Host) -> str:
