@@ -106,7 +106,7 @@ final class RestoreIT {
     Outcome revoked = run("revoke app --wait=1s");
 
     assertThat(revoked.exitCode()).isOne();
-    assertThat(revoked.err()).contains("have not confirmed", "/" + bridge.pid());
+    assertThat(revoked.err()).contains("have not confirmed", "/" + bridge.program().pid());
   }
 
   @Test
@@ -123,7 +123,8 @@ final class RestoreIT {
 
     awaitRegistration(() -> giveToken("replaced"));
     Patience.until(PATIENCE, "the broker is served", this::isServed);
-    assertThat(run("revoke app --wait=1m").err()).contains("have confirmed", "/" + bridge.pid());
+    assertThat(run("revoke app --wait=1m").err())
+        .contains("have confirmed", "/" + bridge.program().pid());
     assertThat(isServed()).isFalse();
   }
 }

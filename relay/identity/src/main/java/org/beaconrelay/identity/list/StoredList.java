@@ -55,12 +55,15 @@ final class StoredList {
   private record Reading(Entry entry, boolean isLatest, long begunNs) {}
 
   /// @param stamp that the head had before the page was read
+  /// @param wasLatest whether it did fit that stamp, or was written. Otherwise a node that lags may
+  ///   have answered.
   /// @param ends of the certificates of its brokers
   private record Page(
       Entry entry,
       BrokerList list,
       String digest,
       String stamp,
+      boolean wasLatest,
       boolean lacksRevocations,
       Instant readAt,
       NavigableSet<Instant> ends) {}
@@ -243,7 +246,7 @@ final class StoredList {
   /// A page that does not fit its stamp can lack a revocation, until [#mendStamps] has settled it.
   private void onRead(long begunNs) {
     readNs = begunNs;
-    if (pages.entrySet().stream().allMatch(page -> isStamped(page.getKey(), page.getValue()))) {
+    if (pages.entrySet().stream().allMatch(page -> isSettled(page.getKey(), page.getValue()))) {
       onRead.accept(begunNs);
     }
   }
@@ -342,12 +345,14 @@ final class StoredList {
   private Page use(int number, Entry entry, BrokerList list, boolean isWritten) throws IOException {
     requireOwn(ListPage.entryOf(number), list).brokers().values().forEach(revocations::remember);
     BrokerList applied = withRevocations(list);
+    String digest = ListPage.digestOf(list);
     Page page =
         new Page(
             entry,
             list,
-            ListPage.digestOf(list),
+            digest,
             stampOf(number),
+            isWritten || stampOf(number).startsWith(digest),
             !applied.equals(list),
             clock.instant(),
             applied.brokers().values().stream()
@@ -357,7 +362,7 @@ final class StoredList {
                 .collect(Collectors.toCollection(TreeSet::new)));
     if (head.content().hasPages()) {
       applied.without(this::isInHead).brokers().values().forEach(known::put);
-      if (isWritten || isStamped(number, page)) { // else a node that lags may have answered
+      if (page.wasLatest()) {
         known.remove(
             broker ->
                 !list.brokers().containsKey(broker.id())
@@ -387,6 +392,10 @@ final class StoredList {
 
   private boolean isStamped(int number, Page page) {
     return !head.content().hasPages() || head.content().describes(number, page.digest());
+  }
+
+  private boolean isSettled(int number, Page page) {
+    return page.wasLatest() && isStamped(number, page);
   }
 
   /// Whether a page is known well enough to answer a request that changes nothing. It must match
@@ -495,11 +504,13 @@ final class StoredList {
     return page.list();
   }
 
-  /// A stamp that was spoilt since the page was written announces a further change, so it stays.
+  /// A stamp that has changed since the page was written can be that of a later change. This digest
+  /// in its place would vouch for an old copy, so the next reader has to settle the page.
   private static ListHead stamp(ListHead head, int number, Page page) {
-    return head.isSpoilt(number) && !head.stamps().get(number).equals(page.stamp())
-        ? head
-        : head.withStamp(number, page.digest());
+    if (head.stamps().get(number).equals(page.stamp()) || head.describes(number, page.digest())) {
+      return head.withStamp(number, page.digest());
+    }
+    return head.isSpoilt(number) ? head : head.withSpoiltStamp(number);
   }
 
   /// Settles the pages that do not fit their stamps. A writer has died or is not done yet, or a
@@ -507,7 +518,7 @@ final class StoredList {
   void mendStamps() throws IOException {
     for (int number = 0; number < ListPage.COUNT; number++) {
       Page page = pages.get(number);
-      if (page != null && !isStamped(number, page)) {
+      if (page != null && !isSettled(number, page)) {
         changePage(number, brokers -> brokers);
       }
     }

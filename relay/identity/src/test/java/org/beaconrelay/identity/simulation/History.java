@@ -54,6 +54,7 @@ final class History implements SimStore.Faults {
   private final Set<String> revoking = new HashSet<>();
 
   private Backup backup;
+  private boolean wasRestored;
   private boolean hasFaults;
   private int overlap;
   private int processes;
@@ -220,6 +221,10 @@ final class History implements SimStore.Faults {
     String name = any(NAMES);
     Duration valid = any(TIMES.subList(1, TIMES.size()));
     note("invite " + name + " for " + valid);
+    for (SimBroker earlier : brokers) { // without its renewals, its name is free again
+      earlier.isInnocent &=
+          !(wasRestored && earlier.name.equals(name) && earlier.hasInvitationEnded());
+    }
     StoredIdentity command = StoredIdentity.open(start("invite"), time);
     List<Invitation> printed = new ArrayList<>();
     BiConsumer<String, Invitation> print = (_, invitation) -> printed.add(invitation);
@@ -314,6 +319,7 @@ final class History implements SimStore.Faults {
 
   private void restore() {
     note("RESTORE");
+    wasRestored = true;
     store.restore(backup.entries());
     bridges.forEach(bridge -> bridge.mustBeNamed = false);
     for (SimBroker broker : brokers) {

@@ -17,7 +17,7 @@ final class Promises {
   static void ofAccess(SimBridge bridge, SimBroker broker, SimTime time) throws IOException {
     boolean isOverdue =
         bridge.maxAge.isPositive() && time.nanoTime() - bridge.maxAge.toNanos() > broker.revokedNs;
-    boolean hasEnded = broker.invitation.reusable() && !broker.canRenewAt(time.instant());
+    boolean hasEnded = broker.invitation.reusable() && broker.hasInvitationEnded();
     bridge.tick();
     boolean isAdmitted = bridge.connect(broker);
     bridge.tick();

@@ -58,6 +58,10 @@ final class SimBroker {
     return Stream.of(membership.certificate(), stolenCertificate).filter(Objects::nonNull).toList();
   }
 
+  boolean hasInvitationEnded() {
+    return invitation.certificate().getNotAfter().toInstant().isBefore(time.instant());
+  }
+
   boolean canRenewAt(Instant when) {
     return !membership.enrolmentIdentity().certificate().getNotAfter().toInstant().isBefore(when);
   }
