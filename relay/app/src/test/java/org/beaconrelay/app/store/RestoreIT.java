@@ -106,7 +106,7 @@ final class RestoreIT {
     Outcome revoked = run("revoke app --wait=1s");
 
     assertThat(revoked.exitCode()).isOne();
-    assertThat(revoked.err()).contains("have not confirmed", "/" + bridge.program().pid());
+    assertThat(revoked.err()).contains("have not confirmed", "/" + bridge.figures().pid());
   }
 
   @Test
@@ -124,7 +124,7 @@ final class RestoreIT {
     awaitRegistration(() -> giveToken("replaced"));
     Patience.until(PATIENCE, "the broker is served", this::isServed);
     assertThat(run("revoke app --wait=1m").err())
-        .contains("have confirmed", "/" + bridge.program().pid());
+        .contains("have confirmed", "/" + bridge.figures().pid());
     assertThat(isServed()).isFalse();
   }
 }

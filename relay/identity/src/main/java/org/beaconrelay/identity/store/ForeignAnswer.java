@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Describes an answer that something else than the store has sent, such as an ingress or a sign-on
-/// page.
+/// Describes an answer that something other than the store has sent, such as an ingress or a
+/// sign-on page.
 final class ForeignAnswer {
   private static final int MAX_SEARCHED_BYTES = 4_096;
   private static final Pattern TITLE = Pattern.compile("(?i)<title>([^<]+)</title>");

@@ -170,7 +170,8 @@ final class StoreAnswer {
   /// Status and error, for a message.
   String summary() {
     return (isForeign
-            ? "something else than the store answers %d%s, such as a proxy in front of it"
+            ? "the answer %d%s is not one of OpenBao or Vault, but of something in front of it,"
+                  + " such as a proxy"
             : "the store answers %d%s")
         .formatted(status, error.isEmpty() ? "" : " (" + error + ")");
   }

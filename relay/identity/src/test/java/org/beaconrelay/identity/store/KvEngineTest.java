@@ -343,11 +343,11 @@ final class KvEngineTest {
           """
           403 | {'errors':['permission denied']}              | (permission denied). The token may have expired
           403 | {'errors':['preflight capability check ...']} | there is no such mount
-          403 | <title>Only from the VPN</title>              | else than the store answers 403 (page: Only from the VPN)
-          403 | {'message':'Forbidden'}                       | else than the store answers 403,
-          302 | <title>hvs.secret-token</title>               | else than the store answers 302 (page: (hidden))
-          307 | sign on                                       | else than the store answers 307
-          200 | <title>Sign on</title>                        | else than the store answers 200 (page: Sign on)
+          403 | <title>Only from the VPN</title>              | the answer 403 (page: Only from the VPN) is not one of
+          403 | {'message':'Forbidden'}                       | the answer 403 is not one of
+          302 | <title>hvs.secret-token</title>               | the answer 302 (page: (hidden)) is not one of
+          307 | sign on                                       | the answer 307 is not one of
+          200 | <title>Sign on</title>                        | the answer 200 (page: Sign on) is not one of
           """)
   void saysWhoHasAnsweredAndWhat(int code, String text, String problem) {
     status = code;
