@@ -187,7 +187,7 @@ final class HealthCheck implements Supplier<String> {
     static SSLContext context(ClientCertificate own) {
       try {
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(own.keyManagers(), new TrustManager[] {new AnyCertificate()}, null);
+        context.init(own.keyManagersByIssuer(), new TrustManager[] {new AnyCertificate()}, null);
         return context;
       } catch (GeneralSecurityException e) {
         throw new IllegalStateException("each JDK has TLS", e);

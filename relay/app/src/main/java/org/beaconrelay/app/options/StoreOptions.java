@@ -63,7 +63,7 @@ public final class StoreOptions {
           .help("Name in the store's certificate, if that is not the host in `--identity-store`.");
 
   public static final Option<Path> CLIENT_CERT =
-      ALL.add(STORE, "store-client-cert", ValueType.FILE)
+      ALL.add(STORE, "store-client-cert", SECRET_FILE)
           .help(
               "Client certificate (PEM) for the store and for `--health-check`. It is read again"
                   + " for each connection. Without it, `BAO_CLIENT_CERT` or `VAULT_CLIENT_CERT`"

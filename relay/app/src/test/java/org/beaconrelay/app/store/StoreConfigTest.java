@@ -187,7 +187,7 @@ final class StoreConfigTest {
             new byte[0],
             bridge.split(" "));
     Outcome byOption =
-        Outcome.of((bridge + " --store-client-cert=gone --store-client-key=hunter2").split(" "));
+        Outcome.of((bridge + " --store-client-cert=hunter2 --store-client-key=hunter2").split(" "));
 
     assertThat(byShell.exitCode()).isZero();
     assertThat(byShell.err()).contains("VAULT_CLIENT_CERT is not used").doesNotContain("hunter2");

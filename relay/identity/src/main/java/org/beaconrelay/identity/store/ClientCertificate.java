@@ -1,11 +1,17 @@
 package org.beaconrelay.identity.store;
 
 import java.io.IOException;
+import java.security.Principal;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
+import org.beaconrelay.endpoint.pki.OwnKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /// The certificate that a bridge or a command shows if the store asks for one.
@@ -33,8 +39,38 @@ public final class ClientCertificate {
     this.files = files;
   }
 
+  /// For the store, which always gets it, as from `bao` and `vault`.
+  public KeyManager[] keyManagers() {
+    return read().map(KeyedCertificate::keyManager).toArray(KeyManager[]::new);
+  }
+
+  /// For a service that may be another than the store. If certificates are optional there, it would
+  /// still refuse one of a CA that it does not name.
+  public KeyManager[] keyManagersByIssuer() {
+    return read().map(ByIssuer::new).toArray(KeyManager[]::new);
+  }
+
+  private static final class ByIssuer extends OwnKeyManager {
+    private final List<X509Certificate> chain;
+
+    ByIssuer(KeyedCertificate own) {
+      super(own.key(), own.chain());
+      this.chain = own.chain();
+    }
+
+    @Override
+    public @Nullable String chooseEngineClientAlias(
+        String[] keyTypes, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
+      List<Principal> named = issuers == null ? List.of() : List.of(issuers);
+      return named.isEmpty()
+              || chain.stream().anyMatch(each -> named.contains(each.getIssuerX500Principal()))
+          ? super.chooseEngineClientAlias(keyTypes, issuers, engine)
+          : null;
+    }
+  }
+
   /// Reads the files again. While only one of the two is renewed, the last pair stays in use.
-  public synchronized KeyManager[] keyManagers() {
+  private synchronized Stream<KeyedCertificate> read() {
     if (files != null) {
       try {
         latest = files.read();
@@ -43,7 +79,7 @@ public final class ClientCertificate {
         problem = ". The new files cannot be used: " + e.getMessage();
       }
     }
-    return latest == null ? new KeyManager[0] : new KeyManager[] {latest.keyManager()};
+    return Stream.ofNullable(latest);
   }
 
   /// @return what the server does, and the remedy; null if this failure has another cause
@@ -53,7 +89,7 @@ public final class ClientCertificate {
       if (each instanceof SSLException && alert.find()) {
         return latest == null
             ? "wants a client certificate. Add --store-client-cert and --store-client-key"
-            : "refuses the client certificate (%s). Check the issuer and the dates of --store-client-cert%s"
+            : "refuses the client certificate (%s). Check its issuer and dates. It comes from --store-client-cert, BAO_CLIENT_CERT or VAULT_CLIENT_CERT%s"
                 .formatted(alert.group(1), problem);
       }
     }

@@ -1,5 +1,7 @@
 package org.beaconrelay.identity.store;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -27,6 +29,9 @@ final class StoreAnswer {
   private static final int MAX_ERROR_CHARS = 200;
   private static final JsonFactory JSON = new JsonFactory();
 
+  /// What the HTTP server of Go says at a TLS port.
+  private static final String PLAIN_AT_TLS = "Client sent an HTTP request to an HTTPS server";
+
   final int status;
 
   /// All values but null, by their JSON pointers (RFC 6901).
@@ -44,12 +49,12 @@ final class StoreAnswer {
   StoreAnswer(int status, HttpHeaders headers, byte[] body, String secret) {
     this.status = status;
     this.values = parse(body);
-    this.isForeign =
-        status / 100 == 2
-            ? status != NO_CONTENT && !hasAny("/")
-            : !hasAny("/errors", "/warnings", "/data/")
-                && !ForeignAnswer.isRedirectOfStandby(status, headers);
-    String said = isForeign ? ForeignAnswer.describe(headers, body) : text("/errors/0");
+    boolean wantsTls = status == BAD_REQUEST && new String(body, US_ASCII).startsWith(PLAIN_AT_TLS);
+    this.isForeign = !wantsTls && !hasOwnForm(headers);
+    String said =
+        wantsTls
+            ? "it speaks TLS: write https://"
+            : isForeign ? ForeignAnswer.describe(headers, body) : text("/errors/0");
     String text = said.replace(secret, "(hidden)").replaceAll("\\s+", " ").strip();
     this.error = Quoted.plain(text.substring(0, Math.min(text.length(), MAX_ERROR_CHARS)));
     this.isLatest = false;
@@ -61,6 +66,13 @@ final class StoreAnswer {
     this.error = other.error;
     this.isForeign = other.isForeign;
     this.isLatest = true;
+  }
+
+  private boolean hasOwnForm(HttpHeaders headers) {
+    return status / 100 == 2
+        ? status == NO_CONTENT || hasAny("/")
+        : hasAny("/errors", "/warnings", "/data/")
+            || ForeignAnswer.isRedirectOfStandby(status, headers);
   }
 
   private boolean hasAny(String... prefixes) {
@@ -171,7 +183,7 @@ final class StoreAnswer {
   String summary() {
     return (isForeign
             ? "the answer %d%s is not one of OpenBao or Vault, but of something in front of it,"
-                  + " such as a proxy"
+                + " such as a proxy"
             : "the store answers %d%s")
         .formatted(status, error.isEmpty() ? "" : " (" + error + ")");
   }

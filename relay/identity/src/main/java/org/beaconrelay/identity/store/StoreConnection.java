@@ -90,7 +90,7 @@ final class StoreConnection {
               when tls.getCause() instanceof ServerTrust.RefusedException refused ->
               "TLS to the store has failed: " + refused.getMessage();
           case SSLException _ ->
-              "TLS to the store has failed: %s. Check that it speaks TLS at this port"
+              "TLS to the store has failed: %s. Check that it speaks TLS at this port, and whether it wants a client certificate"
                   .formatted(why);
           case ConnectException _ -> "cannot connect to the store";
           case null, default -> "the request to the store has failed: " + why;

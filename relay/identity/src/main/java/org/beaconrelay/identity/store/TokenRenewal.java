@@ -171,7 +171,9 @@ final class TokenRenewal {
 
   private void onFailure(IOException e, Instant now) {
     String why = IoProblems.text(e);
-    boolean isOutage = e instanceof StoreOutageException;
+    // Also a refused client certificate, which says nothing of the token.
+    boolean isOutage =
+        e instanceof StoreOutageException || e.getCause() instanceof StoreOutageException;
     if (!isOutage && !why.equals(problem)) { // the reads of the list report an outage
       warn("cannot be renewed: " + why);
     }

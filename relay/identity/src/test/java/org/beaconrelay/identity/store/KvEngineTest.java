@@ -346,6 +346,7 @@ final class KvEngineTest {
           403 | <title>Only from the VPN</title>              | the answer 403 (page: Only from the VPN) is not one of
           403 | {'message':'Forbidden'}                       | the answer 403 is not one of
           302 | <title>hvs.secret-token</title>               | the answer 302 (page: (hidden)) is not one of
+          400 | Client sent an HTTP request to an HTTPS server | write https://
           307 | sign on                                       | the answer 307 is not one of
           200 | <title>Sign on</title>                        | the answer 200 (page: Sign on) is not one of
           """)
