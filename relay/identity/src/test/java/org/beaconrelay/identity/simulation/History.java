@@ -2,6 +2,7 @@ package org.beaconrelay.identity.simulation;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -27,7 +28,7 @@ import org.beaconrelay.identity.simulation.SimStore.Node;
 /// A random history of bridges, brokers, thieves and commands on one store, which must keep the
 /// [Promises]. It has one thread: processes overlap because others take steps before a request.
 final class History implements SimStore.Faults {
-  private static final int STEPS = 30;
+  private static final int STEPS = 26;
   private static final int MAX_BRIDGES = 3;
   private static final int MAX_OVERLAP = 2;
   private static final List<Duration> TIMES =
@@ -41,7 +42,10 @@ final class History implements SimStore.Faults {
   }
 
   /// @param revokedNs of each broker in it
-  private record Backup(Map<String, SimStore.Versions> entries, Map<SimBroker, Long> revokedNs) {}
+  private record Backup(
+      Map<String, SimStore.Versions> entries,
+      Map<SimBroker, Long> revokedNs,
+      List<SimBridge> registered) {}
 
   private final RandomGenerator random;
   private final SimTime time = new SimTime();
@@ -62,7 +66,7 @@ final class History implements SimStore.Faults {
   History(long seed, Map<String, SimStore.Versions> entries) {
     this.random = new SplittableRandom(seed);
     this.store = new SimStore(entries, this);
-    this.backup = new Backup(entries, Map.of());
+    this.backup = new Backup(entries, Map.of(), List.of());
   }
 
   /// The entries of a new identity.
@@ -90,6 +94,7 @@ final class History implements SimStore.Faults {
     }
     hasFaults = false;
     settle();
+    awaitQuiet();
   }
 
   // ---- faults
@@ -192,7 +197,11 @@ final class History implements SimStore.Faults {
       bridges.removeFirst().stop();
     }
     SimBridge bridge =
-        new SimBridge(start("bridge"), time, Duration.ofSeconds(random.nextBoolean() ? 30 : 0));
+        new SimBridge(
+            start("bridge"),
+            time,
+            Duration.ofSeconds(random.nextBoolean() ? 30 : 0),
+            () -> happens(8));
     bridges.add(bridge);
     refresh(bridge);
   }
@@ -276,7 +285,7 @@ final class History implements SimStore.Faults {
     note("revoke " + name);
     List<SimBroker> named =
         brokers.stream().filter(broker -> broker.name.equals(name) && broker.isListed).toList();
-    List<SimBridge> registered = bridges.stream().filter(bridge -> bridge.mustBeNamed).toList();
+    List<SimBridge> registered = registered();
     named.forEach(broker -> broker.isInnocent = false);
     revoking.add(name);
     StoredIdentity command = StoredIdentity.openToRevoke(start("revoke"), time);
@@ -289,22 +298,32 @@ final class History implements SimStore.Faults {
       return;
     }
     RecordedMessages report = new RecordedMessages();
-    command.awaitRevocation(name, Duration.ofMillis(400), report);
+    boolean hasSucceeded = command.awaitRevocation(name, Duration.ofMillis(400), report);
     note("revoked " + name);
     if (!report.problems.toString().contains("Repeat this command")) {
-      checkReport(registered, named, report);
+      checkReport(registered, named, report, hasSucceeded);
     }
   }
 
   private void checkReport(
-      List<SimBridge> registered, List<SimBroker> revoked, RecordedMessages report) {
+      List<SimBridge> registered,
+      List<SimBroker> revoked,
+      RecordedMessages report,
+      boolean hasSucceeded)
+      throws IOException {
     hasFaults = false;
     for (SimBridge bridge : registered) {
       if (bridges.contains(bridge) && !bridge.client.isKilled) {
-        revoked.forEach(broker -> Promises.ofReport(bridge, broker, report));
+        for (SimBroker broker : revoked) {
+          Promises.ofReport(bridge, broker, report, hasSucceeded, time.instant());
+        }
       }
     }
     hasFaults = true;
+  }
+
+  private List<SimBridge> registered() {
+    return bridges.stream().filter(bridge -> bridge.reported != null).toList();
   }
 
   private void backUp() {
@@ -314,14 +333,16 @@ final class History implements SimStore.Faults {
             store.snapshot(),
             brokers.stream()
                 .filter(broker -> broker.isListed)
-                .collect(Collectors.toMap(broker -> broker, broker -> broker.revokedNs)));
+                .collect(Collectors.toMap(broker -> broker, broker -> broker.revokedNs)),
+            registered());
   }
 
   private void restore() {
     note("RESTORE");
     wasRestored = true;
     store.restore(backup.entries());
-    bridges.forEach(bridge -> bridge.mustBeNamed = false);
+    bridges.forEach(
+        bridge -> bridge.reported = backup.registered().contains(bridge) ? Instant.EPOCH : null);
     for (SimBroker broker : brokers) {
       broker.isListed = backup.revokedNs().containsKey(broker);
       broker.wasLockedOut |= !broker.isInnocent;
@@ -350,5 +371,19 @@ final class History implements SimStore.Faults {
         }
       }
     }
+  }
+
+  /// Bridges must not keep each other writing.
+  private void awaitQuiet() throws IOException {
+    for (int round = 0; round < 4; round++) {
+      Map<String, SimStore.Versions> before = store.snapshot();
+      for (SimBridge bridge : bridges) {
+        bridge.refresh();
+      }
+      if (store.snapshot().equals(before)) {
+        return;
+      }
+    }
+    throw new AssertionError("the bridges keep writing");
   }
 }

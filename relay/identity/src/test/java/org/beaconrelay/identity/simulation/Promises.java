@@ -1,6 +1,7 @@
 package org.beaconrelay.identity.simulation;
 
 import java.io.IOException;
+import java.time.Instant;
 import org.beaconrelay.identity.RecordedMessages;
 
 /// The sentences of docs/trust-model.md, as invariants of a [History].
@@ -18,9 +19,7 @@ final class Promises {
     boolean isOverdue =
         bridge.maxAge.isPositive() && time.nanoTime() - bridge.maxAge.toNanos() > broker.revokedNs;
     boolean hasEnded = broker.invitation.reusable() && broker.hasInvitationEnded();
-    bridge.tick();
     boolean isAdmitted = bridge.connect(broker);
-    bridge.tick();
     if (isAdmitted || bridge.hasConnectionOf(broker)) {
       require(
           !bridge.knownAsRevoked.contains(broker),
@@ -46,16 +45,28 @@ final class Promises {
   }
 
   /// Call it at the end of `beacon revoke` in format 2.
-  static void ofReport(SimBridge bridge, SimBroker broker, RecordedMessages report) {
+  static void ofReport(
+      SimBridge bridge,
+      SimBroker broker,
+      RecordedMessages report,
+      boolean hasSucceeded,
+      Instant now)
+      throws IOException {
     boolean isServed = bridge.hasConnectionOf(broker) || (!bridge.isBusy && bridge.connect(broker));
     require(
         !isServed || report.problems.toString().contains(bridge.client.name),
         broker,
         "beacon revoke names each bridge that has not confirmed the end of access");
+    // Its last report can be an hour older than its last read.
+    boolean isRecent = bridge.reported != null && bridge.reported.plusSeconds(500).isAfter(now);
+    require(
+        !isServed || !isRecent || !hasSucceeded,
+        broker,
+        "beacon revoke fails if such a bridge has run lately");
   }
 
   /// Call it when all faults are over.
-  static void ofInnocence(SimBridge bridge, SimBroker broker) {
+  static void ofInnocence(SimBridge bridge, SimBroker broker) throws IOException {
     require(
         bridge.connect(broker),
         broker,

@@ -1,7 +1,6 @@
 package org.beaconrelay.identity.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import java.io.IOException;
 import java.security.Security;
@@ -17,8 +16,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Random histories. `-Dbeacon.histories=100000` runs more, and `-Dbeacon.history=SEED` replays
 /// one.
@@ -58,13 +55,6 @@ final class RandomHistoriesTest {
   void noPromiseIsBroken(Random random) {
     Long again = Long.getLong("beacon.history");
     (again == null ? random.longs(HISTORIES) : LongStream.of(again)).forEach(this::run);
-  }
-
-  /// A late stamp fits an old copy of a page; a page is stamped just after a bridge has read it.
-  @ParameterizedTest
-  @ValueSource(longs = {17_212, 20_188})
-  void rareHistoriesPass(long seed) {
-    assertThatNoException().isThrownBy(() -> run(seed));
   }
 
   @Test

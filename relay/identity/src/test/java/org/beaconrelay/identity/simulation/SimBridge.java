@@ -3,6 +3,7 @@ package org.beaconrelay.identity.simulation;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -10,11 +11,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.beaconrelay.identity.Enrolments;
 import org.beaconrelay.identity.InvitedBrokers;
 import org.beaconrelay.identity.RefusedException;
 import org.beaconrelay.identity.invitation.Login;
 import org.beaconrelay.identity.list.StoredIdentity;
+import org.jspecify.annotations.Nullable;
 
 /// The process of a bridge: its real identity and rules, and the connections that are open.
 final class SimBridge {
@@ -26,8 +29,8 @@ final class SimBridge {
   /// The brokers whose end of access it must have read.
   final Set<SimBroker> knownAsRevoked = new LinkedHashSet<>();
 
-  /// Whether it has read the list in format 2 since the last restore.
-  boolean mustBeNamed;
+  /// When it has last read the list in format 2, unless a restore has gone back before that.
+  @Nullable Instant reported;
 
   /// Its threads use the store in turns.
   boolean isBusy;
@@ -37,12 +40,14 @@ final class SimBridge {
   private final Map<X509Certificate, SimBroker> open = new LinkedHashMap<>();
   private long revision;
 
-  SimBridge(SimStore.Client client, SimTime time, Duration maxAge) throws IOException {
+  /// @param isSlow whether it takes too long to end connections
+  SimBridge(SimStore.Client client, SimTime time, Duration maxAge, BooleanSupplier isSlow)
+      throws IOException {
     this.client = client;
     this.maxAge = maxAge;
     this.identity = StoredIdentity.open(client, time, maxAge);
     this.rules = Enrolments.rulesOf(identity, SimBridge::logIn);
-    identity.register(client.name, this::checkConnections);
+    identity.register(client.name, () -> !isSlow.getAsBoolean() && checkConnections());
   }
 
   private static SortedMap<String, String> logIn(Login login, String token) throws IOException {
@@ -54,7 +59,7 @@ final class SimBridge {
 
   void refresh() throws IOException {
     identity.refresh();
-    mustBeNamed = identity.hasPages();
+    reported = identity.hasPages() ? identity.clock.instant() : null;
   }
 
   void stop() throws IOException {
@@ -67,9 +72,11 @@ final class SimBridge {
   }
 
   /// @return whether the broker or its thief gets a new connection, which stays open
-  boolean connect(SimBroker broker) {
+  boolean connect(SimBroker broker) throws IOException {
+    tick();
     List<X509Certificate> admitted = broker.certificates().stream().filter(this::admits).toList();
     admitted.forEach(shown -> open.put(shown, broker));
+    tick();
     return !admitted.isEmpty();
   }
 
@@ -87,7 +94,7 @@ final class SimBridge {
   }
 
   /// What a bridge does every second.
-  void tick() throws IOException {
+  private void tick() throws IOException {
     long latest = rules.revision();
     if (latest != revision) {
       revision = latest;

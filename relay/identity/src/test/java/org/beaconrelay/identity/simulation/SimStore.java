@@ -25,6 +25,8 @@ final class SimStore {
     CHANGING,
     /// A standby that answers from its copy for ever, and cannot write.
     CUT_OFF,
+    /// The policy of format 1, without pages and register.
+    OLD_POLICY,
     /// Refuses the token.
     REFUSING,
     DOWN
@@ -79,14 +81,18 @@ final class SimStore {
       faults.note(name + " reaches " + next);
     }
 
-    private void begin() throws IOException {
+    private boolean isActive() {
+      return node == Node.ACTIVE || node == Node.OLD_POLICY;
+    }
+
+    private void begin(String entry) throws IOException {
       if (isKilled || node == Node.DOWN) {
         throw new StoreOutageException("no answer", null);
       }
-      if (node == Node.REFUSING) {
+      if (node == Node.REFUSING || (node == Node.OLD_POLICY && entry.matches("bridges|pages/.*"))) {
         throw new RefusedException("403");
       }
-      if (node == Node.ACTIVE || (node != Node.CUT_OFF && copyAt < restoredAt)) {
+      if (isActive() || (node != Node.CUT_OFF && copyAt < restoredAt)) {
         copyAt = states.size() - 1;
       }
     }
@@ -95,7 +101,7 @@ final class SimStore {
       if (faults.happens(60)) {
         isKilled = true;
         faults.note(name + " is killed");
-        begin();
+        throw new IOException("killed");
       }
     }
 
@@ -115,7 +121,7 @@ final class SimStore {
       if (!isDull) {
         faults.letOthersRun();
       }
-      begin();
+      begin(entry);
       Entry found = find(entry, copyAt);
       if (!isDull && found != null) {
         faults.note(name + " reads " + entry + " " + found.version());
@@ -128,12 +134,12 @@ final class SimStore {
       Entry copy = read(entry);
       return node == Node.CHANGING
           ? new Copy(find(entry, states.size() - 1), true)
-          : new Copy(copy, node == Node.ACTIVE);
+          : new Copy(copy, isActive());
     }
 
     @Override
     public @Nullable Entry read(String entry, long version) throws IOException {
-      begin();
+      begin(entry);
       Versions each = states.get(copyAt).get(entry);
       for (int left = KEPT_VERSIONS; each != null && left > 0; left--) {
         if (each.latest().version() == version) {
@@ -157,7 +163,7 @@ final class SimStore {
         faults.letOthersRun();
         mayBeKilled();
       }
-      begin();
+      begin(entry);
       if (node == Node.CUT_OFF) {
         throw new StoreOutageException("no active node", null);
       }
