@@ -2,7 +2,6 @@ package org.beaconrelay.identity.simulation;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -341,8 +340,12 @@ final class History implements SimStore.Faults {
     note("RESTORE");
     wasRestored = true;
     store.restore(backup.entries());
-    bridges.forEach(
-        bridge -> bridge.reported = backup.registered().contains(bridge) ? Instant.EPOCH : null);
+    for (SimBridge bridge : bridges) {
+      bridge.mayLookSilent = true;
+      if (!backup.registered().contains(bridge)) {
+        bridge.reported = null;
+      }
+    }
     for (SimBroker broker : brokers) {
       broker.isListed = backup.revokedNs().containsKey(broker);
       broker.wasLockedOut |= !broker.isInnocent;

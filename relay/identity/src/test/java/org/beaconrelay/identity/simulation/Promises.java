@@ -58,7 +58,10 @@ final class Promises {
         broker,
         "beacon revoke names each bridge that has not confirmed the end of access");
     // Its last report can be an hour older than its last read.
-    boolean isRecent = bridge.reported != null && bridge.reported.plusSeconds(500).isAfter(now);
+    boolean isRecent =
+        !bridge.mayLookSilent
+            && bridge.reported != null
+            && bridge.reported.plusSeconds(500).isAfter(now);
     require(
         !isServed || !isRecent || !hasSucceeded,
         broker,

@@ -32,6 +32,9 @@ final class SimBridge {
   /// When it has last read the list in format 2, unless a restore has gone back before that.
   @Nullable Instant reported;
 
+  /// Whether a restore may have brought back an old report of it.
+  boolean mayLookSilent;
+
   /// Its threads use the store in turns.
   boolean isBusy;
 
@@ -58,8 +61,9 @@ final class SimBridge {
   }
 
   void refresh() throws IOException {
+    boolean hasPages = client.hasPages();
     identity.refresh();
-    reported = identity.hasPages() ? identity.clock.instant() : null;
+    reported = hasPages ? identity.clock.instant() : null;
   }
 
   void stop() throws IOException {

@@ -81,6 +81,11 @@ final class SimStore {
       faults.note(name + " reaches " + next);
     }
 
+    boolean hasPages() {
+      Entry head = find("brokers", states.size() - 1);
+      return head != null && head.fields().containsKey("format");
+    }
+
     private boolean isActive() {
       return node == Node.ACTIVE || node == Node.OLD_POLICY;
     }
