@@ -98,8 +98,12 @@ record Accounting(
           IntStream.range(0, callers)
               .mapToObj(seed -> threads.submit(() -> accounting.run(new SplittableRandom(seed))))
               .toList();
-      for (Future<Void> each : all) {
-        each.get();
+      try {
+        for (Future<Void> each : all) {
+          each.get();
+        }
+      } finally {
+        accounting.left.set(0);
       }
     } catch (ExecutionException e) {
       Throwable cause = Objects.requireNonNullElse(e.getCause(), e);

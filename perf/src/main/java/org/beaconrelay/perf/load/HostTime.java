@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.beaconrelay.perf.MeasuredProcess;
 import org.beaconrelay.perf.Progress;
@@ -15,7 +16,8 @@ import org.beaconrelay.perf.Progress;
 ///
 /// @param busyTicks while they ran a process, or the kernel for it
 /// @param stolenTicks while a hypervisor ran other machines instead
-public record HostTime(long ticks, long busyTicks, long stolenTicks) {
+/// @param idleTicks also while they waited for a disk
+public record HostTime(int cores, long ticks, long busyTicks, long stolenTicks, long idleTicks) {
   /// Other programs that keep so many cores busy disturb a measurement.
   public static final double NOTABLE_CORES = 0.25;
 
@@ -25,6 +27,8 @@ public record HostTime(long ticks, long busyTicks, long stolenTicks) {
   private static final int USER = 0;
   private static final int NICE = 1;
   private static final int SYSTEM = 2;
+  private static final int IDLE = 3;
+  private static final int IO_WAIT = 4;
   private static final int STEAL = 7;
 
   static HostTime read(Collection<Integer> cores) throws IOException {
@@ -42,7 +46,11 @@ public record HostTime(long ticks, long busyTicks, long stolenTicks) {
       }
     }
     return new HostTime(
-        LongStream.of(sums).sum(), sums[USER] + sums[NICE] + sums[SYSTEM], sums[STEAL]);
+        Set.copyOf(cores).size(),
+        LongStream.of(sums).sum(),
+        sums[USER] + sums[NICE] + sums[SYSTEM],
+        sums[STEAL],
+        sums[IDLE] + sums[IO_WAIT]);
   }
 
   /// Watches the cores of this process for two seconds, and says if other programs use them.
@@ -53,7 +61,8 @@ public record HostTime(long ticks, long busyTicks, long stolenTicks) {
     Duration ownBefore = MeasuredProcess.ownCpuTime();
     Thread.sleep(time);
     double ownS = MeasuredProcess.ownCpuTime().minus(ownBefore).toNanos() / 1e9;
-    double others = (read(cores).busySecondsSince(before) - ownS) / time.toSeconds();
+    double others =
+        (read(cores).busySecondsSince(before, (double) time.toSeconds()) - ownS) / time.toSeconds();
     if (others >= NOTABLE_CORES) {
       Progress.say(
           String.format(
@@ -65,8 +74,14 @@ public record HostTime(long ticks, long busyTicks, long stolenTicks) {
     }
   }
 
-  double busySecondsSince(HostTime before) {
-    return (double) (busyTicks - before.busyTicks) / TICKS_PER_SECOND;
+  /// Most kernels sample the busy time at their tick, so a load with the same rhythm looks far
+  /// larger. But a kernel that stops its tick on an idle core measures the idle time exactly.
+  double busySecondsSince(HostTime before, double elapsedS) {
+    double notIdleTicks =
+        cores * elapsedS * TICKS_PER_SECOND
+            - (idleTicks - before.idleTicks)
+            - (stolenTicks - before.stolenTicks);
+    return Math.min((double) (busyTicks - before.busyTicks), notIdleTicks) / TICKS_PER_SECOND;
   }
 
   double stolenShareSince(HostTime before) {

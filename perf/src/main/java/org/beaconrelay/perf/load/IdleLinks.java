@@ -4,10 +4,19 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.perf.MeasuredProcess;
 import org.beaconrelay.perf.Progress;
 import org.beaconrelay.perf.results.Figure;
@@ -17,6 +26,7 @@ import org.beaconrelay.perf.results.Figure;
 final class IdleLinks {
   private static final int WARMUP_LINKS = 100;
   private static final int SETTLE_MS = 3_000;
+  private static final int MAX_AT_ONCE = 64;
 
   interface Opener<T extends Closeable> {
     T open() throws IOException;
@@ -62,15 +72,35 @@ final class IdleLinks {
     }
   }
 
-  static <T extends Closeable> List<T> open(int count, Opener<T> opener, String progress)
+  private static <T extends Closeable> List<T> open(int count, Opener<T> opener, String progress)
       throws IOException {
-    List<T> links = new ArrayList<>();
-    try {
-      while (links.size() < count) {
-        if (links.size() % WARMUP_LINKS == 0) {
-          Progress.update(progress);
-        }
-        links.add(opener.open());
+    return open(count, opener, progress, Duration.ZERO);
+  }
+
+  /// Opens several at a time at a distant relay, where each takes some round trips.
+  static <T extends Closeable> List<T> open(
+      int count, Opener<T> opener, String progress, Duration roundTrip) throws IOException {
+    List<T> links = Collections.synchronizedList(new ArrayList<>());
+    AtomicInteger left = new AtomicInteger(count);
+    Callable<Boolean> lane =
+        () -> {
+          try {
+            while (left.getAndDecrement() > 0) {
+              if (left.get() % WARMUP_LINKS == 0) {
+                Progress.update(progress);
+              }
+              links.add(opener.open());
+            }
+            return true;
+          } finally {
+            left.set(0);
+          }
+        };
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      int lanes = Math.clamp(roundTrip.toMillis() / 2, 1, MAX_AT_ONCE);
+      for (Future<Boolean> each :
+          Stream.generate(() -> threads.submit(lane)).limit(lanes).toList()) {
+        Waits.await(each, Waits.FOREVER);
       }
       return links;
     } catch (IOException e) {

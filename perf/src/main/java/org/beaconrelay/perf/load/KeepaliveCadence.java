@@ -73,9 +73,10 @@ final class KeepaliveCadence {
     int vanishing = scenario.number("vanishing", 0, LoadRunner.MAX_PAIRS);
     Duration duration = scenario.measuredDuration();
     List<SocketChannel> links =
-        IdleLinks.open(count + vanishing, source::openWaiting, "opening the links");
+        IdleLinks.open(
+            count + vanishing, source::openWaiting, "opening the links", source.roundTrip());
     try {
-      Thread.sleep(SETTLE_MS);
+      Thread.sleep(source.roundTrip().plusMillis(SETTLE_MS));
       KeepaliveCadence cadence = new KeepaliveCadence(ProbedSocket.of(links), vanishing);
       Duration cpuBefore = relay == null ? Duration.ZERO : relay.cpuTime();
       long elapsedNs = cadence.watch(duration.toNanos(), timeline);
@@ -177,10 +178,7 @@ final class KeepaliveCadence {
     }
     Map<Figure, Double> figures = new EnumMap<>(Figure.class);
     figures.put(Figure.LINKS, (double) answering.size() + vanishing);
-    figures.put(Figure.PROBE_INTERVAL_MIN, allNs.getMinValue() / 1e6);
-    figures.put(Figure.PROBE_INTERVAL_P50, allNs.getValueAtPercentile(50) / 1e6);
-    figures.put(Figure.PROBE_INTERVAL_P99, allNs.getValueAtPercentile(99) / 1e6);
-    figures.put(Figure.PROBE_INTERVAL_MAX, allNs.getMaxValue() / 1e6);
+    putIntervals(figures, allNs);
     figures.put(Figure.PROBE_PACKETS, 2e9 * answering.size() / allNs.getMean());
     if (!noticedS.isEmpty()) {
       FigureSpread noticed = FigureSpread.of(noticedS);
@@ -189,5 +187,12 @@ final class KeepaliveCadence {
       figures.put(Figure.NOTICED_MAX, noticed.max());
     }
     return figures;
+  }
+
+  static void putIntervals(Map<Figure, Double> figures, Histogram allNs) {
+    figures.put(Figure.PROBE_INTERVAL_MIN, allNs.getMinValue() / 1e6);
+    figures.put(Figure.PROBE_INTERVAL_P50, allNs.getValueAtPercentile(50) / 1e6);
+    figures.put(Figure.PROBE_INTERVAL_P99, allNs.getValueAtPercentile(99) / 1e6);
+    figures.put(Figure.PROBE_INTERVAL_MAX, allNs.getMaxValue() / 1e6);
   }
 }

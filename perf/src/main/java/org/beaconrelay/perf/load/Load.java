@@ -39,6 +39,7 @@ abstract class Load implements Closeable {
   private final Map<String, Long> rejected = new ConcurrentHashMap<>();
   private final AtomicLong done = new AtomicLong();
   private final AtomicLong missed = new AtomicLong();
+  private final AtomicLong unprepared = new AtomicLong();
   private volatile boolean measuring;
   private volatile boolean stopping;
   private long measuredFromNs;
@@ -46,6 +47,11 @@ abstract class Load implements Closeable {
   /// The number of completed bytes, messages or pairs.
   long done() {
     return done.get();
+  }
+
+  /// The time that the path adds before the first operation is complete.
+  Duration lead() {
+    return Duration.ZERO;
   }
 
   /// The set rate of what [#done] counts; 0 if there is none.
@@ -180,8 +186,23 @@ abstract class Load implements Closeable {
     record(delays, dueNs);
   }
 
+  /// Records an operation whose links were not open when it was due. Its latency includes the rest.
+  final void recordUnprepared(long dueNs) {
+    if (isMeasured(dueNs)) {
+      unprepared.incrementAndGet();
+    }
+  }
+
+  final long unprepared() {
+    return unprepared.get();
+  }
+
+  private boolean isMeasured(long dueNs) {
+    return measuring && dueNs - measuredFromNs >= 0;
+  }
+
   private void record(ValueRecorder times, long dueNs) {
-    if (measuring && dueNs - measuredFromNs >= 0) {
+    if (isMeasured(dueNs)) {
       times.recordValue(Math.max(0, System.nanoTime() - dueNs));
     }
   }

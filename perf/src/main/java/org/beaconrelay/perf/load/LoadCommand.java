@@ -5,10 +5,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.app.values.HostPorts;
 import org.beaconrelay.app.values.Pins;
@@ -24,6 +27,7 @@ import org.beaconrelay.perf.RelayConfiguration;
 import org.beaconrelay.perf.ToolCommand;
 import org.beaconrelay.perf.pairs.ForwardedPairs;
 import org.beaconrelay.perf.pairs.PairSource;
+import org.beaconrelay.perf.results.Baseline;
 import org.beaconrelay.perf.results.Figure;
 import org.beaconrelay.perf.results.MeasuredRun;
 import org.beaconrelay.perf.results.MeasuredRuns;
@@ -41,9 +45,16 @@ import picocli.CommandLine.Parameters;
     exitCodeList = {
       "0:everything that was sent has arrived",
       "1:the run failed, the load was too high, or the relay has rejected links",
-      "64:the command line or the scenario is wrong"
+      "64:the command line or the scenario is wrong",
+      "130:stopped by Ctrl-C"
     })
 public final class LoadCommand extends ToolCommand {
+  /// The fact that says why a run has ended early.
+  static final String PARTIAL = "partial";
+
+  /// From this round trip on, the path can limit a rate.
+  private static final Duration DISTANT = Duration.ofMillis(10);
+
   @Parameters(
       paramLabel = "SCENARIO",
       description =
@@ -104,33 +115,73 @@ public final class LoadCommand extends ToolCommand {
       description = "For accounting: writes the bytes of each link, as sent and as logged.")
   private @Nullable Path csv;
 
+  @Option(
+      names = "--baseline",
+      paramLabel = "FILE",
+      description = "Compares the run with an earlier result of --out, also in the plot.")
+  private @Nullable Path baselineFile;
+
   @Mixin private BridgeCas bridgeCas = new BridgeCas();
+
+  private final Map<String, String> facts = new LinkedHashMap<>();
+  private final List<MeasuredRun> runs = new ArrayList<>();
+  private Map<String, String> settings = Map.of();
 
   static void main(String[] arguments) {
     System.exit(ToolCommand.run(new LoadCommand(), arguments));
   }
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Integer call() throws IOException {
     Scenario scenario = Scenario.read(file, changes);
+    if (!scenario.roundTrip().isZero()) { // only perf/compare adds that delay
+      scenario = scenario.with(Map.of("round-trip", "0s"));
+    }
     if (relay == null ? pin != null : config != null) {
       throw new IllegalArgumentException("--relay-pin needs --relay, and --config excludes it");
     }
     checkOutputs(scenario);
-    Map<String, String> facts = MeasuredRuns.facts(commandLine());
-    try (Timeline timeline = new Timeline(histogramLog)) {
-      List<MeasuredRun> runs =
-          relay == null ? runOwn(scenario, timeline) : runAt(relay, scenario, timeline);
-      Progress.end();
-      MeasuredRuns result = new MeasuredRuns(facts, runs);
-      System.out.print(result.toText());
-      if (out != null) {
-        result.write(out);
+    Baseline baseline =
+        baselineFile == null ? null : Baseline.read(baselineFile, scenario.load().toString());
+    facts.putAll(MeasuredRuns.facts(commandLine()));
+    try (StopSignal signal = new StopSignal();
+        Timeline timeline = new Timeline(histogramLog)) {
+      try {
+        if (relay == null) {
+          runOwn(scenario, timeline);
+        } else {
+          runAt(relay, scenario, timeline);
+        }
+      } catch (IOException | InterruptedException | OutOfMemoryError e) {
+        Thread.interrupted(); // it would close the files of the report
+        String why = signal.hasArrived() ? "stopped by a signal" : Shortage.explain(e);
+        Progress.say("beacon load: " + why);
+        if (timeline.seconds().isEmpty()) {
+          return 1;
+        }
+        facts.put(PARTIAL, why);
+        runs.add(
+            new MeasuredRun(
+                scenario.name(),
+                settings,
+                MeasuredRun.RELAY,
+                LoadRunner.partial(scenario, timeline)));
       }
-      if (page != null) {
-        Files.writeString(page, new RunPage(scenario, timeline, result).toHtml());
-      }
+      report(scenario, timeline, baseline);
       return runs.getLast().carriedAll() ? 0 : 1;
+    }
+  }
+
+  private void report(Scenario scenario, Timeline timeline, @Nullable Baseline baseline)
+      throws IOException {
+    Progress.end();
+    MeasuredRuns result = new MeasuredRuns(facts, runs, timeline.percentiles());
+    System.out.print(result.toText() + (baseline == null ? "" : "\n" + baseline.compare(result)));
+    if (out != null) {
+      result.write(out);
+    }
+    if (page != null) {
+      Files.writeString(page, new RunPage(scenario, timeline, result, baseline).toHtml());
     }
   }
 
@@ -146,10 +197,10 @@ public final class LoadCommand extends ToolCommand {
     requireOutputs(out, page, histogramLog, csv);
   }
 
-  private List<MeasuredRun> runOwn(Scenario scenario, Timeline timeline)
+  private void runOwn(Scenario scenario, Timeline timeline)
       throws IOException, InterruptedException {
     int cas = bridgeCas.count();
-    List<String> options = new ArrayList<>(RelayConfiguration.read(config).flags());
+    List<String> options = RelayConfiguration.read(config).flags();
     if (scenario.load() != Scenario.Kind.ACCOUNTING) {
       // A message costs the generator about as much as the relay, so it needs more cores to
       // saturate it.
@@ -158,21 +209,25 @@ public final class LoadCommand extends ToolCommand {
           scenario.load() == Scenario.Kind.SATURATION ? Math.ceilDiv(2 * cores, 3) : 1;
       try (OwnRelay own = OwnRelay.start(options, generatorCores);
           LoadedRelay loaded = LoadedRelay.of(own, cas)) {
-        return run(scenario, loaded, timeline);
+        describe(own, options);
+        run(scenario, loaded, timeline);
+        return;
       }
     }
     Path folder = Files.createTempDirectory("beacon-load-");
     String log = folder.resolve("connections.log").toString();
-    options.add("--connection-log=" + log);
-    try (OwnRelay own = OwnRelay.start(options);
+    try (OwnRelay own =
+            OwnRelay.start(
+                Stream.concat(options.stream(), Stream.of("--connection-log=" + log)).toList());
         LoadedRelay loaded = LoadedRelay.of(own, cas)) {
-      return run(scenario.with(Map.of("log", log, "admin", own.admin())), loaded, timeline);
+      describe(own, options);
+      run(scenario.with(Map.of("log", log, "admin", own.admin())), loaded, timeline);
     } finally {
       Folders.delete(folder);
     }
   }
 
-  private List<MeasuredRun> runAt(String text, Scenario scenario, Timeline timeline)
+  private void runAt(String text, Scenario scenario, Timeline timeline)
       throws IOException, InterruptedException {
     InetSocketAddress address = address(text);
     RelayTrust trust = trust();
@@ -181,15 +236,15 @@ public final class LoadCommand extends ToolCommand {
       if (process == null) {
         Progress.say("The relay's process cannot be seen: CPU and memory are not measured.");
       }
-      return run(scenario, loaded, timeline);
+      describePath(loaded.pairs().roundTrip(), scenario);
+      run(scenario, loaded, timeline);
     }
   }
 
-  private List<MeasuredRun> run(Scenario scenario, LoadedRelay relay, Timeline timeline)
+  private void run(Scenario scenario, LoadedRelay relay, Timeline timeline)
       throws IOException, InterruptedException {
-    List<MeasuredRun> runs = new ArrayList<>();
-    Map<String, String> settings = relay.settings(scenario);
-    if (scenario.hasBaseline()) {
+    settings = relay.settings(scenario);
+    if (scenario.hasDirectRun()) {
       Progress.begin(scenario.name() + ", without a relay");
       try (PairSource direct = ForwardedPairs.direct()) {
         Map<Figure, Double> figures = new LoadRunner(scenario, direct, null).run();
@@ -200,7 +255,24 @@ public final class LoadCommand extends ToolCommand {
         "%s, outer TLS %s, proofs %s"
             .formatted(scenario.name(), settings.get("tls"), settings.get("proof")));
     runs.add(relay.run(scenario, timeline, csv));
-    return runs;
+  }
+
+  private void describe(OwnRelay own, List<String> options) {
+    facts.put(
+        "relay",
+        "%s, with %s"
+            .formatted(
+                own.run().transport(),
+                options.isEmpty() ? "default options" : String.join(" ", options)));
+  }
+
+  private void describePath(Duration roundTrip, Scenario scenario) {
+    facts.put("path", "%d ms from an announce to its answer".formatted(roundTrip.toMillis()));
+    if (roundTrip.compareTo(DISTANT) >= 0 && !scenario.concurrencyKey().isEmpty()) {
+      Progress.say(
+          "The round trip of %d ms can limit this rate. For more, raise --set %s=."
+              .formatted(roundTrip.toMillis(), scenario.concurrencyKey()));
+    }
   }
 
   private static InetSocketAddress address(String text) throws IOException {

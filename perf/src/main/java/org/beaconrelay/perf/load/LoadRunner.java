@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -88,7 +89,8 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
     try {
       start(loads, pairs);
       Load load = loads.getFirst(); // others only keep the relay busy
-      followSeconds(loads, warmup, "warm-up", new Timeline(null));
+      Duration lead = Collections.max(loads.stream().map(Load::lead).toList());
+      followSeconds(loads, warmup.plus(lead), "warm-up", new Timeline(null));
       loads.forEach(Load::measure);
       Duration cpuBefore = relay == null ? Duration.ZERO : relay.cpuTime();
       Map<String, Duration> compilersBefore = relay == null ? Map.of() : relay.compilerTimes();
@@ -139,7 +141,11 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
         figures.put(Figure.GIB_PER_SECOND, rates.getFirst() / BYTES_PER_GIB);
       } else if (timeline.total().getTotalCount() > 0) {
         figures.put(Figure.PER_SECOND, rates.getFirst());
-        putLatencies(figures, load, timeline.total());
+        putLatencies(figures, timeline.total());
+        putPercentile(figures, Figure.GENERATOR_DELAY, load.delays(), 99);
+        if (load.unprepared() > 0) {
+          figures.put(Figure.UNPREPARED, (double) load.unprepared());
+        }
         putTypical(figures, timeline.seconds());
       }
       return figures;
@@ -147,6 +153,22 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
       IdleLinks.close(loads);
       IdleLinks.close(pairs);
     }
+  }
+
+  /// What a run has measured that has ended early, after at least a second.
+  static Map<Figure, Double> partial(Scenario scenario, Timeline timeline) {
+    Map<Figure, Double> figures = new EnumMap<>(Figure.class);
+    figures.put(Figure.ENDED_EARLY, timeline.seconds().getLast().endS());
+    if (scenario.countsBytes()) {
+      figures.put(Figure.GIB_PER_SECOND, timeline.perSecond() / BYTES_PER_GIB);
+    } else if (scenario.load() != Scenario.Kind.KEEPALIVE) {
+      figures.put(Figure.PER_SECOND, timeline.perSecond());
+      putLatencies(figures, timeline.total());
+      putTypical(figures, timeline.seconds());
+    } else if (timeline.total().getTotalCount() > 0) {
+      KeepaliveCadence.putIntervals(figures, timeline.total());
+    }
+    return figures;
   }
 
   private Map<String, Duration> loopTimes() throws IOException {
@@ -177,7 +199,7 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
         MeasuredProcess.coresOf(ProcessHandle.current()),
         relay == null ? Double.NaN : relayS / seconds,
         relay == null ? List.of() : relay.cores(),
-        Math.max(0, host.busySecondsSince(hostBefore) - ownS - relayS) / seconds,
+        Math.max(0, host.busySecondsSince(hostBefore, seconds) - ownS - relayS) / seconds,
         host.stolenShareSince(hostBefore));
   }
 
@@ -189,13 +211,18 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
     return cores;
   }
 
-  private static void putMissed(
+  private void putMissed(
       Map<Figure, Double> figures, Load load, double perSecond, double seconds, BusyCores busy) {
     double missed = load.missed() > 0 ? load.missed() : load.overdue(perSecond, seconds);
     if (missed > 0) {
       Progress.say(
-          "The load is too high: it has reached %s. %s."
-              .formatted(load.rate(perSecond), busy.limit()));
+          "The load is too high: it has reached %s. %s. Lower it with --set %s."
+              .formatted(
+                  load.rate(perSecond),
+                  busy.limit(),
+                  scenario.load() == Scenario.Kind.MIXED
+                      ? "messages=, pairings= or mbit="
+                      : "rate=" + Math.max(1, Math.round(perSecond / 2))));
       figures.merge(Figure.MISSED, missed, Double::sum);
     }
   }
@@ -281,9 +308,7 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
 
   private List<PairSockets> open(List<PairSockets> pairs) throws IOException {
     int count = scenario.number("pairs", 1, MAX_PAIRS);
-    while (pairs.size() < count) {
-      pairs.add(source.open());
-    }
+    pairs.addAll(IdleLinks.open(count, source::open, "opening the pairs", source.roundTrip()));
     return List.copyOf(pairs);
   }
 
@@ -347,16 +372,18 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
     }
   }
 
-  private static void putLatencies(Map<Figure, Double> figures, Load load, Histogram latencies) {
+  private static void putLatencies(Map<Figure, Double> figures, Histogram latencies) {
     putPercentile(figures, Figure.P50, latencies, 50);
     putPercentile(figures, Figure.P90, latencies, 90);
     putPercentile(figures, Figure.P99, latencies, 99);
     putPercentile(figures, Figure.P99_9, latencies, 99.9);
     putPercentile(figures, Figure.MAX, latencies, 100);
-    putPercentile(figures, Figure.GENERATOR_DELAY, load.delays(), 99);
   }
 
   private Map<Figure, Double> roundTrips(Histogram latencies) {
+    if (latencies.getTotalCount() == 0) {
+      return Map.of();
+    }
     double roundTripNs = scenario.roundTrip().toNanos();
     return Map.of(
         Figure.FIRST_BYTE, latencies.getValueAtPercentile(50) / roundTripNs,
@@ -365,6 +392,8 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
 
   private static void putPercentile(
       Map<Figure, Double> figures, Figure figure, Histogram timesNs, double percentile) {
-    figures.put(figure, timesNs.getValueAtPercentile(percentile) / 1e3);
+    if (timesNs.getTotalCount() > 0) {
+      figures.put(figure, timesNs.getValueAtPercentile(percentile) / 1e3);
+    }
   }
 }

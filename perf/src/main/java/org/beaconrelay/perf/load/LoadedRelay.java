@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
+import org.beaconrelay.client.RejectedException;
 import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.beaconrelay.perf.MeasuredProcess;
 import org.beaconrelay.perf.OwnRelay;
@@ -22,16 +23,24 @@ import org.jspecify.annotations.Nullable;
 /// @param process null if it cannot be seen from here
 public record LoadedRelay(RelayedPairs pairs, @Nullable MeasuredProcess process)
     implements Closeable {
+  /// These measure the round trip. The first one also loads classes.
+  private static final int FIRST_PAIRS = 3;
+
   /// @throws IOException if no pair can be opened there
   public static LoadedRelay at(
       InetSocketAddress address, RelayTrust trust, @Nullable MeasuredProcess process, int bridgeCas)
       throws IOException {
     RelayedPairs pairs = new RelayedPairs(address, address, trust, bridgeCas);
     try {
-      pairs.open().close();
+      for (int i = 0; i < FIRST_PAIRS; i++) {
+        pairs.open().close();
+      }
       return new LoadedRelay(pairs, process);
     } catch (IOException e) {
       pairs.close();
+      if (e.getCause() instanceof RejectedException) {
+        throw e; // it names the option
+      }
       throw new IOException(
           "cannot open a pair through %s: %s. Start the relay with %s, and give the sha256 of its ready line as --relay-pin"
               .formatted(

@@ -7,8 +7,8 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.beaconrelay.perf.pairs.LimitException;
 import org.beaconrelay.perf.pairs.PairSockets;
 import org.beaconrelay.perf.pairs.PairSource;
@@ -33,14 +33,20 @@ final class PairingLoad extends Load {
   /// At a high rate, pairs are prepared later, so that their brokers stay below `--max-pending`.
   private static final int MAX_PREPARED = 500;
 
+  /// TCP and TLS of both links, the bridge's announce and its proof, and one to spare.
+  private static final int PREPARATION_ROUND_TRIPS = 7;
+
+  /// The broker's announce and its proof, request and reply.
+  private static final int PAIR_ROUND_TRIPS = 4;
+
   private final PairSource pairs;
   private final int perSecond;
-  private final Semaphore room;
+  private final AtomicInteger underWay = new AtomicInteger();
   private final int requestBytes;
   private final int replyBytes;
   private final long intervalNs;
   private final long warmupNs;
-  private final long preparationNs;
+  private final long startNs;
   private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
   private final Thread scheduler = Thread.ofPlatform().daemon().unstarted(this::schedule);
 
@@ -51,32 +57,47 @@ final class PairingLoad extends Load {
     this.replyBytes = replyBytes;
     this.intervalNs = TimeUnit.SECONDS.toNanos(1) / perSecond;
     this.warmupNs = warmup.toNanos();
-    this.preparationNs = Math.min(MAX_PREPARATION_NS, MAX_PREPARED * intervalNs);
-    this.room = new Semaphore(MAX_OVERDUE + (int) (preparationNs / intervalNs));
+    this.startNs = System.nanoTime() + preparationNs();
     scheduler.start();
   }
 
+  private long preparationNs() {
+    return Math.min(MAX_PREPARATION_NS, MAX_PREPARED * intervalNs)
+        + PREPARATION_ROUND_TRIPS * pairs.roundTrip().toNanos();
+  }
+
+  private long lifetimeNs() {
+    return preparationNs() + PAIR_ROUND_TRIPS * pairs.roundTrip().toNanos();
+  }
+
+  @Override
+  Duration lead() {
+    return pairs.roundTrip().multipliedBy(PREPARATION_ROUND_TRIPS + PAIR_ROUND_TRIPS);
+  }
+
   private void schedule() {
-    long startNs = System.nanoTime() + preparationNs;
     long dueNs = startNs;
     while (!isStopping()) {
       long pairDueNs = dueNs;
-      if (room.tryAcquire()) {
+      if (underWay.get() < MAX_OVERDUE + lifetimeNs() / intervalNs) {
+        underWay.incrementAndGet();
         executor.execute(() -> run(pairDueNs));
       } else {
         miss(1);
       }
       double share = warmupNs == 0 ? 1 : (double) (dueNs - startNs) / warmupNs;
       dueNs += (long) (intervalNs / Math.clamp(share, FIRST_SHARE, 1));
-      sleepUntil(dueNs - preparationNs);
+      sleepUntil(dueNs - preparationNs());
     }
   }
 
   private void run(long dueNs) {
     try (PairSource.Pending pending = pairs.prepare()) {
-      if (dueNs - System.nanoTime() > 0) { // otherwise the relay is late, not the generator
+      if (dueNs - System.nanoTime() > 0) {
         sleepUntil(dueNs);
         recordDelay(dueNs);
+      } else {
+        recordUnprepared(dueNs);
       }
       try (PairSockets pair = pending.join()) {
         if (requestBytes > 0) {
@@ -92,7 +113,7 @@ final class PairingLoad extends Load {
     } catch (IOException e) {
       fail(e);
     } finally {
-      room.release();
+      underWay.decrementAndGet();
     }
   }
 

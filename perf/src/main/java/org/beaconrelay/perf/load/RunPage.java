@@ -5,11 +5,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 import org.beaconrelay.perf.load.Timeline.Second;
+import org.beaconrelay.perf.results.Baseline;
 import org.beaconrelay.perf.results.Figure;
 import org.beaconrelay.perf.results.LineChart;
 import org.beaconrelay.perf.results.LineChart.Line;
@@ -18,16 +19,21 @@ import org.beaconrelay.perf.results.MeasuredRuns;
 import org.beaconrelay.perf.results.Page;
 import org.beaconrelay.perf.results.Section;
 import org.beaconrelay.perf.results.Section.Block;
+import org.jspecify.annotations.Nullable;
 
 /// A run as a page: its times by percentile, its rate and times over time, and all its figures.
-record RunPage(Scenario scenario, Timeline timeline, MeasuredRuns result) {
-  private static final int POINTS_PER_NINE = 40;
+record RunPage(
+    Scenario scenario, Timeline timeline, MeasuredRuns result, @Nullable Baseline baseline) {
+
   private static final double NS_PER_MS = 1e6;
 
   String toHtml() {
     List<Section> sections = new ArrayList<>();
     boolean hasTimes = timeline.total().getTotalCount() > 0;
-    if (!result.runs().getLast().carriedAll()) {
+    String partial = result.facts().get(LoadCommand.PARTIAL);
+    if (partial != null) {
+      sections.add(new Section("This result is partial", Block.paragraph(partial)));
+    } else if (!result.runs().getLast().carriedAll()) {
       sections.add(
           new Section(
               "The load was too high",
@@ -40,7 +46,10 @@ record RunPage(Scenario scenario, Timeline timeline, MeasuredRuns result) {
     if (!timeline.seconds().isEmpty()) {
       sections.add(new Section("Over time", hasTimes ? List.of(rate(), times()) : List.of(rate())));
     }
-    sections.add(new Section("Figures", Block.table(result.table(scenario.name()))));
+    sections.add(
+        baseline == null
+            ? new Section("Figures", Block.table(result.table(scenario.name())))
+            : baseline.compare(result));
     sections.add(
         new Section("Method", list(result.facts()), list(result.runs().getLast().settings())));
     return Page.of("beacon load " + scenario.name(), sections);
@@ -64,12 +73,13 @@ record RunPage(Scenario scenario, Timeline timeline, MeasuredRuns result) {
       ticks.put(
           (double) i, String.format(Locale.ROOT, "%." + Math.max(0, i - 2) + "f", percentile(i)));
     }
-    List<Point> points =
-        IntStream.rangeClosed(0, nines * POINTS_PER_NINE)
-            .mapToDouble(step -> (double) step / POINTS_PER_NINE)
-            .mapToObj(x -> new Point(x, total.getValueAtPercentile(percentile(x)) / NS_PER_MS))
-            .toList();
-    return new LineChart("percentile", ticks, timesTitle(), List.of(new Line("", points)))
+    List<Line> lines =
+        baseline == null
+            ? List.of(curve("", result.percentiles(), nines))
+            : List.of(
+                curve("this run", result.percentiles(), nines),
+                curve("baseline", baseline.percentiles(), nines));
+    return new LineChart("percentile", ticks, timesTitle(), lines)
         .block(
             String.format(
                 Locale.ROOT,
@@ -77,6 +87,15 @@ record RunPage(Scenario scenario, Timeline timeline, MeasuredRuns result) {
                 total.getTotalCount(),
                 total.getValueAtPercentile(50) / NS_PER_MS,
                 total.getValueAtPercentile(99) / NS_PER_MS));
+  }
+
+  private static Line curve(String name, SortedMap<Double, Double> percentiles, int nines) {
+    return new Line(
+        name,
+        percentiles.entrySet().stream()
+            .filter(each -> each.getKey() >= 0 && each.getKey() <= percentile(nines))
+            .map(each -> new Point(Math.log10(100 / (100 - each.getKey())), each.getValue() / 1e3))
+            .toList());
   }
 
   private static double percentile(double nines) {

@@ -133,8 +133,17 @@ public record Scenario(String name, Kind load, Map<String, String> settings) {
   }
 
   /// Whether a run without a relay shows the limits of the generator itself.
-  boolean hasBaseline() {
+  boolean hasDirectRun() {
     return load == Kind.MESSAGES || load == Kind.BULK || load == Kind.REQUESTS;
+  }
+
+  /// The key for the number of operations at a time, if each waits for the one before; else empty.
+  String concurrencyKey() {
+    return switch (load) {
+      case SATURATION, BULK -> "pairs";
+      case ACCOUNTING, REQUESTS -> "callers";
+      default -> "";
+    };
   }
 
   /// Whether its rate is one of bytes, and not of operations.

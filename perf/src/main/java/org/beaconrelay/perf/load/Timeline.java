@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramLogWriter;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,8 @@ final class Timeline implements Closeable {
   /// The precision of all histograms.
   static final int DIGITS = 3;
 
+  private static final int POINTS_PER_NINE = 20;
+
   /// @param endS since the beginning of the measurement
   /// @param perSecond completed operations, or bytes
   /// @param count of the measured times; without any, the percentiles are 0
@@ -31,6 +35,7 @@ final class Timeline implements Closeable {
   private @Nullable PrintStream log;
   private @Nullable HistogramLogWriter writer;
   private double elapsedS;
+  private double allDone;
 
   /// @param logFile for an interval log of HdrHistogram. It is replaced at the first interval
   Timeline(@Nullable Path logFile) {
@@ -42,6 +47,7 @@ final class Timeline implements Closeable {
   /// @param done the operations or bytes that were completed in it
   void addSecond(Histogram timesNs, long done, long lengthNs) throws IOException {
     add(timesNs);
+    allDone += (double) done;
     elapsedS += lengthNs / 1e9;
     seconds.add(
         new Second(
@@ -75,6 +81,24 @@ final class Timeline implements Closeable {
   /// All times, in nanoseconds.
   Histogram total() {
     return total;
+  }
+
+  /// Microseconds by percentile, with as many points for each further nine; empty without times.
+  SortedMap<Double, Double> percentiles() {
+    SortedMap<Double, Double> times = new TreeMap<>();
+    if (total.getTotalCount() > 0) {
+      int nines = (int) Math.log10((double) total.getTotalCount()) + 1;
+      for (int step = 0; step <= nines * POINTS_PER_NINE; step++) {
+        double percentile = 100 - 100 / Math.pow(10, (double) step / POINTS_PER_NINE);
+        times.put(percentile, total.getValueAtPercentile(percentile) / 1e3);
+      }
+    }
+    return times;
+  }
+
+  /// Operations or bytes, over all seconds.
+  double perSecond() {
+    return allDone / elapsedS;
   }
 
   List<Second> seconds() {

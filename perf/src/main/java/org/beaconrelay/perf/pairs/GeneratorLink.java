@@ -61,12 +61,18 @@ final class GeneratorLink implements Closeable {
   }
 
   /// Announces, and returns when the link waits or is paired.
-  void announce() throws IOException {
+  ///
+  /// @return the nanoseconds until the first answer
+  long announce() throws IOException {
     exchange = new RelayExchange(this::prove, tls == null ? new byte[0] : tls.binding());
+    long sentNs = System.nanoTime();
     send(new Announce(member.role(), true, member.infoHash(), 0).toBytes(), hasProved);
+    receive(exchange);
+    long answeredNs = System.nanoTime();
     while (!exchange.isWaiting() && !exchange.isPaired()) {
       receive(exchange);
     }
+    return answeredNs - sentNs;
   }
 
   /// @return the pair_id

@@ -17,11 +17,20 @@ public final class LimitException extends IOException {
   /// than a REJECTED frame.
   static LimitException duringHandshake(IOException cause) {
     return new LimitException(
-        "the relay closed links during their handshake", "--max-pending", cause);
+        "the relay closed links during their handshake",
+        "--max-pending and --max-pending-per-address, check --allow-from, --deny-from and"
+            + " --proxy-protocol-from",
+        cause);
   }
 
-  /// @return the same exception if no limit was the reason
+  /// @return the same exception if no option was the reason
   static IOException of(RejectedException rejected) {
+    if (rejected.reason() == RejectReason.NOT_ALLOWED) {
+      return new IOException(
+          "the relay does not allow the generator, which makes its own bridge CAs. Remove"
+              + " --allow-hash-file for the run, and check --allow-from and --deny-from",
+          rejected);
+    }
     String option = option(rejected.reason());
     return option == null
         ? rejected
@@ -36,6 +45,7 @@ public final class LimitException extends IOException {
       case RATE_LIMITED -> "--announce-rate-per-address";
       case RELAY_FULL -> "--max-links, or the descriptor limit,";
       case HANDSHAKE_TIMEOUT -> "--handshake-timeout";
+      case WAIT_TIMEOUT -> "--max-wait";
       default -> null;
     };
   }

@@ -3,6 +3,7 @@ package org.beaconrelay.perf.pairs;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
+import java.time.Duration;
 import java.util.function.Consumer;
 
 /// Opens pairs through one relay. Calls block.
@@ -18,6 +19,11 @@ public interface PairSource extends Closeable {
 
     @Override
     default void close() throws IOException {}
+  }
+
+  /// The shortest round trip to the relay so far; zero if that is not known.
+  default Duration roundTrip() {
+    return Duration.ZERO;
   }
 
   /// Opens the connections that exist before the broker asks for the bridge.

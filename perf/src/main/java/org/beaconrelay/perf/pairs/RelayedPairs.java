@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.endpoint.tls.RelayTrust;
 
@@ -40,6 +41,7 @@ public final class RelayedPairs implements PairSource {
   private final Map<Long, CompletableFuture<SocketChannel>> bridgesByPairId =
       new ConcurrentHashMap<>();
   private final Queue<Tenant> placesToWait = new ArrayDeque<>();
+  private final AtomicLong roundTripNs = new AtomicLong();
   private volatile boolean hasProved;
 
   /// @param bridgesAt the relay that bridges dial
@@ -67,6 +69,12 @@ public final class RelayedPairs implements PairSource {
         String.valueOf(tenants.size()));
   }
 
+  /// From an announce to its answer, because a proxy on the way may accept connections itself.
+  @Override
+  public Duration roundTrip() {
+    return Duration.ofNanos(roundTripNs.get());
+  }
+
   @Override
   public Pending prepare() throws IOException {
     Tenant tenant = tenants.get(Math.floorMod(prepared.getAndIncrement(), tenants.size()));
@@ -79,7 +87,8 @@ public final class RelayedPairs implements PairSource {
   private GeneratorLink waiting(Tenant tenant) throws IOException {
     GeneratorLink link = GeneratorLink.connect(tenant.bridge(), bridgesAt);
     try {
-      link.announce();
+      roundTripNs.accumulateAndGet(
+          link.announce(), (least, next) -> least == 0 ? next : Math.min(least, next));
       hasProved = link.hasProved();
       return link;
     } catch (IOException e) {

@@ -425,7 +425,7 @@ public final class PlanCommand extends ToolCommand {
           runs.add(run);
         } else {
           Progress.say(
-              "%s: a run does not count, because part of its load was rejected or left out."
+              "%s: a run does not count, because part of its load was rejected or left out, or it has ended early."
                   .formatted(file));
         }
       }

@@ -12,6 +12,10 @@ public enum Figure {
   REJECTED("rejected", "%.0f"),
   /// Operations that were left out, because generator or relay were too slow for their rate.
   MISSED("left out", "%.0f"),
+  /// Pairs whose links were still opening when they were due. That time is in their latency.
+  UNPREPARED("links not open in time", "%.0f"),
+  /// Marks a partial result.
+  ENDED_EARLY("PARTIAL: ended early after, s", "%.0f"),
   /// Links whose byte counts the relay has logged correctly.
   COUNTED("links counted correctly", "%.0f"),
   /// What the generator has sent, and what the relay says of that.
@@ -106,6 +110,32 @@ public enum Figure {
 
   public String format(double value) {
     return String.format(Locale.ROOT, format, value);
+  }
+
+  /// The value in a larger unit, such as `1.25 ms`; empty if its own unit is easy to read.
+  private String readable(double value) {
+    return switch (unit()) {
+      case "us" -> scaled(value, 1_000, "ms", "s");
+      case "ms" -> scaled(value, 1_000, "s");
+      case "bytes" -> scaled(value, 1_024, "KiB", "MiB", "GiB");
+      default -> "";
+    };
+  }
+
+  private static String scaled(double value, int factor, String... units) {
+    String text = "";
+    double rest = value;
+    for (int i = 0; i < units.length && rest >= factor; i++) {
+      rest /= factor;
+      text = String.format(Locale.ROOT, rest < 10 ? "%.2f %s" : "%.1f %s", rest, units[i]);
+    }
+    return text;
+  }
+
+  /// For a table. The plain number comes first, because scripts read it.
+  String describe(double value) {
+    String readable = readable(value);
+    return readable.isEmpty() ? format(value) : "%s (%s)".formatted(format(value), readable);
   }
 
   /// Whether it makes sense to divide one relay's figure by another's.

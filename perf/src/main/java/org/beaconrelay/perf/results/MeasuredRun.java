@@ -1,6 +1,8 @@
 package org.beaconrelay.perf.results;
 
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /// The results of one run of a scenario.
 ///
@@ -17,9 +19,18 @@ public record MeasuredRun(
   /// Stands for sockets that are connected without a relay.
   public static final String DIRECT = "direct";
 
-  /// Whether the whole load has reached the relay.
+  /// Refuses a null, which a file can have.
+  public MeasuredRun {
+    Objects.requireNonNull(scenario);
+    Objects.requireNonNull(target);
+    settings.values().forEach(Objects::requireNonNull);
+    figures.values().forEach(Objects::requireNonNull);
+  }
+
+  /// Whether the whole load has reached the relay, until the end of the run.
   public boolean carriedAll() {
-    return !figures.containsKey(Figure.REJECTED) && !figures.containsKey(Figure.MISSED);
+    return Stream.of(Figure.REJECTED, Figure.MISSED, Figure.ENDED_EARLY)
+        .noneMatch(figures::containsKey);
   }
 
   /// @return 0 if it was not measured

@@ -1,9 +1,11 @@
 package org.beaconrelay.perf.results;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import java.io.IOException;
@@ -14,17 +16,34 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.beaconrelay.app.version.BuildInfo;
 
 /// The results of a tool, stored as JSON.
 ///
 /// @param facts the machine and the command, for readers
+/// @param percentiles the times of the last run in microseconds, for the plot of a later run
 @JsonIgnoreProperties(value = "units", allowGetters = true)
-public record MeasuredRuns(Map<String, String> facts, List<MeasuredRun> runs) {
+public record MeasuredRuns(
+    Map<String, String> facts,
+    List<MeasuredRun> runs,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+        SortedMap<Double, Double> percentiles) {
   private static final ObjectMapper JSON =
-      new ObjectMapper()
-          .enable(SerializationFeature.INDENT_OUTPUT)
-          .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
+      new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
+
+  /// Refuses a null, which a file can have.
+  public MeasuredRuns {
+    facts.values().forEach(Objects::requireNonNull);
+    runs.forEach(Objects::requireNonNull);
+    percentiles.values().forEach(Objects::requireNonNull);
+  }
+
+  public MeasuredRuns(Map<String, String> facts, List<MeasuredRun> runs) {
+    this(facts, runs, new TreeMap<>());
+  }
 
   /// @throws IOException if the file cannot be read, or has another format
   public static MeasuredRuns read(Path file) throws IOException {
@@ -64,6 +83,7 @@ public record MeasuredRuns(Map<String, String> facts, List<MeasuredRun> runs) {
     facts.put("command", command);
     facts.put("commit", BuildInfo.read().commit());
     facts.put("kernel", System.getProperty("os.name") + " " + System.getProperty("os.version"));
+    facts.put("java", System.getProperty("java.vendor") + " " + Runtime.version());
     facts.put("cpu", cpuModel());
     facts.put("load", Files.readString(Path.of("/proc/loadavg")).strip() + " before the run");
     return facts;

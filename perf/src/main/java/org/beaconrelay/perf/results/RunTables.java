@@ -31,7 +31,7 @@ record RunTables(String scenario, List<MeasuredRun> runs, List<String> targets) 
     TextTable table = new TextTable(row(scenario, targets));
     for (Figure figure : Figure.values()) {
       List<String> cells =
-          targets.stream().map(target -> cell(figure(figure, target), figure::format)).toList();
+          targets.stream().map(target -> cell(figure, figure(figure, target))).toList();
       if (cells.stream().anyMatch(cell -> !cell.isEmpty())) {
         table.add(row(figure.label(), cells));
       }
@@ -82,6 +82,10 @@ record RunTables(String scenario, List<MeasuredRun> runs, List<String> targets) 
 
   private static String cell(List<Double> figures, DoubleFunction<String> number) {
     return figures.isEmpty() ? "" : FigureSpread.of(figures).format(number);
+  }
+
+  private static String cell(Figure figure, List<Double> values) {
+    return cell(values, values.size() == 1 ? figure::describe : figure::format);
   }
 
   private static String ratioCell(List<Double> ratios) {

@@ -16,6 +16,13 @@ final class HostTimeTest {
             "cpu12 1 2 3 4 5 6 7 8 9 0",
             "ctxt 12");
 
-    assertThat(HostTime.parse(stat, List.of(1, 12, 1))).isEqualTo(new HostTime(396, 66, 88));
+    assertThat(HostTime.parse(stat, List.of(1, 12, 1))).isEqualTo(new HostTime(2, 396, 66, 88, 99));
+  }
+
+  @Test
+  void ticksThatAlwaysMeetAShortTaskMakeNoCoreBusy() {
+    HostTime start = new HostTime(1, 0, 0, 0, 0);
+    assertThat(new HostTime(1, 190, 100, 0, 90).busySecondsSince(start, 1)).isEqualTo(0.1);
+    assertThat(new HostTime(1, 100, 100, 0, 0).busySecondsSince(start, 1)).isEqualTo(1);
   }
 }

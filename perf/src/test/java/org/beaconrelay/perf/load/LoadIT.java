@@ -30,7 +30,9 @@ import org.beaconrelay.perf.compare.Contender;
 import org.beaconrelay.perf.results.Figure;
 import org.beaconrelay.perf.results.MeasuredRun;
 import org.beaconrelay.perf.results.MeasuredRuns;
+import org.beaconrelay.testing.DelayedPath;
 import org.beaconrelay.testing.Needs;
+import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.RotatedLog;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -380,5 +382,75 @@ final class LoadIT {
     assertThat(MeasuredRuns.read(file).runs())
         .extracting(run -> run.target() + " " + run.settings().get("tls"))
         .containsExactly("direct off", "relay off");
+  }
+
+  /// The delay of the generator has a sample only for a pair whose links were open in time.
+  @Test
+  void opensLinksInTimeAtADistantRelay(@TempDir Path folder) throws Exception {
+    Path result = folder.resolve("result.json");
+    try (DelayedPath path =
+        new DelayedPath(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), relay.port()),
+            Duration.ofMillis(150))) {
+      ToolCommand.run(
+          new LoadCommand(),
+          "pairing",
+          "--relay=127.0.0.1:" + path.port(),
+          "--set=rate=5",
+          "--set=warmup=0s",
+          "--set=duration=2s",
+          "--out=" + result);
+    }
+
+    assertThat(MeasuredRuns.read(result).runs().getLast().figure(Figure.GENERATOR_DELAY))
+        .isPositive();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRunThatEndsEarlyLeavesAPartialResult(boolean isSignalled, @TempDir Path folder)
+      throws Exception {
+    Path result = Files.writeString(folder.resolve("run.json"), "earlier");
+    Path page = Files.writeString(folder.resolve("run.html"), "earlier");
+    Path log = folder.resolve("run.hlog");
+    Process load =
+        new ProcessBuilder(
+                "../beacon",
+                "load",
+                "pairing",
+                "--relay=127.0.0.1:" + relay.port(),
+                "--set=rate=20",
+                "--set=warmup=2s",
+                "--set=duration=5m",
+                "--out=" + result,
+                "--html=" + page,
+                "--histogram-log=" + log)
+            .redirectErrorStream(true)
+            .start();
+    try {
+      Patience.until(
+          Duration.ofMinutes(2), "some seconds are measured", () -> log.toFile().length() > 700);
+      (isSignalled ? load.toHandle() : relay.process().main()).destroy();
+
+      assertThat(load.inputReader().readAllAsString()).contains("PARTIAL", "latency p99");
+      assertThat(load.waitFor()).isNotZero();
+    } finally {
+      load.destroyForcibly();
+    }
+    assertThat(MeasuredRuns.read(result).runs().getLast().carriedAll()).isFalse();
+    assertThat(page).content().contains("This result is partial", "<svg");
+  }
+
+  @Test
+  void namesTheListOfAllowedCas(@TempDir Path folder) throws Exception {
+    Path hashes = Files.writeString(folder.resolve("hashes"), "12".repeat(32));
+    try (RelayRun other =
+        RelayRun.start(
+            new Program(List.of("../beacon")),
+            List.of(),
+            List.of("--admin=off", "--allow-hash-file=" + hashes))) {
+      assertThatThrownBy(() -> LoadedRelay.of(new OwnRelay(other)))
+          .hasMessageContaining("--allow-hash-file");
+    }
   }
 }

@@ -124,7 +124,7 @@ public final class RelayRun implements AutoCloseable {
   }
 
   /// `epoll` or `io_uring`.
-  String transport() {
+  public String transport() {
     return output.stream()
         .map(TRANSPORT::matcher)
         .filter(Matcher::matches)
