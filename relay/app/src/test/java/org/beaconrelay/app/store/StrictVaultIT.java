@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A real Vault whose listener requires client certificates.
 @Needs({"vault", "openssl"})
-final class ClientCertificateIT {
+final class StrictVaultIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String NEW =
       "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -days 2 -subj /CN=%s -keyout"
@@ -118,14 +118,12 @@ final class ClientCertificateIT {
         bridge.startReady("--identity=" + folder.resolve("identity"), admin);
     withStore.awaitErr("client certificate");
     withDirectory.awaitErr("client certificate");
+    assertThat(withDirectory.err()).doesNotContain(" is healthy");
     assertThat(Outcome.of("status", admin).out()).contains("health check has failed");
 
     OpenSsl.run(folder, NEW.formatted("bridge") + BY_CA);
 
     withStore.awaitReady();
-    Patience.until(
-        PATIENCE,
-        "the check passes",
-        () -> !Outcome.of("status", admin).out().contains("health check has failed"));
+    withDirectory.awaitErr(" is healthy");
   }
 }
