@@ -63,7 +63,11 @@ public final class ClientCertificate {
         String[] keyTypes, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
       List<Principal> named = issuers == null ? List.of() : List.of(issuers);
       return named.isEmpty()
-              || chain.stream().anyMatch(each -> named.contains(each.getIssuerX500Principal()))
+              || chain.stream()
+                  .flatMap(
+                      each ->
+                          Stream.of(each.getIssuerX500Principal(), each.getSubjectX500Principal()))
+                  .anyMatch(named::contains)
           ? super.chooseEngineClientAlias(keyTypes, issuers, engine)
           : null;
     }
