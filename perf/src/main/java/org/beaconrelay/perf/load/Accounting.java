@@ -104,6 +104,7 @@ record Accounting(
         }
       } finally {
         accounting.left.set(0);
+        threads.shutdownNow();
       }
     } catch (ExecutionException e) {
       Throwable cause = Objects.requireNonNullElse(e.getCause(), e);

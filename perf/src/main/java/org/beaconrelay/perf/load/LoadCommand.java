@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.beaconrelay.app.values.BadValueException;
@@ -134,7 +135,8 @@ public final class LoadCommand extends ToolCommand {
   @Override
   public Integer call() throws IOException {
     Scenario scenario = Scenario.read(file, changes);
-    if (!scenario.roundTrip().isZero()) { // only perf/compare adds that delay
+    if (!scenario.roundTrip().isZero()
+        && !changes.containsKey("round-trip")) { // only perf/compare adds that delay
       scenario = scenario.with(Map.of("round-trip", "0s"));
     }
     if (relay == null ? pin != null : config != null) {
@@ -157,6 +159,13 @@ public final class LoadCommand extends ToolCommand {
         String why = signal.hasArrived() ? "stopped by a signal" : Shortage.explain(e);
         Progress.say("beacon load: " + why);
         if (timeline.seconds().isEmpty()) {
+          Stream.of(out, page, histogramLog)
+              .filter(Objects::nonNull)
+              .filter(Files::isRegularFile)
+              .forEach(
+                  old ->
+                      Progress.say(
+                          "There is no result. %s is from an earlier run.".formatted(old)));
           return 1;
         }
         facts.put(PARTIAL, why);

@@ -143,12 +143,13 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
         figures.put(Figure.PER_SECOND, rates.getFirst());
         putLatencies(figures, timeline.total());
         putPercentile(figures, Figure.GENERATOR_DELAY, load.delays(), 99);
-        if (load.unprepared() > 0) {
-          figures.put(Figure.UNPREPARED, (double) load.unprepared());
-        }
+        putUnprepared(figures, load);
         putTypical(figures, timeline.seconds());
       }
       return figures;
+    } catch (IOException | InterruptedException e) {
+      loads.forEach(each -> putLosses(timeline.losses, each));
+      throw e;
     } finally {
       IdleLinks.close(loads);
       IdleLinks.close(pairs);
@@ -158,6 +159,7 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
   /// What a run has measured that has ended early, after at least a second.
   static Map<Figure, Double> partial(Scenario scenario, Timeline timeline) {
     Map<Figure, Double> figures = new EnumMap<>(Figure.class);
+    figures.putAll(timeline.losses);
     figures.put(Figure.ENDED_EARLY, timeline.seconds().getLast().endS());
     if (scenario.countsBytes()) {
       figures.put(Figure.GIB_PER_SECOND, timeline.perSecond() / BYTES_PER_GIB);
@@ -233,6 +235,25 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
       load.finish();
     }
     timeline.add(loads.getFirst().takeLatencies());
+  }
+
+  private static void putLosses(Map<Figure, Double> figures, Load load) {
+    putRejected(figures, load);
+    putUnprepared(figures, load);
+    if (load.missed() > 0) {
+      Progress.say(
+          "Operations were left out. If the relay was running, lower the rate with --set.");
+      figures.merge(Figure.MISSED, (double) load.missed(), Double::sum);
+    }
+  }
+
+  private static void putUnprepared(Map<Figure, Double> figures, Load load) {
+    if (load.unprepared() > 0) {
+      Progress.say(
+          "The links of %d pairs were not open in time, so their latency includes a part of the opening. For fewer, lower the rate."
+              .formatted(load.unprepared()));
+      figures.put(Figure.UNPREPARED, (double) load.unprepared());
+    }
   }
 
   /// Says why links were rejected, and how to avoid it.

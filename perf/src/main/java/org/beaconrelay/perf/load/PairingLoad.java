@@ -31,6 +31,7 @@ final class PairingLoad extends Load {
   private static final int MAX_OVERDUE = 300;
 
   /// At a high rate, pairs are prepared later, so that their brokers stay below `--max-pending`.
+  /// The round trips of a distant relay come on top.
   private static final int MAX_PREPARED = 500;
 
   /// TCP and TLS of both links, the bridge's announce and its proof, and one to spare.

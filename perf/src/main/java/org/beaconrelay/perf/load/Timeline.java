@@ -7,11 +7,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramLogWriter;
+import org.beaconrelay.perf.results.Figure;
 import org.jspecify.annotations.Nullable;
 
 /// What a run has measured in each second. The printed percentiles, the interval log and the page
@@ -28,6 +31,9 @@ final class Timeline implements Closeable {
   /// @param perSecond completed operations, or bytes
   /// @param count of the measured times; without any, the percentiles are 0
   record Second(double endS, double perSecond, long count, long p50Ns, long p99Ns, long maxNs) {}
+
+  /// What was rejected or left out, if the run has ended early.
+  final Map<Figure, Double> losses = new EnumMap<>(Figure.class);
 
   private final Histogram total = new Histogram(DIGITS);
   private final List<Second> seconds = new ArrayList<>();

@@ -25,9 +25,10 @@ public record Baseline(MeasuredRuns earlier) {
   public static Baseline read(Path file, String load) throws IOException {
     MeasuredRuns earlier = MeasuredRuns.read(file);
     if (earlier.runs().isEmpty()
+        || !earlier.runs().getLast().target().equals(MeasuredRun.RELAY)
         || !load.equalsIgnoreCase(earlier.runs().getLast().settings().get("load"))) {
       throw new IllegalArgumentException(
-          "--baseline %s is no result of a scenario with load=%s".formatted(file, load));
+          "--baseline %s is no result of beacon load with load=%s".formatted(file, load));
     }
     return new Baseline(earlier);
   }

@@ -112,10 +112,12 @@ public enum Figure {
     return String.format(Locale.ROOT, format, value);
   }
 
-  /// The value in a larger unit, such as `1.25 ms`; empty if its own unit is easy to read.
+  /// The value in another unit, such as `1.25 ms`; empty if its own unit is easy to read.
   private String readable(double value) {
     return switch (unit()) {
       case "us" -> scaled(value, 1_000, "ms", "s");
+      case "GiB/s" ->
+          value < 0.1 ? String.format(Locale.ROOT, "%.1f Mbit/s", value * (8L << 30) / 1e6) : "";
       case "ms" -> scaled(value, 1_000, "s");
       case "bytes" -> scaled(value, 1_024, "KiB", "MiB", "GiB");
       default -> "";
