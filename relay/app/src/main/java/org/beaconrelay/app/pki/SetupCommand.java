@@ -197,7 +197,7 @@ public final class SetupCommand implements Subcommand {
     List<String> existing = NewFiles.existing(out, files);
     if (!existing.isEmpty()) {
       throw new IOException(
-          "it contains %s already. %s. For a new one, choose another directory with --out"
+          "it contains %s already. %s. For a new deployment, choose another directory with --out"
               .formatted(String.join(", ", existing), NEW_PIN));
     }
   }

@@ -80,6 +80,23 @@ final class SetupCommandTest {
   }
 
   @Test
+  void warnsOfTheNewPinOnlyIfTheStoreIsInUse(@TempDir Path other) throws IOException {
+    try (StandInStore store = new StandInStore(null)) {
+      store.start("127.0.0.1", StandInStore.Role.ACTIVE);
+      String[] options = {
+        "--identity-store=http://127.0.0.1:" + store.port,
+        "--store-token-file=" + Files.writeString(other.resolve("token"), "token")
+      };
+      assertThat(setup(options).err()).doesNotContain("new pin");
+
+      folder = other;
+      Outcome second = setup(options);
+      assertThat(second.exitCode()).as(second.err()).isZero();
+      assertThat(second.err()).contains("has a bridge CA already", "new pin", "Add a relay");
+    }
+  }
+
+  @Test
   void overwritesNothing() throws IOException {
     Files.writeString(folder.resolve("relay.key"), "mine");
     Outcome outcome = setup();
