@@ -85,8 +85,7 @@ final class ReleaseIT {
 
   @Test
   void hashOfTheImageCoversItsOptions() throws Exception {
-    String unpack = "tar -xf \"$0\" && tar -xf \"$(ls -S blobs/sha256/* | head -1)\"";
-    run("sh", "-c", unpack, release.image().toString());
+    unpackImage();
     String root = "usr/lib/beacon";
     assertThat(folder.resolve("beacon").toRealPath()).hasParent(folder.resolve(root + "/lib"));
     assertThat(run(root + "/runtime/bin/java", "-jar", root + "/lib/beacon.jar", "version"))
@@ -97,8 +96,7 @@ final class ReleaseIT {
   @Test
   @Needs(value = "unshare", root = true)
   void imageGivesEachRoleItsOptions() throws Exception {
-    String unpack = "tar -xf \"$0\" && tar -xf \"$(ls -S blobs/sha256/* | head -1)\" && mkdir proc";
-    run("sh", "-c", unpack, release.image().toString());
+    unpackImage();
     String start =
         """
         JAVA_TOOL_OPTIONS='-Xshare:on -XX:+UnlockDiagnosticVMOptions -XX:+PrintFlagsFinal' \\
@@ -121,8 +119,7 @@ final class ReleaseIT {
   @Test
   @Needs(value = "unshare", root = true)
   void packageAndImageStartDespiteTheAgentsOfAPlatform() throws Exception {
-    String unpack = "tar -xf \"$0\" && tar -xf \"$(ls -S blobs/sha256/* | head -1)\" && mkdir proc";
-    run("sh", "-c", unpack, release.image().toString());
+    unpackImage();
     String variables =
         """
         export JAVA_TOOL_OPTIONS="-javaagent:/a.jar=b -Dkept='c -javaagent:d' '-javaagent:/e f.jar'"
@@ -283,8 +280,7 @@ final class ReleaseIT {
 
   @Test
   void packagesHaveTheNoticesThatNoJarContains() throws Exception {
-    String unpack = "tar -xf \"$0\" && tar -xf \"$(ls -S blobs/sha256/* | head -1)\"";
-    run("sh", "-c", unpack, release.image().toString());
+    unpackImage();
     Path image = folder.resolve("usr/lib/beacon/licenses");
 
     for (Path licenses : List.of(release.tree().resolve("licenses"), image)) {
@@ -328,5 +324,11 @@ final class ReleaseIT {
 
     run("sed", "-i", "1s/^./x/", "SHA256SUMS");
     assertThat(Run.of(folder, verify).output()).startsWith("verify: SHA256SUMS was changed");
+  }
+
+  /// Makes the test's folder the root of the image, whose largest blob is its only layer.
+  private void unpackImage() throws Exception {
+    String unpack = "tar -xf \"$0\" && tar -xf \"$(ls -S blobs/sha256/* | head -1)\" && mkdir proc";
+    run("sh", "-c", unpack, release.image().toString());
   }
 }
