@@ -44,12 +44,15 @@ record CheckConclusion(Report report) {
     if (!reach.isCertain() && !(isRunning && reach.hasAll())) {
       return "Unknown whether callers are served: not every hop was tested." + failed;
     }
+    // Whoever restarts a broker now can lose the certificate with which it still serves.
+    if (!reach.hasAll() && hasFailed(Hop.ENROLMENT)) {
+      return "Unknown whether callers are served: a new broker cannot enrol, but running ones may"
+          + " still work."
+          + failed;
+    }
     String through = subject().equals("bridge") ? " through this bridge" : "";
     // If no node is healthy, callers get an unhealthy one.
-    String areNot =
-        report.lines(Status.FAIL).anyMatch(line -> line.hop() == Hop.HEALTH)
-            ? "may not be"
-            : "are not";
+    String areNot = hasFailed(Hop.HEALTH) ? "may not be" : "are not";
     if (reach.served().isEmpty()) {
       return "Callers %s served%s with these options.%s".formatted(areNot, through, failed);
     }
@@ -80,6 +83,10 @@ record CheckConclusion(Report report) {
 
   private String subject() {
     return report.sections().getFirst().title();
+  }
+
+  private boolean hasFailed(Hop hop) {
+    return report.lines(Status.FAIL).anyMatch(line -> line.hop() == hop);
   }
 
   private static boolean isDegraded(Line line) {

@@ -1,0 +1,42 @@
+package org.beaconrelay.app.endpoints;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.beaconrelay.endpoint.check.Hop;
+import org.beaconrelay.endpoint.check.Line;
+import org.beaconrelay.endpoint.check.Line.Status;
+import org.beaconrelay.endpoint.check.Report;
+import org.beaconrelay.endpoint.check.Report.Reach;
+import org.beaconrelay.endpoint.check.Report.Section;
+import org.junit.jupiter.api.Test;
+
+final class CheckConclusionTest {
+  private static final Reach NO_SERVICE = new Reach(List.of(), List.of("db"), true);
+  private static final Reach EACH_SERVICE = new Reach(List.of("db"), List.of(), true);
+
+  private static String afterFailureOf(Hop hop, Reach reach) {
+    List<Section> sections =
+        List.of(
+            new Section("broker", List.of(new Line(Hop.CONFIGURATION, "", Status.OK, 0, "", ""))),
+            new Section("relay a", List.of(new Line(hop, "", Status.FAIL, 0, "", ""))));
+    return new CheckConclusion(new Report(sections, List.of(), reach)).text();
+  }
+
+  @Test
+  void aFailedEnrolmentSaysNothingAboutRunningBrokers() {
+    assertThat(afterFailureOf(Hop.ENROLMENT, NO_SERVICE))
+        .startsWith("Unknown whether callers are served: a new broker cannot enrol")
+        .endsWith("Failed: relay a (enrolment).");
+  }
+
+  @Test
+  void anEnrolmentAtAnotherBridgeIsEnough() {
+    assertThat(afterFailureOf(Hop.ENROLMENT, EACH_SERVICE)).startsWith("Callers are served");
+  }
+
+  @Test
+  void aBrokenPathServesNobody() {
+    assertThat(afterFailureOf(Hop.PAIRING, NO_SERVICE)).startsWith("Callers are not served");
+  }
+}
