@@ -68,6 +68,7 @@ record DeploymentText(CapacityPlan plan) {
                 bridges(),
                 route(),
                 endpoints(),
+                uncheckedBuffers(),
                 oneConnection())
             .filter(reason -> !reason.isEmpty())
             .toList());
@@ -183,6 +184,13 @@ record DeploymentText(CapacityPlan plan) {
                 ? ""
                 : " The load also takes %s at the bridges, and as many at the brokers."
                     .formatted(count(cores, "core")));
+  }
+
+  private String uncheckedBuffers() {
+    return TcpBuffers.areUnknown(load())
+        ? "The TCP buffers are not checked. Add --brokers or --pairs to say how many tunnels share"
+            + " the traffic."
+        : "";
   }
 
   private String oneConnection() {

@@ -127,7 +127,7 @@ public final class PlanCommand extends ToolCommand {
   @Option(
       names = "--round-trip-ms",
       paramLabel = "N",
-      description = "Round trip between a bridge and a relay. Default: 20")
+      description = "Round trip between a relay and the farthest bridge or broker. Default: 20")
   private double roundTripMs = 20;
 
   @Option(
@@ -146,7 +146,11 @@ public final class PlanCommand extends ToolCommand {
               + " Default: as behind a load balancer, or 0 if the load needs that")
   private @Nullable Double crossing;
 
-  @Option(names = "--pairs", paramLabel = "N", description = "Pairs that are open at once.")
+  @Option(
+      names = "--pairs",
+      paramLabel = "N",
+      description =
+          "Pairs that are open at once. Each is a whole tunnel, not a caller's connection.")
   private double pairs;
 
   @Option(

@@ -18,11 +18,20 @@ record TcpBuffers(double tunnels, long raisedBytes) {
 
   /// @param factor the multiple of the load that the buffers are chosen for
   static TcpBuffers of(Workload load, double factor) {
-    TcpBuffers usual = new TcpBuffers(load.fleet().brokers() + load.given().pairs(), 0);
+    TcpBuffers usual = new TcpBuffers(tunnelsOf(load), 0);
     double bytes = usual.underWayBytes(load.times(factor));
     return bytes <= USUAL_WINDOW_BYTES
         ? usual
         : new TcpBuffers(usual.tunnels, Long.highestOneBit((long) Math.min(MAX_BYTES, 4 * bytes)));
+  }
+
+  /// Whether the load has bulk data, but does not say how many tunnels carry it.
+  static boolean areUnknown(Workload load) {
+    return tunnelsOf(load) == 0 && load.ofEndpoints().of(Work.BRIDGE_BULK) > 0;
+  }
+
+  private static double tunnelsOf(Workload load) {
+    return load.fleet().brokers() + load.given().pairs();
   }
 
   private double underWayBytes(Workload load) {

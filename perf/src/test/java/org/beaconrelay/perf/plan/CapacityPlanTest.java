@@ -117,6 +117,14 @@ final class CapacityPlanTest {
   }
 
   @Test
+  void saysIfItCannotCheckTheBuffers() throws Exception {
+    String unchecked = "TCP buffers are not checked";
+    assertThat(report("--gbit-per-second=1")).contains(unchecked);
+    assertThat(report("--gbit-per-second=1 --pairs=1")).doesNotContain(unchecked);
+    assertThat(report("--waiting=100")).doesNotContain(unchecked);
+  }
+
+  @Test
   void aBrokerHasCostsOfItsOwnWithThoseOfTheCompiler() throws Exception {
     add(
         MeasuredRun.BROKER,
