@@ -30,6 +30,7 @@ import org.beaconrelay.testing.TestCertificates;
 import org.beaconrelay.testing.TestCertificates.Issued;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +45,22 @@ final class MemberConnectionTest {
   private final Issued ca = TestCertificates.ca(_ -> {});
 
   MemberConnectionTest() throws GeneralSecurityException {}
+
+  /// On a busy host, the first handshake of a process can outlast [MemberConnection#SILENCE_MS].
+  /// This one has no timeout.
+  @BeforeAll
+  static void loadTheClassesOfTls() throws Exception {
+    Issued issuer = TestCertificates.ca(_ -> {});
+    ClusterTls tls = tls(issuer, issuer, "replicas");
+    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        Socket dialled = new Socket(server.getInetAddress(), server.getLocalPort());
+        Socket accepted = server.accept()) {
+      FutureTask<SSLSocket> other = new FutureTask<>(() -> tls.secure(dialled, true));
+      Thread.ofVirtual().start(other);
+      tls.secure(accepted, false);
+      other.get();
+    }
+  }
 
   private static ClusterTls tls(Issued issuer, Issued trusted, String name)
       throws GeneralSecurityException, IOException {
