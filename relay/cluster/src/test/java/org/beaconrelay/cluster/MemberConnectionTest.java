@@ -83,7 +83,8 @@ final class MemberConnectionTest {
     KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
     store.load(null, null);
     store.setKeyEntry("own", own.key(), new char[0], new Certificate[] {own.certificate()});
-    KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
+    // Unlike PKIX, it decrypts the key now, and not while a handshake is timed.
+    KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
     keys.init(store, new char[0]);
     return new ClusterTls(
         keys.getKeyManagers()[0], own.certificate(), List.of(trusted.certificate()));
