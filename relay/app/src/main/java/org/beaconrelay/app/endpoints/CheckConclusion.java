@@ -44,7 +44,7 @@ record CheckConclusion(Report report) {
     if (!reach.isCertain() && !(isRunning && reach.hasAll())) {
       return "Unknown whether callers are served: not every hop was tested." + failed;
     }
-    // Whoever restarts a broker now can lose the certificate with which it still serves.
+    // Running brokers already have their certificates, so they do not need to enrol.
     if (!reach.hasAll() && hasFailed(Hop.ENROLMENT)) {
       return "Unknown whether callers are served: a new broker cannot enrol, but running ones may"
           + " still work."
