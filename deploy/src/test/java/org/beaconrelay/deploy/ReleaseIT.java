@@ -222,7 +222,7 @@ final class ReleaseIT {
     String beacon = release.tree().resolve("bin/beacon").toString();
 
     assertThat(run(beacon, "load", "bulk", "--set=warmup=33s", "--set=duration=1s"))
-        .containsPattern("GiB/s +\\| \\d[^|]+\\| \\d");
+        .containsPattern("GiB/s +\\| [\\d.]+( \\([\\d.]+ Mbit/s\\))? +\\| \\d");
   }
 
   @Test

@@ -245,7 +245,10 @@ final class PythonToolsIT {
                 "--rounds=1",
                 "--set=warmup=0s",
                 "--set=duration=1s"))
-        .anyMatch(row -> row.matches("\\| small request, median, ms +(\\| \\d[^|]+){2}\\|"));
+        .anyMatch(
+            row ->
+                row.matches(
+                    "\\| small request, median, ms( +\\| \\d+( \\([\\d.]+ s\\))?){2} +\\|"));
   }
 
   @Test
