@@ -27,6 +27,7 @@ final class TestServer implements AutoCloseable {
   private final Behaviour behaviour;
   private final AtomicInteger accepted = new AtomicInteger();
   private final Set<Socket> open = ConcurrentHashMap.newKeySet();
+  private final Thread acceptor = Thread.ofVirtual().unstarted(this::accept);
 
   private TestServer(ServerSocket listener, Behaviour behaviour) {
     this.listener = listener;
@@ -43,7 +44,7 @@ final class TestServer implements AutoCloseable {
     listener.setReuseAddress(true);
     listener.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 1_024);
     TestServer standIn = new TestServer(listener, behaviour);
-    Thread.ofVirtual().start(standIn::accept);
+    standIn.acceptor.start();
     return standIn;
   }
 
@@ -114,6 +115,8 @@ final class TestServer implements AutoCloseable {
   @Override
   public void close() throws IOException {
     listener.close();
+    // Linux completes handshakes until the thread has left accept(), and then resets them.
+    Patience.until(Duration.ofSeconds(30), "the port is closed", () -> !acceptor.isAlive());
     for (Socket socket : open) {
       socket.close();
     }
