@@ -9,29 +9,22 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.HdrHistogram.HistogramLogProcessor;
 import org.beaconrelay.app.prove.Program;
 import org.beaconrelay.app.prove.RelayRun;
-import org.beaconrelay.perf.MeasuredProcess;
 import org.beaconrelay.perf.OwnRelay;
 import org.beaconrelay.perf.ToolCommand;
-import org.beaconrelay.perf.compare.Contender;
 import org.beaconrelay.perf.results.Figure;
 import org.beaconrelay.perf.results.MeasuredRun;
 import org.beaconrelay.perf.results.MeasuredRuns;
 import org.beaconrelay.testing.DelayedPath;
-import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.RotatedLog;
 import org.junit.jupiter.api.AfterEach;
@@ -43,14 +36,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Loads against the packaged relay.
+/// `beacon load` against the packaged relay: its options, and the files that it writes.
 @Tag("slow")
-final class LoadIT {
-  private Contender relay;
+final class LoadCommandIT {
+  private PackagedRelay relay;
 
   @BeforeEach
   void startRelay() throws IOException, InterruptedException {
-    relay = Contender.start(Path.of("peers"), "beacon", List.of(), Duration.ZERO);
+    relay = new PackagedRelay();
   }
 
   @AfterEach
@@ -58,83 +51,16 @@ final class LoadIT {
     relay.close();
   }
 
-  /// Starts the relay again with other options.
-  private void restartRelay(Path folder, String options) throws IOException, InterruptedException {
-    restartRelay(folder, "off", options);
-  }
-
-  private void restartRelay(Path folder, String admin, String options)
-      throws IOException, InterruptedException {
-    relay.close();
-    Path script = folder.resolve("beacon-with-options");
-    Path peer = Path.of("peers", "beacon").toAbsolutePath();
-    Files.writeString(
-        script, "#!/bin/sh\nexec env ADMIN=%s '%s' %s\n".formatted(admin, peer, options));
-    Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
-    relay = Contender.start(folder, "beacon-with-options", List.of(), Duration.ZERO);
-  }
-
-  private Map<Figure, Double> run(String scenario, String... changes)
-      throws IOException, InterruptedException {
-    Map<String, String> all = new HashMap<>();
-    for (String change : changes) {
-      all.put(change.split("=", 2)[0], change.split("=", 2)[1]);
-    }
-    if (!scenario.contains("-") && !scenario.equals("keepalive")) {
-      all.putIfAbsent("warmup", "0.5s");
-      all.putIfAbsent("duration", "2s");
-    }
-    Path file = Path.of("scenarios", scenario + ".properties");
-    return new LoadRunner(Scenario.read(file, all), relay.pairs(), relay.process()).run();
-  }
-
-  @Test
-  void opensPairs() throws Exception {
-    Map<Figure, Double> figures = run("pairing", "rate=100");
-    assertThat(figures.get(Figure.PER_SECOND)).isPositive();
-    assertThat(figures.get(Figure.P50)).isPositive();
-    assertThat(figures.get(Figure.CPU_EACH)).isPositive();
-    assertThat(figures.get(Figure.COMPILER_CORES)).isNotNegative();
-  }
-
-  @Test
-  void deliversTheLargestRequestAndReply() throws Exception {
-    assertThat(run("churn", "rate=20", "request=65536", "reply=65536")).containsKey(Figure.P99);
-  }
-
-  @Test
-  void mixesLoads() throws Exception {
-    assertThat(run("mixed", "messages=500", "pairings=20", "mbit=50"))
-        .containsKeys(Figure.BUSY_CORES, Figure.P99_TYPICAL);
-    assertThat(run("mixed", "messages=0", "pairings=0", "mbit=50"))
-        .containsKey(Figure.BUSY_CORES)
-        .doesNotContainKey(Figure.P99);
-  }
-
-  @Test
-  void deliversMessages() throws Exception {
-    assertThat(run("messages", "rate=1000", "pairs=7", "size=1000")).containsKey(Figure.P99);
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {64, 65536})
-  void reportsTheLoopsOfARelayUnderFullLoad(int size) throws Exception {
-    Map<Figure, Double> figures = run("saturation", "pairs=16", "size=" + size, "duration=1s");
-    assertThat(figures).containsEntry(Figure.EVENT_LOOPS, 1.0).containsKey(Figure.SATURATED_LOOPS);
-    assertThat(figures.get(Figure.BUSIEST_LOOP)).isPositive();
-    assertThat(figures.get(Figure.PER_SECOND)).isPositive();
-  }
-
   @ParameterizedTest
   @CsvSource({"--bridge-cas=1, 1", "--set=size=64, 8"})
   void usesSoManyBridgeCas(String option, int count, @TempDir Path folder) throws Exception {
     Path log = folder.resolve("log");
-    restartRelay(folder, "--connection-log '%s'".formatted(log));
+    relay.restart(folder, "--connection-log '%s'".formatted(log));
     assertThat(
             load("saturation", option, "--set=pairs=16", "--set=warmup=0s", "--set=duration=0.1s"))
         .isZero();
-    relay.started().destroy();
-    relay.started().waitFor();
+    relay.contender().started().destroy();
+    relay.contender().started().waitFor();
     Pattern hash = Pattern.compile("\"info_hash\":\"\\w+");
     String lines = String.join("\n", RotatedLog.lines(log));
     assertThat(hash.matcher(lines).results().map(MatchResult::group).distinct())
@@ -153,25 +79,11 @@ final class LoadIT {
             .toArray(String[]::new));
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"one", "both", "confirmed"})
-  void deliversAllBytes(String directions) throws Exception {
-    Map<Figure, Double> figures = run("bulk", "pairs=4", "directions=" + directions);
-    assertThat(figures.get(Figure.GIB_PER_SECOND)).isPositive();
-    assertThat(figures.get(Figure.CPU_PER_GIB)).isPositive();
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"waiting-links", "idle-pairs"})
-  void measuresTheMemoryOfIdleLinks(String scenario) throws Exception {
-    assertThat(run(scenario, "links=500")).containsKey(Figure.KERNEL_MEMORY_EACH);
-  }
-
   @Test
   void findsEveryByteInWhatTheRelaySays(@TempDir Path folder) throws Exception {
     Path log = folder.resolve("log");
     String admin = "127.0.0.1:29443"; // Linux never selects this port by itself
-    restartRelay(folder, admin, "--connection-log '%s'".formatted(log));
+    relay.restart(folder, admin, "--connection-log '%s'".formatted(log));
     Path csv = folder.resolve("links.csv");
 
     MeasuredRun run =
@@ -250,7 +162,7 @@ final class LoadIT {
 
   @Test
   void seesEachKeepaliveProbe(@TempDir Path folder) throws Exception {
-    restartRelay(folder, "--keepalive 1s,1s,1");
+    relay.restart(folder, "--keepalive 1s,1s,1");
     Path log = folder.resolve("probes.hlog");
 
     MeasuredRun run =
@@ -267,21 +179,6 @@ final class LoadIT {
         .isCloseTo(run.figure(Figure.PROBE_INTERVAL_P50), within(0.001));
   }
 
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      value = {
-        "--keepalive 60s,1s,1 | fewer than two probes",
-        "--keepalive 1s,1s,9 | has not closed the links of 2 vanished peers"
-      })
-  @Needs(root = true)
-  void aKeepaliveThatDoesNotShowInTimeFails(String options, String message, @TempDir Path folder)
-      throws Exception {
-    restartRelay(folder, options);
-    assertThatThrownBy(() -> run("keepalive", "links=2", "vanishing=2", "duration=4s"))
-        .hasMessageContaining(message);
-  }
-
   @Test
   void refusesAnOutputThatItCannotFill(@TempDir Path folder) throws IOException {
     Path file = Files.writeString(folder.resolve("file"), "earlier");
@@ -290,22 +187,6 @@ final class LoadIT {
     assertThat(load("pairing", "--html=" + file, "--out=" + file)).isEqualTo(64);
     assertThat(load("pairing", "--histogram-log=" + file, "--set=rate=0")).isEqualTo(64);
     assertThat(file).hasContent("earlier");
-  }
-
-  @Test
-  void countsLinksThatTheRelayRejects(@TempDir Path folder) throws Exception {
-    restartRelay(folder, "--announce-rate-per-address 50/s");
-    Map<Figure, Double> figures = run("pairing", "rate=100");
-    assertThat(figures.get(Figure.REJECTED)).isPositive();
-    assertThat(figures.get(Figure.PER_SECOND)).isPositive();
-  }
-
-  @ParameterizedTest
-  @CsvSource({"pairing, 50000", "messages, 1000000"})
-  void aLoadThatIsTooHighEndsWithTheRateThatWasReached(String scenario, int rate) throws Exception {
-    Map<Figure, Double> figures = run(scenario, "rate=" + rate, "duration=4s");
-    assertThat(figures.get(Figure.MISSED)).isPositive();
-    assertThat(figures.get(Figure.PER_SECOND)).isStrictlyBetween(0.0, (double) rate);
   }
 
   @ParameterizedTest
@@ -321,49 +202,6 @@ final class LoadIT {
       assertThat(run.settings()).containsEntry("proof", proof);
       assertThat(run.figure(Figure.PER_SECOND)).isPositive();
     }
-  }
-
-  @Test
-  void findsTheProcessThatListens() throws IOException {
-    assertThat(
-            MeasuredProcess.listeningOn(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), relay.port())))
-        .contains(relay.process());
-    assertThat(
-            MeasuredProcess.listeningOn(
-                new InetSocketAddress(InetAddress.ofLiteral("192.0.2.1"), relay.port())))
-        .isEmpty();
-  }
-
-  /// A generator that waits for the relay would record only one slow pairing.
-  @Test
-  void countsEveryPairThatWasDueDuringAStall() throws Exception {
-    long pid = relay.process().main().pid();
-    CompletableFuture<Void> stall =
-        CompletableFuture.runAsync(
-                () -> signal("STOP", pid), CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS))
-            .thenRunAsync(
-                () -> signal("CONT", pid), CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
-    Map<Figure, Double> figures = run("pairing", "rate=100", "duration=3s");
-    stall.join();
-    // A third of the pairs were due in that second.
-    assertThat(figures.get(Figure.P90)).isGreaterThan(300_000);
-  }
-
-  private static void signal(String name, long pid) {
-    try {
-      new ProcessBuilder("kill", "-" + name, String.valueOf(pid)).start().waitFor();
-    } catch (IOException | InterruptedException e) {
-      throw new AssertionError(e);
-    }
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"pairing", "messages", "saturation", "bulk", "keepalive"})
-  void failsWhenTheRelayEnds(String scenario) {
-    CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS)
-        .execute(relay.process().main()::destroyForcibly);
-    assertThatThrownBy(() -> run(scenario, "duration=30s")).isInstanceOf(IOException.class);
   }
 
   @Test
