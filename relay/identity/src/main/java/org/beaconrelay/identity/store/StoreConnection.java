@@ -4,11 +4,15 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.URI;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpResponse;
 import java.security.GeneralSecurityException;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.beaconrelay.endpoint.text.Quoted;
@@ -18,12 +22,23 @@ import org.jspecify.annotations.Nullable;
 
 /// Turns the requests and answers of a secret store into those of an [HttpConnection].
 ///
+/// It accepts no answer from a cache, which could hide a revocation or repeat an expired login.
+/// Vault Proxy and Vault Agent find a login in their cache by all its headers, so a random one
+/// always leads to the store. They find an entry of a KV engine by its path alone, but mark each
+/// answer from the cache.
+///
 /// **Thread:** confined to one at a time. **Owns:** that connection, until [#close].
 final class StoreConnection {
   /// @param path can end with a query
   /// @param body null to read
   /// @param secret the token or JWT in it, which no message may repeat
   record Request(String path, Map<String, String> headers, @Nullable String body, String secret) {
+    /// A renewal decides nothing, and a proxy that caches it renews the token itself. With a random
+    /// header, it would start one more such task each time.
+    boolean acceptsCache() {
+      return path.endsWith("/auth/token/renew-self");
+    }
+
     @Override
     public String toString() {
       return "Request[hidden]";
@@ -31,6 +46,7 @@ final class StoreConnection {
   }
 
   private static final int MAX_ANSWER_BYTES = 2 << 20;
+  private static final Pattern CACHE_HIT = Pattern.compile("(?i)(^|, *|_)HIT\\b");
 
   final InetAddress node;
   private final HttpConnection http;
@@ -45,24 +61,41 @@ final class StoreConnection {
 
   /// @return never fails, and has no time limit
   CompletableFuture<Result> send(Request request) {
+    Map<String, String> headers = new HashMap<>(request.headers());
+    if (!request.acceptsCache()) {
+      headers.put("X-Beacon-Nonce", UUID.randomUUID().toString());
+    }
     return http.send(
             request.path(),
-            request.headers(),
+            headers,
             request.body(),
             HttpResponse.BodyHandlers.limiting(
                 HttpResponse.BodyHandlers.ofByteArray(), MAX_ANSWER_BYTES))
         .handle(
             (response, failure) ->
                 failure == null
-                    ? new Answered(
-                        this,
-                        new StoreAnswer(
-                            response.statusCode(),
-                            response.headers(),
-                            response.body(),
-                            request.secret()),
-                        response.connectionLabel().orElse(null))
+                    ? resultOf(request, response)
                     : new Failed(explain(failure, request.secret())));
+  }
+
+  private Result resultOf(Request request, HttpResponse<byte[]> response) {
+    if (!request.acceptsCache() && isFromCache(response.headers())) {
+      return new Failed(
+          new IOException(
+              "the answer comes from a cache in front of the store, and can be out of date. Give"
+                  + " the store's own address, or turn the cache off. In Vault Proxy, that is"
+                  + " cache_static_secrets"));
+    }
+    return new Answered(
+        this,
+        new StoreAnswer(
+            response.statusCode(), response.headers(), response.body(), request.secret()),
+        response.connectionLabel().orElse(null));
+  }
+
+  /// `Age` would prove nothing, because some proxies add it to every answer.
+  private static boolean isFromCache(HttpHeaders headers) {
+    return headers.allValues("X-Cache").stream().anyMatch(CACHE_HIT.asPredicate());
   }
 
   sealed interface Result {}

@@ -1,0 +1,106 @@
+package org.beaconrelay.identity.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Requests to a server whose answers have the headers of a cache. CachingProxyIT has a real one.
+final class CachedAnswersTest {
+  private final List<Map<String, List<String>>> requestHeaders = new CopyOnWriteArrayList<>();
+  private volatile Map<String, String> answerHeaders = Map.of();
+  private HttpServer server;
+  private StoreHttp http;
+
+  @BeforeEach
+  void start() throws IOException {
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    server = HttpServer.create(new InetSocketAddress(loopback, 0), 0, "/", this::answer);
+    server.start();
+    URI address = URI.create("http://localhost:" + server.getAddress().getPort());
+    StoreTls.Source none =
+        () -> {
+          throw new IOException("http needs no trust");
+        };
+    http =
+        new StoreHttp(
+            new StoreNodes(address, _ -> List.of(loopback), none, Duration.ofMinutes(5)), null);
+  }
+
+  @AfterEach
+  void stop() {
+    http.disconnect();
+    server.stop(0);
+  }
+
+  private void answer(HttpExchange exchange) throws IOException {
+    exchange.getRequestBody().readAllBytes();
+    requestHeaders.add(Map.copyOf(exchange.getRequestHeaders()));
+    answerHeaders.forEach(exchange.getResponseHeaders()::add);
+    exchange.sendResponseHeaders(200, 0);
+    try (exchange) {
+      exchange.getResponseBody().write("{\"standby\":false}".getBytes(UTF_8));
+    }
+  }
+
+  @Test
+  void noTwoLoginsLookTheSame() throws IOException {
+    http.logIn("shop", "app", "eyJ.same");
+    http.logIn("shop", "app", "eyJ.same");
+    assertThat(requestHeaders).hasSize(2).doesNotHaveDuplicates();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"HIT", "Hit from cloudfront", "MISS, HIT", "TCP_HIT"})
+  void refusesEachAnswerFromACache(String mark) {
+    answerHeaders = Map.of("X-Cache", mark);
+    List<ThrowingCallable> requests =
+        List.of(
+            () -> http.logIn("shop", "app", "eyJ.secret"),
+            () -> http.readLatest("m/data/p/brokers", "token"),
+            () -> http.send("m/data/p/pages/00", null, "token"),
+            () -> http.send("m/data/p/brokers", Map.of("data", "x"), "token"),
+            () -> http.send("auth/token/lookup-self", null, "token"));
+    for (ThrowingCallable request : requests) {
+      assertThatThrownBy(request).hasMessageContainingAll("from a cache", "cache_static_secrets");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "X-Cache, MISS",
+    "X-Cache, MISS from hit.example",
+    "X-Cache, MISS from white",
+    "Age, 1"
+  })
+  void acceptsAnAnswerThatAProxyHasPassedOn(String header, String value) throws IOException {
+    answerHeaders = Map.of(header, value);
+    assertThat(http.readLatest("m/data/p/brokers", "token").isLatest).isTrue();
+  }
+
+  @Test
+  void leavesRenewalsToTheCache() throws IOException {
+    answerHeaders = Map.of("X-Cache", "HIT");
+    for (int i = 0; i < 2; i++) {
+      assertThat(http.send("auth/token/renew-self", Map.of(), "token").status).isEqualTo(200);
+    }
+    assertThat(requestHeaders).hasSize(2).containsOnly(requestHeaders.getFirst());
+  }
+}
