@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
@@ -35,6 +36,9 @@ final class History implements SimStore.Faults {
 
   /// The first two share a page.
   private static final List<String> NAMES = List.of("site-0", "site-13", "pods");
+
+  private static final List<Set<String>> SERVICES =
+      List.of(Set.of(), Set.of("vault"), Set.of("db", "vault"));
 
   private interface Step {
     void take() throws IOException, PkiException;
@@ -228,7 +232,8 @@ final class History implements SimStore.Faults {
   private void invite() throws IOException, PkiException {
     String name = any(NAMES);
     Duration valid = any(TIMES.subList(1, TIMES.size()));
-    note("invite " + name + " for " + valid);
+    SortedSet<String> services = new TreeSet<>(any(SERVICES));
+    note("invite " + name + " to " + services + " for " + valid);
     for (SimBroker earlier : brokers) { // without its renewals, its name is free again
       earlier.isInnocent &=
           !(wasRestored && earlier.name.equals(name) && earlier.hasInvitationEnded());
@@ -238,15 +243,14 @@ final class History implements SimStore.Faults {
     BiConsumer<String, Invitation> print = (_, invitation) -> printed.add(invitation);
     try {
       if (command.hasPages() && random.nextInt(4) == 0) {
-        command.inviteToJoin(
-            List.of(name), new TreeSet<>(), new Login("pods", "broker"), valid, print);
+        command.inviteToJoin(List.of(name), services, new Login("pods", "broker"), valid, print);
       } else {
-        command.invite(List.of(name), new TreeSet<>(), random.nextInt(3) == 0, valid, print);
+        command.invite(List.of(name), services, random.nextInt(3) == 0, valid, print);
       }
     } finally { // a printed invitation is valid, even if the command fails later
       for (Invitation invitation : printed) {
         note("invited " + name + " " + invitation.kind());
-        brokers.add(new SimBroker(name, invitation, time));
+        brokers.add(new SimBroker(name, Set.copyOf(services), invitation, time));
         brokers.getLast().isInnocent = !revoking.contains(name);
       }
     }

@@ -1,7 +1,9 @@
 package org.beaconrelay.identity.simulation;
 
 import java.io.IOException;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
+import org.beaconrelay.endpoint.bridge.BrokerRules.Guest;
 import org.beaconrelay.identity.RecordedMessages;
 
 /// The sentences of docs/trust-model.md, as invariants of a [History].
@@ -28,6 +30,15 @@ final class Promises {
       require(!isOverdue, broker, "a bridge goes on with an old list only for --store-max-age");
     }
     require(!isAdmitted || !hasEnded, broker, "a reusable invitation gives access until it ends");
+  }
+
+  /// Call it when a bridge has admitted a certificate of a broker or its thief.
+  static void ofAdmission(SimBroker broker, X509Certificate shown, Guest guest) {
+    require(broker.mayBeValid(shown), broker, "access ends with a certificate that nobody renews");
+    require(
+        guest.services().equals(broker.services),
+        broker,
+        "a broker reaches its services, and no others");
   }
 
   /// Call it when a broker or its thief has got a certificate.

@@ -6,12 +6,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import org.beaconrelay.endpoint.bridge.BrokerRules.Guest;
 import org.beaconrelay.identity.Enrolments;
 import org.beaconrelay.identity.InvitedBrokers;
 import org.beaconrelay.identity.RefusedException;
@@ -78,22 +78,28 @@ final class SimBridge {
   /// @return whether the broker or its thief gets a new connection, which stays open
   boolean connect(SimBroker broker) throws IOException {
     tick();
-    List<X509Certificate> admitted = broker.certificates().stream().filter(this::admits).toList();
-    admitted.forEach(shown -> open.put(shown, broker));
+    boolean isAdmitted = false;
+    for (X509Certificate shown : broker.certificates()) {
+      Guest guest = admit(shown);
+      if (guest != null) {
+        Promises.ofAdmission(broker, shown, guest);
+        open.put(shown, broker);
+        isAdmitted = true;
+      }
+    }
     tick();
-    return !admitted.isEmpty();
+    return isAdmitted;
   }
 
   boolean hasConnectionOf(SimBroker broker) {
     return open.containsValue(broker);
   }
 
-  private boolean admits(X509Certificate shown) {
+  private @Nullable Guest admit(X509Certificate shown) {
     try {
-      rules.admit(shown);
-      return true;
+      return rules.admit(shown);
     } catch (IOException _) {
-      return false;
+      return null;
     }
   }
 
@@ -107,7 +113,7 @@ final class SimBridge {
   }
 
   private boolean checkConnections() {
-    open.keySet().removeIf(shown -> !admits(shown));
+    open.keySet().removeIf(shown -> admit(shown) == null);
     return true;
   }
 }

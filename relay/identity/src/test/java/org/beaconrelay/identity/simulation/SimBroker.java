@@ -5,10 +5,12 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.beaconrelay.endpoint.pki.CertificateAuthority;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
+import org.beaconrelay.identity.Enrolments;
 import org.beaconrelay.identity.invitation.BrokerMembership;
 import org.beaconrelay.identity.invitation.CertificateRequest;
 import org.beaconrelay.identity.invitation.Invitation;
@@ -21,6 +23,9 @@ final class SimBroker {
 
   final String name;
   final Invitation invitation;
+
+  /// What it was invited to; empty for all.
+  final Set<String> services;
 
   /// Since when the store has its revocation or lockout.
   long revokedNs = NEVER;
@@ -41,13 +46,18 @@ final class SimBroker {
   private @Nullable X509Certificate stolenEnrolment;
   private @Nullable X509Certificate stolenCertificate;
 
+  /// When it or its thief has last asked for a certificate. The answer may have been lost.
+  private Instant askedAt = Instant.MIN;
+
   /// Since the theft, or the last restore.
   private int ownRenewals;
 
   private int thiefRenewals;
 
-  SimBroker(String name, Invitation invitation, SimTime time) throws PkiException {
+  SimBroker(String name, Set<String> services, Invitation invitation, SimTime time)
+      throws PkiException {
     this.name = name;
+    this.services = services;
     this.invitation = invitation;
     this.time = time;
     this.membership = BrokerMembership.open(null, invitation, time.instant());
@@ -62,6 +72,23 @@ final class SimBroker {
     return invitation.certificate().getNotAfter().toInstant().isBefore(time.instant());
   }
 
+  /// Whether a certificate of it can still give access. A renewal keeps earlier ones in use, unless
+  /// the invitation has a login.
+  boolean mayBeValid(X509Certificate shown) {
+    Instant now = time.instant();
+    return !now.isAfter(askedAt.plus(Enrolments.LIFETIME))
+        && !(membership.needsToken() && now.isAfter(shown.getNotAfter().toInstant()));
+  }
+
+  private byte[] ask(SimBridge bridge, X509Certificate shown, byte[] request) throws IOException {
+    askedAt = time.instant(); // other bridges can see the renewal before it has ended
+    try {
+      return bridge.certify(shown, request);
+    } finally {
+      askedAt = time.instant();
+    }
+  }
+
   boolean canRenewAt(Instant when) {
     return !membership.enrolmentIdentity().certificate().getNotAfter().toInstant().isBefore(when);
   }
@@ -69,8 +96,7 @@ final class SimBroker {
   void renew(SimBridge bridge, boolean losesAnswer) throws IOException {
     membership.renew(
         (shown, request) -> {
-          byte[] answer =
-              bridge.certify(shown.certificate(), request.create(ServiceOffer.ENROLMENT));
+          byte[] answer = ask(bridge, shown.certificate(), request.create(ServiceOffer.ENROLMENT));
           if (losesAnswer) {
             throw new IOException("the answer is lost");
           }
@@ -90,7 +116,8 @@ final class SimBroker {
     }
     IssuedCertificates issued =
         IssuedCertificates.parse(
-            bridge.certify(
+            ask(
+                bridge,
                 stolenEnrolment,
                 CertificateRequest.make(
                     CertificateAuthority.newKeys(), membership.needsToken() ? "wrong" : "")));
