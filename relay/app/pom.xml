@@ -167,7 +167,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
-          <!-- What runs from here keeps the old jars open. It would fail if they were overwritten. -->
+          <!-- What runs from here keeps the old jars open. It would fail if they were overwritten. After an update of
+            a library, its old version must not stay beside the new one. -->
           <execution>
             <id>remove-old-jars</id>
             <phase>prepare-package</phase>
@@ -177,7 +178,7 @@
             <configuration>
               <target>
                 <delete>
-                  <fileset dir="${project.build.directory}" includes="${project.build.finalName}.jar lib/beacon-*.jar"/>
+                  <fileset dir="${project.build.directory}" includes="${project.build.finalName}.jar lib/*.jar"/>
                 </delete>
               </target>
             </configuration>
