@@ -43,10 +43,8 @@
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <kubernetes.version>25.0.0</kubernetes.version>
-    <!-- 4.2.19 and 4.2.20 were published without their native files. In 4.2.21, an io_uring loop that is woken
-         while it stops writes to freed memory: seen 4 of 3,461 times, and never with 4.2.18.
-         .github/dependabot.yml ignores these three. -->
-    <netty.version>4.2.18.Final</netty.version>
+    <!-- Before an update, read docs/decisions/0027: it names the internals of Netty that we rely on. -->
+    <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>

@@ -5,10 +5,6 @@ updates:
     directory: /
     schedule:
       interval: weekly
-    ignore:
-      # See netty.version in pom.xml.
-      - dependency-name: "io.netty:*"
-        versions: ["[4.2.19.Final,4.2.21.Final]"]
   - package-ecosystem: github-actions
     directory: /
     schedule:

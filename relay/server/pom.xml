@@ -122,8 +122,9 @@
               <skip>${io_uring.skip}</skip>
               <reportNameSuffix>io_uring</reportNameSuffix>
               <excludes>
-                <!-- These two have no transport. -->
+                <!-- These have no transport, or choose their own. -->
                 <exclude>**/FuzzIT*</exclude>
+                <exclude>**/LoopStopIT*</exclude>
                 <exclude>**/ManyLinksIT*</exclude>
                 <exclude>**/WakeUpAllocationIT*</exclude>
               </excludes>
