@@ -1,5 +1,7 @@
 package org.beaconrelay.endpoint.check;
 
+import static org.beaconrelay.endpoint.tunnel.FrameReader.requireFields;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.EOFException;
@@ -269,7 +271,10 @@ final class SharedProbe implements LinkHandler, ServiceProbe, FrameReader.Sink<S
       case SERVICES -> offer = ServiceOffer.read(in);
       case HELLO -> hasSession = true;
       case PING -> onPing(number);
-      case DENIED -> throw new DeniedException("this broker", DenyReason.of(in.readByte()));
+      case DENIED -> {
+        requireFields(type, in, 1);
+        throw new DeniedException("this broker", DenyReason.of(in.readByte()));
+      }
       case STOP -> throw new StoppingException();
       case QUIT -> throw new EOFException("the bridge ended the session");
       case NOTICE -> onNotice(number, in);
@@ -301,8 +306,12 @@ final class SharedProbe implements LinkHandler, ServiceProbe, FrameReader.Sink<S
       throw new ProtocolException("the bridge sent %s for an unknown connection".formatted(type));
     }
     switch (type) {
-      case OPENED -> connection.firstLimit = in.skipBytes(Integer.BYTES + Long.BYTES).readLong();
+      case OPENED -> {
+        requireFields(type, in, Integer.BYTES + 2 * Long.BYTES);
+        connection.firstLimit = in.skipBytes(Integer.BYTES + Long.BYTES).readLong();
+      }
       case CONFIRM -> {
+        requireFields(type, in, flow.supportsSeveralBridges() ? Long.BYTES : 2 * Long.BYTES);
         long confirmed = in.readLong();
         if (flow.supportsSeveralBridges() ? confirmed > 0 : in.readLong() > connection.firstLimit) {
           connection.connected.complete(null);
@@ -319,10 +328,12 @@ final class SharedProbe implements LinkHandler, ServiceProbe, FrameReader.Sink<S
                 ? new EOFException("the service closed the connection")
                 : new IOException("the service reset the connection"));
       }
-      case REFUSED ->
-          connection.onLastFrame(
-              new RefusedException(
-                  RefuseReason.of(in.skipBytes(SharedFrame.OFFSETS_LENGTH).readByte())));
+      case REFUSED -> {
+        requireFields(type, in, SharedFrame.OFFSETS_LENGTH + 1);
+        connection.onLastFrame(
+            new RefusedException(
+                RefuseReason.of(in.skipBytes(SharedFrame.OFFSETS_LENGTH).readByte())));
+      }
       case GONE, REWIND ->
           connection.stop(new IOException("the bridge has no room for the connection"));
       default ->

@@ -17,7 +17,8 @@ public final class FrameReader<T extends Enum<T>> {
   /// Receives the frames.
   public interface Sink<T> {
     /// @param payload of at most 4096 bytes, valid during the call. That of DATA has only the
-    ///   fields in front of the bytes; [#onData] follows.
+    ///   fields in front of the bytes; [#onData] follows. Any other can be too short: see
+    ///   [FrameReader#requireFields].
     void onFrame(T type, int number, ByteBuf payload) throws IOException;
 
     /// @param part some bytes of the last DATA, which the sink has to release
@@ -39,6 +40,17 @@ public final class FrameReader<T extends Enum<T>> {
     this.data = data;
     this.dataFieldsLength = dataFieldsLength;
     this.sink = sink;
+  }
+
+  /// Checks that a payload has the fields that a sink is about to read. Bytes of earlier frames lie
+  /// behind it, and a system property can switch off Netty's own checks.
+  ///
+  /// @throws ProtocolException if fewer than `lengthBytes` are left
+  public static void requireFields(Enum<?> type, ByteBuf payload, int lengthBytes)
+      throws ProtocolException {
+    if (payload.readableBytes() < lengthBytes) {
+      throw new ProtocolException("the peer sent a damaged frame " + type);
+    }
   }
 
   /// Reads all of `in`, but does not release it.
@@ -93,11 +105,7 @@ public final class FrameReader<T extends Enum<T>> {
     if (type == data) {
       dataLeftBytes = frame.getUnsignedMedium(1) - dataFieldsLength;
     }
-    try {
-      sink.onFrame(type, number, frame.skipBytes(FrameHeader.LENGTH));
-    } catch (IndexOutOfBoundsException e) {
-      throw new ProtocolException("the peer sent a damaged frame " + type);
-    }
+    sink.onFrame(type, number, frame.skipBytes(FrameHeader.LENGTH));
     frame.clear();
   }
 }

@@ -43,28 +43,47 @@ public record OpenRequest(String service, @Nullable InetSocketAddress caller) {
 
   /// @throws ProtocolException if the payload is not as described above
   public static OpenRequest read(ByteBuf in) throws ProtocolException {
-    try {
-      String service = in.readString(in.readUnsignedByte(), StandardCharsets.US_ASCII);
-      if (!isName(service)) {
-        throw new ProtocolException("the broker sent an invalid service name");
-      }
-      OpenRequest request = new OpenRequest(service, readAddress(in));
-      if (in.isReadable()) {
-        throw new ProtocolException("the broker sent bytes behind its request for a connection");
-      }
-      return request;
-    } catch (IndexOutOfBoundsException | UnknownHostException e) {
-      throw new ProtocolException("the broker sent a damaged request for a connection");
+    String service = in.readString(readLength(in), StandardCharsets.US_ASCII);
+    if (!isName(service)) {
+      throw new ProtocolException("the broker sent an invalid service name");
     }
+    OpenRequest request = new OpenRequest(service, readAddress(in));
+    if (in.isReadable()) {
+      throw new ProtocolException("the broker sent bytes behind its request for a connection");
+    }
+    return request;
   }
 
-  private static @Nullable InetSocketAddress readAddress(ByteBuf in) throws UnknownHostException {
-    int length = in.readUnsignedByte();
+  private static @Nullable InetSocketAddress readAddress(ByteBuf in) throws ProtocolException {
+    int length = readLength(in);
     if (length == 0) {
       return null;
     }
+    if (in.readableBytes() < length + Short.BYTES) {
+      throw damaged();
+    }
     byte[] bytes = new byte[length];
     in.readBytes(bytes);
-    return new InetSocketAddress(InetAddress.getByAddress(bytes), in.readUnsignedShort());
+    try {
+      return new InetSocketAddress(InetAddress.getByAddress(bytes), in.readUnsignedShort());
+    } catch (UnknownHostException e) {
+      throw damaged();
+    }
+  }
+
+  /// Reads the length of a field, and checks that the payload has the whole field.
+  private static int readLength(ByteBuf in) throws ProtocolException {
+    if (!in.isReadable()) {
+      throw damaged();
+    }
+    int length = in.readUnsignedByte();
+    if (in.readableBytes() < length) {
+      throw damaged();
+    }
+    return length;
+  }
+
+  private static ProtocolException damaged() {
+    return new ProtocolException("the broker sent a damaged request for a connection");
   }
 }

@@ -105,21 +105,21 @@ public record ServiceOffer(SortedSet<String> names, String defaultName) {
     SortedSet<String> names = new TreeSet<>();
     String previous = "";
     String defaultName = "";
-    try {
-      while (in.isReadable()) {
-        String name = in.readString(in.readUnsignedByte(), StandardCharsets.US_ASCII);
-        if (!OpenRequest.isName(name)) {
-          throw new ProtocolException("the bridge sent an invalid service name");
-        }
-        if (name.isEmpty() && !previous.isEmpty()) {
-          defaultName = previous;
-        } else {
-          names.add(name);
-        }
-        previous = name;
+    while (in.isReadable()) {
+      int length = in.readUnsignedByte();
+      if (in.readableBytes() < length) {
+        throw new ProtocolException("the bridge sent a damaged list of services");
       }
-    } catch (IndexOutOfBoundsException e) {
-      throw new ProtocolException("the bridge sent a damaged list of services");
+      String name = in.readString(length, StandardCharsets.US_ASCII);
+      if (!OpenRequest.isName(name)) {
+        throw new ProtocolException("the bridge sent an invalid service name");
+      }
+      if (name.isEmpty() && !previous.isEmpty()) {
+        defaultName = previous;
+      } else {
+        names.add(name);
+      }
+      previous = name;
     }
     return new ServiceOffer(names, defaultName);
   }

@@ -1,6 +1,7 @@
 package org.beaconrelay.endpoint.tunnel.shared;
 
 import static java.util.Objects.requireNonNull;
+import static org.beaconrelay.endpoint.tunnel.FrameReader.requireFields;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -228,6 +229,7 @@ public final class SharedBridgeTunnel extends SharedTunnel implements AcceptedTu
         }
         List<SessionId> ids = new ArrayList<>();
         while (in.isReadable()) {
+          requireFields(type, in, SessionId.LENGTH);
           ids.add(SessionId.read(in));
         }
         wanted = ids;
@@ -244,7 +246,8 @@ public final class SharedBridgeTunnel extends SharedTunnel implements AcceptedTu
     }
   }
 
-  private static Open readOpen(int number, ByteBuf in) {
+  private static Open readOpen(int number, ByteBuf in) throws ProtocolException {
+    requireFields(SharedFrame.OPEN, in, 2 * Integer.BYTES + 2 * Long.BYTES + 1);
     int attempt = in.readInt();
     long received = in.readLong();
     long limit = in.readLong();

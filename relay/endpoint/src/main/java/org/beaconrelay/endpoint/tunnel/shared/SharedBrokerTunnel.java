@@ -1,6 +1,7 @@
 package org.beaconrelay.endpoint.tunnel.shared;
 
 import static java.util.Objects.requireNonNull;
+import static org.beaconrelay.endpoint.tunnel.FrameReader.requireFields;
 
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
@@ -177,13 +178,19 @@ public final class SharedBrokerTunnel extends SharedTunnel {
           throw new ProtocolException("the bridge sent a second HELLO");
         }
         tag = number;
+        requireFields(type, in, SessionId.LENGTH + 1);
         owner.onHello(SessionId.read(in), in.readBoolean(), offer);
       }
-      case OPENED ->
-          requireNonNull(session)
-              .receiveOpened(inSession, number, in.readInt(), in.readLong(), in.readLong());
-      case GONE -> requireNonNull(session).receiveGone(inSession, number, in.readInt());
-      case REFUSED -> receiveEnd(number, in, EndKind.REFUSED);
+      case OPENED -> {
+        requireFields(type, in, Integer.BYTES + 2 * Long.BYTES);
+        requireNonNull(session)
+            .receiveOpened(inSession, number, in.readInt(), in.readLong(), in.readLong());
+      }
+      case GONE -> {
+        requireFields(type, in, Integer.BYTES);
+        requireNonNull(session).receiveGone(inSession, number, in.readInt());
+      }
+      case REFUSED -> receiveEnd(type, number, in, EndKind.REFUSED);
       case STOP -> owner.onStop();
       case PONG -> {
         if (number < 0 && session != null) {
@@ -196,6 +203,7 @@ public final class SharedBrokerTunnel extends SharedTunnel {
       }
       case DENIED -> {
         tag = hasJoined() ? tag : number;
+        requireFields(type, in, 1);
         DeniedException denial = new DeniedException("this broker", DenyReason.of(in.readByte()));
         recordFailure(denial); // first, because the end of the session closes this tunnel
         owner.onQuit(ResetReason.DENIED);

@@ -1,6 +1,7 @@
 package org.beaconrelay.endpoint.tunnel.shared;
 
 import static java.util.Objects.requireNonNull;
+import static org.beaconrelay.endpoint.tunnel.FrameReader.requireFields;
 
 import io.netty.buffer.ByteBuf;
 import java.io.EOFException;
@@ -270,6 +271,7 @@ public abstract class SharedTunnel implements SessionTunnel.Carrier {
 
     private void onPong(int number, ByteBuf in) throws IOException {
       if (isMark(number)) {
+        requireFields(SharedFrame.PONG, in, Long.BYTES);
         inFlight.onAnswer(in.readLong());
         onRoundTrip(inFlight.roundTripMs());
         inSession.pump();
@@ -290,12 +292,24 @@ public abstract class SharedTunnel implements SessionTunnel.Carrier {
           receiving = of.receiveHeader(inSession, number, in.readInt(), in.readInt());
           receivingAttempt = receiving == null ? 0 : receiving.attempt();
         }
-        case END -> receiveEnd(number, in, EndKind.END);
-        case RESET -> receiveEnd(number, in, EndKind.RESET);
-        case CONFIRM -> of.receiveConfirm(inSession, number, in.readLong(), in.readLong());
-        case REWIND -> of.receiveRewind(inSession, number, in.readLong(), in.readLong());
-        case ABORTING -> of.receiveAborting(inSession, number, in.readInt());
-        case ARRIVED -> onArrived(in.readLong());
+        case END -> receiveEnd(type, number, in, EndKind.END);
+        case RESET -> receiveEnd(type, number, in, EndKind.RESET);
+        case CONFIRM -> {
+          requireFields(type, in, 2 * Long.BYTES);
+          of.receiveConfirm(inSession, number, in.readLong(), in.readLong());
+        }
+        case REWIND -> {
+          requireFields(type, in, 2 * Long.BYTES);
+          of.receiveRewind(inSession, number, in.readLong(), in.readLong());
+        }
+        case ABORTING -> {
+          requireFields(type, in, Integer.BYTES);
+          of.receiveAborting(inSession, number, in.readInt());
+        }
+        case ARRIVED -> {
+          requireFields(type, in, Long.BYTES);
+          onArrived(in.readLong());
+        }
         case CLOSE -> beginRetiring(number == RELAY_STOPS);
         default -> onOther(type, number, in);
       }
@@ -312,7 +326,8 @@ public abstract class SharedTunnel implements SessionTunnel.Carrier {
     }
   }
 
-  final void receiveEnd(int number, ByteBuf in, EndKind kind) throws IOException {
+  final void receiveEnd(SharedFrame type, int number, ByteBuf in, EndKind kind) throws IOException {
+    requireFields(type, in, SharedFrame.OFFSETS_LENGTH + (kind == EndKind.REFUSED ? 1 : 0));
     int offset = in.readInt();
     int received = in.readInt();
     int reason = kind == EndKind.REFUSED ? in.readUnsignedByte() : 0;

@@ -1,5 +1,7 @@
 package org.beaconrelay.endpoint.tunnel.v1;
 
+import static org.beaconrelay.endpoint.tunnel.FrameReader.requireFields;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.io.EOFException;
@@ -219,7 +221,10 @@ public final class ProbeTunnel extends FrameHandler implements ServiceProbe {
       switch (type) {
         case SERVICES -> offer.complete(ServiceOffer.read(payload));
         case CERTIFICATES -> certificates.complete(ByteBufUtil.getBytes(payload));
-        case DENIED -> fail(new DeniedException("this broker", DenyReason.of(payload.readByte())));
+        case DENIED -> {
+          requireFields(type, payload, 1);
+          fail(new DeniedException("this broker", DenyReason.of(payload.readByte())));
+        }
         case CLOSE -> fail(new EOFException("the bridge closes the tunnel: it or the relay stops"));
         case PING -> sendNow(FrameType.PONG, number);
         case PONG, END, REFUSED, RESET -> onAnswer(type, number, payload);
@@ -248,8 +253,10 @@ public final class ProbeTunnel extends FrameHandler implements ServiceProbe {
         connection.onServiceAnswer();
         connection.received.end(new EOFException("the service closed the connection"));
       }
-      case REFUSED ->
-          onAbort(connection, new RefusedException(RefuseReason.of(payload.readByte())));
+      case REFUSED -> {
+        requireFields(type, payload, 1);
+        onAbort(connection, new RefusedException(RefuseReason.of(payload.readByte())));
+      }
       default -> onAbort(connection, new IOException("the service reset the connection"));
     }
   }
