@@ -10,6 +10,7 @@ import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.AnnounceModel;
 import org.beaconrelay.testing.Choices;
+import org.beaconrelay.testing.StaleBytes;
 import org.jspecify.annotations.Nullable;
 
 /// The relay handles any input in place of an announce as specified, however it is split.
@@ -36,6 +37,10 @@ public final class AnnounceFuzz {
     int length = Math.min(Announce.LENGTH, stream.bytes().length);
     AnnounceCheck model = AnnounceModel.judge(stream.bytes(), length);
     require(check.equals(expected(model, refusal, stream.ends())), check);
+    AnnounceCheck inUsedBuffer =
+        StaleBytes.sameOutcome(
+            stale -> AnnounceCheck.of(stale.behind(stream.bytes(), length), length));
+    require(inUsedBuffer.equals(model), inUsedBuffer);
     require(stream.taken() <= Announce.LENGTH, "takes " + stream.taken());
     require(reader.isEmpty() == (stream.taken() == 0), "empty");
     if (model instanceof AnnounceCheck.Complete(Announce announce)

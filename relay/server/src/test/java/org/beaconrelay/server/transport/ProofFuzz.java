@@ -9,6 +9,7 @@ import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -21,6 +22,7 @@ import org.beaconrelay.server.proof.ProofVerifier;
 import org.beaconrelay.server.proof.ShownCertificates;
 import org.beaconrelay.server.proof.VerifiedCertificates;
 import org.beaconrelay.testing.Choices;
+import org.beaconrelay.testing.StaleBytes;
 import org.beaconrelay.testing.TestCertificates;
 import org.beaconrelay.testing.TestCertificates.Issued;
 import org.beaconrelay.testing.TestCertificates.KeyType;
@@ -55,6 +57,8 @@ public final class ProofFuzz {
       check = Objects.requireNonNull(reader.read(stream));
     }
 
+    StaleBytes.sameOutcome(
+        stale -> comparable(ProofCheck.of(stale.behind(bytes, bytes.length), bytes.length)));
     int proofLength = proofLength(bytes);
     if (proofLength < 0) {
       require(check instanceof ProofCheck.Refused, check);
@@ -67,6 +71,13 @@ public final class ProofFuzz {
     } else {
       throw new AssertionError(check);
     }
+  }
+
+  /// A [Proof] is equal only to itself, so its bytes take its place.
+  private static Object comparable(ProofCheck check) {
+    return check instanceof ProofCheck.Complete(Proof proof)
+        ? HexFormat.of().formatHex(proof.toBytes())
+        : check;
   }
 
   /// A second implementation of docs/protocol.md, section 7.

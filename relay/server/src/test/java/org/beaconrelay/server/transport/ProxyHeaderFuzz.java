@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.beaconrelay.testing.Choices;
+import org.beaconrelay.testing.StaleBytes;
 
 /// The result for any input instead of a PROXY header does not depend on how it is split, and no
 /// byte beyond the header is read.
@@ -42,7 +43,7 @@ public final class ProxyHeaderFuzz {
   /// The result at the first byte that decides. Later bytes must not change it.
   private static ProxyHeader judge(byte[] bytes) {
     for (int length = 0; length <= bytes.length; length++) {
-      ProxyHeader header = ProxyHeader.of(bytes, length);
+      ProxyHeader header = parse(bytes, length);
       require(
           !(header instanceof ProxyHeader.Incomplete) || length < ProxyHeader.MAX_LENGTH,
           "incomplete at the maximum length");
@@ -53,6 +54,14 @@ public final class ProxyHeaderFuzz {
       }
     }
     return new ProxyHeader.Incomplete();
+  }
+
+  private static ProxyHeader parse(byte[] bytes, int length) {
+    ProxyHeader header = ProxyHeader.of(bytes, length);
+    ProxyHeader inUsedBuffer =
+        StaleBytes.sameOutcome(stale -> ProxyHeader.of(stale.behind(bytes, length), length));
+    require(inUsedBuffer.equals(header), "reads bytes that have not arrived");
+    return header;
   }
 
   private static void check(ProxyHeader header, int decidedAt) {

@@ -1,10 +1,12 @@
 package org.beaconrelay.server.transport;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.beaconrelay.server.linux.Errno;
 import org.beaconrelay.testing.Choices;
+import org.beaconrelay.testing.StaleBytes;
 
 /// Records are read one at a time and no byte beyond, however the input is split. Invalid records
 /// are detected.
@@ -17,6 +19,13 @@ public final class TlsRecordsFuzz {
   private TlsRecordsFuzz() {}
 
   public static void fuzzerTestOneInput(byte[] input) {
+    StaleBytes.sameOutcome(stale -> run(input, stale.bytes(ROOM.capacity())));
+  }
+
+  /// @param filling what the buffer has before each read
+  /// @return for each record, whether it is a ClientHello that offers only other protocols
+  private static List<Boolean> run(byte[] input, byte[] filling) {
+    List<Boolean> verdicts = new ArrayList<>();
     Choices choices = new Choices(input);
     int[] pieceBytes = {1 + choices.applyAsInt(256), 1 + choices.applyAsInt(4096)};
     byte[] bytes = choices.takeRest();
@@ -28,9 +37,10 @@ public final class TlsRecordsFuzz {
       int length = Math.min(pieceBytes[i % pieceBytes.length], bytes.length - sent);
       WIRE.send(bytes, sent, length);
       sent += length;
-      for (result = take(records); result > 0; result = take(records)) {
+      for (result = take(records, filling); result > 0; result = take(records, filling)) {
         require(result == recordLength(bytes, taken, sent), "a record of " + result);
         require(isTaken(bytes, taken, result), "another record");
+        verdicts.add(ClientHello.isIn(ROOM) && ClientHello.offersOnlyOthers(ROOM, "brp/1"));
         taken += result;
       }
     }
@@ -44,9 +54,11 @@ public final class TlsRecordsFuzz {
     } else {
       require(unread.length == 0, "leaves bytes of a record unread");
     }
+    return verdicts;
   }
 
-  private static int take(TlsRecords records) {
+  private static int take(TlsRecords records, byte[] filling) {
+    ROOM.clear().put(filling);
     return records.take(WIRE.syscalls, WIRE.fd(), ROOM);
   }
 
@@ -83,16 +95,23 @@ public final class TlsRecordsFuzz {
     }
   }
 
-  /// Seeds: two records and the beginning of a third; the longest record; one byte more.
+  /// Seeds: two records and the beginning of a third; the longest record; one byte more; a
+  /// ClientHello that offers only `h2`.
   public static List<byte[]> seeds() {
     byte[] handshake = {22, 3, 1, 0, 4, 1, 0, 0, 0};
     byte[] alert = {21, 3, 3, 0, 2, 1, 0};
     byte[] longest = Arrays.copyOf(new byte[] {23, 3, 3, 0x41, 0}, 5 + 16_640);
+    byte[] hello =
+        Seeds.join(
+            new byte[] {22, 3, 1, 0, 56, 1, 0, 0, 52, 3, 3},
+            new byte[32],
+            new byte[] {0, 0, 2, 0x13, 1, 1, 0, 0, 9, 0, 16, 0, 5, 0, 3, 2, 'h', '2'});
     byte[] pieces = {-1, 15, -1};
     return List.of(
         Seeds.join(pieces, handshake, alert, new byte[] {23, 3}),
         Seeds.join(new byte[] {0, 0, 2}, alert, handshake),
         Seeds.join(pieces, longest, alert),
-        Seeds.join(pieces, new byte[] {23, 3, 3, 0x41, 1}));
+        Seeds.join(pieces, new byte[] {23, 3, 3, 0x41, 1}),
+        Seeds.join(pieces, hello));
   }
 }
