@@ -24,6 +24,7 @@ import org.beaconrelay.client.RelayLink;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.endpoint.tls.CounterpartCheck;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
+import org.beaconrelay.endpoint.tunnel.FrameHeader;
 import org.beaconrelay.protocol.Announce;
 import org.beaconrelay.protocol.Role;
 
@@ -46,6 +47,7 @@ public record RawPeer(Socket link, RawTunnel frames) implements AutoCloseable {
   public static final int CLOSE = 14;
   public static final int STOP = 15;
   public static final int QUIT = 16;
+  public static final int DENIED = 17;
   public static final int REWIND = 18;
   public static final int ABORTING = 19;
   public static final int NOTICE = 20;
@@ -113,6 +115,13 @@ public record RawPeer(Socket link, RawTunnel frames) implements AutoCloseable {
   /// The first OPEN of a connection to the only service.
   public static byte[] open(int number, long limit) {
     return frame(OPEN, number, 1, 0L, limit, 1, (byte) 0, new byte[2]);
+  }
+
+  /// The same frame with only the first `length` bytes of its payload.
+  public static byte[] cut(byte[] frame, int length) {
+    byte[] shorter = Arrays.copyOf(frame, FrameHeader.LENGTH + length);
+    Unpooled.wrappedBuffer(shorter).setMedium(1, length);
+    return shorter;
   }
 
   public static byte[] join(byte[]... frames) {

@@ -47,6 +47,16 @@ final class ProxyConnectTest {
     assertThat(unread.toString(ISO_8859_1)).isEqualTo("first bytes");
   }
 
+  @Test
+  void waitsForTheRestOfACutAnswer() throws IOException {
+    byte[] whole = "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\n\r\n".getBytes(ISO_8859_1);
+    for (int length = 0; length < whole.length; length++) {
+      // Only the missing bytes could complete the answer, so they lie behind the cut.
+      ByteBuf cut = Unpooled.wrappedBuffer(whole).writerIndex(length);
+      assertThat(connect("").read(cut)).as("%d bytes", length).isFalse();
+    }
+  }
+
   /// RFC 9110, section 15.2.
   @Test
   void waitsForTheFinalAnswer() throws IOException {

@@ -1,12 +1,17 @@
 package org.beaconrelay.endpoint.tunnel;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.beaconrelay.endpoint.RawPeer;
 import org.beaconrelay.endpoint.RawTunnel;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
@@ -18,28 +23,41 @@ import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
 import org.beaconrelay.endpoint.tunnel.shared.SharedBridgeTunnel;
 import org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel;
 import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
+import org.beaconrelay.testing.StaleBytes;
 import org.jspecify.annotations.Nullable;
 
 /// Whatever a peer sends, a tunnel of any version and role ignores it or ends with a message. It
-/// throws nothing else, and releases all memory.
+/// throws nothing else, and releases all memory. The bytes behind a frame have no effect.
 ///
 /// The first byte of the input selects the tunnel, and the second the size of the reads.
 public final class FramesFuzz {
   /// Longer than any frame. No type is 0, so these bytes end every tunnel.
   private static final int ZEROS = FrameHeader.MAX_DATA_BYTES + 100;
 
+  /// The longest payload that a tunnel accepts in a frame other than DATA.
+  private static final int MAX_FILLER_BYTES = 4096;
+
   /// Short timers fire between reads, at the same points each time that an input runs.
   private static final Duration READ_INTERVAL = Duration.ofNanos(100_000);
 
-  /// This bit of the first byte makes a shared tunnel speak `beacon-tunnel/3`.
+  /// This bit of the first byte makes a shared tunnel speak `beacon-tunnel/3`. It leaves a single
+  /// broker idle.
   static final int THIRD_VERSION = 4;
 
   enum End {
     SINGLE_BRIDGE,
     SINGLE_BROKER,
     SHARED_BRIDGE,
-    SHARED_BROKER
+    SHARED_BROKER,
+    /// A single broker without a connection: only then does it read SERVICES.
+    IDLE_BROKER
   }
+
+  /// What a tunnel has done with its input.
+  ///
+  /// @param failure empty if there is none
+  /// @param sent to the peer, and then to each application, in hexadecimal digits
+  record Outcome(boolean isOpen, String failure, List<String> sent) {}
 
   private final MemorySocket link = new MemorySocket();
   private final EmbeddedEnds shared;
@@ -52,19 +70,57 @@ public final class FramesFuzz {
   public static void fuzzerTestOneInput(byte[] input) {
     if (input.length >= 2) {
       End end = End.values()[input[0] & 3];
-      new FramesFuzz((input[0] & THIRD_VERSION) == 0 ? TunnelVersion.V2 : TunnelVersion.V3)
-          .run(end, 1 + (input[1] & 0xFF), Arrays.copyOfRange(input, 2, input.length));
+      if (end == End.SINGLE_BROKER && (input[0] & THIRD_VERSION) != 0) {
+        end = End.IDLE_BROKER;
+      }
+      TunnelVersion version = (input[0] & THIRD_VERSION) == 0 ? TunnelVersion.V2 : TunnelVersion.V3;
+      byte[] frames = Arrays.copyOfRange(input, 2, input.length);
+      new FramesFuzz(version).run(end, 1 + (input[1] & 0xFF), frames, frames.length);
+      withStaleBytes(end, version, frames);
     }
   }
 
-  private void run(End end, int readBytes, byte[] frames) {
+  /// Runs the frames with stale bytes behind each, and fails if these bytes change the outcome.
+  static Outcome withStaleBytes(End end, TunnelVersion version, byte[] frames) {
+    int pong = end == End.SHARED_BRIDGE || end == End.SHARED_BROKER ? RawPeer.PONG : RawTunnel.PONG;
+    return StaleBytes.sameOutcome(
+        stale -> {
+          byte[] filled = withFillers(frames, pong, stale);
+          return new FramesFuzz(version)
+              .run(end, Integer.MAX_VALUE, stale.behind(filled, filled.length), filled.length);
+        });
+  }
+
+  /// A tunnel collects all frames in one buffer. So a longer PONG in front of each frame leaves its
+  /// payload, which the tunnel ignores, behind that frame.
+  private static byte[] withFillers(byte[] frames, int pong, StaleBytes stale) {
+    ByteBuf in = Unpooled.wrappedBuffer(frames);
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    while (in.isReadable(FrameHeader.LENGTH)) {
+      int length = in.getUnsignedMedium(in.readerIndex() + 1);
+      byte[] filling = stale.bytes(Math.min(length + StaleBytes.LENGTH, MAX_FILLER_BYTES));
+      out.writeBytes(RawPeer.frame(pong, 0, (Object) filling));
+      out.writeBytes(
+          ByteBufUtil.getBytes(
+              in.readSlice(Math.min(FrameHeader.LENGTH + length, in.readableBytes()))));
+    }
+    out.writeBytes(ByteBufUtil.getBytes(in));
+    return out.toByteArray();
+  }
+
+  /// @param length how many bytes of `frames` the peer sends
+  private Outcome run(End end, int readBytes, byte[] frames, int length) {
     Supplier<@Nullable Throwable> failure = start(end);
     link.loop().runTasks();
-    ByteBuf all = Unpooled.wrappedBuffer(frames);
+    ByteBuf all = Unpooled.wrappedBuffer(frames).writerIndex(length);
     while (all.isReadable() && link.isOpen()) {
-      read(all.readRetainedSlice(Math.min(readBytes, all.readableBytes())));
+      int partBytes = Math.min(readBytes, all.readableBytes());
+      // Unlike a slice, a duplicate has the later bytes within its capacity.
+      read(all.retainedDuplicate().writerIndex(all.readerIndex() + partBytes));
+      all.skipBytes(partBytes);
     }
     boolean wasOpen = link.isOpen();
+    Outcome outcome = new Outcome(wasOpen, Objects.toString(failure.get(), ""), takeSent());
     require(!wasOpen || failure.get() == null, "a tunnel that has failed stays open");
     if (wasOpen) {
       read(Unpooled.wrappedBuffer(new byte[ZEROS]));
@@ -77,6 +133,13 @@ public final class FramesFuzz {
     link.loop().runTasks();
     require(frames.length == 0 || all.refCnt() == 1, "a buffer is not released");
     require(shared.memory.heldBytes() + shared.memory.connections() == 0, "the budget leaks");
+    return outcome;
+  }
+
+  private List<String> takeSent() {
+    return Stream.concat(Stream.of(link), applications.stream())
+        .map(socket -> HexFormat.of().formatHex(socket.takeSent()))
+        .toList();
   }
 
   private void read(ByteBuf bytes) {
@@ -114,13 +177,15 @@ public final class FramesFuzz {
         tunnel.chargeTo(shared.budget);
         yield tunnel::failure;
       }
-      case SINGLE_BROKER -> {
+      case SINGLE_BROKER, IDLE_BROKER -> {
         BrokerTunnel tunnel =
             new BrokerTunnel(
                 new SecuredLink(link, () -> "relay", TunnelVersion.V1, Long.MAX_VALUE),
                 new Indifferent());
         link.setHandler(tunnel);
-        tunnel.begin(new Call(newApplication(), new OpenRequest("", null)));
+        if (end == End.SINGLE_BROKER) {
+          tunnel.begin(new Call(newApplication(), new OpenRequest("", null)));
+        }
         yield tunnel::failure;
       }
       case SHARED_BRIDGE -> {
@@ -181,6 +246,9 @@ public final class FramesFuzz {
             RawPeer.frame(RawPeer.OPENED, 1, 1, 0L, 1L << 16),
             RawPeer.frame(RawPeer.DATA, 1, 0, 0, 7),
             RawPeer.frame(RawPeer.END, 1, 4, 0)),
+        RawPeer.join(
+            new byte[] {(byte) (End.SINGLE_BROKER.ordinal() | THIRD_VERSION), -1},
+            RawPeer.frame(RawTunnel.SERVICES, 0, (byte) 1, (byte) 'a')),
         RawPeer.join(
             new byte[] {(byte) (End.SHARED_BRIDGE.ordinal() | THIRD_VERSION), -1},
             RawPeer.frame(RawPeer.HELLO, 0),

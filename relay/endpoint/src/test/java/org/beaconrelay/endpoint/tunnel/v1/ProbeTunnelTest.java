@@ -21,9 +21,12 @@ import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.endpoint.session.ProtocolException;
 import org.beaconrelay.endpoint.session.RefuseReason;
 import org.beaconrelay.endpoint.tunnel.FrameHeader;
+import org.beaconrelay.testing.StaleBytes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Plays the bridge, frame by frame.
 final class ProbeTunnelTest {
@@ -111,5 +114,15 @@ final class ProbeTunnelTest {
 
     assertThatThrownBy(() -> Waits.await(connecting, PATIENCE))
         .isInstanceOf(ProtocolException.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"DENIED, 0", "REFUSED, 1"})
+  void refusesAFrameWithoutItsReason(FrameType type, int number) throws IOException {
+    send(FrameType.PONG, 0, StaleBytes.LETTERS.bytes(StaleBytes.LENGTH));
+    send(type, number);
+    assertThatThrownBy(() -> Waits.await(connecting, PATIENCE))
+        .isInstanceOf(ProtocolException.class)
+        .hasMessage("the peer sent a damaged frame " + type);
   }
 }
