@@ -19,7 +19,6 @@
     <module>relay</module>
     <module>bench</module>
     <module>perf</module>
-    <module>deploy</module>
   </modules>
 
   <properties>

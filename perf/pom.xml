@@ -45,10 +45,6 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
@@ -70,14 +66,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>system</id>
-      <properties>
-        <!-- Its long tests measure the host, and fail beside other work. -->
-        <it.forks>1</it.forks>
-      </properties>
-    </profile>
-  </profiles>
 </project>

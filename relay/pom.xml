@@ -23,6 +23,7 @@
     <module>endpoint</module>
     <module>identity</module>
     <module>app</module>
+    <module>integration-tests</module>
   </modules>
 
   <build>

@@ -4,16 +4,20 @@
 
   <parent>
     <groupId>org.beaconrelay</groupId>
-    <artifactId>beacon-parent</artifactId>
+    <artifactId>beacon-relay</artifactId>
     <version>0.5.0</version>
   </parent>
 
-  <artifactId>beacon-deploy</artifactId>
+  <artifactId>beacon-integration-tests</artifactId>
 
-  <name>Beacon Relay: packages</name>
+  <name>Beacon Relay: integration tests</name>
+
+  <properties>
+    <!-- It has only tests, and so no jar. -->
+    <maven.install.skip>true</maven.install.skip>
+  </properties>
 
   <dependencies>
-    <!-- Built first, because the packages contain them. -->
     <dependency>
       <groupId>org.beaconrelay</groupId>
       <artifactId>beacon-app</artifactId>
@@ -25,12 +29,11 @@
       <artifactId>beacon-perf</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>com.github.siom79.japicmp</groupId>
+      <artifactId>japicmp</artifactId>
+      <scope>test</scope>
     </dependency>
     <!-- A real helm, as a library. -->
     <dependency>
@@ -60,8 +63,58 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <skipIfEmpty>true</skipIfEmpty>
+        </configuration>
+      </plugin>
+      <!-- Tests start hundreds of processes, each with the class-data archive that the launcher uses too. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>archive-classes</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${project.basedir}/../../native-config/archive-classes</executable>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <perf.folder>${project.basedir}/../../perf</perf.folder>
+          </systemPropertyVariables>
+        </configuration>
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The fixtures that the unit tests of app use too. A build without tests does not make their jar. -->
+    <profile>
+      <id>with-tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>org.beaconrelay</groupId>
+          <artifactId>beacon-app</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -6,7 +6,7 @@ import re
 import textwrap
 from pathlib import Path
 
-DOCS = Path(__file__).resolve().parents[4] / "docs"
+DOCS = Path(__file__).resolve().parents[5] / "docs"
 
 
 @dataclasses.dataclass

@@ -1,7 +1,7 @@
 # For `promtool test rules`. Each case lists all alerts that fire, so that it also shows which ones stay silent.
 rule_files:
-  - ../../../monitoring/alerts.yml
-  - ../../../monitoring/endpoint-alerts.yml
+  - ../../../../../deploy/monitoring/alerts.yml
+  - ../../../../../deploy/monitoring/endpoint-alerts.yml
 tests:
   - name: all relays have vanished, and a broker is still scraped
     interval: 1m

@@ -15,7 +15,7 @@ final class AlertRulesIT {
             "promtool",
             "test",
             "rules",
-            "deploy/src/test/resources/alert-tests.yml");
+            "relay/integration-tests/src/test/resources/alert-tests.yml");
     assertThat(run.exitCode()).as(run.output()).isZero();
   }
 }

@@ -16,8 +16,8 @@ import org.beaconrelay.testing.MarkdownPage;
 
 /// A Helm chart of this project, used through a real helm.
 record Chart(Path folder) {
-  static final Chart RELAY = new Chart(Path.of("charts/beacon-relay"));
-  static final Chart ENDPOINT = new Chart(Path.of("charts/beacon-endpoint"));
+  static final Chart RELAY = new Chart(Release.PROJECT.resolve("deploy/charts/beacon-relay"));
+  static final Chart ENDPOINT = new Chart(Release.PROJECT.resolve("deploy/charts/beacon-endpoint"));
 
   /// The release is `beacon` in the namespace `relays`.
   ///

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -14,9 +13,12 @@ final class ChartVersionTest {
   @ParameterizedTest
   @ValueSource(strings = {"beacon-relay", "beacon-endpoint"})
   void chartsHaveTheVersionOfTheProject(String name) throws IOException {
-    JsonObject chart = Yaml.read(Files.readString(Path.of("charts", name, "Chart.yaml")));
+    JsonObject chart =
+        Yaml.read(
+            Files.readString(Release.PROJECT.resolve("deploy/charts/" + name + "/Chart.yaml")));
     String version = chart.get("version").getAsString();
-    assertThat(Files.readString(Path.of("pom.xml"))).contains("<version>" + version + "</version>");
+    assertThat(Files.readString(Release.PROJECT.resolve("pom.xml")))
+        .contains("<version>" + version + "</version>");
     assertThat(chart.get("appVersion").getAsString()).isEqualTo(version);
   }
 }

@@ -21,7 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Needs("openssl")
 final class EndpointChartIT {
-  private static final Path EXAMPLES = Path.of("charts/beacon-endpoint/examples");
+  private static final Path EXAMPLES =
+      Release.PROJECT.resolve("deploy/charts/beacon-endpoint/examples");
   private static final String AUDIENCE = "beacon:" + "ab".repeat(32);
 
   @TempDir private Path folder;
@@ -200,7 +201,10 @@ final class EndpointChartIT {
   void monitoringHasTheRulesOfThisProject() throws IOException {
     Manifests manifests = Chart.ENDPOINT.render(Chart.ENDPOINT.example("monitored"));
     assertThat(Manifests.at(manifests.the("PrometheusRule"), "spec"))
-        .isEqualTo(Yaml.read(Files.readString(Path.of("monitoring/endpoint-alerts.yml"))));
+        .isEqualTo(
+            Yaml.read(
+                Files.readString(
+                    Release.PROJECT.resolve("deploy/monitoring/endpoint-alerts.yml"))));
   }
 
   /// So that its password is in no manifest and in no value.

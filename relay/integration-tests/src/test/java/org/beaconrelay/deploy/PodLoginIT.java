@@ -19,7 +19,7 @@ final class PodLoginIT {
       root = true)
   void aTokenOfKubernetesReadsASecretThroughBeacon() throws Exception {
     String beacon = Release.make().tree().resolve("bin/beacon").toString();
-    Run run = Run.of(Release.PROJECT, "deploy/src/test/cluster/login", beacon);
+    Run run = Run.of(Release.PROJECT, "relay/integration-tests/src/test/cluster/login", beacon);
     assertThat(run.exitCode()).as(run.output()).isZero();
   }
 }

@@ -17,7 +17,7 @@ final class RegistryIT {
       root = true)
   void cosignVerifiesImageAndCharts() throws Exception {
     String image = Release.make().image().toString();
-    Run run = Run.of(Release.PROJECT, "deploy/src/test/registry/run", image);
+    Run run = Run.of(Release.PROJECT, "relay/integration-tests/src/test/registry/run", image);
     assertThat(run.exitCode()).as(run.output()).isZero();
   }
 }

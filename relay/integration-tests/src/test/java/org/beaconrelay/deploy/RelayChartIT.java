@@ -203,7 +203,8 @@ final class RelayChartIT {
   void monitoringUsesTheFilesOfThisProject() throws IOException {
     Manifests manifests = render("monitored");
     assertThat(Manifests.at(manifests.the("PrometheusRule"), "spec"))
-        .isEqualTo(Yaml.read(Files.readString(Path.of("monitoring/alerts.yml"))));
+        .isEqualTo(
+            Yaml.read(Files.readString(Release.PROJECT.resolve("deploy/monitoring/alerts.yml"))));
     assertThat(Manifests.at(manifests.the("PodMonitor"), "spec").get("jobLabel").getAsString())
         .isEqualTo("app.kubernetes.io/name");
     assertThat(Manifests.at(manifests.pod(), "metadata", "labels").get("app.kubernetes.io/name"))

@@ -6,12 +6,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.beaconrelay.app.fixtures.ProjectFiles;
 
 /// The packages of this build, in `target/release`.
 ///
 /// @param tree what all packages have in common, unpacked, for the architecture of this machine
 record Release(Path tree) {
-  static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
+  static final Path PROJECT = ProjectFiles.root();
 
   /// For [#make], which can take five minutes while other tests use the same processors.
   static final int TIMEOUT_S = 600;

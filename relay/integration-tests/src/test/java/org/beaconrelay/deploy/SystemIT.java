@@ -16,7 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class SystemIT {
   private static void check(String script, Path artifact, String... more)
       throws IOException, InterruptedException {
-    Stream<String> command = Stream.of("deploy/src/test/" + script, artifact.toString());
+    Stream<String> command =
+        Stream.of("relay/integration-tests/src/test/" + script, artifact.toString());
     Run run =
         Run.of(Release.PROJECT, Stream.concat(command, Stream.of(more)).toArray(String[]::new));
     assertThat(run.exitCode()).as(run.output()).isZero();
@@ -54,7 +55,7 @@ final class SystemIT {
             "SUITE=" + suite,
             "STEPS=100",
             "RELEASED=1964f711",
-            "deploy/src/test/boot/run",
+            "relay/integration-tests/src/test/boot/run",
             deb);
     assertThat(run.exitCode()).as(run.output()).isZero();
   }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.beaconrelay.app.fixtures.ProjectFiles;
 import org.beaconrelay.perf.compare.CompareCommand;
 import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.Tag;
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// Short runs of the tools that are scripts. Only the quickest are in the second tier.
 @Needs("python3")
 final class PythonToolsIT {
+  private static final Path PERF = ProjectFiles.root().resolve("perf");
+
   /// A bridge or broker with these variables resets all callers but two.
   private static final Map<String, String> RESETTING =
       Map.of("BEACON_MAX_CONNECTIONS", "2", "BEACON_WAIT_TIMEOUT", "1s");
@@ -41,7 +44,10 @@ final class PythonToolsIT {
     Path report = folder.resolve("report");
     Path errors = folder.resolve("errors");
     ProcessBuilder builder =
-        new ProcessBuilder(command).redirectOutput(report.toFile()).redirectError(errors.toFile());
+        new ProcessBuilder(command)
+            .directory(PERF.toFile())
+            .redirectOutput(report.toFile())
+            .redirectError(errors.toFile());
     builder.environment().putAll(variables);
     builder.environment().put("TMPDIR", folder.toString()); // a tool that fails keeps its logs
     Process tool = builder.start();
@@ -74,8 +80,8 @@ final class PythonToolsIT {
     Stream<String> java =
         Stream.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "@" + Path.of("../native-config/jvm.options").toAbsolutePath(),
-            "-Djava.library.path=" + Path.of("../relay/app/target/native").toAbsolutePath(),
+            "@" + ProjectFiles.root().resolve("native-config/jvm.options"),
+            "-Djava.library.path=" + ProjectFiles.root().resolve("relay/app/target/native"),
             "-cp",
             System.getProperty("java.class.path"));
     return Stream.concat(Stream.of(command.split(" ")), java.map(word -> "--java=" + word))

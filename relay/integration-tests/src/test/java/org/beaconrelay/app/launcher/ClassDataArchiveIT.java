@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.beaconrelay.app.fixtures.Programs;
+import org.beaconrelay.app.fixtures.ProjectFiles;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 final class ClassDataArchiveIT {
   private static final Path CONFIG = Path.of("../../native-config").toAbsolutePath().normalize();
-  private static final Path JAR = Path.of("target/beacon.jar").toAbsolutePath().normalize();
+  private static final Path JAR = ProjectFiles.root().resolve("relay/app/target/beacon.jar");
 
   @TempDir static Path folder;
 

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.beaconrelay.app.fixtures.ProjectFiles;
 import org.beaconrelay.perf.ToolCommand;
 import org.beaconrelay.perf.load.LoadRunner;
 import org.beaconrelay.perf.load.Scenario;
@@ -25,13 +26,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Every contender, with each kind of load.
 @Tag("slow")
 final class CompareIT {
-  private static final Path PEERS = Path.of("peers");
+  private static final Path PEERS = ProjectFiles.root().resolve("perf/peers");
   private static final Map<String, String> BRIEFLY = Map.of("warmup", "0.5s", "duration", "1s");
 
   private static Map<Figure, Double> run(
       Contender contender, String scenario, Map<String, String> changes)
       throws IOException, InterruptedException {
-    Path file = Path.of("scenarios", scenario + ".properties");
+    Path file = ProjectFiles.root().resolve("perf/scenarios/" + scenario + ".properties");
     return new LoadRunner(Scenario.read(file, changes), contender.pairs(), contender.process())
         .run();
   }
@@ -67,7 +68,8 @@ final class CompareIT {
   void measuresTransfersBesideIdleConnections() throws Exception {
     Scenario scenario =
         Scenario.read(
-            Path.of("scenarios", "transfers.properties"), Map.of("idle", "100", "interval", "0s"));
+            ProjectFiles.root().resolve("perf/scenarios/transfers.properties"),
+            Map.of("idle", "100", "interval", "0s"));
     try (Contender chain = Contender.start(PEERS, "chain-beacon", List.of(), Duration.ZERO)) {
       assertThat(new LoadRunner(scenario, chain.pairs(), chain.process()).run()).hasSize(6);
     }
@@ -122,7 +124,7 @@ final class CompareIT {
         ToolCommand.run(
             new CompareCommand(),
             "--scenario=saturation",
-            "--contender=beacon=" + Path.of("../beacon").toAbsolutePath() + ",haproxy,haproxy-copy",
+            "--contender=beacon=" + ProjectFiles.root().resolve("beacon") + ",haproxy,haproxy-copy",
             "--threads=2",
             "--bridge-cas=1",
             "--rounds=1",

@@ -17,6 +17,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.HdrHistogram.HistogramLogProcessor;
+import org.beaconrelay.app.fixtures.ProjectFiles;
 import org.beaconrelay.app.prove.Program;
 import org.beaconrelay.app.prove.RelayRun;
 import org.beaconrelay.perf.OwnRelay;
@@ -39,6 +40,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// `beacon load` against the packaged relay: its options, and the files that it writes.
 @Tag("slow")
 final class LoadCommandIT {
+  private static final String LAUNCHER = ProjectFiles.root().resolve("beacon").toString();
+
   private PackagedRelay relay;
 
   @BeforeEach
@@ -193,7 +196,7 @@ final class LoadCommandIT {
   @CsvSource({"self-signed, on", "self-signed, off", "off, on"})
   void provesItsRoleIfTheRelayDemandsThat(String tls, String proof) throws Exception {
     List<String> options = List.of("--admin=off", "--tls=" + tls, "--require-proof=" + proof);
-    try (RelayRun other = RelayRun.start(new Program(List.of("../beacon")), List.of(), options);
+    try (RelayRun other = RelayRun.start(new Program(List.of(LAUNCHER)), List.of(), options);
         LoadedRelay loaded = LoadedRelay.of(new OwnRelay(other))) {
       MeasuredRun run =
           loaded.run(
@@ -210,7 +213,7 @@ final class LoadCommandIT {
     int exitCode =
         ToolCommand.run(
             new LoadCommand(),
-            "scenarios/messages.properties",
+            ProjectFiles.root().resolve("perf/scenarios/messages.properties").toString(),
             "--relay=127.0.0.1:" + relay.port(),
             "--set=duration=1s",
             "--set=warmup=0s",
@@ -253,7 +256,7 @@ final class LoadCommandIT {
     Path log = folder.resolve("run.hlog");
     Process load =
         new ProcessBuilder(
-                "../beacon",
+                LAUNCHER,
                 "load",
                 "pairing",
                 "--relay=127.0.0.1:" + relay.port(),
@@ -284,7 +287,7 @@ final class LoadCommandIT {
     Path hashes = Files.writeString(folder.resolve("hashes"), "12".repeat(32));
     try (RelayRun other =
         RelayRun.start(
-            new Program(List.of("../beacon")),
+            new Program(List.of(LAUNCHER)),
             List.of(),
             List.of("--admin=off", "--allow-hash-file=" + hashes))) {
       assertThatThrownBy(() -> LoadedRelay.of(new OwnRelay(other)))

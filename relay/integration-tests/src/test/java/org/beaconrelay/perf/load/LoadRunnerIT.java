@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.beaconrelay.app.fixtures.ProjectFiles;
 import org.beaconrelay.perf.MeasuredProcess;
 import org.beaconrelay.perf.results.Figure;
 import org.beaconrelay.testing.Needs;
@@ -48,7 +49,7 @@ final class LoadRunnerIT {
       all.putIfAbsent("warmup", "0.5s");
       all.putIfAbsent("duration", "2s");
     }
-    Path file = Path.of("scenarios", scenario + ".properties");
+    Path file = ProjectFiles.root().resolve("perf/scenarios/" + scenario + ".properties");
     return new LoadRunner(Scenario.read(file, all), relay.contender().pairs(), relay.process())
         .run();
   }

@@ -6,15 +6,18 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import org.beaconrelay.app.fixtures.ProjectFiles;
 import org.beaconrelay.perf.MeasuredProcess;
 import org.beaconrelay.perf.compare.Contender;
 
 /// The relay process of one test.
 final class PackagedRelay implements AutoCloseable {
+  private static final Path PEERS = ProjectFiles.root().resolve("perf/peers");
+
   private Contender relay;
 
   PackagedRelay() throws IOException, InterruptedException {
-    relay = Contender.start(Path.of("peers"), "beacon", List.of(), Duration.ZERO);
+    relay = Contender.start(PEERS, "beacon", List.of(), Duration.ZERO);
   }
 
   @Override
@@ -30,7 +33,7 @@ final class PackagedRelay implements AutoCloseable {
   void restart(Path folder, String admin, String options) throws IOException, InterruptedException {
     relay.close();
     Path script = folder.resolve("beacon-with-options");
-    Path peer = Path.of("peers", "beacon").toAbsolutePath();
+    Path peer = PEERS.resolve("beacon");
     Files.writeString(
         script, "#!/bin/sh\nexec env ADMIN=%s '%s' %s\n".formatted(admin, peer, options));
     Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.beaconrelay.app.fixtures.ProjectFiles;
 import org.beaconrelay.perf.results.MeasuredRuns;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,6 +34,7 @@ final class CalibrationIT {
                 "--checks=1",
                 "--clusters=1",
                 "--out=" + result)
+            .directory(ProjectFiles.root().resolve("perf").toFile())
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())
             .start();
