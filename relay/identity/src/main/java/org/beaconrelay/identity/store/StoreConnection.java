@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// Turns the requests and answers of a secret store into those of an [HttpConnection].
 ///
 /// It accepts no answer from a cache, which could hide a revocation or repeat an expired login.
-/// Vault Proxy and Vault Agent find a login in their cache by all its headers, so a random one
-/// always leads to the store. They find an entry of a KV engine by its path alone, but mark each
-/// answer from the cache.
+/// Vault Proxy and Vault Agent find a login or a renewal in their cache by all its headers, so a
+/// random one always leads to the store. Vault Proxy finds an entry of a KV engine by its path
+/// alone, but marks the answer.
 ///
 /// **Thread:** confined to one at a time. **Owns:** that connection, until [#close].
 final class StoreConnection {
@@ -33,12 +33,6 @@ final class StoreConnection {
   /// @param body null to read
   /// @param secret the token or JWT in it, which no message may repeat
   record Request(String path, Map<String, String> headers, @Nullable String body, String secret) {
-    /// A renewal decides nothing, and a proxy that caches it renews the token itself. With a random
-    /// header, it would start one more such task each time.
-    boolean acceptsCache() {
-      return path.endsWith("/auth/token/renew-self");
-    }
-
     @Override
     public String toString() {
       return "Request[hidden]";
@@ -47,6 +41,9 @@ final class StoreConnection {
 
   private static final int MAX_ANSWER_BYTES = 2 << 20;
   private static final Pattern CACHE_HIT = Pattern.compile("(?i)(^|, *|_)HIT\\b");
+
+  /// Not 0, because some proxies give each answer an `Age`: the time that it was on its way.
+  private static final int MAX_AGE_S = 3;
 
   final InetAddress node;
   private final HttpConnection http;
@@ -62,9 +59,7 @@ final class StoreConnection {
   /// @return never fails, and has no time limit
   CompletableFuture<Result> send(Request request) {
     Map<String, String> headers = new HashMap<>(request.headers());
-    if (!request.acceptsCache()) {
-      headers.put("X-Beacon-Nonce", UUID.randomUUID().toString());
-    }
+    headers.put("X-Beacon-Nonce", UUID.randomUUID().toString());
     return http.send(
             request.path(),
             headers,
@@ -79,12 +74,12 @@ final class StoreConnection {
   }
 
   private Result resultOf(Request request, HttpResponse<byte[]> response) {
-    if (!request.acceptsCache() && isFromCache(response.headers())) {
+    if (isFromCache(response.headers())) {
       return new Failed(
           new IOException(
               "the answer comes from a cache in front of the store, and can be out of date. Give"
-                  + " the store's own address, or turn the cache off. In Vault Proxy, that is"
-                  + " cache_static_secrets"));
+                  + " the store's own address, or turn the cache off. In Vault Proxy, set"
+                  + " cache_static_secrets = false"));
     }
     return new Answered(
         this,
@@ -93,9 +88,11 @@ final class StoreConnection {
         response.connectionLabel().orElse(null));
   }
 
-  /// `Age` would prove nothing, because some proxies add it to every answer.
+  /// A second Vault Proxy in front of the cache replaces `X-Cache`, but passes `Age` on.
   private static boolean isFromCache(HttpHeaders headers) {
-    return headers.allValues("X-Cache").stream().anyMatch(CACHE_HIT.asPredicate());
+    return headers.allValues("X-Cache").stream().anyMatch(CACHE_HIT.asPredicate())
+        || headers.allValues("Age").stream()
+            .anyMatch(age -> age.matches("\\d+") && Double.parseDouble(age) > MAX_AGE_S);
   }
 
   sealed interface Result {}

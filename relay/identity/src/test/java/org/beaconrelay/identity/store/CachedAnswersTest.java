@@ -20,7 +20,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Requests to a server whose answers have the headers of a cache. CachingProxyIT has a real one.
 final class CachedAnswersTest {
@@ -61,22 +60,25 @@ final class CachedAnswersTest {
   }
 
   @Test
-  void noTwoLoginsLookTheSame() throws IOException {
-    http.logIn("shop", "app", "eyJ.same");
-    http.logIn("shop", "app", "eyJ.same");
-    assertThat(requestHeaders).hasSize(2).doesNotHaveDuplicates();
+  void noTwoLoginsOrRenewalsLookTheSame() throws IOException {
+    for (int i = 0; i < 2; i++) {
+      http.logIn("shop", "app", "eyJ.same");
+      http.send("auth/token/renew-self", Map.of(), "token");
+    }
+    assertThat(requestHeaders).hasSize(4).doesNotHaveDuplicates();
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"HIT", "Hit from cloudfront", "MISS, HIT", "TCP_HIT"})
-  void refusesEachAnswerFromACache(String mark) {
-    answerHeaders = Map.of("X-Cache", mark);
+  @CsvSource({"HIT, 0", "Hit from cloudfront, 0", "'MISS, HIT', 0", "TCP_HIT, 0", "MISS, 4"})
+  void refusesEachAnswerFromACache(String mark, String age) {
+    answerHeaders = Map.of("X-Cache", mark, "Age", age);
     List<ThrowingCallable> requests =
         List.of(
             () -> http.logIn("shop", "app", "eyJ.secret"),
             () -> http.readLatest("m/data/p/brokers", "token"),
             () -> http.send("m/data/p/pages/00", null, "token"),
             () -> http.send("m/data/p/brokers", Map.of("data", "x"), "token"),
+            () -> http.send("auth/token/renew-self", Map.of(), "token"),
             () -> http.send("auth/token/lookup-self", null, "token"));
     for (ThrowingCallable request : requests) {
       assertThatThrownBy(request).hasMessageContainingAll("from a cache", "cache_static_secrets");
@@ -88,19 +90,11 @@ final class CachedAnswersTest {
     "X-Cache, MISS",
     "X-Cache, MISS from hit.example",
     "X-Cache, MISS from white",
-    "Age, 1"
+    "Age, 3",
+    "Age, soon"
   })
   void acceptsAnAnswerThatAProxyHasPassedOn(String header, String value) throws IOException {
     answerHeaders = Map.of(header, value);
     assertThat(http.readLatest("m/data/p/brokers", "token").isLatest).isTrue();
-  }
-
-  @Test
-  void leavesRenewalsToTheCache() throws IOException {
-    answerHeaders = Map.of("X-Cache", "HIT");
-    for (int i = 0; i < 2; i++) {
-      assertThat(http.send("auth/token/renew-self", Map.of(), "token").status).isEqualTo(200);
-    }
-    assertThat(requestHeaders).hasSize(2).containsOnly(requestHeaders.getFirst());
   }
 }
