@@ -35,6 +35,11 @@
       <artifactId>japicmp</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>com.code-intelligence</groupId>
+      <artifactId>jazzer</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- A real helm, as a library. -->
     <dependency>
       <groupId>com.marcnuri.helm-java</groupId>
