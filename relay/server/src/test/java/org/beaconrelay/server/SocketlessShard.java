@@ -45,7 +45,7 @@ final class SocketlessShard implements EventLoop, AutoCloseable {
   final Queue<Link> links = new ArrayDeque<>();
 
   private final Loopback loopback = new Loopback();
-  private final Loopback.Connection connection = loopback.connect();
+  private final Loopback.Connection connection = loopback.connectPredictably();
   private final Queue<Runnable> actions = new ArrayDeque<>();
   private final ByteBuffer frames = ByteBuffer.allocateDirect(1 << 16);
   private Steps steps = new Steps(0, 0, 0);

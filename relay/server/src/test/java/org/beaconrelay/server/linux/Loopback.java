@@ -4,8 +4,12 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.StandardProtocolFamily;
 import java.net.StandardSocketOptions;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
@@ -18,6 +22,12 @@ import java.util.List;
 public final class Loopback implements AutoCloseable {
   /// @param endpoint non-blocking, with TCP_NODELAY
   public record Connection(SocketChannel endpoint, int fd) {}
+
+  /// Linux doubles it, which gives its usual initial size.
+  private static final int RECEIVE_BUFFER_BYTES = 64 << 10;
+
+  private static final int IPPROTO_TCP = 6;
+  private static final int TCP_CONGESTION = 13;
 
   private final Syscalls syscalls = new Syscalls();
   private final TcpSockets socket = new TcpSockets();
@@ -32,19 +42,65 @@ public final class Loopback implements AutoCloseable {
     if (listenFd < 0) {
       throw new AssertionError("cannot listen: " + Errno.text(-listenFd));
     }
+    useReno(listenFd);
   }
 
   /// Opens a connection.
   public Connection connect() {
     try {
-      SocketChannel endpoint = SocketChannel.open(socket.address(listenFd));
-      endpoint.setOption(StandardSocketOptions.TCP_NODELAY, true);
-      endpoint.configureBlocking(false);
-      Connection connection = new Connection(endpoint, accept());
-      connections.add(connection);
-      return connection;
+      return connect(SocketChannel.open());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  private Connection connect(SocketChannel endpoint) throws IOException {
+    endpoint.connect(socket.address(listenFd));
+    endpoint.setOption(StandardSocketOptions.TCP_NODELAY, true);
+    endpoint.configureBlocking(false);
+    Connection connection = new Connection(endpoint, accept());
+    connections.add(connection);
+    return connection;
+  }
+
+  /// Opens a connection that delivers within a write what the receiver has room for. The receive
+  /// buffer of its endpoint never grows.
+  public Connection connectPredictably() {
+    try {
+      SocketChannel endpoint = SocketChannel.open(StandardProtocolFamily.INET);
+      endpoint.setOption(StandardSocketOptions.SO_RCVBUF, RECEIVE_BUFFER_BYTES);
+      endpoint.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      useReno(descriptorOf(endpoint));
+      return connect(endpoint);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// The host's default may be BBR, which sends from a timer after the write has returned. Linux
+  /// always has Reno, and allows it to every user.
+  private static void useReno(int fd) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment name = arena.allocateFrom("reno");
+      TestLibc.succeeded(
+          "setsockopt",
+          new Libc().setsockopt(fd, IPPROTO_TCP, TCP_CONGESTION, name, (int) name.byteSize()));
+    }
+  }
+
+  private int descriptorOf(SocketChannel bound) throws IOException {
+    SocketAddress address = bound.getLocalAddress();
+    return ReceiveBuffers.openSockets().stream()
+        .filter(fd -> isBoundTo(fd, address))
+        .findAny()
+        .orElseThrow();
+  }
+
+  private boolean isBoundTo(int fd, SocketAddress address) {
+    try {
+      return syscalls.localAddress(fd).unpack().equals(address);
+    } catch (IllegalStateException _) {
+      return false; // it was closed since the listing
     }
   }
 

@@ -42,12 +42,18 @@ public final class ReceiveBuffers {
   /// The receive buffers of the open links accepted at `address`.
   public static List<Buffer> at(InetSocketAddress address) {
     Syscalls syscalls = new Syscalls();
+    return openSockets().stream()
+        .filter(fd -> isAcceptedAt(syscalls, fd, address))
+        .map(ReceiveBuffers::of)
+        .toList();
+  }
+
+  /// The descriptors of this process that are sockets.
+  static List<Integer> openSockets() {
     try (Stream<Path> descriptors = Files.list(Path.of("/proc/self/fd"))) {
       return descriptors
           .filter(ReceiveBuffers::isSocket)
           .map(descriptor -> Integer.parseInt(descriptor.getFileName().toString()))
-          .filter(fd -> isAcceptedAt(syscalls, fd, address))
-          .map(ReceiveBuffers::of)
           .toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

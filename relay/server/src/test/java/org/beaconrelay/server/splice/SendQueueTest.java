@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.beaconrelay.server.linux.TcpSockets;
 import org.junit.jupiter.api.Test;
 
-/// The kernel's send queue for a peer that does not read.
+/// The kernel's send queue for a peer that does not read. The rig keeps the peer's receive buffer
+/// small: one that takes [Pump#FAST_BYTES] makes the peer count as a fast reader.
 final class SendQueueTest {
   /// Allows the same amount for the kernel's overhead, and for the last accepted write.
   private static final int SHORT_QUEUE_BYTES = 3 * TcpSockets.UNSENT_BYTES;
-
-  /// Also allows for data in flight to a peer whose receive buffer has grown.
-  private static final int SLOW_QUEUE_BYTES = 6 * TcpSockets.UNSENT_BYTES;
 
   @Test
   void queuesLittleForAPeerThatReadsNothing() {
@@ -50,7 +48,7 @@ final class SendQueueTest {
       pair.stall();
 
       assertThat(pair.splice.toBroker().deliveredBytes()).isGreaterThan(2 * Pump.FAST_BYTES);
-      assertThat(rig.syscalls.sendQueueBytes(pair.brokerFd)).isBetween(1, SLOW_QUEUE_BYTES);
+      assertThat(rig.syscalls.sendQueueBytes(pair.brokerFd)).isBetween(1, SHORT_QUEUE_BYTES);
     }
   }
 

@@ -155,8 +155,8 @@ final class SpliceRig implements AutoCloseable {
     private long brokerReceivedBytes;
 
     private RiggedPair() {
-      Loopback.Connection bridgeLink = loopback.connect();
-      Loopback.Connection brokerLink = loopback.connect();
+      Loopback.Connection bridgeLink = loopback.connectPredictably();
+      Loopback.Connection brokerLink = loopback.connectPredictably();
       bridge = bridgeLink.endpoint();
       broker = brokerLink.endpoint();
       bridgeFd = bridgeLink.fd();
