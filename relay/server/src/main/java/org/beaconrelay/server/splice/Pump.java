@@ -22,8 +22,9 @@ final class Pump {
   private static final int BULK_BYTES = 256 << 10;
 
   /// A sink that accepts this much within [#FAST_NS] may have a long send queue, which means fewer
-  /// wake-ups. The value exceeds what a peer that reads nothing can accept: its receive buffer and
-  /// [org.beaconrelay.server.linux.TcpSockets#UNSENT_BYTES].
+  /// wake-ups. The value exceeds the initial receive buffer of Linux plus
+  /// [org.beaconrelay.server.linux.TcpSockets#UNSENT_BYTES]. A peer with a larger buffer, which it
+  /// has set or its kernel has grown, can accept this much without reading.
   static final int FAST_BYTES = 1 << 20;
 
   static final long FAST_NS = 100_000_000;
