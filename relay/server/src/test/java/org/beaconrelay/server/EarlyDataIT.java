@@ -1,7 +1,7 @@
 package org.beaconrelay.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -183,7 +183,7 @@ final class EarlyDataIT {
 
   @Test
   void limitsKernelMemoryOfWaitingLinks() throws Exception {
-    assumeThat(ReceiveBuffers.canBeFixed()).as("Linux 5.14 or newer").isTrue();
+    assumeTrue(ReceiveBuffers.canBeFixed(), "Linux 5.14 or newer");
     List<TestLink> links = new ArrayList<>();
     try (TestRelay relay = TestRelay.start(settings -> settings.announceRatePerAddress = 10_000)) {
       for (int i = 0; i < LINKS; i++) {

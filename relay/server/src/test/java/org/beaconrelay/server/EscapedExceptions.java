@@ -7,16 +7,17 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
 /// Collects uncaught exceptions of event loops. The relay does not count them as defects, but Netty
-/// logs them.
-final class EscapedExceptions extends Handler implements AutoCloseable {
+/// logs them. Until it is closed, Netty prints nothing.
+public final class EscapedExceptions extends Handler implements AutoCloseable {
   private final Logger netty = Logger.getLogger("io.netty");
   private final List<Throwable> escaped = new CopyOnWriteArrayList<>();
 
-  EscapedExceptions() {
+  public EscapedExceptions() {
+    netty.setUseParentHandlers(false);
     netty.addHandler(this);
   }
 
-  List<Throwable> escaped() {
+  public List<Throwable> escaped() {
     return escaped;
   }
 
@@ -33,5 +34,6 @@ final class EscapedExceptions extends Handler implements AutoCloseable {
   @Override
   public void close() {
     netty.removeHandler(this);
+    netty.setUseParentHandlers(true);
   }
 }

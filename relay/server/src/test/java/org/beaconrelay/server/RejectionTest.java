@@ -1,7 +1,7 @@
 package org.beaconrelay.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -90,9 +90,7 @@ final class RejectionTest {
       connection.endpoint().write(ByteBuffer.allocate(MIB));
       Thread.sleep(5);
     }
-    assumeThat(syscalls.unreadBytes(connection.fd()))
-        .as("bytes that net.core.rmem_max allows")
-        .isGreaterThanOrEqualTo(2 * MIB);
+    assumeTrue(syscalls.unreadBytes(connection.fd()) >= 2 * MIB, "net.core.rmem_max is too small");
   }
 
   private final class DrivenLoop implements EventLoop {

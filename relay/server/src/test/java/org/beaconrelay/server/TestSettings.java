@@ -1,6 +1,6 @@
 package org.beaconrelay.server;
 
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -48,7 +48,8 @@ final class TestSettings {
   boolean replicas;
 
   RelaySettings toSettings() {
-    assumeThat(transport.fault()).as("why there is no " + transport.label()).isNull();
+    String fault = transport.fault();
+    assumeTrue(fault == null, "no %s here: %s".formatted(transport.label(), fault));
     return new RelaySettings(
         new ListenSettings(
             List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),

@@ -1,7 +1,7 @@
 package org.beaconrelay.server.splice;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -34,7 +34,8 @@ final class ShardSplicesTest {
   @ParameterizedTest
   @EnumSource(Transport.class)
   void theLoopServesItsDescriptorsBetweenAnyTwoRounds(Transport transport) throws Exception {
-    assumeThat(transport.fault()).as("why there is no " + transport.label()).isNull();
+    String fault = transport.fault();
+    assumeTrue(fault == null, "no %s here: %s".formatted(transport.label(), fault));
     Consumer<Throwable> onBug = roundsUntilEvent::completeExceptionally;
     try (EventLoops loops = transport.start(1)) {
       EventLoop loop = loops.loops().getFirst();

@@ -14,6 +14,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.beaconrelay.server.EscapedExceptions;
 import org.beaconrelay.server.linux.Loopback;
 import org.beaconrelay.server.linux.Syscalls;
 import org.beaconrelay.watch.EpollTable;
@@ -284,20 +285,26 @@ final class WatchTest {
             throw new IllegalStateException("a second defect, on purpose");
           }
         };
-    Watch watch =
-        CompletableFuture.supplyAsync(
-                () -> {
-                  loop.executeAfterPoll(() -> {});
-                  Watch first =
-                      loop.watch(
-                          connection.fd(), Readiness.READABLE | Readiness.EDGE_TRIGGERED, broken);
-                  other.beginHere(loop);
-                  return first;
-                },
-                loop)
-            .join();
-    other.awaitReady();
-    on(loop, watch::release);
-    releaseAll(loop, List.of(other));
+    try (EscapedExceptions exceptions = new EscapedExceptions()) {
+      Watch watch =
+          CompletableFuture.supplyAsync(
+                  () -> {
+                    loop.executeAfterPoll(() -> {});
+                    Watch first =
+                        loop.watch(
+                            connection.fd(), Readiness.READABLE | Readiness.EDGE_TRIGGERED, broken);
+                    other.beginHere(loop);
+                    return first;
+                  },
+                  loop)
+              .join();
+      other.awaitReady();
+      on(loop, watch::release);
+      releaseAll(loop, List.of(other));
+
+      assertThat(exceptions.escaped())
+          .extracting(Throwable::getMessage)
+          .containsOnly("a second defect, on purpose");
+    }
   }
 }
