@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /// The event loops of a relay. Each has its own thread, named `beacon-shard-0` and so on.
@@ -12,10 +13,16 @@ public final class EventLoops implements AutoCloseable {
   private final List<EventLoop> loops;
 
   EventLoops(Transport transport, int count) {
+    this(transport, count, UnaryOperator.identity());
+  }
+
+  /// @param decorator lets a test intercept the calls to each loop
+  EventLoops(Transport transport, int count, UnaryOperator<EventLoop> decorator) {
     AtomicInteger number = new AtomicInteger();
     ThreadFactory threads = task -> new Thread(task, "beacon-shard-" + number.getAndIncrement());
     this.group = new SleepingLoops(count, threads, transport.handlers());
-    this.loops = Stream.generate(group::next).limit(count).map(transport::wrap).toList();
+    this.loops =
+        Stream.generate(group::next).limit(count).map(transport::wrap).map(decorator).toList();
   }
 
   public List<EventLoop> loops() {
