@@ -245,7 +245,8 @@ final class AdmissionIT {
   @ValueSource(booleans = {false, true})
   void aPairCountsOnlyForTheAddressOfItsBroker(boolean isAcrossReplicas) throws Exception {
     InetAddress gateway = SourceAddresses.next().getAddress();
-    try (LinkedRelays relays = LinkedRelays.start(settings -> settings.maxLinksPerAddress = 2)) {
+    try (LinkedRelays relays =
+        LinkedRelays.startHeld(settings -> settings.maxLinksPerAddress = 2)) {
       TestRelay ofBrokers = isAcrossReplicas ? relays.other() : relays.one();
       for (InetAddress source : List.of(gateway, gateway, SourceAddresses.next().getAddress())) {
         InfoHash infoHash = InfoHashes.random();
@@ -296,7 +297,8 @@ final class AdmissionIT {
   @CsvSource({"true, false", "false, false", "false, true"})
   void aBridgeLinkThatCanOutliveItsBrokersCountsAgain(boolean isFinFirst, boolean isAtLimit)
       throws Exception {
-    try (LinkedRelays relays = LinkedRelays.start(settings -> settings.maxLinksPerAddress = 1)) {
+    try (LinkedRelays relays =
+        LinkedRelays.startHeld(settings -> settings.maxLinksPerAddress = 1)) {
       TestRelay relay = relays.one();
       InfoHash infoHash = InfoHashes.random();
       TestLink bridge = from(crowded, relay);

@@ -108,7 +108,7 @@ final class BalanceIT {
 
   @Test
   void pairsAcrossReplicasUseAllLoopsOfBoth() throws Exception {
-    try (LinkedRelays relays = LinkedRelays.start(settings -> widen(settings, 4))) {
+    try (LinkedRelays relays = LinkedRelays.startHeld(settings -> widen(settings, 4))) {
       open(64, relays.one(), relays.other());
       for (TestPair pair : pairs) {
         pair.exchange();

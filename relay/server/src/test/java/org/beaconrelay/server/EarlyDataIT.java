@@ -171,7 +171,7 @@ final class EarlyDataIT {
   /// The relay discards what follows, so that no reset destroys the frame.
   @Test
   void deliversRejectedToALinkThatKeepsSending() throws Exception {
-    try (TestRelay relay = TestRelay.start();
+    try (TestRelay relay = TestRelay.startHeld(_ -> {});
         TestLink bridge = relay.waiting(Role.BRIDGE, infoHash)) {
       bridge.send(new byte[1 << 20]);
       bridge.halfClose();

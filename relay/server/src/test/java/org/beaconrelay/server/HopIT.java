@@ -36,7 +36,7 @@ final class HopIT {
 
   @BeforeAll
   static void start() throws RelayStartException {
-    relays = LinkedRelays.start();
+    relays = LinkedRelays.startHeld(_ -> {});
   }
 
   @AfterAll
@@ -136,6 +136,7 @@ final class HopIT {
     try (TestLink bridge = relays.one().waiting(Role.BRIDGE, infoHash)) {
       InetSocketAddress hops = relays.one().relay().replicas().hopAddress();
       int strangers = 600;
+      relays.one().relay().status(); // by now the late hops of other tests are counted
       long before = relays.one().relay().count(Counter.HOPS_REFUSED);
       List<Socket> open = new ArrayList<>();
       for (int i = 0; i < strangers; i++) {
@@ -150,10 +151,12 @@ final class HopIT {
       try (TestLink broker = relays.other().announce(Role.BROKER, infoHash)) {
         assertThat(bridge.awaitPaired()).isEqualTo(broker.awaitPaired());
       }
+      relays.one().releaseDeadlines(); // for the silent ones
       Patience.until(
           PATIENCE,
           "all strangers are refused",
           () -> relays.one().relay().count(Counter.HOPS_REFUSED) == before + strangers);
+      relays.one().holdDeadlines();
       for (Socket stranger : open) {
         stranger.close();
       }

@@ -56,8 +56,10 @@ record LinkedRelays(TestRelay one, TestRelay other) implements AutoCloseable {
     }
   }
 
-  static LinkedRelays start() throws RelayStartException {
-    return start(_ -> {});
+  /// Starts relays whose deadlines are held. A hop has a second for each answer, and loses its
+  /// bridge link if a loop stands still for longer.
+  static LinkedRelays startHeld(Consumer<TestSettings> change) throws RelayStartException {
+    return start(change.andThen(settings -> settings.holdsDeadlines = true));
   }
 
   /// @param change modifies the settings of both
@@ -77,6 +79,7 @@ record LinkedRelays(TestRelay one, TestRelay other) implements AutoCloseable {
   public void close() {
     one.awaitNoLinks();
     other.awaitNoLinks();
+    one.releaseDeadlines(); // its idle pipes would look like a leak of the other
     other.close();
     one.close();
   }

@@ -35,7 +35,7 @@ final class MalformedAnnounceIT {
 
   private final byte[] announce = Announce.of(Role.BROKER, InfoHashes.random()).toBytes();
   private final TestRelay relay =
-      TestRelay.start(settings -> settings.handshakeTimeout = HANDSHAKE_TIMEOUT);
+      TestRelay.startHeld(settings -> settings.handshakeTimeout = HANDSHAKE_TIMEOUT);
   private final TestPair honest = relay.pair();
 
   MalformedAnnounceIT() throws Exception {}
@@ -112,6 +112,7 @@ final class MalformedAnnounceIT {
         links.add(link);
         link.send(Arrays.copyOf(announce, length));
       }
+      relay.releaseDeadlines();
       for (TestLink link : links) {
         assertThat(link.awaitRejected()).isEqualTo(RejectReason.HANDSHAKE_TIMEOUT);
       }
@@ -124,6 +125,7 @@ final class MalformedAnnounceIT {
 
   @Test
   void timesOutAByteASecond() throws Exception {
+    relay.releaseDeadlines();
     try (TestLink link = relay.connect()) {
       Thread.ofVirtual()
           .start(
@@ -153,6 +155,9 @@ final class MalformedAnnounceIT {
             case "BCN2" -> RejectReason.UNSUPPORTED_VERSION;
             default -> RejectReason.MALFORMED;
           };
+      if (expected == RejectReason.HANDSHAKE_TIMEOUT) {
+        relay.releaseDeadlines();
+      }
       assertThat(link.awaitRejected()).isEqualTo(expected);
     }
   }

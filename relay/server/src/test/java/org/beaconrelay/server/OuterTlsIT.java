@@ -64,6 +64,15 @@ final class OuterTlsIT {
         });
   }
 
+  /// The timeout strikes only after [TestRelay#releaseDeadlines].
+  private static TestRelay startHeld(Duration handshakeTimeout) throws Exception {
+    return start(
+        settings -> {
+          settings.handshakeTimeout = handshakeTimeout;
+          settings.holdsDeadlines = true;
+        });
+  }
+
   private TestLink announce(TestRelay relay, Role role) throws Exception {
     return TestLink.announceTls(relay.address(), Announce.of(role, infoHash));
   }
@@ -252,11 +261,13 @@ final class OuterTlsIT {
 
   @Test
   void closesALinkThatDoesNotEndItsTls() throws Exception {
-    try (TestRelay relay = start(settings -> settings.handshakeTimeout = Duration.ofMillis(300));
+    try (TestRelay relay = startHeld(Duration.ofMillis(300));
         TestLink link = announce(relay, Role.BRIDGE)) {
+      link.awaitCloseNotify();
+      relay.releaseDeadlines();
+
       assertThat(relay.awaitCloseReasons(1)).containsExactly(CloseReason.HANDSHAKE_TIMEOUT);
       assertThat(relay.relay().status().waitingLinks()).isZero();
-      link.awaitCloseNotify();
     }
   }
 
@@ -316,8 +327,9 @@ final class OuterTlsIT {
   @Test
   @Tag("slow")
   void sendsHandshakeTimeoutInsideTls() throws Exception {
-    try (TestRelay relay = start(settings -> settings.handshakeTimeout = Duration.ofSeconds(3));
+    try (TestRelay relay = startHeld(Duration.ofSeconds(3));
         TestLink silent = relay.connect().secure()) {
+      relay.releaseDeadlines();
       assertThat(silent.awaitRejected()).isEqualTo(RejectReason.HANDSHAKE_TIMEOUT);
     }
   }
@@ -326,10 +338,11 @@ final class OuterTlsIT {
 
   @Test
   void endsAHandshakeThatIsNeverFinished() throws Exception {
-    try (TestRelay relay = start(settings -> settings.handshakeTimeout = Duration.ofMillis(300));
+    try (TestRelay relay = startHeld(Duration.ofMillis(300));
         TestLink silent = relay.connect();
         TestLink begun = relay.connect()) {
       begun.send(new byte[] {22, 3, 1, 2, 0, 1, 0, 1, (byte) 0xFC, 3, 3});
+      relay.releaseDeadlines();
       assertThat(silent.isAtEnd()).isTrue();
       assertThat(begun.isAtEnd()).isTrue();
       assertThat(relay.awaitCloseReasons(2))

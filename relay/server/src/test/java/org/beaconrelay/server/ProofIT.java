@@ -30,7 +30,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Links at a relay that demands a proof (docs/protocol.md, section 7).
 @Tag("slow")
 final class ProofIT {
-  /// Long enough for the steps before the proof on a busy machine.
   private static final Duration SHORT = Duration.ofSeconds(3);
 
   private static final byte[] EARLY = "right behind the proof".getBytes(US_ASCII);
@@ -42,6 +41,11 @@ final class ProofIT {
   void makeCertificates() throws Exception {
     prover = TestProver.create();
     identity = new BlockingIdentity(TestCertificates.ca(wanted -> wanted.keyUsage = 0));
+  }
+
+  private static void timeOutOnRelease(TestSettings settings) {
+    settings.handshakeTimeout = SHORT;
+    settings.holdsDeadlines = true;
   }
 
   private static TestRelay startPlain(Consumer<TestSettings> change) throws Exception {
@@ -375,7 +379,7 @@ final class ProofIT {
   @Test
   void timesOutInTheMiddleOfAProof() throws Exception {
     List<TestLink> links = new ArrayList<>();
-    try (TestRelay relay = startPlain(settings -> settings.handshakeTimeout = SHORT)) {
+    try (TestRelay relay = startPlain(ProofIT::timeOutOnRelease)) {
       try {
         for (int length : new int[] {0, 1, 16, 400}) {
           TestLink link = announce(relay, Role.BRIDGE);
@@ -383,6 +387,7 @@ final class ProofIT {
           byte[] proof = prover.prove(Role.BRIDGE, link.awaitChallenge()).toBytes();
           link.send(Arrays.copyOf(proof, length));
         }
+        relay.releaseDeadlines();
         for (TestLink link : links) {
           assertThat(link.awaitRejected()).isEqualTo(RejectReason.HANDSHAKE_TIMEOUT);
         }
@@ -396,23 +401,26 @@ final class ProofIT {
 
   @Test
   void timesOutInTheMiddleOfAProofInsideTls() throws Exception {
-    try (TestRelay relay = startTls(settings -> settings.handshakeTimeout = SHORT);
+    try (TestRelay relay = startTls(ProofIT::timeOutOnRelease);
         TestLink link = announceTls(relay, Role.BRIDGE)) {
       link.send(Arrays.copyOf(proofFor(link, Role.BRIDGE), 100));
+      relay.releaseDeadlines();
       assertThat(link.awaitRejected()).isEqualTo(RejectReason.HANDSHAKE_TIMEOUT);
     }
   }
 
   @Test
   void doesNotTimeOutAProvedLink() throws Exception {
-    try (TestRelay relay = startPlain(settings -> settings.handshakeTimeout = SHORT);
+    try (TestRelay relay = startPlain(ProofIT::timeOutOnRelease);
         TestLink silent = relay.connect();
         TestLink bridge = proved(relay, Role.BRIDGE)) {
       bridge.awaitWaiting();
+      relay.releaseDeadlines();
       try (TestLink late = relay.connect()) { // is rejected after another timeout
         assertThat(silent.awaitRejected()).isEqualTo(RejectReason.HANDSHAKE_TIMEOUT);
         assertThat(late.awaitRejected()).isEqualTo(RejectReason.HANDSHAKE_TIMEOUT);
       }
+      relay.holdDeadlines();
       try (TestLink broker = proved(relay, Role.BROKER)) {
         assertThat(broker.awaitPaired()).isEqualTo(bridge.awaitPaired());
       }
@@ -495,9 +503,10 @@ final class ProofIT {
   @Test
   void timesOutDuringVerification() throws Exception {
     whileVerifying(
-        settings -> settings.handshakeTimeout = SHORT,
+        ProofIT::timeOutOnRelease,
         Role.BROKER,
         (relay, link, _) -> {
+          relay.releaseDeadlines();
           assertThat(link.awaitRejected()).isEqualTo(RejectReason.HANDSHAKE_TIMEOUT);
           identity.release();
           relay.relay().status();

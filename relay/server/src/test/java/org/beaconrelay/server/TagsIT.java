@@ -31,7 +31,7 @@ final class TagsIT {
 
   @BeforeAll
   static void start() throws RelayStartException {
-    relays = LinkedRelays.start();
+    relays = LinkedRelays.startHeld(_ -> {});
   }
 
   @AfterAll

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -15,6 +16,8 @@ import org.beaconrelay.protocol.Role;
 import org.beaconrelay.server.link.CloseReason;
 import org.beaconrelay.server.link.LinkRecord;
 import org.beaconrelay.server.metrics.Counter;
+import org.beaconrelay.server.settings.RelaySettings;
+import org.beaconrelay.server.transport.DeadlineGate;
 import org.beaconrelay.testing.InfoHashes;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.ProcessFigures;
@@ -33,11 +36,20 @@ final class TestRelay implements AutoCloseable {
 
   private final ConcurrentLinkedQueue<LinkRecord> records = new ConcurrentLinkedQueue<>();
   private final int socketsBefore = PROCESS.openKernelObjects();
+  private final DeadlineGate gate = new DeadlineGate();
   private final Relay relay;
   private boolean stopped;
 
   private TestRelay(TestSettings settings) throws RelayStartException {
-    this.relay = Relay.start(settings.toSettings(), records::add);
+    RelaySettings chosen = settings.toSettings();
+    if (settings.holdsDeadlines) {
+      relay =
+          Relay.create(chosen, gate.start(settings.transport, settings.eventLoops), records::add);
+      relay.bind(new HashMap<>());
+      relay.startListening();
+    } else {
+      relay = Relay.start(chosen, records::add);
+    }
   }
 
   static TestRelay start() throws RelayStartException {
@@ -49,6 +61,21 @@ final class TestRelay implements AutoCloseable {
     TestSettings settings = new TestSettings();
     change.accept(settings);
     return new TestRelay(settings);
+  }
+
+  /// Like [#start(Consumer)], but no timeout strikes until [#releaseDeadlines].
+  static TestRelay startHeld(Consumer<TestSettings> change) throws RelayStartException {
+    return start(change.andThen(settings -> settings.holdsDeadlines = true));
+  }
+
+  /// Lets timeouts strike, also those that have expired already.
+  void releaseDeadlines() {
+    gate.release();
+  }
+
+  /// Takes back [#releaseDeadlines].
+  void holdDeadlines() {
+    gate.hold();
   }
 
   Relay relay() {

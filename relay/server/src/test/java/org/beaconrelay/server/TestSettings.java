@@ -39,13 +39,19 @@ final class TestSettings {
   int maxWaitingPerHash = LimitSettings.DEFAULT_MAX_WAITING_PER_HASH;
   long bytesPerSecondPerPair;
   long bytesPerSecond;
-  Duration handshakeTimeout = TimeoutSettings.DEFAULT.handshake();
+
+  /// Many tests keep a link pending, and a busy host can reach the default.
+  Duration handshakeTimeout = Duration.ofMinutes(2);
+
   Duration maxWait = Duration.ZERO;
   Duration idleTimeout = Duration.ZERO;
   Duration halfCloseTimeout = TimeoutSettings.DEFAULT.halfClose();
   Duration userTimeout = TimeoutSettings.DEFAULT.user();
   Duration drainTimeout = TimeoutSettings.DEFAULT.drain();
   boolean replicas;
+
+  /// Whether no timeout strikes until [TestRelay#releaseDeadlines].
+  boolean holdsDeadlines;
 
   RelaySettings toSettings() {
     String fault = transport.fault();

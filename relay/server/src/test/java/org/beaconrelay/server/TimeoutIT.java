@@ -28,9 +28,10 @@ final class TimeoutIT {
 
   @Test
   void rejectsALinkThatSaysNothing() throws Exception {
-    try (TestRelay relay = TestRelay.start(settings -> settings.handshakeTimeout = SHORT);
+    try (TestRelay relay = TestRelay.startHeld(settings -> settings.handshakeTimeout = SHORT);
         TestPair pair = relay.pair();
         TestLink silent = relay.connect()) {
+      relay.releaseDeadlines();
       assertThat(silent.awaitRejected()).isEqualTo(RejectReason.HANDSHAKE_TIMEOUT);
       pair.exchange();
     }
@@ -79,8 +80,9 @@ final class TimeoutIT {
 
   @Test
   void doesNotApplyTheMaximumWaitToAPair() throws Exception {
-    try (TestRelay relay = TestRelay.start(settings -> settings.maxWait = SHORT);
+    try (TestRelay relay = TestRelay.startHeld(settings -> settings.maxWait = SHORT);
         TestPair pair = relay.pair()) {
+      relay.releaseDeadlines();
       TimeUnit.NANOSECONDS.sleep(2 * SHORT.toNanos());
       pair.exchange();
     }
@@ -88,9 +90,10 @@ final class TimeoutIT {
 
   @Test
   void resetsAPairThatIsIdle() throws Exception {
-    try (TestRelay relay = TestRelay.start(settings -> settings.idleTimeout = SHORT);
+    try (TestRelay relay = TestRelay.startHeld(settings -> settings.idleTimeout = SHORT);
         TestPair pair = relay.pair()) {
       pair.exchange();
+      relay.releaseDeadlines();
       assertThat(pair.bridge().isReset()).isTrue();
       assertThat(pair.broker().isReset()).isTrue();
       assertThat(relay.awaitCloseReasons(2)).containsOnly(CloseReason.IDLE_TIMEOUT);

@@ -51,13 +51,12 @@ final class TlsAbuseIT {
     }
   }
 
-  /// With a timeout that a busy machine does not reach.
   private TestRelay start() throws Exception {
-    return start(Duration.ofMinutes(1));
+    return TestRelay.start(settings -> settings.outerTls = () -> identity);
   }
 
-  private TestRelay start(Duration handshakeTimeout) throws Exception {
-    return TestRelay.start(
+  private TestRelay startHeld(Duration handshakeTimeout) throws Exception {
+    return TestRelay.startHeld(
         settings -> {
           settings.outerTls = () -> identity;
           settings.handshakeTimeout = handshakeTimeout;
@@ -133,7 +132,7 @@ final class TlsAbuseIT {
   @ValueSource(strings = {"nothing", "a byte", "half a hello", "a hello", "a hello byte by byte"})
   void endsHandshakesThatAreNeverFinished(String howFar) throws Exception {
     byte[] hello = clientHello();
-    try (TestRelay relay = start(Duration.ofSeconds(3))) {
+    try (TestRelay relay = startHeld(Duration.ofSeconds(3))) {
       HonestPair honest = new HonestPair(relay);
       for (int i = 0; i < MANY; i++) {
         TestLink link = connect(relay);
@@ -149,6 +148,7 @@ final class TlsAbuseIT {
           }
         }
       }
+      relay.releaseDeadlines();
       assertThat(relay.awaitCloseReasons(MANY)).containsOnly(CloseReason.HANDSHAKE_TIMEOUT);
       honest.assertUndisturbed();
       closeAll();
