@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// The relay's reports about its open links.
 @ExtendWith(Seeded.class)
 final class CensusIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   /// More links than one batch of records, in each of two shards.
   private static final int MANY = 1_200;

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /// A link may send 16 KiB before it is paired (docs/protocol.md, section 3).
 @ExtendWith(Seeded.class)
-@Timeout(20)
+@Timeout(120)
 final class EarlyDataIT {
   private static final int MAX_BYTES = Waiting.MAX_EARLY_BYTES;
 

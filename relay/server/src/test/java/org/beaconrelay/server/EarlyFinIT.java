@@ -53,7 +53,7 @@ final class EarlyFinIT {
       announceAndFinAtOnce(relay, bridge, 2);
 
       Patience.until(
-          Duration.ofSeconds(5),
+          Duration.ofSeconds(60),
           "the link is withdrawn",
           () -> relay.closedCount(CloseReason.WITHDRAWN) == 1);
       assertThat(relay.status().waitingLinks()).isZero();

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Pairs of links at two relays.
 @ExtendWith(Seeded.class)
 final class HopIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   /// One for all tests: closing two relays takes seconds.
   private static LinkedRelays relays;

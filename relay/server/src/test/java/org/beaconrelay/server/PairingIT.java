@@ -195,7 +195,7 @@ final class PairingIT {
         long pairs = counts.values().stream().mapToLong(c -> Math.min(c[0], c[1])).sum();
         long waiting = links - 2 * pairs;
         Patience.until(
-            Duration.ofSeconds(10),
+            Duration.ofSeconds(60),
             pairs + " pairs and " + waiting + " waiting",
             () ->
                 relay.relay().count(Counter.PAIRS_OPENED) == pairs

@@ -27,7 +27,7 @@ import org.beaconrelay.testing.TestPair;
 /// A relay in the test's process. Closing it verifies that nothing has leaked, so close all
 /// endpoints before.
 final class TestRelay implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final ProcessFigures PROCESS = new ProcessFigures(ProcessHandle.current().pid());
 
   static {

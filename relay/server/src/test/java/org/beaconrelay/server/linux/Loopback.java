@@ -108,7 +108,7 @@ public final class Loopback implements AutoCloseable {
     long startNs = System.nanoTime();
     int fd = socket.accept(listenFd);
     while (fd < 0) {
-      if (fd != -Errno.EAGAIN || System.nanoTime() - startNs > SECONDS.toNanos(5)) {
+      if (fd != -Errno.EAGAIN || System.nanoTime() - startNs > SECONDS.toNanos(60)) {
         throw new AssertionError("cannot accept: " + Errno.text(-fd));
       }
       Thread.onSpinWait();

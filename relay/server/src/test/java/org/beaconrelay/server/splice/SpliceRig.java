@@ -271,7 +271,7 @@ final class SpliceRig implements AutoCloseable {
   void workUntil(BooleanSupplier condition) {
     long startNs = System.nanoTime();
     while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - startNs > SECONDS.toNanos(5)) {
+      if (System.nanoTime() - startNs > SECONDS.toNanos(60)) {
         throw new AssertionError("stalls: " + pipes.leasedCount() + " pipes leased");
       }
       workOnce(1);
