@@ -80,8 +80,8 @@ final class AcceptBrakeIT {
       try {
         for (int i = 0; i < LINKS; i++) {
           links.add(endpoints.submit(() -> waitInTls(relay)));
+          identity.awaitBlocked(); // the relay is busy before it reaches the limit
         }
-        identity.awaitBlocked();
         Patience.until(
             Duration.ofSeconds(10),
             "the limit is reached",

@@ -47,15 +47,11 @@ final class CensusIT {
   }
 
   /// Sends until all buffers are full and a pipe holds bytes.
-  private static void fill(TestLink link) throws Exception {
-    ByteBuffer zeros = ByteBuffer.allocate(65_536);
+  private static void fill(TestRelay relay, TestLink link) throws Exception {
+    ByteBuffer zeros = ByteBuffer.allocate(1 << 20);
     link.channel().configureBlocking(false);
-    int refusals = 0;
-    while (refusals < 20) {
-      if (link.channel().write(zeros.clear()) == 0) {
-        refusals++;
-        TimeUnit.MILLISECONDS.sleep(1);
-      }
+    while (link.channel().write(zeros.clear()) > 0 || relay.relay().status().leasedPipes() == 0) {
+      TimeUnit.MILLISECONDS.sleep(1);
     }
     link.channel().configureBlocking(true);
   }
@@ -70,7 +66,7 @@ final class CensusIT {
           TestPair stuck = relay.pair();
           TestPair halfClosed = relay.pair()) {
         idle.exchange();
-        fill(stuck.bridge());
+        fill(relay, stuck.bridge());
         halfClosed.broker().halfClose();
         assertThat(halfClosed.bridge().isAtEnd()).isTrue();
         relay.awaitLinks(9);

@@ -75,9 +75,13 @@ final class DrainIT {
             TestRelay.start(settings -> settings.drainTimeout = Duration.ofMillis(5_300));
         TestPair pair = relay.pair()) {
       FutureTask<Boolean> drained = new FutureTask<>(() -> relay.relay().drain());
-      Thread.ofPlatform().start(drained);
       pair.exchange();
+      long startNs = System.nanoTime();
+      Thread.ofPlatform().start(drained);
       assertThat(pair.bridge().isAtEnd()).isTrue();
+      assertThat(Duration.ofNanos(System.nanoTime() - startNs))
+          .as("not at once")
+          .isGreaterThanOrEqualTo(Duration.ofMillis(300));
       assertThat(drained.isDone()).isFalse();
       pair.broker().send("too late".getBytes(US_ASCII));
       pair.bridge().send("the answer".getBytes(US_ASCII));

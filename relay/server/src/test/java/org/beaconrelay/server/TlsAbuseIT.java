@@ -101,13 +101,13 @@ final class TlsAbuseIT {
     private int exchange() throws IOException {
       byte[] message = "honest".getBytes(US_ASCII);
       int count = 0;
-      while (!stopped) {
+      do { // also if this thread starts late
         broker.send(message);
         assertThat(bridge.receive(message.length)).isEqualTo(message);
         bridge.send(message);
         assertThat(broker.receive(message.length)).isEqualTo(message);
         count++;
-      }
+      } while (!stopped);
       return count;
     }
 

@@ -2,6 +2,9 @@ package org.beaconrelay.server.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -26,10 +29,25 @@ final class SleepingLoopsTest {
 
   /// Waits until a loop that has started and run its actions sleeps.
   private static void awaitAsleep() throws InterruptedException {
-    Map<String, Long> before = Map.of();
-    for (int i = 0; i < SETTLING_LOOKS && !before.equals(cpuNs()); i++) {
-      before = cpuNs();
+    for (int i = 0; i < SETTLING_LOOKS; i++) {
+      Map<String, Long> before = cpuNs();
       Thread.sleep(SETTLING_MS);
+      if (before.keySet().stream().allMatch(SleepingLoopsTest::isBlocked)
+          && before.equals(cpuNs())) {
+        return;
+      }
+    }
+  }
+
+  /// A thread that waits for a processor uses no CPU time either.
+  ///
+  /// @param thread its name and id
+  private static boolean isBlocked(String thread) {
+    String id = thread.substring(thread.lastIndexOf(' ') + 1);
+    try {
+      return Files.readString(Path.of("/proc/self/task", id, "stat")).contains(") S ");
+    } catch (IOException _) {
+      return false; // the loop of an earlier test has ended
     }
   }
 
