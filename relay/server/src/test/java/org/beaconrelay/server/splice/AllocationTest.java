@@ -6,6 +6,7 @@ import com.sun.management.ThreadMXBean;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import org.beaconrelay.server.linux.Loopback;
 import org.beaconrelay.server.linux.Syscalls;
 import org.beaconrelay.server.metrics.Counter;
@@ -19,28 +20,30 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class AllocationTest {
   private static final int MESSAGE_BYTES = 64;
-  private static final int WARM_UP_MESSAGES = 30_000;
   private static final int MESSAGES = 10_000;
+
+  /// The JDK allocates for each native call until the optimizing compiler has eliminated that.
+  private static final Duration COMPILER_PATIENCE = Duration.ofSeconds(90);
 
   /// Long enough for a clock of low resolution.
   private static final long BYTES_PER_SECOND = 1L << 40;
 
   private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-  private @Nullable IOException failure;
+  private final ByteBuffer message = ByteBuffer.allocateDirect(MESSAGE_BYTES);
+  private long nowNs;
 
   @Test
-  void allocatesNothingOnAWakeUp() throws InterruptedException, IOException {
+  void allocatesNothingOnAWakeUp() throws IOException {
     assertAllocatesNothing(null);
   }
 
   @Test
-  void allocatesNothingWithARateLimit() throws InterruptedException, IOException {
+  void allocatesNothingWithARateLimit() throws IOException {
     TotalRate total = new TotalRate(BYTES_PER_SECOND, 0);
     assertAllocatesNothing(new RateLimiter(() -> {}, BYTES_PER_SECOND, total, total));
   }
 
-  private void assertAllocatesNothing(@Nullable RateLimiter rates)
-      throws InterruptedException, IOException {
+  private void assertAllocatesNothing(@Nullable RateLimiter rates) throws IOException {
     Syscalls syscalls = new Syscalls();
     RunQueue runQueue = new RunQueue(() -> {});
     PipePool pipes = new PipePool(syscalls, runQueue, false, 65_536, 1 << 20, 4);
@@ -61,19 +64,16 @@ final class AllocationTest {
               SpliceEnd.unwatched(bridge.fd()),
               SpliceEnd.unwatched(broker.fd()),
               0);
-      Thread endpoints = new Thread(() -> exchange(bridge, broker), "endpoints");
-      endpoints.start();
-      relay(splice, runQueue, WARM_UP_MESSAGES);
-      long probeBytes = -allocatedBytes() + allocatedBytes();
-      long beforeBytes = allocatedBytes();
-      relay(splice, runQueue, WARM_UP_MESSAGES + MESSAGES);
-      long allocatedBytes = allocatedBytes() - beforeBytes - probeBytes;
-      endpoints.join();
+      broker.endpoint().configureBlocking(true);
+
+      long endNs = System.nanoTime() + COMPILER_PATIENCE.toNanos();
+      long allocatedBytes;
+      do {
+        allocatedBytes = measureRound(splice, runQueue, bridge, broker);
+      } while (allocatedBytes > 0 && System.nanoTime() - endNs < 0);
       splice.close();
+
       assertThat(allocatedBytes).isZero();
-      if (failure != null) {
-        throw failure;
-      }
     } finally {
       pipes.close();
     }
@@ -83,31 +83,42 @@ final class AllocationTest {
     return threads.getCurrentThreadAllocatedBytes();
   }
 
-  /// Wakes the splice up until it has delivered `messages` in total.
-  private static void relay(Splice splice, RunQueue runQueue, int messages) {
-    long nowNs = 1;
-    while (splice.toBroker().deliveredBytes() < (long) messages * MESSAGE_BYTES) {
-      splice.onBridgeReady(Readiness.READABLE | Readiness.WRITABLE, nowNs++);
-      runQueue.run(nowNs);
+  /// Sends one message at a time, so that each causes a wake-up.
+  ///
+  /// @return the bytes that the wake-ups have allocated
+  private long measureRound(
+      Splice splice, RunQueue runQueue, Loopback.Connection bridge, Loopback.Connection broker)
+      throws IOException {
+    long sumBytes = 0;
+    for (int i = 0; i < MESSAGES; i++) {
+      bridge.endpoint().write(message.clear());
+      long probeBytes = -allocatedBytes() + allocatedBytes();
+      long beforeBytes = allocatedBytes();
+      relayMessage(splice, runQueue);
+      sumBytes += allocatedBytes() - beforeBytes - probeBytes;
+      receive(broker);
     }
+    return sumBytes;
   }
 
-  /// Sends one message at a time, so that each causes a wake-up.
-  private void exchange(Loopback.Connection bridge, Loopback.Connection broker) {
-    ByteBuffer message = ByteBuffer.allocateDirect(MESSAGE_BYTES);
-    try {
-      bridge.endpoint().configureBlocking(true);
-      broker.endpoint().configureBlocking(true);
-      for (int i = 0; i < WARM_UP_MESSAGES + MESSAGES; i++) {
-        message.clear();
-        bridge.endpoint().write(message);
-        message.clear();
-        while (message.hasRemaining()) {
-          broker.endpoint().read(message);
-        }
-      }
-    } catch (IOException e) {
-      failure = e;
+  /// Wakes the splice up until it has delivered a message, and once more in vain.
+  private void relayMessage(Splice splice, RunQueue runQueue) {
+    long goalBytes = splice.toBroker().deliveredBytes() + MESSAGE_BYTES;
+    while (splice.toBroker().deliveredBytes() < goalBytes) {
+      wakeUp(splice, runQueue);
+    }
+    wakeUp(splice, runQueue);
+  }
+
+  private void wakeUp(Splice splice, RunQueue runQueue) {
+    splice.onBridgeReady(Readiness.READABLE | Readiness.WRITABLE, ++nowNs);
+    runQueue.run(nowNs);
+  }
+
+  private void receive(Loopback.Connection broker) throws IOException {
+    message.clear();
+    while (message.hasRemaining()) {
+      broker.endpoint().read(message);
     }
   }
 }
