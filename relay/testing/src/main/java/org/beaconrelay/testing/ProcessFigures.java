@@ -102,10 +102,11 @@ public record ProcessFigures(long pid) {
       String times = Files.readString(thread.resolve("schedstat"));
       cpuNs.put(
           name + " " + thread.getFileName(), Long.valueOf(times.substring(0, times.indexOf(' '))));
-    } catch (NoSuchFileException e) {
-      // It has ended since the listing.
     } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      // If it has ended since the listing, the open fails with ENOENT, or the read with ESRCH.
+      if (Files.exists(thread)) {
+        throw new UncheckedIOException(e);
+      }
     }
   }
 

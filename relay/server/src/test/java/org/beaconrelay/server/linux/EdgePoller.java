@@ -75,9 +75,9 @@ public final class EdgePoller implements AutoCloseable {
   public int poll(int timeoutMs, Listener listener) {
     int count;
     try {
-      count =
-          TestLibc.succeeded(
-              "epoll_wait", (int) EPOLL_WAIT.invokeExact(epollFd, events, MAX_EVENTS, timeoutMs));
+      int result = (int) EPOLL_WAIT.invokeExact(epollFd, events, MAX_EVENTS, timeoutMs);
+      // A signal ends a wait with EINTR. Other errors also show in the polls that do not wait.
+      count = timeoutMs > 0 ? Math.max(result, 0) : TestLibc.succeeded("epoll_wait", result);
     } catch (Throwable e) {
       throw new AssertionError(e);
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.net.Socket;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
@@ -24,7 +25,11 @@ final class TcpSocketsTest {
   @ParameterizedTest
   @ValueSource(strings = {"0.0.0.0", "::"})
   void oneSocketAcceptsBothFamilies(String any) throws IOException {
-    assumeTrue(socket.allowsIpv6(), "IPv6");
+    // A container often has IPv6 sockets, but no IPv6 address.
+    assumeTrue(
+        socket.allowsIpv6()
+            && NetworkInterface.getByInetAddress(InetAddress.ofLiteral("::1")) != null,
+        "IPv6");
     int fd = socket.listenForBoth(new InetSocketAddress(InetAddress.ofLiteral(any), 0), OPTIONS);
     assertThat(fd).isPositive();
     int port = socket.address(fd).getPort();

@@ -17,6 +17,7 @@ import org.beaconrelay.server.linux.PackedAddress;
 import org.beaconrelay.server.linux.Syscalls;
 import org.beaconrelay.server.linux.TcpSockets;
 import org.beaconrelay.testing.ProcessFigures;
+import org.beaconrelay.testing.StablePorts;
 import org.beaconrelay.watch.Readiness;
 import org.beaconrelay.watch.ReadyListener;
 import org.beaconrelay.watch.Watch;
@@ -34,12 +35,12 @@ final class AcceptorTest {
   private final StepwiseLoop loop = new StepwiseLoop();
   private final CountingIntake intake = new CountingIntake();
   private final List<SocketChannel> clients = new ArrayList<>();
-  private final int listenFd = open();
+  private final int listenFd = open(0);
   private final Acceptor acceptor = new Acceptor(socket, listenFd, loop, intake);
 
-  private int open() {
+  private int open(int port) {
     return socket.listen(
-        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
         new TcpSockets.TcpOptions(30, 10, 3, 0));
   }
 
@@ -222,7 +223,7 @@ final class AcceptorTest {
         };
     try (EventLoops loops = Transport.EPOLL.start(1)) {
       EventLoop real = loops.loops().getFirst();
-      Acceptor busy = new Acceptor(socket, open(), real, intake);
+      Acceptor busy = new Acceptor(socket, open(0), real, intake);
       for (int i = 0; i < 3 * BATCH; i++) {
         clients.add(SocketChannel.open(busy.address()));
       }
@@ -234,8 +235,9 @@ final class AcceptorTest {
 
   @Test
   void releasesItsDescriptorsWithoutAStart() {
+    int port = StablePorts.next(); // no other test gets it after the close
     int before = ProcessFigures.ofThis().openKernelObjects();
-    Acceptor idle = new Acceptor(socket, open(), loop, intake);
+    Acceptor idle = new Acceptor(socket, open(port), loop, intake);
     InetSocketAddress address = idle.address();
     idle.close();
     idle.close();
