@@ -46,14 +46,38 @@ final class MemberConnectionTest {
 
   MemberConnectionTest() throws GeneralSecurityException {}
 
-  /// On a busy host, the first handshake of a process can outlast [MemberConnection#SILENCE_MS].
-  /// This one has no timeout.
+  /// On a busy host, a handshake can outlast [MemberConnection#SILENCE_MS].
+  private static final class PatientSocket extends Socket {
+    @Override
+    public void setSoTimeout(int timeoutMs) {}
+  }
+
+  private static final class PatientServer extends ServerSocket {
+    PatientServer() throws IOException {
+      super(0, 1, InetAddress.getLoopbackAddress());
+    }
+
+    @Override
+    public Socket accept() throws IOException {
+      Socket socket = new PatientSocket();
+      implAccept(socket);
+      return socket;
+    }
+  }
+
+  private static Socket dial(ServerSocket server) throws IOException {
+    Socket socket = new PatientSocket();
+    socket.connect(server.getLocalSocketAddress());
+    return socket;
+  }
+
+  /// On a busy host, the first handshake of a process can outlast a certificate that expires soon.
   @BeforeAll
   static void loadTheClassesOfTls() throws Exception {
     Issued issuer = TestCertificates.ca(_ -> {});
     ClusterTls tls = tls(issuer, issuer, "replicas");
-    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        Socket dialled = new Socket(server.getInetAddress(), server.getLocalPort());
+    try (ServerSocket server = new PatientServer();
+        Socket dialled = dial(server);
         Socket accepted = server.accept()) {
       FutureTask<SSLSocket> other = new FutureTask<>(() -> tls.secure(dialled, true));
       Thread.ofVirtual().start(other);
@@ -99,7 +123,7 @@ final class MemberConnectionTest {
   /// @return why the accepting relay refuses the other, or null
   private static @Nullable String problem(
       ClusterTls accepting, ClusterTls dialling, Hello diallingHello) throws Exception {
-    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+    try (ServerSocket server = new PatientServer()) {
       return problem(server, accepting, dialling, diallingHello);
     }
   }
@@ -107,7 +131,7 @@ final class MemberConnectionTest {
   private static @Nullable String problem(
       ServerSocket server, ClusterTls accepting, ClusterTls dialling, Hello diallingHello)
       throws Exception {
-    try (Socket dialled = new Socket(server.getInetAddress(), server.getLocalPort());
+    try (Socket dialled = dial(server);
         Socket accepted = server.accept()) {
       FutureTask<MemberConnection> other =
           new FutureTask<>(() -> MemberConnection.open(dialled, true, dialling, diallingHello));
@@ -163,8 +187,8 @@ final class MemberConnectionTest {
   @ParameterizedTest
   @CsvSource({"true, true", "true, false", "false, true", "false, false"})
   void exchangesOnlyHellosWithAnEarlierVersion(boolean dials, boolean knowsTags) throws Exception {
-    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        Socket near = new Socket(server.getInetAddress(), server.getLocalPort());
+    try (ServerSocket server = new PatientServer();
+        Socket near = dial(server);
         Socket far = server.accept()) {
       SSLSocket earlier =
           (SSLSocket)
@@ -199,11 +223,11 @@ final class MemberConnectionTest {
   @Test
   @Tag("slow")
   void checksTheCertificateInEveryHandshake() throws Exception {
+    ClusterTls own = tls("replicas");
     Instant expires = Instant.now().plusSeconds(5);
     ClusterTls expiring = tls(ca, ca, "replicas", expires);
-    ClusterTls own = tls("replicas");
     Hello other = new Hello(true, 7800, 7801, 2);
-    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+    try (ServerSocket server = new PatientServer()) {
       assertThat(problem(server, own, expiring, other)).isNull();
       Patience.until(
           Duration.ofSeconds(20), "it has expired", () -> Instant.now().isAfter(expires));
@@ -221,8 +245,8 @@ final class MemberConnectionTest {
 
   @Test
   void saysThatTheOtherSideHasClosedTheConnection() throws Exception {
-    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        Socket dialled = new Socket(server.getInetAddress(), server.getLocalPort());
+    try (ServerSocket server = new PatientServer();
+        Socket dialled = dial(server);
         Socket accepted = server.accept()) {
       FutureTask<Void> other =
           new FutureTask<>(
