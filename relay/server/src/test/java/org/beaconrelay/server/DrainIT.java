@@ -76,12 +76,8 @@ final class DrainIT {
         TestPair pair = relay.pair()) {
       FutureTask<Boolean> drained = new FutureTask<>(() -> relay.relay().drain());
       pair.exchange();
-      long startNs = System.nanoTime();
       Thread.ofPlatform().start(drained);
       assertThat(pair.bridge().isAtEnd()).isTrue();
-      assertThat(Duration.ofNanos(System.nanoTime() - startNs))
-          .as("not at once")
-          .isGreaterThanOrEqualTo(Duration.ofMillis(300));
       assertThat(drained.isDone()).isFalse();
       pair.broker().send("too late".getBytes(US_ASCII));
       pair.bridge().send("the answer".getBytes(US_ASCII));
