@@ -42,8 +42,9 @@ final class StoreConnection {
   private static final int MAX_ANSWER_BYTES = 2 << 20;
   private static final Pattern CACHE_HIT = Pattern.compile("(?i)(^|, *|_)HIT\\b");
 
-  /// Not 0, because some proxies give each answer an `Age`: the time that it was on its way.
-  private static final int MAX_AGE_S = 3;
+  /// Some proxies give each answer an `Age`: the seconds that it was on its way. A negative one is
+  /// from a cache whose clock is behind that of the store.
+  private static final Pattern AGE_OF_NEW_ANSWER = Pattern.compile("[0-3]");
 
   final InetAddress node;
   private final HttpConnection http;
@@ -77,9 +78,9 @@ final class StoreConnection {
     if (isFromCache(response.headers())) {
       return new Failed(
           new IOException(
-              "the answer comes from a cache in front of the store, and can be out of date. Give"
-                  + " the store's own address, or turn the cache off. In Vault Proxy, set"
-                  + " cache_static_secrets = false"));
+              "the answer comes from a cache in front of the store, as its header X-Cache or Age"
+                  + " shows. Give the store's own address, or turn the cache off. In Vault Proxy,"
+                  + " set cache_static_secrets = false"));
     }
     return new Answered(
         this,
@@ -91,8 +92,7 @@ final class StoreConnection {
   /// A second Vault Proxy in front of the cache replaces `X-Cache`, but passes `Age` on.
   private static boolean isFromCache(HttpHeaders headers) {
     return headers.allValues("X-Cache").stream().anyMatch(CACHE_HIT.asPredicate())
-        || headers.allValues("Age").stream()
-            .anyMatch(age -> age.matches("\\d+") && Double.parseDouble(age) > MAX_AGE_S);
+        || !headers.allValues("Age").stream().allMatch(AGE_OF_NEW_ANSWER.asMatchPredicate());
   }
 
   sealed interface Result {}

@@ -69,7 +69,15 @@ final class CachedAnswersTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"HIT, 0", "Hit from cloudfront, 0", "'MISS, HIT', 0", "TCP_HIT, 0", "MISS, 4"})
+  @CsvSource({
+    "HIT, 0",
+    "Hit from cloudfront, 0",
+    "'MISS, HIT', 0",
+    "TCP_HIT, 0",
+    "MISS, 4",
+    "MISS, 30",
+    "MISS, -110"
+  })
   void refusesEachAnswerFromACache(String mark, String age) {
     answerHeaders = Map.of("X-Cache", mark, "Age", age);
     List<ThrowingCallable> requests =
@@ -91,7 +99,7 @@ final class CachedAnswersTest {
     "X-Cache, MISS from hit.example",
     "X-Cache, MISS from white",
     "Age, 3",
-    "Age, soon"
+    "Age, 0"
   })
   void acceptsAnAnswerThatAProxyHasPassedOn(String header, String value) throws IOException {
     answerHeaders = Map.of(header, value);
