@@ -42,6 +42,7 @@ import org.beaconrelay.identity.list.StoredIdentity;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.Seeded;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -308,6 +309,7 @@ final class JoinTest {
   }
 
   @Test
+  @Tag("long")
   void aDamagedRequestHasNoOtherKey(Random random) {
     byte[] whole = CertificateRequest.make(CertificateAuthority.newKeys(), "right");
     CertificateRequest original = Objects.requireNonNull(CertificateRequest.parse(whole));

@@ -12,6 +12,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 import org.beaconrelay.testing.Seeded;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,6 +80,7 @@ final class JoinTokenTest {
   }
 
   @Test
+  @Tag("long")
   void anyClaimsGiveAudiencesOrNothing(Random random) {
     List<String> parts =
         List.of("{", "}", "[", "]", ":", ",", "'aud'", "'aud':", "'a'", "1", "null", "\\");
