@@ -1,14 +1,16 @@
 package org.beaconrelay.endpoint.tls;
 
-import io.netty.handler.ssl.OpenSslCachingX509KeyManagerFactory;
 import io.netty.handler.ssl.util.SimpleKeyManagerFactory;
 import java.security.KeyStore;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.ManagerFactoryParameters;
 
-/// Gives Netty a key manager in the form that it can cache. With any other, it would give BoringSSL
-/// the key anew in each handshake.
+/// Gives Netty a key manager. Netty keeps BoringSSL's copy of the key between handshakes, as long
+/// as the manager returns the same key and certificate objects.
+///
+/// Netty's `OpenSslCachingX509KeyManagerFactory` would add a second cache, which never frees the
+/// key if two threads fill it at the same time.
 public final class CachedKeys extends SimpleKeyManagerFactory {
   private final KeyManager keys;
 
@@ -17,7 +19,7 @@ public final class CachedKeys extends SimpleKeyManagerFactory {
   }
 
   public static KeyManagerFactory of(KeyManager keys) {
-    return new OpenSslCachingX509KeyManagerFactory(new CachedKeys(keys));
+    return new CachedKeys(keys);
   }
 
   @Override
