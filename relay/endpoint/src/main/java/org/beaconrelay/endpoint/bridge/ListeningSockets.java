@@ -1,15 +1,17 @@
 package org.beaconrelay.endpoint.bridge;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /// The sockets that listen on this host, as /proc/net/tcp and /proc/net/unix show them (proc(5)).
 final class ListeningSockets {
@@ -45,8 +47,11 @@ final class ListeningSockets {
     if (Files.notExists(table)) {
       return false; // a kernel without IPv6
     }
-    try (Stream<String> lines = Files.lines(table)) {
-      return lines.anyMatch(line -> listening.matcher(line).matches());
+    // The name of another program's Unix socket can have any bytes, which Files.lines would refuse.
+    try (BufferedReader reader =
+        new BufferedReader(
+            new InputStreamReader(Files.newInputStream(table), StandardCharsets.UTF_8))) {
+      return reader.lines().anyMatch(line -> listening.matcher(line).matches());
     }
   }
 
