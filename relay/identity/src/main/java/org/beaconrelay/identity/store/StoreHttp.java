@@ -49,6 +49,8 @@ final class StoreHttp {
 
   private final StoreNodes nodes;
   private final @Nullable String namespace;
+  private final Duration readHeadStart;
+  private final Duration healthTimeout;
 
   /// The connection with which the last search for the active node has ended in vain, and when.
   private long standbyConnection = -1;
@@ -56,13 +58,24 @@ final class StoreHttp {
   private long searchedNs;
 
   StoreHttp(StoreNodes nodes, @Nullable String namespace) {
+    this(nodes, namespace, READ_HEAD_START, HEALTH_TIMEOUT);
+  }
+
+  /// For tests, in which a slow host must not look like a silent node.
+  StoreHttp(
+      StoreNodes nodes,
+      @Nullable String namespace,
+      Duration readHeadStart,
+      Duration healthTimeout) {
     this.nodes = nodes;
     this.namespace = namespace;
+    this.readHeadStart = readHeadStart;
+    this.healthTimeout = healthTimeout;
   }
 
   /// See [StoreNodes#another].
   StoreHttp another() {
-    return new StoreHttp(nodes.another(), namespace);
+    return new StoreHttp(nodes.another(), namespace, readHeadStart, healthTimeout);
   }
 
   /// @param body null to read
@@ -105,9 +118,9 @@ final class StoreHttp {
   private StoreAnswer findActiveNode() throws IOException {
     long nowNs = System.nanoTime();
     if (standbyConnection == nodes.connectionNumber() && nowNs - searchedNs < SEARCH_PAUSE_NS) {
-      return nodes.send(HEALTH, READ_HEAD_START);
+      return nodes.send(HEALTH, readHeadStart);
     }
-    StoreAnswer health = nodes.seek(HEALTH, READ_HEAD_START, StoreAnswer::isOfActiveNode);
+    StoreAnswer health = nodes.seek(HEALTH, readHeadStart, StoreAnswer::isOfActiveNode);
     standbyConnection = health.isOfActiveNode() ? -1 : nodes.connectionNumber();
     searchedNs = nowNs;
     return health;
@@ -137,7 +150,7 @@ final class StoreHttp {
               "auth/%s/login".formatted(mount), Map.of(), Map.of("role", role, "jwt", jwt), jwt));
     } catch (StoreOutageException e) {
       if (!(e.getCause() instanceof SocketTimeoutException)
-          || !nodes.answers(HEALTH, HEALTH_TIMEOUT)) {
+          || !nodes.answers(HEALTH, healthTimeout)) {
         throw e;
       }
       throw new StoreOutageException(
@@ -169,7 +182,7 @@ final class StoreHttp {
     long endNs = System.nanoTime() + nodes.timeout().toNanos();
     Duration headStart =
         request.body() == null
-            ? READ_HEAD_START
+            ? readHeadStart
             : nodes.timeout().dividedBy(WRITE_HEAD_START_DIVISOR);
     StoreAnswer answer = nodes.seek(request, headStart, isWanted);
     while (answer.status == StoreAnswer.TOO_MANY_REQUESTS && System.nanoTime() - endNs < 0) {

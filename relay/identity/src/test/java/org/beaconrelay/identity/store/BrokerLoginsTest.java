@@ -63,7 +63,7 @@ final class BrokerLoginsTest {
           throw new IOException("http needs no trust");
         };
     StoreNodes nodes = new StoreNodes(address, _ -> List.of(loopback), none, Duration.ofMinutes(5));
-    logins = new BrokerLogins(new StoreHttp(nodes, null)::another, warnings::add);
+    logins = new BrokerLogins(PatientHttp.of(nodes, null)::another, warnings::add);
   }
 
   @AfterEach
@@ -231,11 +231,10 @@ final class BrokerLoginsTest {
               throw new IOException("http needs no trust");
             },
             Duration.ofSeconds(1));
-    StoreHttp http = new StoreHttp(nodes, null);
-    assertThatThrownBy(() -> http.logIn("slow", "broker", "eyJ.secret"))
+    assertThatThrownBy(() -> PatientHttp.of(nodes, null).logIn("slow", "broker", "eyJ.secret"))
         .hasMessageContainingAll("the login at auth/slow", "although the store does");
     revocationHangs = true; // like every other request
-    assertThatThrownBy(() -> http.logIn("slow", "broker", "eyJ.secret"))
+    assertThatThrownBy(() -> new StoreHttp(nodes, null).logIn("slow", "broker", "eyJ.secret"))
         .hasMessage("the store does not answer within 1 s");
   }
 }

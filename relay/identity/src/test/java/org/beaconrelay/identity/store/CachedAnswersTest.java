@@ -39,7 +39,7 @@ final class CachedAnswersTest {
           throw new IOException("http needs no trust");
         };
     http =
-        new StoreHttp(
+        PatientHttp.of(
             new StoreNodes(address, _ -> List.of(loopback), none, Duration.ofMinutes(5)), null);
   }
 

@@ -100,7 +100,7 @@ final class KvEngineTest {
     Duration timeout = Duration.ofSeconds(status == 429 ? 1 : 30);
     StoreNodes nodes =
         new StoreNodes(address, _ -> List.of(ANY_PORT.getAddress()), () -> tls, timeout);
-    return new KvEngine(new StoreLogin(new StoreHttp(nodes, null), method, () -> nowNs), "m", "p");
+    return new KvEngine(new StoreLogin(PatientHttp.of(nodes, null), method, () -> nowNs), "m", "p");
   }
 
   private KvEngine withJwt() throws Exception {

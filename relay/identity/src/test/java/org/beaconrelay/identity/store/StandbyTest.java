@@ -50,6 +50,9 @@ final class StandbyTest {
   private Node active;
   private Node standby;
 
+  /// Whether new clients leave a node that is slow to answer.
+  private boolean expectsSilence;
+
   @BeforeEach
   void start() throws Exception {
     KeyedCertificate certificate = SelfSigned.make("store", List.of(NAME), CLOCK);
@@ -72,8 +75,10 @@ final class StandbyTest {
             _ -> Stream.of(addresses).<InetAddress>map(InetAddress::ofLiteral).toList(),
             () -> trust,
             timeout);
+    StoreHttp http =
+        expectsSilence ? new StoreHttp(nodes, namespace) : PatientHttp.of(nodes, namespace);
     StoreLogin.Method token = new StoreLogin.Token(Credential.ofVariable("TOKEN", "-"));
-    return new KvEngine(new StoreLogin(new StoreHttp(nodes, namespace), token, () -> 0), "m", "p");
+    return new KvEngine(new StoreLogin(http, token, () -> 0), "m", "p");
   }
 
   private KvEngine at(String... addresses) {
@@ -227,6 +232,7 @@ final class StandbyTest {
   @Test
   void theStateOfOneNodeSaysNothingOfAnother() throws Exception {
     create(false);
+    expectsSilence = true;
     KvEngine engine = at(ACTIVE, STANDBY);
     assertThat(engine.readLatest("brokers").isLatest()).isTrue();
     standby.cut();
@@ -315,6 +321,7 @@ final class StandbyTest {
   void aSilentNodeDoesNotHoldUpABridgeAtAHealthyStandby() throws Exception {
     create(false);
     store.start(THIRD, Role.SILENT);
+    expectsSilence = true;
     StoredIdentity bridge =
         StoredIdentity.open(engine("team", Duration.ofDays(1), STANDBY, THIRD), CLOCK);
     assertRefreshes(bridge);

@@ -57,7 +57,7 @@ final class TokenRenewalTest {
     Path file = Files.writeString(folder.resolve("token"), "first");
     renewal =
         new TokenRenewal(
-            new StoreHttp(nodes, null),
+            PatientHttp.of(nodes, null),
             Credential.ofFile("--store-token-file", file),
             () -> Instant.ofEpochSecond(nowS),
             warnings::add);
