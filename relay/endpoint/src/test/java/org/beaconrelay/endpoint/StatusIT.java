@@ -71,8 +71,9 @@ final class StatusIT {
       rig.bridge.checkServices();
       first.awaitWaitingLinks(POOL);
       Patience.until(PATIENCE, "a tunnel", () -> rig.broker.status().tunnels() == 1);
-      awaitFault(rig.bridge, "");
-      assertThat(rig.broker.status().fault()).isEmpty();
+      Patience.until(PATIENCE, "a usable bridge", () -> rig.bridge.status().fault().isEmpty());
+      // The broker counts a tunnel before it counts the bridge as connected.
+      Patience.until(PATIENCE, "a usable broker", () -> rig.broker.status().fault().isEmpty());
       // The relay counts a link before the bridge has read its WAITING.
       Patience.until(PATIENCE, "a full pool", () -> rig.bridge.status().waitingLinks() == POOL);
       rig.brokerSaid.forgetChanges(); // a slow start is reported as "no connection" too
@@ -168,23 +169,20 @@ final class StatusIT {
 
   @Test
   void namesTheMissingRelay() throws Exception {
-    HostPort nowhere = new HostPort("127.0.0.1", 1);
-    try (Broker broker =
-        Broker.start(
-            EndpointFixture.broker(List.of(nowhere), new RelayTrust.Plain()),
-            new RecordingObserver())) {
+    try (ClosedPort nowhere = new ClosedPort();
+        Broker broker =
+            Broker.start(
+                EndpointFixture.broker(List.of(nowhere.address()), new RelayTrust.Plain()),
+                new RecordingObserver())) {
+      String missing = "no connection to relay " + nowhere.address();
       assertThat(broker.responds(PATIENCE)).isTrue();
-      assertThat(broker.status().fault()).isEqualTo("no connection to relay 127.0.0.1:1 yet");
+      assertThat(broker.status().fault()).isEqualTo(missing + " yet");
       InetSocketAddress address = broker.address();
       try (Socket _ = new Socket(address.getAddress(), address.getPort())) {
         Patience.until(
             PATIENCE,
             "the reason",
-            () ->
-                broker
-                    .status()
-                    .fault()
-                    .equals("no connection to relay 127.0.0.1:1: connection refused"));
+            () -> broker.status().fault().equals(missing + ": connection refused"));
       }
     }
   }

@@ -12,6 +12,7 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import org.beaconrelay.testing.StablePorts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +31,9 @@ final class ListeningSocketsTest {
   })
   void containTheAddressOfAProgram(String listens, String asked, boolean isFound)
       throws IOException {
-    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.ofLiteral(listens))) {
+    // With port 0, another test could get the same port, at another address or after the close.
+    try (ServerSocket server =
+        new ServerSocket(StablePorts.next(), 1, InetAddress.ofLiteral(listens))) {
       InetSocketAddress address =
           new InetSocketAddress(InetAddress.ofLiteral(asked), server.getLocalPort());
       assertThat(ListeningSockets.contain(address)).isEqualTo(isFound);

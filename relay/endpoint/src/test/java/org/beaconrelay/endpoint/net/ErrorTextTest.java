@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.netty.channel.unix.DomainSocketAddress;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
@@ -14,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CancellationException;
 import javax.net.ssl.SSLException;
+import org.beaconrelay.endpoint.ClosedPort;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,15 +33,15 @@ final class ErrorTextTest {
 
   @Test
   void namesTheReasonWhyAConnectionFails() throws Exception {
-    int closedPort;
-    try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      closedPort = listener.getLocalPort();
+    try (ClosedPort closed = new ClosedPort()) {
+      int closedPort = closed.address().port();
+      assertThat(connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), closedPort)))
+          .isEqualTo("connection refused");
+      // The kernel has no route for TCP to a broadcast address, and sends nothing.
+      assertThat(
+              connect(new InetSocketAddress(InetAddress.ofLiteral("127.255.255.255"), closedPort)))
+          .isEqualTo("no route to the host");
     }
-    assertThat(connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), closedPort)))
-        .isEqualTo("connection refused");
-    // The kernel has no route for TCP to a broadcast address, and sends nothing.
-    assertThat(connect(new InetSocketAddress(InetAddress.ofLiteral("127.255.255.255"), closedPort)))
-        .isEqualTo("no route to the host");
   }
 
   @Test
