@@ -135,19 +135,24 @@ final class ConnectQueueTest {
 
   @Test
   void onlyTheOldestTriesAgain() throws Exception {
-    CompletableFuture<String> _ = connect((_, done) -> failWith(done, EADDRNOTAVAIL), V4);
-    Patience.until(Duration.ofSeconds(20), "it waits", () -> tries.get() > 1);
     AtomicInteger ofNewer = new AtomicInteger();
-
-    for (int i = 0; i < 100; i++) {
-      CompletableFuture<String> _ =
-          connect(
-              (_, done) -> {
-                ofNewer.incrementAndGet();
-                return failWith(done, EADDRNOTAVAIL);
-              },
-              V4);
-    }
+    Dial newer =
+        (_, done) -> {
+          ofNewer.incrementAndGet();
+          return failWith(done, EADDRNOTAVAIL);
+        };
+    Dial oldest =
+        (_, done) -> {
+          Socket socket = failWith(done, EADDRNOTAVAIL);
+          // Right behind a failure, because the queue is empty during an attempt.
+          if (tries.get() == 2) {
+            for (int i = 0; i < 100; i++) {
+              CompletableFuture<String> _ = connect(newer, V4);
+            }
+          }
+          return socket;
+        };
+    CompletableFuture<String> _ = connect(oldest, V4);
     Patience.until(Duration.ofSeconds(20), "it has tried often", () -> tries.get() > 10);
 
     assertThat(ofNewer).hasValueLessThan(5);
