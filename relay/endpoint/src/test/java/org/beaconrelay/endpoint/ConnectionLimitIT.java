@@ -27,16 +27,45 @@ final class ConnectionLimitIT {
 
   private static EndpointFixture start(RelayFixture relay, TestServer service, Duration waitTimeout)
       throws IOException {
+    return start(relay, service, waitTimeout, 0);
+  }
+
+  private static EndpointFixture start(
+      RelayFixture relay, TestServer service, Duration waitTimeout, int ready) throws IOException {
     Broker.Settings usual = EndpointFixture.broker(List.of(relay.address()), relay.trust());
     return EndpointFixture.of(
         EndpointFixture.bridge(List.of(relay.address()), relay.trust(), service.address(), 2),
         EndpointFixture.brokerSettings(
-            usual.relays(), usual.trust(), usual.identity(), usual.listen(), waitTimeout, 0, 1));
+            usual.relays(),
+            usual.trust(),
+            usual.identity(),
+            usual.listen(),
+            waitTimeout,
+            ready,
+            1));
+  }
+
+  /// The wait timeout also covers the handshakes of a tunnel.
+  private static Socket callThroughReadyTunnel(EndpointFixture rig) throws IOException {
+    Patience.until(PATIENCE, "a tunnel", () -> rig.broker.status().tunnels() > 0);
+    return rig.call();
   }
 
   private static void assertCarries(Socket caller) throws IOException {
     caller.getOutputStream().write('x');
     assertThat(caller.getInputStream().read()).isEqualTo('x');
+  }
+
+  /// The reset can arrive before connect(2) has returned.
+  private static void assertNextCallerIsReset(EndpointFixture rig) {
+    assertThatThrownBy(
+            () -> {
+              try (Socket caller = rig.call()) {
+                int _ = caller.getInputStream().read();
+              }
+            })
+        .isInstanceOf(SocketException.class)
+        .hasMessageContaining("reset");
   }
 
   private static void awaitWaiting(EndpointFixture rig, int count) {
@@ -71,8 +100,8 @@ final class ConnectionLimitIT {
   void aCallerIsResetAfterTheWaitTimeout() throws Exception {
     try (RelayFixture relay = RelayFixture.start(false);
         TestServer service = TestServer.start(TestServer::echo);
-        EndpointFixture rig = start(relay, service, Duration.ofSeconds(2));
-        Socket first = rig.call()) {
+        EndpointFixture rig = start(relay, service, Duration.ofSeconds(2), 1);
+        Socket first = callThroughReadyTunnel(rig)) {
       assertCarries(first);
       try (Socket late = rig.call()) {
         assertThatThrownBy(() -> late.getInputStream().read()).isInstanceOf(SocketException.class);
@@ -114,10 +143,7 @@ final class ConnectionLimitIT {
         callers.add(rig.call());
       }
       awaitWaiting(rig, MAX_WAITING);
-      try (Socket further = rig.call()) {
-        assertThatThrownBy(() -> further.getInputStream().read())
-            .isInstanceOf(SocketException.class);
-      }
+      assertNextCallerIsReset(rig);
       assertCarries(first);
     } finally {
       for (Socket caller : callers) {

@@ -1,9 +1,13 @@
 package org.beaconrelay.endpoint;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -19,12 +23,16 @@ import org.beaconrelay.endpoint.broker.SocketAccess;
 import org.beaconrelay.endpoint.net.HostPort;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tls.RelayTrust;
+import org.beaconrelay.testing.Patience;
 import org.jspecify.annotations.Nullable;
 
 /// A bridge with a service and a broker, connected to the relay that the test provides.
 public final class EndpointFixture implements AutoCloseable {
   static final Identities IDENTITIES = Identities.make();
   static final Duration WAIT = Duration.ofSeconds(20);
+
+  private static final String REFUSAL = "closed a connection: ";
+  private static final int MAX_EARLY_CALLERS = 20;
 
   final RecordingObserver bridgeSaid = new RecordingObserver();
   final RecordingObserver brokerSaid = new RecordingObserver();
@@ -146,6 +154,40 @@ public final class EndpointFixture implements AutoCloseable {
     Socket caller = new Socket(broker.address().getAddress(), broker.address().getPort());
     caller.setTcpNoDelay(true);
     return caller;
+  }
+
+  /// Checks that the broker resets a caller, and returns the line that says why.
+  ///
+  /// On a busy host, a short wait timeout can expire before the first dial has ended. The broker
+  /// knows no reason then, so the line is that of the next caller.
+  ///
+  /// @param sent what each caller sends
+  String refusalAfterADial(byte... sent) {
+    for (int callers = 1; callers <= MAX_EARLY_CALLERS; callers++) {
+      assertThatThrownBy(
+              () -> {
+                try (Socket caller = call()) {
+                  caller.getOutputStream().write(sent);
+                  int _ = caller.getInputStream().read();
+                }
+              })
+          .isInstanceOf(SocketException.class)
+          .isNotInstanceOf(ConnectException.class);
+      String refusal = awaitRefusals(callers).getLast();
+      if (!refusal.equals(REFUSAL + "no answer in time")) {
+        return refusal;
+      }
+    }
+    throw new AssertionError("no dial has ended: " + brokerSaid.problems());
+  }
+
+  private List<String> awaitRefusals(int count) {
+    Patience.until(WAIT, count + " refusals", () -> refusals().size() >= count);
+    return refusals();
+  }
+
+  private List<String> refusals() {
+    return brokerSaid.problems().stream().filter(problem -> problem.startsWith(REFUSAL)).toList();
   }
 
   @Override

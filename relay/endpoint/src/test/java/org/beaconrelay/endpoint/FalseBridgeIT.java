@@ -157,6 +157,8 @@ final class FalseBridgeIT {
     RecordingObserver said = new RecordingObserver();
     try (RelayFixture relay = RelayFixture.start(false)) {
       Broker.Settings usual = EndpointFixture.broker(List.of(relay.address()), relay.trust());
+      // The broker gives a silent bridge 3 s, and must reach the second one in time.
+      Duration waitTimeout = Duration.ofSeconds(conduct == Conduct.STAYS_SILENT ? 9 : 4);
       List<Future<String>> heard = List.of(await(relay, conduct), await(relay, conduct));
       try (Broker broker =
               Broker.start(
@@ -165,7 +167,7 @@ final class FalseBridgeIT {
                       usual.trust(),
                       usual.identity(),
                       usual.listen(),
-                      Duration.ofSeconds(4),
+                      waitTimeout,
                       0,
                       1),
                   said);

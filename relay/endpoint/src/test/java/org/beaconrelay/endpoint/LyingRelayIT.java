@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.Socket;
-import java.net.SocketException;
 import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -54,12 +53,11 @@ final class LyingRelayIT {
                     null,
                     1,
                     10),
-                WrongRelayIT.impatient(EndpointFixture.broker(relays, PLAIN)));
-        Socket caller = rig.call()) {
-      caller.getOutputStream().write(SECRET.getBytes(US_ASCII));
-      rig.brokerSaid.awaitProblem("did not prove that it is the bridge: " + brokerSays);
+                WrongRelayIT.impatient(EndpointFixture.broker(relays, PLAIN)))) {
+      assertThat(rig.refusalAfterADial(SECRET.getBytes(US_ASCII)))
+          .contains("did not prove that it is the bridge: " + brokerSays);
       rig.bridgeSaid.awaitProblem("rejected a broker: " + bridgeSays);
-      assertThatThrownBy(() -> caller.getInputStream().read()).isInstanceOf(SocketException.class);
+
       assertThat(service.accepted()).isZero();
       assertThat(relay.seen()).doesNotContain(SECRET);
     }

@@ -3,12 +3,10 @@ package org.beaconrelay.endpoint;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.internal.tcnative.SSL;
 import java.net.Socket;
-import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.time.InstantSource;
@@ -66,9 +64,8 @@ final class TrustIT {
         settings.maxConnections());
   }
 
-  private static void assertIsReset(Socket caller) throws Exception {
-    caller.getOutputStream().write("the caller's secret".getBytes(US_ASCII));
-    assertThatThrownBy(() -> caller.getInputStream().read()).isInstanceOf(SocketException.class);
+  private static String refusal(EndpointFixture rig) {
+    return rig.refusalAfterADial("the caller's secret".getBytes(US_ASCII));
   }
 
   /// BoringSSL does not use certificates without digitalSignature. `beacon broker` refuses them.
@@ -89,12 +86,10 @@ final class TrustIT {
                         EndpointFixture.broker(List.of(relay.address()), relay.trust())),
                     EndpointFixture.IDENTITIES.identity(certificate)))) {
       rig.bridgeSaid.awaitReady();
-      try (Socket caller = rig.call()) {
-        assertIsReset(caller);
-      }
+      assertThat(refusal(rig)).contains("the peer rejected the TLS handshake with the alert ");
       rig.bridgeSaid.awaitProblem(
           "rejected a broker: the peer's certificate " + odd.fault(Role.BROKER));
-      rig.brokerSaid.awaitProblem("the peer rejected the TLS handshake with the alert ");
+
       assertThat(service.accepted()).isZero();
     }
   }
@@ -117,11 +112,10 @@ final class TrustIT {
                 WrongRelayIT.impatient(
                     EndpointFixture.broker(List.of(relay.address()), relay.trust())))) {
       rig.bridgeSaid.awaitReady();
-      try (Socket caller = rig.call()) {
-        assertIsReset(caller);
-      }
-      rig.brokerSaid.awaitProblem(
-          "did not prove that it is the bridge: the peer's certificate " + odd.fault(Role.BRIDGE));
+      assertThat(refusal(rig))
+          .contains(
+              "did not prove that it is the bridge: the peer's certificate "
+                  + odd.fault(Role.BRIDGE));
       rig.bridgeSaid.awaitProblem(
           "rejected a broker: the peer rejected the TLS handshake with the alert ");
       assertThat(service.accepted()).isZero();
@@ -144,11 +138,8 @@ final class TrustIT {
                         EndpointFixture.broker(List.of(relay.address()), relay.trust())),
                     expired.brokerIdentity()))) {
       rig.bridgeSaid.awaitReady();
-      try (Socket caller = rig.call()) {
-        assertIsReset(caller);
-      }
-      rig.brokerSaid.awaitProblem(
-          "the peer's certificate is issued by a bridge CA that expired at 20");
+      assertThat(refusal(rig))
+          .contains("the peer's certificate is issued by a bridge CA that expired at 20");
       assertThat(service.accepted()).isZero();
     }
   }
@@ -193,10 +184,8 @@ final class TrustIT {
         EndpointFixture rig =
             EndpointFixture.of(
                 EndpointFixture.bridge(relays, trust, service.address(), 1),
-                WrongRelayIT.impatient(EndpointFixture.broker(relays, trust)));
-        Socket caller = rig.call()) {
-      assertIsReset(caller);
-      assertThat(rig.brokerSaid.awaitProblem("closed a connection: relay ")).contains(why);
+                WrongRelayIT.impatient(EndpointFixture.broker(relays, trust)))) {
+      assertThat(refusal(rig)).contains("closed a connection: relay ", why);
       assertThat(rig.bridgeSaid.awaitProblem("relay ")).contains(why);
       assertThat(relay.pairs()).isZero();
     }

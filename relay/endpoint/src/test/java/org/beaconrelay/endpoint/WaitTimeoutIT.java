@@ -62,9 +62,13 @@ final class WaitTimeoutIT {
           closed.countDown();
         };
     try (TestServer silent = TestServer.start(readAll);
-        Broker broker = start(List.of(silent.address()), new RecordingObserver());
-        Socket caller = call(broker)) {
-      assertIsReset(caller);
+        Broker broker = start(List.of(silent.address()), new RecordingObserver())) {
+      // On a busy host, the wait timeout can expire before the broker has begun a link.
+      do {
+        try (Socket caller = call(broker)) {
+          assertIsReset(caller);
+        }
+      } while (silent.accepted() == 0);
       assertThat(closed.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
       assertThat(broker.status().relays())
           .noneMatch(relay -> relay.state() == PeerStatus.State.LOST);

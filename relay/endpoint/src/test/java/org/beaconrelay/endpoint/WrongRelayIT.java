@@ -60,10 +60,8 @@ final class WrongRelayIT {
   private static void assertReported(TestServer.Behaviour behaviour, RelayTrust trust, String why)
       throws Exception {
     try (TestServer wrong = TestServer.start(behaviour);
-        EndpointFixture rig = rigAt(wrong, trust);
-        Socket caller = rig.call()) {
-      assertIsReset(caller);
-      assertThat(rig.brokerSaid.awaitProblem("closed a connection: ")).contains(why);
+        EndpointFixture rig = rigAt(wrong, trust)) {
+      assertThat(rig.refusalAfterADial()).contains(why);
       assertThat(rig.bridgeSaid.awaitProblem("relay %s: ".formatted(wrong.address())))
           .contains(why);
       int before = wrong.accepted();
@@ -150,11 +148,9 @@ final class WrongRelayIT {
   void reportsConnectionRefused() throws Exception {
     TestServer gone = TestServer.startAt(StablePorts.next(), TestServer::echo);
     gone.close();
-    try (EndpointFixture rig = rigAt(gone, PLAIN);
-        Socket caller = rig.call()) {
-      assertIsReset(caller);
+    try (EndpointFixture rig = rigAt(gone, PLAIN)) {
       String why = "relay %s: connection refused".formatted(gone.address());
-      rig.brokerSaid.awaitProblem("closed a connection: " + why);
+      assertThat(rig.refusalAfterADial()).contains("closed a connection: " + why);
       rig.bridgeSaid.awaitProblem(why);
     }
   }
@@ -219,11 +215,9 @@ final class WrongRelayIT {
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "WAIT_TIMEOUT")
   void reportsARejectedAnnounce(RejectReason reason) throws Exception {
     try (TestServer rejecting = TestServer.start(answering(new Frame.Rejected(reason)));
-        EndpointFixture rig = rigAt(rejecting, PLAIN);
-        Socket caller = rig.call()) {
-      assertIsReset(caller);
+        EndpointFixture rig = rigAt(rejecting, PLAIN)) {
       String why = "the relay rejected the announce: " + reason;
-      rig.brokerSaid.awaitProblem("closed a connection: " + why);
+      assertThat(rig.refusalAfterADial()).contains("closed a connection: " + why);
       rig.bridgeSaid.awaitProblem("relay %s: %s".formatted(rejecting.address(), why));
     }
   }
@@ -232,10 +226,8 @@ final class WrongRelayIT {
   void reportsThatNoBridgeWasFound() throws Exception {
     try (TestServer rejecting =
             TestServer.start(answering(new Frame.Rejected(RejectReason.WAIT_TIMEOUT)));
-        EndpointFixture rig = rigAt(rejecting, PLAIN);
-        Socket caller = rig.call()) {
-      assertIsReset(caller);
-      rig.brokerSaid.awaitProblem("closed a connection: no bridge within ");
+        EndpointFixture rig = rigAt(rejecting, PLAIN)) {
+      assertThat(rig.refusalAfterADial()).contains("closed a connection: no bridge within ");
       Patience.until(PATIENCE, "another try", () -> rejecting.accepted() > 2);
       assertThat(rig.bridgeSaid.problems()).isEmpty();
     }
@@ -261,10 +253,9 @@ final class WrongRelayIT {
   @Test
   void reportsThatTheCounterpartSpeaksNoTls() throws Exception {
     try (TestServer pairing = TestServer.start(WrongRelayIT::pairWithAMailServer);
-        EndpointFixture rig = rigAt(pairing, PLAIN);
-        Socket caller = rig.call()) {
-      assertIsReset(caller);
-      rig.brokerSaid.awaitProblem("did not prove that it is the bridge: TLS failed: ");
+        EndpointFixture rig = rigAt(pairing, PLAIN)) {
+      assertThat(rig.refusalAfterADial())
+          .contains("did not prove that it is the bridge: TLS failed: ");
       rig.bridgeSaid.awaitProblem("rejected a broker: TLS failed: ");
     }
   }
@@ -276,8 +267,8 @@ final class WrongRelayIT {
     try (TestServer pairing = TestServer.start(WrongRelayIT::pairWithAMailServer);
         EndpointFixture rig = rigAt(pairing, PLAIN)) {
       rig.bridgeSaid.awaitProblem("rejected a broker: ");
+      long startNs = System.nanoTime(); // first, so that no link that counts is earlier
       int before = pairing.accepted();
-      long startNs = System.nanoTime();
       Patience.until(PATIENCE, "60 more links", () -> pairing.accepted() >= before + 60);
       assertThat(Duration.ofNanos(System.nanoTime() - startNs))
           .isGreaterThan(Duration.ofSeconds(1));
