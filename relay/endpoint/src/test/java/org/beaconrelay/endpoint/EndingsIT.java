@@ -50,10 +50,10 @@ final class EndingsIT {
                 // The test has closed the socket.
               }
             });
+    Patience.until(WAIT, "the sender has begun", () -> pieces.get() > 0);
     for (long before = -1; pieces.get() != before; Thread.sleep(500)) {
       before = pieces.get();
     }
-    assertThat(pieces).hasPositiveValue();
   }
 
   @Test

@@ -148,6 +148,9 @@ final class StrangersAtBridgeIT {
         socket -> {
           most.accumulateAndGet(open.incrementAndGet(), Math::max);
           try {
+            // Otherwise each caller could finish before the next one begins.
+            Patience.until(EndpointFixture.WAIT, "the limit is reached", () -> most.get() >= 3);
+
             TestServer.echo(socket);
           } finally {
             open.decrementAndGet(); // before the bridge sees the end

@@ -10,6 +10,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.util.ReferenceCountUtil;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -586,18 +587,32 @@ final class LinkSocketTest {
     link.ends().forEach(LinkSocketTest::assertEnginesAreFreed);
   }
 
-  /// The kernel gives out the lowest free number.
-  private static Descriptor openWithNumber(int fd) throws IOException {
+  /// The kernel gives out the lowest free number. Another thread can hold it briefly, such as one
+  /// of the JVM that reads the limits of its cgroup.
+  private static Descriptor openWithNumber(int fd) {
     List<Descriptor> opened = new ArrayList<>();
     try {
-      do {
-        opened.add(Descriptor.openFor(ANY_PORT));
-      } while (opened.getLast().intValue() < fd);
-      assertThat(opened.getLast().intValue()).as("the number is free").isEqualTo(fd);
+      Patience.until(RealSockets.PATIENCE, "the number is free", () -> openUpTo(fd, opened));
       return opened.removeLast();
     } finally {
       opened.forEach(Descriptor::close);
     }
+  }
+
+  /// @return whether the last one has this number
+  private static boolean openUpTo(int fd, List<Descriptor> opened) {
+    try {
+      do {
+        opened.add(Descriptor.openFor(ANY_PORT));
+      } while (opened.getLast().intValue() < fd);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    if (opened.getLast().intValue() > fd) {
+      opened.removeLast().close();
+      return false;
+    }
+    return true;
   }
 
   @ParameterizedTest
