@@ -20,6 +20,8 @@ HEADER = struct.Struct("!Q")
 SIZES = (1, 100, 3_000, 3_000, 50_000, 50_000, 300_000, 3_000_000)
 # Longer than any pause that the manual allows.
 STALL_S = 120
+# TCP sends a reset only once. If a cut path drops it, a side that only reads learns of it from the answer to a probe.
+KEEPALIVE_S = 20
 DRIP_S = 0.5
 STREAM_TICK_S = 0.02
 
@@ -52,6 +54,9 @@ class Side:
         """Sends and receives at the same time. One thread does both, because only one system call sees a reset."""
         self.outcome = "running"
         connection.setblocking(False)
+        connection.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
+        for option in socket.TCP_KEEPIDLE, socket.TCP_KEEPINTVL:
+            connection.setsockopt(socket.IPPROTO_TCP, option, KEEPALIVE_S)
         try:
             self.outcome = self.exchange(connection, other)
         except OSError:
