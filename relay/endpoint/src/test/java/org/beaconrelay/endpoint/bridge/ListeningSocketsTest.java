@@ -12,6 +12,7 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.StablePorts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +57,23 @@ final class ListeningSocketsTest {
       }
     }
     assertThat(ListeningSockets.contain(path)).isFalse();
+  }
+
+  /// Java cannot give a socket such a name.
+  @Test
+  @Needs("python3")
+  void canBeReadBesideANameThatIsNotUtf8(@TempDir Path folder) throws Exception {
+    String script =
+        "import socket, sys; s = socket.socket(socket.AF_UNIX); s.bind(b'\\xff');"
+            + " print(flush=True); sys.stdin.read()";
+    Process other = new ProcessBuilder("python3", "-c", script).directory(folder.toFile()).start();
+    try {
+      assertThat(other.inputReader().readLine()).as("it has bound the socket").isEmpty();
+      assertThat(ListeningSockets.contain(folder.resolve("absent").toString())).isFalse();
+    } finally {
+      other.destroyForcibly().waitFor();
+      new ProcessBuilder("find", folder.toString(), "-type", "s", "-delete").start().waitFor();
+    }
   }
 
   @Test
