@@ -54,9 +54,10 @@ class Side:
         """Sends and receives at the same time. One thread does both, because only one system call sees a reset."""
         self.outcome = "running"
         connection.setblocking(False)
-        connection.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
-        for option in socket.TCP_KEEPIDLE, socket.TCP_KEEPINTVL:
-            connection.setsockopt(socket.IPPROTO_TCP, option, KEEPALIVE_S)
+        if connection.family != socket.AF_UNIX:
+            connection.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
+            for option in socket.TCP_KEEPIDLE, socket.TCP_KEEPINTVL:
+                connection.setsockopt(socket.IPPROTO_TCP, option, KEEPALIVE_S)
         try:
             self.outcome = self.exchange(connection, other)
         except OSError:
