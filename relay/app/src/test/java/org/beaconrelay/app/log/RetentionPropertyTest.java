@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.beaconrelay.testing.Seeded;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Compares the files with a list of everything that was written. Records arrive on time or late,
 /// and the relay restarts at random.
 @ExtendWith(Seeded.class)
+@Tag("long")
 final class RetentionPropertyTest {
   private static final int RUNS = 5 * Seeded.cases(2); // as many for each retention
   private static final int STEPS = 200;
