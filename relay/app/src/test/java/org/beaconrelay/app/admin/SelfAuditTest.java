@@ -7,10 +7,12 @@ import java.util.concurrent.TimeoutException;
 import org.beaconrelay.server.Census;
 import org.beaconrelay.server.ShardStatus;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /// How self-audits affect liveness and readiness.
 final class SelfAuditTest {
+  @AutoClose private final CapturedLog log = new CapturedLog(SelfAudit.class);
   private @Nullable List<String> faults = List.of();
 
   private final SelfAudit audit =
@@ -50,6 +52,8 @@ final class SelfAuditTest {
     audit(List.of("pipes"));
     assertLiveAndReady(true, false);
     assertThat(audit.problems()).containsExactly("self-audit failed, a defect: pipes");
+    assertThat(log.lines())
+        .containsExactly("SEVERE self-audit failed: a defect, please report it: pipes");
     audit(List.of());
     assertLiveAndReady(true, true);
     assertThat(audit.audits()).isEqualTo(3);
@@ -70,6 +74,8 @@ final class SelfAuditTest {
     assertLiveAndReady(true, true);
     audit(null);
     assertLiveAndReady(false, false);
+    assertThat(log.lines())
+        .containsExactly("SEVERE self-audit: an event loop does not respond. Restart the relay");
     audit(List.of());
     assertLiveAndReady(true, true);
   }

@@ -108,6 +108,7 @@ final class ConfigFileTest {
     assertThat(problem()).contains("cannot be read: no such file");
     Files.createSymbolicLink(path, Path.of("/dev/null"));
     assertThat(problem()).contains("cannot be read: not a regular file");
+    Files.delete(path); // JUnit warns of a link that leaves its folder
   }
 
   /// Such as the pipe of `--config <(command)`.

@@ -75,6 +75,7 @@ final class LogOptionsTest {
       assertThat(parse("--connection-log", device.toString()).destination())
           .isEqualTo(new Destination.Stream(device));
     }
+    Files.delete(link); // JUnit warns of a link that leaves its folder
   }
 
   @Test

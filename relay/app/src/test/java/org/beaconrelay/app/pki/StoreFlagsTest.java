@@ -2,7 +2,10 @@ package org.beaconrelay.app.pki;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -21,11 +24,13 @@ final class StoreFlagsTest {
   private static final String STORE = "identity-store=https://bao.example.com:8200\n";
 
   @TempDir private Path folder;
+  private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
   private OptionValues read(String packaged, Map<String, String> environment, String... arguments)
       throws IOException {
     Path file = Files.writeString(folder.resolve("bridge.conf"), packaged);
-    Terminal terminal = new Terminal(environment, System.in, System.out, System.err, false);
+    PrintStream print = new PrintStream(err, true, StandardCharsets.UTF_8);
+    Terminal terminal = new Terminal(environment, System.in, print, print, false);
     return StoreFlags.readOr(
         file, new CommandLine(new CaCommand().spec()).parseArgs(arguments), terminal);
   }
@@ -33,6 +38,8 @@ final class StoreFlagsTest {
   @Test
   void usesItsStoreIfNoOptionNamesAnIdentity() throws IOException {
     assertThat(read(STORE, Map.of()).isGiven(StoreOptions.ADDRESS)).isTrue();
+    assertThat(err.toString(StandardCharsets.UTF_8))
+        .isEqualTo("beacon: using the store in " + folder.resolve("bridge.conf") + "\n");
     assertThat(read(STORE, Map.of("BEACON_STORE_TOKEN_FILE", "a")).isGiven(StoreOptions.ADDRESS))
         .isTrue();
   }

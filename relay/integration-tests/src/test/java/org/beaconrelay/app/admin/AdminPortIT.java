@@ -165,7 +165,14 @@ final class AdminPortIT {
 
   @Test
   void survivesAnExceptionInAPage() throws Exception {
-    assertThat(send("GET", "/bug").statusCode()).isEqualTo(500);
+    try (CapturedLog log = new CapturedLog(AdminConnection.class)) {
+      assertThat(send("GET", "/bug").statusCode()).isEqualTo(500);
+      assertThat(log.lines())
+          .singleElement()
+          .asString()
+          .startsWith("SEVERE admin port: a page failed")
+          .endsWith("IllegalStateException: a defect");
+    }
     assertThat(send("GET", "/small").statusCode()).isEqualTo(200);
   }
 
