@@ -2,6 +2,8 @@ package org.beaconrelay.app.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
@@ -14,9 +16,20 @@ final class ReplicaCheckTest {
     return ReplicaCheck.of(List.of(new MemberName(host, port)));
   }
 
+  private static int firstOfTwoFreePorts() throws IOException {
+    while (true) {
+      int second = StablePorts.next();
+      try (ServerSocket _ = new ServerSocket(second - 1, 1, InetAddress.getLoopbackAddress())) {
+        return second - 1;
+      } catch (BindException _) {
+        // in use: try another
+      }
+    }
+  }
+
   @Test
   void needsBothPorts() throws Exception {
-    int port = StablePorts.next();
+    int port = firstOfTwoFreePorts();
     assertThat(check("127.0.0.1", port))
         .singleElement()
         .matches(finding -> finding.status() == Finding.Status.WARN)
@@ -39,7 +52,8 @@ final class ReplicaCheckTest {
 
   @Test
   void reportsAnUnknownHost() {
-    assertThat(check("no-such-host.invalid", 7800))
+    // A label of more than 63 characters cannot be put into a query, so no name server is asked.
+    assertThat(check("a".repeat(64) + ".invalid", 7800))
         .singleElement()
         .extracting(Finding::toString)
         .asString()

@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
 import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.testing.StablePorts;
 import org.junit.jupiter.api.Test;
 
 final class AdminClientTest {
@@ -14,8 +15,9 @@ final class AdminClientTest {
     return new HostPort("127.0.0.1", listener.getLocalPort());
   }
 
+  /// A port that the kernel has chosen could go to another socket as soon as it is closed.
   private static ServerSocket listen() throws IOException {
-    return new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"));
+    return new ServerSocket(StablePorts.next(), 1, InetAddress.ofLiteral("127.0.0.1"));
   }
 
   /// `beacon status` without `--admin`, on a host with only some of the services.

@@ -44,6 +44,7 @@ final class ReplacedPartsIT {
     String pin;
     try (RelayJar first = startRelay(address)) {
       pin = first.readyLine().certificateSha256();
+      first.kill(); // waits until its port is free
     }
     Path key = folder.resolve("identity/relay.pem");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(key)))

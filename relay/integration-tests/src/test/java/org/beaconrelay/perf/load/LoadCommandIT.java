@@ -28,6 +28,7 @@ import org.beaconrelay.perf.results.MeasuredRuns;
 import org.beaconrelay.testing.DelayedPath;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.RotatedLog;
+import org.beaconrelay.testing.StablePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -85,7 +86,7 @@ final class LoadCommandIT {
   @Test
   void findsEveryByteInWhatTheRelaySays(@TempDir Path folder) throws Exception {
     Path log = folder.resolve("log");
-    String admin = "127.0.0.1:29443"; // Linux never selects this port by itself
+    String admin = "127.0.0.1:" + StablePorts.next();
     relay.restart(folder, admin, "--connection-log '%s'".formatted(log));
     Path csv = folder.resolve("links.csv");
 
