@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class ServiceOutputTest {
-  private static final int LINES = 5_000;
+  /// More than the queue and a pipe hold. A pipe has 16 pages, and a page can have 64 KiB.
+  private static final int LINES = 40_000;
 
   @TempDir private Path folder;
 
