@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,8 +26,11 @@ final class RelayPublisherTest {
   @TempDir private Path directory;
   private final List<String> warnings = new ArrayList<>();
 
+  /// It stands still, because a pause would move the end of an invitation that is issued again.
+  private final InstantSource clock = InstantSource.fixed(Instant.now());
+
   private BridgeFolder folder() throws Exception {
-    return BridgeFolder.openOrCreate(directory, InstantSource.system());
+    return BridgeFolder.openOrCreate(directory, clock);
   }
 
   private RelayPublisher start(String relays, String... pins) throws Exception {

@@ -18,6 +18,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.server.linux.DescriptorSocket;
+import org.beaconrelay.server.linux.Errno;
+import org.beaconrelay.server.linux.ErrnoException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -101,7 +103,12 @@ final class PredecessorTest {
       earlier = requireNonNull(search.get());
       FutureTask<Boolean> end = new FutureTask<>(() -> earlier.awaitEnd(PATIENCE));
       Thread.ofPlatform().daemon().start(end);
-      offer(listener);
+      try {
+        offer(listener);
+      } catch (ErrnoException e) {
+        // It waits only a second for this offer. Silence shows as well that the process goes on.
+        assertThat(e.errno()).isEqualTo(Errno.EPIPE);
+      }
       assertThatThrownBy(end::get).hasCauseInstanceOf(IOException.class);
     }
     assertThat(earlier.awaitEnd(PATIENCE)).isTrue();
