@@ -98,23 +98,21 @@ final class StandbyIT {
               "--relay-pin=" + relay.readyLine().certificateSha256(),
               "--service=" + service.address(),
               "--admin=127.0.0.1:" + admin,
-              "--store-max-age=10s");
+              // A bridge reads every 4 s. The rest is for a busy host, until the standby is cut
+              // off.
+              "--store-max-age=15s");
       String[] more = options.toArray(String[]::new);
       try (BeaconProcess bridge =
           BeaconProcess.start(List.of(), folder, at(STANDBY, List.of("bridge"), more))) {
         bridge.awaitReady();
-        revokeTwice();
-        bridge.awaitErr("tests its copy of the list with a write");
+        revokeTwice(bridge, more);
         assertThat(status())
             .containsPattern("\nproblem +the list of brokers .* may have lost its cluster");
-        Outcome check =
-            Outcome.of(at(STANDBY, List.of("check", "--json"), more).toArray(String[]::new));
-        assertThat(CheckResult.of(check).hops("fail")).contains("store", "list-age");
       }
     }
   }
 
-  private void revokeTwice() throws Exception {
+  private void revokeTwice(BeaconProcess bridge, String[] options) throws Exception {
     try (BeaconProcess first = startBroker("first");
         BeaconProcess second = startBroker("second");
         Socket ofFirst = CountingService.connect(first.awaitReady().address());
@@ -123,9 +121,15 @@ final class StandbyIT {
       assertThat(succeed(STANDBY, "revoke", "first", "--wait=1m").err()).contains("have confirmed");
       assertThat(CountingService.answers(ofFirst, 1)).isFalse();
       assertThat(CountingService.answers(ofSecond, 1)).isTrue();
+      bridge.awaitErr("tests its copy of the list with a write");
 
       standby.cut();
       succeed(ACTIVE, "revoke", "second", "--wait=0s");
+      // Before access ends, because the check waits 10 s for a bridge that is not ready.
+      Patience.until(PATIENCE, "the list is old", () -> status().contains(" s old, so "));
+      Outcome check =
+          Outcome.of(at(STANDBY, List.of("check", "--json"), options).toArray(String[]::new));
+      assertThat(CheckResult.of(check).hops("fail")).contains("store", "list-age");
       Patience.until(PATIENCE, "access ends", () -> !CountingService.answers(ofSecond, 1));
     }
   }
