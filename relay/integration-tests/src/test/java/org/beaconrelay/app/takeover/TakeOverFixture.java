@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Starts several processes of a service with one runtime directory, as systemd does at restarts.
 abstract class TakeOverFixture {
-  static final Duration PATIENCE = Duration.ofSeconds(20);
+  static final Duration PATIENCE = Duration.ofSeconds(60);
   static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
   @TempDir Path folder;

@@ -94,9 +94,11 @@ final class TakeOverIT extends TakeOverFixture {
     requests.startThrough(broker.readyLine().address());
     BeaconProcess wrong = start("broker", "--ready", "no-number");
     assertThat(wrong.awaitEnd().exitCode()).isNotEqualTo(ExitCode.OK);
-    relay = "127.0.0.1:1"; // nobody listens there
+    relay = "127.0.0.1:" + StablePorts.next(); // nobody listens there
     BeaconProcess lost = start("broker");
-    Thread.sleep(3_000);
+    lost.awaitErr("no connection to relay " + relay);
+    int enough = Math.max(requests.answered() + 100, 300); // assertNoneFailed needs more than 300
+    Patience.until(PATIENCE, "further answers", () -> requests.answered() > enough);
     lost.terminate();
     lost.awaitEnd();
     requests.assertNoneFailed();
