@@ -7,12 +7,15 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.beaconrelay.app.fixtures.ProjectFiles;
 import org.beaconrelay.perf.MeasuredProcess;
+import org.beaconrelay.perf.pairs.PairSource;
 import org.beaconrelay.perf.results.Figure;
 import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.AfterEach;
@@ -41,6 +44,11 @@ final class LoadRunnerIT {
 
   private Map<Figure, Double> run(String scenario, String... changes)
       throws IOException, InterruptedException {
+    return run(relay.contender().pairs(), scenario, changes);
+  }
+
+  private Map<Figure, Double> run(PairSource pairs, String scenario, String... changes)
+      throws IOException, InterruptedException {
     Map<String, String> all = new HashMap<>();
     for (String change : changes) {
       all.put(change.split("=", 2)[0], change.split("=", 2)[1]);
@@ -50,8 +58,7 @@ final class LoadRunnerIT {
       all.putIfAbsent("duration", "2s");
     }
     Path file = ProjectFiles.root().resolve("perf/scenarios/" + scenario + ".properties");
-    return new LoadRunner(Scenario.read(file, all), relay.contender().pairs(), relay.process())
-        .run();
+    return new LoadRunner(Scenario.read(file, all), pairs, relay.process()).run();
   }
 
   @Test
@@ -152,12 +159,35 @@ final class LoadRunnerIT {
   @Test
   void countsEveryPairThatWasDueDuringAStall() throws Exception {
     long pid = relay.process().main().pid();
+    // Counted in pairs, because the load can begin late. The warm-up has fewer than 50.
+    CompletableFuture<Boolean> measuring = new CompletableFuture<>();
+    AtomicInteger begun = new AtomicInteger();
+    PairSource pairs = relay.contender().pairs();
+    PairSource counted =
+        new PairSource() {
+          @Override
+          public Pending prepare() throws IOException {
+            if (begun.incrementAndGet() == 100) {
+              measuring.complete(true);
+            }
+            return pairs.prepare();
+          }
+
+          @Override
+          public Duration roundTrip() {
+            return pairs.roundTrip();
+          }
+
+          @Override
+          public void close() {}
+        };
     CompletableFuture<Void> stall =
-        CompletableFuture.runAsync(
-                () -> signal("STOP", pid), CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS))
+        measuring
+            .thenRunAsync(() -> signal("STOP", pid))
             .thenRunAsync(
                 () -> signal("CONT", pid), CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
-    Map<Figure, Double> figures = run("pairing", "rate=100", "duration=3s");
+    Map<Figure, Double> figures = run(counted, "pairing", "rate=100", "duration=3s");
+    assertThat(measuring).isDone();
     stall.join();
     // A third of the pairs were due in that second.
     assertThat(figures.get(Figure.P90)).isGreaterThan(300_000);
