@@ -261,7 +261,8 @@ final class AdminPageIT {
 
   @Test
   void showsWhyARelayIsNotReadyAndThatItNoLongerResponds() throws Exception {
-    try (RelayJar relay = RelayJar.readyWithAdmin(folder);
+    // It must drain until the browser has started.
+    try (RelayJar relay = RelayJar.readyWithAdmin(folder, "--drain-timeout=5m");
         TestPair pair = TestPair.open(relay.address())) {
       pair.exchange();
       relay.terminate();
