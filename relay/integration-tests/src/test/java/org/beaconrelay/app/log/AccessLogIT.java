@@ -138,6 +138,8 @@ final class AccessLogIT {
         call.get();
       }
     }
+    // The bridge learns of an end after the caller, and drains for only a second.
+    Patience.until(PATIENCE, "all have ended", () -> lines("closed").size() >= CONNECTIONS);
     bridge.terminate();
     assertThat(bridge.awaitExitCode()).isZero();
 

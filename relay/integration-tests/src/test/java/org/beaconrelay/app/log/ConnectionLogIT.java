@@ -14,6 +14,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -85,14 +86,25 @@ final class ConnectionLogIT {
 
   /// Waits for the records, and until a relay that just started has removed a partial line.
   private List<Map<String, String>> await(int count) {
+    List<Map<String, String>> lines = new ArrayList<>();
     Patience.until(
         PATIENCE,
         count + " whole records",
         () -> {
-          List<Map<String, String>> lines = parsedLines();
+          lines.clear();
+          lines.addAll(parsedLines());
           return lines.size() >= count && !lines.contains(Map.of());
         });
-    return records();
+    return lines; // another read could miss those of a file that is being rotated
+  }
+
+  /// A file that is being rotated looks empty for a moment, so this also waits for its removal.
+  private void awaitOnlyAnEmptyLog() {
+    Patience.until(
+        PATIENCE,
+        "only an empty log is left",
+        () ->
+            parsedLines().isEmpty() && Arrays.equals(folder.toFile().list(), new String[] {"log"}));
   }
 
   private static Map<String, String> ofRole(List<Map<String, String>> records, Role role) {
@@ -145,6 +157,8 @@ final class ConnectionLogIT {
         assertThat(pair.bridge().isAtEnd()).isTrue();
         send(pair.bridge(), pair.broker(), 12_345);
         assertThat(records()).as("the links are open").isEmpty();
+        Patience.until(
+            PATIENCE, "the log is open", () -> !relay.figures().filesOpenForWriting().isEmpty());
         assertThat(relay.figures().filesOpenForWriting()).containsExactly(log);
         pair.bridge().halfClose();
         assertThat(pair.broker().isAtEnd()).isTrue();
@@ -391,8 +405,7 @@ final class ConnectionLogIT {
     try (RelayJar relay = relay("--retention", "8s")) {
       TestPair.open(relay.address()).close();
       Patience.until(PATIENCE, "the records are there", () -> records().size() == 2);
-      Patience.until(PATIENCE, "the records are gone", () -> records().isEmpty());
-      assertThat(folder.toFile().list()).containsExactly("log");
+      awaitOnlyAnEmptyLog();
     }
   }
 
@@ -412,9 +425,14 @@ final class ConnectionLogIT {
       await(4);
       assertThat(folder.resolve("log.20200101T000000Z")).doesNotExist();
     }
+    try (Stream<Path> files = Files.list(folder)) {
+      for (Path file : files.toList()) {
+        Files.delete(file); // also a rotated one, if a full hour has passed
+      }
+    }
     Files.writeString(log, old + "\n");
     try (RelayJar relay = relay()) {
-      Patience.until(PATIENCE, "the old record is gone", () -> records().isEmpty());
+      awaitOnlyAnEmptyLog();
       assertThat(Outcome.of("retention", "--connection-log", log.toString()).out())
           .contains("kept      0 records in 1 file\n", "oldest    none\n");
       TestPair.open(relay.address()).close();
@@ -426,12 +444,18 @@ final class ConnectionLogIT {
 
   @Test
   void leavesTheLogOfAnotherRelayAlone() throws Exception {
-    try (RelayJar first = relay();
-        RelayJar second = relay()) {
-      TestPair.open(second.address()).close();
-      second.awaitErr("connection log: cannot be written: another relay writes to it");
+    try (RelayJar first = relay()) {
       TestPair.open(first.address()).close();
-      await(2);
+      await(2); // it has the lock now
+      try (RelayJar second = relay()) {
+        // Before the first link: a report of dropped records would hold this one back for a minute.
+        second.awaitErr("connection log: cannot be written: another relay writes to it");
+        TestPair.open(second.address()).close();
+        TestPair.open(first.address()).close();
+        await(4);
+        second.terminate();
+        assertThat(dropped(second.awaitEnd())).isEqualTo(2);
+      }
     }
   }
 
