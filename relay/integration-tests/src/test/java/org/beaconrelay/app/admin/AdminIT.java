@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
@@ -135,6 +136,8 @@ final class AdminIT {
             PATIENCE,
             "the rejected link is closed",
             () -> value(relay, "beacon_refusals_total{reason=\"malformed\"}") == 1);
+        Patience.until(
+            PATIENCE, "the first audit", () -> value(relay, "beacon_self_audits_total") > 0);
 
         Metrics metrics = metrics(relay);
         assertThat(metrics.get("beacon_ready")).isEqualTo(1);
@@ -158,7 +161,7 @@ final class AdminIT {
         assertThat(metrics.get("beacon_event_loop_delay_seconds_count")).isPositive();
         assertThat(metrics.get("beacon_self_audit_ok")).isEqualTo(1);
         assertThat(metrics.get("beacon_self_audit_failures_total")).isZero();
-        assertThat(metrics.get("beacon_self_audits_total")).isPositive();
+
         assertThat(metrics.get("process_open_fds")).isBetween(4.0, metrics.get("process_max_fds"));
         assertThat(metrics.get("process_resident_memory_bytes")).isGreaterThan(10 << 20);
       }
@@ -342,7 +345,7 @@ final class AdminIT {
   @Test
   void disclosesEveryOpenLinkWithEveryField() throws Exception {
     InfoHash infoHash = InfoHashes.random();
-    try (RelayJar relay = relay()) {
+    try (RelayJar relay = relay("--handshake-timeout", "5m")) {
       try (TestLink silent = TestLink.connect(relay.address());
           TestLink waiting = TestLink.announce(relay.address(), Role.BROKER, infoHash);
           TestPair pair = TestPair.open(relay.address())) {
@@ -480,14 +483,17 @@ final class AdminIT {
 
   @Test
   void reportsARefusedConnection() throws Exception {
-    int port;
-    try (RelayJar relay = relay()) {
-      port = relay.admin().getPort();
+    // A socket that does not listen refuses connections, and keeps other tests from its port.
+    try (Socket holder = new Socket()) {
+      holder.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      String admin = "127.0.0.1:" + holder.getLocalPort();
+
+      Outcome outcome = Outcome.of("disclose", "--admin", admin);
+
+      assertThat(outcome.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
+      assertThat(outcome.err())
+          .startsWith("beacon: cannot reach the admin port at " + admin + ": ");
     }
-    Outcome outcome = Outcome.of("disclose", "--admin", "127.0.0.1:" + port);
-    assertThat(outcome.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
-    assertThat(outcome.err())
-        .startsWith("beacon: cannot reach the admin port at 127.0.0.1:" + port + ": ");
   }
 
   @Test

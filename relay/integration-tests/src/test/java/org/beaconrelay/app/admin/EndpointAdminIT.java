@@ -96,6 +96,8 @@ final class EndpointAdminIT {
       awaitReadiness(broker, "ok");
       for (BeaconProcess endpoint : List.of(bridge, broker)) {
         assertThat(get(endpoint, "/livez").statusCode()).isEqualTo(200);
+        Patience.until(
+            PATIENCE, "a session", () -> status(endpoint).contains("sessions       1 open; "));
         assertThat(status(endpoint))
             .contains("relay          %s connected since ".formatted(relayAddress))
             .contains("relay tunnels  %s: ".formatted(relayAddress))
@@ -107,7 +109,10 @@ final class EndpointAdminIT {
           .startsWith("role           bridge, version ")
           .contains("service        web=127.0.0.1:%d conn".formatted(service.getLocalPort()));
       assertThat(get(bridge, "/").body()).startsWith("role           bridge, version ");
-      assertThat(status(bridge, "--json")).contains("\"waiting_links\": 4");
+      Patience.until(
+          PATIENCE,
+          "the pool is full again",
+          () -> status(bridge, "--json").contains("\"waiting_links\": 4"));
       assertThat(status(relay)).startsWith("role           relay, version ").contains("waiting");
 
       relay.kill();
