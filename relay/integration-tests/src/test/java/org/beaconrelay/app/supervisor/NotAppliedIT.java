@@ -191,11 +191,21 @@ final class NotAppliedIT {
     }
   }
 
+  /// Under nohup, a process ignores SIGHUP until `env` has reset that, so this waits for its
+  /// output.
+  private static Process startEndedBySighup() throws IOException {
+    Process process =
+        new ProcessBuilder("env", "--default-signal=HUP", "sh", "-c", "echo; exec sleep 300")
+            .start();
+    assertThat(process.getInputStream().read()).isEqualTo('\n');
+    return process;
+  }
+
   /// It has left the answer of another process in place, as after a rollback.
   @Test
   void aProcessOfAnEarlierVersionGetsItsSignal() throws Exception {
     Files.writeString(runtime.resolve("reload"), "1 0 7 a problem of another process\n");
-    Process earlier = new ProcessBuilder("env", "--default-signal=HUP", "sleep", "60").start();
+    Process earlier = startEndedBySighup();
     try {
       Outcome reload = reload(earlier.pid());
       assertThat(reload.exitCode()).isZero();
@@ -208,7 +218,7 @@ final class NotAppliedIT {
 
   @Test
   void aReloadFailsIfTheProcessEndsWithoutAnAnswer() throws Exception {
-    Process main = new ProcessBuilder("env", "--default-signal=HUP", "sleep", "60").start();
+    Process main = startEndedBySighup();
     try {
       Files.writeString(runtime.resolve("reload"), "1 %d 0 \n".formatted(main.pid()));
       Outcome reload = reload(main.pid());

@@ -74,8 +74,9 @@ final class ReloadIT {
     return endpoint;
   }
 
-  private static void reload(BeaconProcess process) throws Exception {
-    int before = changes(process);
+  /// @param before its changes before the files were written, because it also looks at them by
+  ///   itself
+  private static void reload(BeaconProcess process, int before) throws Exception {
     process.hangUp();
     Patience.until(PATIENCE, "it uses the new files", () -> changes(process) > before);
   }
@@ -94,15 +95,18 @@ final class ReloadIT {
             startEndpoint(List.of(), "broker", relay, "--listen", "127.0.0.1:0")) {
       requests.startThrough(broker.readyLine().address());
       for (int i = 0; i < RENEWALS; i++) {
+        int bridgeChanges = changes(bridge);
+        int brokerChanges = changes(broker);
+        int relayChanges = changes(relay);
         KeyedCertificate ofRelay = relayCertificate();
         Files.writeString(
             folder.resolve("relay-ca.pem"),
             Files.readString(folder.resolve("relay.pem")) + ofRelay.certificatePem());
         issueToEndpoints();
-        reload(bridge);
-        reload(broker);
+        reload(bridge, bridgeChanges);
+        reload(broker, brokerChanges);
         files.write("relay", ofRelay);
-        reload(relay);
+        reload(relay, relayChanges);
         int answered = requests.answered();
         Patience.until(PATIENCE, "more requests", () -> requests.answered() > answered + 200);
       }
