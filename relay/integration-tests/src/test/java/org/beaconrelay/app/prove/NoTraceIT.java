@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -17,6 +19,7 @@ import org.beaconrelay.app.fixtures.Programs;
 import org.beaconrelay.app.fixtures.Traffic;
 import org.beaconrelay.server.rendezvous.WaitingLink;
 import org.beaconrelay.testing.Needs;
+import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.TestLink;
 import org.beaconrelay.testing.Tools;
 import org.junit.jupiter.api.BeforeEach;
@@ -170,10 +173,14 @@ final class NoTraceIT {
     try (BeaconProcess relay = start(atHomeWith("-XX:-DisableAttachMechanism"), tls)) {
       Traffic traffic = traffic(relay, tls);
       int before = relay.figures().openKernelObjects();
+      long socketsBefore = sockets(relay);
       traffic.run(ROUNDS);
       try (TestLink _ = traffic.waiting()) {
         assertThat(classesOfLinks(relay)).contains(WaitingLink.class.getName());
       }
+      // The one more is where the JVM now listens for jcmd.
+      Patience.until(
+          Duration.ofMinutes(1), "all links are closed", () -> sockets(relay) <= socketsBefore + 1);
       relay.awaitDescriptors(before + TOLERATED_PIPE_DESCRIPTORS);
       assertThat(classesOfLinks(relay)).isEmpty();
       assertThat(threadNames(relay)).isNotEmpty();
@@ -183,6 +190,22 @@ final class NoTraceIT {
 
   /// Empty pipes stay in the pool, with two descriptors each.
   private static final int TOLERATED_PIPE_DESCRIPTORS = 64;
+
+  private static long sockets(BeaconProcess relay) {
+    try (Stream<Path> descriptors = Files.list(Path.of("/proc", pid(relay), "fd"))) {
+      return descriptors.filter(NoTraceIT::isSocket).count();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static boolean isSocket(Path descriptor) {
+    try {
+      return Files.readSymbolicLink(descriptor).toString().startsWith("socket:");
+    } catch (IOException _) {
+      return false; // closed since the listing
+    }
+  }
 
   /// The classes in [#OF_LINKS] that still have objects.
   private Set<String> classesOfLinks(BeaconProcess relay) throws Exception {
@@ -200,7 +223,11 @@ final class NoTraceIT {
     List<String> names = new ArrayList<>();
     try (Stream<Path> threads = Files.list(Path.of("/proc", pid(relay), "task"))) {
       for (Path thread : threads.toList()) {
-        names.add(Files.readString(thread.resolve("comm")).strip());
+        try {
+          names.add(Files.readString(thread.resolve("comm")).strip());
+        } catch (IOException _) {
+          // It has ended since the listing, as idle compiler and carrier threads do.
+        }
       }
     }
     return names;

@@ -83,8 +83,10 @@ final class RelayProcessIT {
         .contains("\nstop pairs-ended=1 pairs-reset=0 took=")
         .doesNotContainIgnoringCase(INFO_HASH.toHex())
         .doesNotContainIgnoringCase(OTHER_INFO_HASH.toHex());
+    // The lines before are older than the links. A limit or the relay's port can equal such a port.
+    String sinceReady = outcome.out().substring(outcome.out().indexOf("\ndrain "));
     assertThat(ports)
-        .allSatisfy(port -> assertThat(outcome.out()).doesNotContainPattern("\\b" + port + "\\b"));
+        .allSatisfy(port -> assertThat(sinceReady).doesNotContainPattern("\\b" + port + "\\b"));
   }
 
   private static void exchange(TestLink bridge, TestLink broker) throws IOException {

@@ -34,18 +34,21 @@ final class ReplicaBehindNatIT {
 
   @TempDir private Path folder;
   private ServerSocket nat;
+  private Thread accepting;
   private volatile InetSocketAddress mapped = PRIVATE;
 
   @BeforeEach
   void startNat() throws Exception {
     Replicas.issueCertificate(folder);
     nat = new ServerSocket(PUBLIC.getPort(), 0, PUBLIC.getAddress());
-    Thread.startVirtualThread(this::accept);
+    accepting = Thread.startVirtualThread(this::accept);
   }
 
+  /// The port is free only when the thread has left `accept`.
   @AfterEach
-  void stopNat() throws IOException {
+  void stopNat() throws IOException, InterruptedException {
     nat.close();
+    accepting.join();
   }
 
   @Test
@@ -76,7 +79,8 @@ final class ReplicaBehindNatIT {
     try (RelayJar _ = start(OTHER, PUBLIC, OTHER);
         RelayJar relay = start(PRIVATE, PUBLIC, OTHER)) {
       awaitAbsent(relay, 2);
-      nat.close();
+
+      stopNat();
       try (RelayJar _ = start(PUBLIC, PUBLIC, OTHER)) {
         awaitAbsent(relay, 3);
       }

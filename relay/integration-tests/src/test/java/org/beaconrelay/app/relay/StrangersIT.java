@@ -33,7 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class StrangersIT {
   private static final int CALLERS = 100;
-  private static final int TIMEOUT_MS = 10_000;
+  private static final int TIMEOUT_MS = 60_000;
+  private static final int MIN_REJECTIONS = 11;
 
   /// Slow enough that dozens of strangers connect during the test.
   private static final int CALL_EVERY_MS = 50;
@@ -51,19 +52,22 @@ final class StrangersIT {
       Announce withProof = broker.announce(Role.BRIDGE);
       try (Stranger knowsTheHash = new Stranger(() -> TestLink.announceTls(relay, withoutProof));
           Stranger isABroker = new Stranger(() -> broker.connectTls(relay, withProof))) {
-        for (int i = 0; i < CALLERS; i++) {
+        for (int i = 0;
+            i < CALLERS || hasFewAnswers(knowsTheHash) || hasFewAnswers(isABroker);
+            i++) {
           String question = "caller %d".formatted(i);
           assertThat(answerTo(question, way.address())).isEqualTo(question);
           TimeUnit.MILLISECONDS.sleep(CALL_EVERY_MS);
         }
-        assertThat(knowsTheHash.answers())
-            .hasSizeGreaterThan(10)
-            .containsOnly(RejectReason.PROOF_REQUIRED.name());
-        assertThat(isABroker.answers())
-            .hasSizeGreaterThan(10)
-            .containsOnly(RejectReason.PROOF_INVALID.name());
+        assertThat(knowsTheHash.answers()).containsOnly(RejectReason.PROOF_REQUIRED.name());
+
+        assertThat(isABroker.answers()).containsOnly(RejectReason.PROOF_INVALID.name());
       }
     }
+  }
+
+  private static boolean hasFewAnswers(Stranger stranger) {
+    return stranger.answers().size() < MIN_REJECTIONS;
   }
 
   /// The broker's certificate and key, used for both roles.

@@ -41,7 +41,10 @@ final class StandardOutputIT {
   /// As behind a log driver that hangs. The option causes a warning before the relay is ready.
   @Test
   void aLogThatNobodyReadsDoesNotStopAService() throws Exception {
-    String full = "mkfifo log; exec 8<>log; head -c 65536 /dev/zero >&8; exec \"$@\" 2>&8";
+    // dd stops when the pipe is full. Its size depends on the page size and on the user's other
+    // pipes.
+    String full =
+        "mkfifo log; exec 8<>log; dd if=/dev/zero of=log oflag=nonblock; exec \"$@\" 2>&8";
     List<String> launcher = List.of("bash", "-c", "cd '%s'; %s".formatted(folder, full), "bash");
     try (RelayJar relay = RelayJar.readyBy(launcher, folder, "--data-path", "copy")) {
       relay.terminate();
