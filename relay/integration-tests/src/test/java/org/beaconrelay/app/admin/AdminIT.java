@@ -44,7 +44,9 @@ import org.beaconrelay.testing.TestLink;
 import org.beaconrelay.testing.TestPair;
 import org.beaconrelay.testing.Tools;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -59,8 +61,21 @@ final class AdminIT {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final Pattern LABEL = Pattern.compile("[{,]([a-z_]+)=");
 
+  /// Has outer TLS and never gets a link. Tests that only read share it, to save its start.
+  private static RelayJar idle;
+
   @TempDir private Path folder;
   private final HttpClient client = HttpClient.newHttpClient();
+
+  @BeforeAll
+  static void startIdleRelay(@TempDir Path shared) throws IOException {
+    idle = RelayJar.readyWithTls(shared, "--admin", "127.0.0.1:0");
+  }
+
+  @AfterAll
+  static void stopIdleRelay() {
+    idle.close();
+  }
 
   @AfterEach
   void closeClient() {
@@ -104,16 +119,14 @@ final class AdminIT {
 
   @Test
   void hasEveryMetricAndNoOther() throws Exception {
-    try (RelayJar relay = RelayJar.readyWithTls(folder, "--admin", "127.0.0.1:0")) {
-      Map<String, String> expected =
-          Stream.<Metric<?>>concat(ProcessMetrics.ALL.stream(), RelayMetrics.ALL.stream())
-              .collect(
-                  Collectors.toMap(
-                      Metric::key, metric -> metric.type().name().toLowerCase(Locale.ROOT)));
-      assertThat(metrics(relay).types()).isEqualTo(expected);
-      assertThat(get(relay, "/metrics").headers().firstValue("Content-Type"))
-          .hasValue("text/plain; version=0.0.4; charset=utf-8");
-    }
+    Map<String, String> expected =
+        Stream.<Metric<?>>concat(ProcessMetrics.ALL.stream(), RelayMetrics.ALL.stream())
+            .collect(
+                Collectors.toMap(
+                    Metric::key, metric -> metric.type().name().toLowerCase(Locale.ROOT)));
+    assertThat(metrics(idle).types()).isEqualTo(expected);
+    assertThat(get(idle, "/metrics").headers().firstValue("Content-Type"))
+        .hasValue("text/plain; version=0.0.4; charset=utf-8");
   }
 
   @Test
@@ -333,10 +346,15 @@ final class AdminIT {
 
   // ---- disclosure
 
-  private Outcome disclose(RelayJar relay, String... options) throws Exception {
+  private static Outcome disclose(RelayJar relay, String... options) {
     List<String> arguments =
         new ArrayList<>(List.of("disclose", "--admin", relay.admin().getAuthority()));
     arguments.addAll(List.of(options));
+    return Outcome.of(arguments.toArray(String[]::new));
+  }
+
+  private Outcome discloseInAProcess(RelayJar relay) throws Exception {
+    List<String> arguments = List.of("disclose", "--admin", relay.admin().getAuthority());
     try (BeaconProcess process = BeaconProcess.start(List.of(), folder, arguments)) {
       return process.awaitEnd();
     }
@@ -384,7 +402,7 @@ final class AdminIT {
         assertThat(bridge.get("pair_id")).hasSize(16).isEqualTo(broker.get("pair_id"));
         assertThat(ofSource(links, text(waiting))).containsEntry("info_hash", infoHash.toHex());
 
-        Outcome table = disclose(relay);
+        Outcome table = discloseInAProcess(relay);
         assertThat(table.exitCode()).isEqualTo(ExitCode.OK);
         assertThat(table.out())
             .contains(": 4 links open: 2 of pairs, 1 waiting, 1 others\n")
@@ -395,7 +413,7 @@ final class AdminIT {
       Patience.until(
           PATIENCE, "no link is open", () -> !body(relay, "/disclose").contains("pair_id"));
       assertThat(disclose(relay, "--json").out())
-          .matches("\\{\"at\":\"[^\"]*\",\"links\":\\[\n],\"unwritten_records\":0}");
+          .matches("\\{\"at\":\"[^\"]*\",\"links\":\\[\n],\"unwritten_records\":0}\n");
       assertThat(disclose(relay).out()).contains(": 0 links open: ");
     }
   }
@@ -422,7 +440,7 @@ final class AdminIT {
     Path log = folder.resolve("fifo");
     Programs.run(folder, Tools.find("mkfifo"), "-m", "600", log.toString());
     try (RelayJar relay = relay("--connection-log", log.toString())) {
-      assertThat(disclose(relay).out()).endsWith("\nIt keeps nothing about closed ones.");
+      assertThat(disclose(relay).out()).endsWith("\nIt keeps nothing about closed ones.\n");
       TestPair.open(relay.address()).close();
       awaitUnwritten(relay, 2);
       assertThat(disclose(relay).out())
@@ -447,19 +465,16 @@ final class AdminIT {
 
   @Test
   void explainsItsConfiguration() throws Exception {
-    try (RelayJar relay =
-        RelayJar.readyWithTls(folder, "--admin", "127.0.0.1:0", "--drain-timeout", "1s")) {
-      Outcome outcome = disclose(relay, "--explain");
-      assertThat(outcome.err()).isEmpty();
-      assertThat(outcome.out())
-          .contains(
-              "| source and destination IP address and port | TCP socket metadata | while a link")
-          .contains("Links are not logged")
-          .contains("never enters the memory of this process")
-          .containsPattern("relay binary \\| `[0-9a-f]{64}`");
-      String sha256 = relay.readyLine().certificateSha256();
-      assertThat(outcome.out()).contains("(self-signed) | `" + sha256 + "` | `openssl s_client");
-    }
+    Outcome outcome = disclose(idle, "--explain");
+    assertThat(outcome.err()).isEmpty();
+    assertThat(outcome.out())
+        .contains(
+            "| source and destination IP address and port | TCP socket metadata | while a link")
+        .contains("Links are not logged")
+        .contains("never enters the memory of this process")
+        .containsPattern("relay binary \\| `[0-9a-f]{64}`");
+    String sha256 = idle.readyLine().certificateSha256();
+    assertThat(outcome.out()).contains("(self-signed) | `" + sha256 + "` | `openssl s_client");
   }
 
   @Test
@@ -523,13 +538,11 @@ final class AdminIT {
 
   @Test
   void reportsThatOutputCannotBeWritten() throws Exception {
-    try (RelayJar relay = relay()) {
-      String admin = relay.admin().getAuthority();
-      for (String option : List.of("--json", "--explain")) {
-        Outcome outcome = Outcome.onFullDisk("disclose", "--admin", admin, option);
-        assertThat(outcome.err()).isEqualTo("beacon: standard output: could not be written\n");
-        assertThat(outcome.exitCode()).isEqualTo(ExitCode.FAILURE);
-      }
+    String admin = idle.admin().getAuthority();
+    for (String option : List.of("--json", "--explain")) {
+      Outcome outcome = Outcome.onFullDisk("disclose", "--admin", admin, option);
+      assertThat(outcome.err()).isEqualTo("beacon: standard output: could not be written\n");
+      assertThat(outcome.exitCode()).isEqualTo(ExitCode.FAILURE);
     }
   }
 
@@ -544,18 +557,16 @@ final class AdminIT {
 
   @Test
   void reportsAPortInUse() throws Exception {
-    try (RelayJar first = relay()) {
-      String taken = first.admin().getAuthority();
-      try (RelayJar second = RelayJar.start(folder, "--listen", "127.0.0.1:0", "--admin", taken)) {
-        Outcome outcome = second.awaitEnd();
-        assertThat(outcome.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
-        assertThat(outcome.err())
-            .isEqualToIgnoringNewLines(
-                "beacon: cannot listen on %s for the admin port: Address already in use. Choose"
-                        .formatted(taken)
-                    + " another address with --admin, or --admin off");
-        assertThat(outcome.out()).doesNotContain("ready");
-      }
+    String taken = idle.admin().getAuthority();
+    try (RelayJar second = RelayJar.start(folder, "--listen", "127.0.0.1:0", "--admin", taken)) {
+      Outcome outcome = second.awaitEnd();
+      assertThat(outcome.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
+      assertThat(outcome.err())
+          .isEqualToIgnoringNewLines(
+              "beacon: cannot listen on %s for the admin port: Address already in use. Choose"
+                      .formatted(taken)
+                  + " another address with --admin, or --admin off");
+      assertThat(outcome.out()).doesNotContain("ready");
     }
   }
 
@@ -566,10 +577,8 @@ final class AdminIT {
       assertThat(relay.readyLine().text()).doesNotContain("admin");
       assertThat(listeningPorts(relay)).containsExactly(relay.address().getPort());
     }
-    try (RelayJar relay = RelayJar.readyWithAdmin(folder)) {
-      assertThat(listeningPorts(relay))
-          .containsExactlyInAnyOrder(relay.address().getPort(), relay.admin().getPort());
-    }
+    assertThat(listeningPorts(idle))
+        .containsExactlyInAnyOrder(idle.address().getPort(), idle.admin().getPort());
   }
 
   private List<Integer> listeningPorts(RelayJar relay) throws Exception {
