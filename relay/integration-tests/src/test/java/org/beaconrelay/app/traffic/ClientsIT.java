@@ -28,7 +28,9 @@ import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.StablePorts;
 import org.beaconrelay.testing.Tools;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,10 +45,25 @@ final class ClientsIT {
   private static final String NAME = "store.example.com";
   private static final int GSS_REQUEST = 80_877_104;
 
+  /// Each test has its own service at this port, so all can share relay, bridge and broker.
+  private static final int SERVICE_PORT = StablePorts.next();
+
+  private static ThroughRelay way;
+
   @TempDir private Path folder;
 
   private KeyedCertificate certificate;
   private @Nullable Process server;
+
+  @BeforeAll
+  static void startBeacon(@TempDir Path shared) throws Exception {
+    way = ThroughRelay.to(SERVICE_PORT, shared);
+  }
+
+  @AfterAll
+  static void stopBeacon() {
+    way.close();
+  }
 
   @BeforeEach
   void makeCertificate() throws Exception {
@@ -69,10 +86,7 @@ final class ClientsIT {
   }
 
   /// A web server with two sites, of which one redirects to an absolute address.
-  ///
-  /// @return its port
-  private int startNginx() throws Exception {
-    int port = StablePorts.next();
+  private void startNginx() throws Exception {
     Files.writeString(
         folder.resolve("nginx.conf"),
         """
@@ -102,11 +116,11 @@ final class ClientsIT {
           }
         }
         """
-            .formatted(port, port, NAME));
+            .formatted(SERVICE_PORT, SERVICE_PORT, NAME));
     server =
         Programs.startServer(
             folder,
-            port,
+            SERVICE_PORT,
             Tools.find("nginx"),
             "-p",
             folder + "/",
@@ -114,7 +128,6 @@ final class ClientsIT {
             "nginx.conf",
             "-e",
             "stderr");
-    return port;
   }
 
   // ---- HTTP
@@ -122,26 +135,24 @@ final class ClientsIT {
   @Test
   @Needs({"curl", "nginx"})
   void curlConnectsToTheBrokerAndAsksForTheService() throws Exception {
-    int service = startNginx();
-    try (ThroughRelay way = ThroughRelay.to(service, folder)) {
-      int port = way.address().getPort();
-      String to = NAME + ":443:127.0.0.1:" + port;
-      String[] curl = {"curl", "-sSfL", "--cacert", "store.pem"};
-      assertThat(run(with(curl, "--connect-to", to, "https://" + NAME + "/old")))
-          .as("also after a redirect")
-          .isEqualTo("open sesame");
-      assertThat(
-              run(
-                  with(
-                      curl,
-                      "--resolve",
-                      "%s:%d:127.0.0.1".formatted(NAME, port),
-                      "https://%s:%d/old".formatted(NAME, port))))
-          .isEqualTo("open sesame");
-      assertThatThrownBy(() -> run(with(curl, "https://127.0.0.1:" + port + "/secret")))
-          .as("without a recipe")
-          .hasMessageContaining("curl: (60)");
-    }
+    startNginx();
+    int port = way.address().getPort();
+    String to = NAME + ":443:127.0.0.1:" + port;
+    String[] curl = {"curl", "-sSfL", "--cacert", "store.pem"};
+    assertThat(run(with(curl, "--connect-to", to, "https://" + NAME + "/old")))
+        .as("also after a redirect")
+        .isEqualTo("open sesame");
+    assertThat(
+            run(
+                with(
+                    curl,
+                    "--resolve",
+                    "%s:%d:127.0.0.1".formatted(NAME, port),
+                    "https://%s:%d/old".formatted(NAME, port))))
+        .isEqualTo("open sesame");
+    assertThatThrownBy(() -> run(with(curl, "https://127.0.0.1:" + port + "/secret")))
+        .as("without a recipe")
+        .hasMessageContaining("curl: (60)");
   }
 
   private static String[] with(String[] command, String... more) {
@@ -153,7 +164,7 @@ final class ClientsIT {
   @Test
   @Needs("nginx")
   void javaReadsNamesFromAHostsFile() throws Exception {
-    int service = startNginx();
+    startNginx();
     KeyStore trusted = KeyStore.getInstance("PKCS12");
     trusted.load(null, null);
     trusted.setCertificateEntry("store", certificate.certificate());
@@ -176,18 +187,16 @@ final class ClientsIT {
           IO.print(response.body());
         }
         """);
-    try (ThroughRelay way = ThroughRelay.to(service, folder)) {
-      assertThat(
-              Programs.run(
-                  folder,
-                  Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                  "-Djdk.net.hosts.file=hosts",
-                  "-Djavax.net.ssl.trustStore=store.p12",
-                  "-Djavax.net.ssl.trustStorePassword=changeit",
-                  "Get.java",
-                  "https://%s:%d/secret".formatted(NAME, way.address().getPort())))
-          .isEqualTo("open sesame");
-    }
+    assertThat(
+            Programs.run(
+                folder,
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Djdk.net.hosts.file=hosts",
+                "-Djavax.net.ssl.trustStore=store.p12",
+                "-Djavax.net.ssl.trustStorePassword=changeit",
+                "Get.java",
+                "https://%s:%d/secret".formatted(NAME, way.address().getPort())))
+        .isEqualTo("open sesame");
   }
 
   // ---- PostgreSQL
@@ -222,8 +231,8 @@ final class ClientsIT {
   @Test
   @Needs("psql")
   void psqlVerifiesTheNameOfTheService() throws Exception {
-    try (ServerSocket service = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
-        ThroughRelay way = ThroughRelay.to(service.getLocalPort(), folder)) {
+    try (ServerSocket service =
+        new ServerSocket(SERVICE_PORT, 5, InetAddress.getLoopbackAddress())) {
       FutureTask<Void> serving =
           new FutureTask<>(
               () -> {
@@ -249,7 +258,7 @@ final class ClientsIT {
   @Needs("vault")
   void vaultChecksTheNameOfItsVariable() throws Exception {
     String vault = Tools.find("vault");
-    int service = StablePorts.next();
+
     Files.writeString(
         folder.resolve("vault.hcl"),
         """
@@ -262,21 +271,19 @@ final class ClientsIT {
           tls_key_file = "store.key"
         }
         """
-            .formatted(NAME, service, service));
-    server = Programs.startServer(folder, service, vault, "server", "-config", "vault.hcl");
-    try (ThroughRelay way = ThroughRelay.to(service, folder)) {
-      assertThat(
-              run(
-                  "env",
-                  "VAULT_ADDR=https://127.0.0.1:" + way.address().getPort(),
-                  "VAULT_TLS_SERVER_NAME=" + NAME,
-                  "VAULT_CACERT=store.pem",
-                  vault,
-                  "operator",
-                  "init",
-                  "-key-shares=1",
-                  "-key-threshold=1"))
-          .contains("Initial Root Token");
-    }
+            .formatted(NAME, SERVICE_PORT, SERVICE_PORT));
+    server = Programs.startServer(folder, SERVICE_PORT, vault, "server", "-config", "vault.hcl");
+    assertThat(
+            run(
+                "env",
+                "VAULT_ADDR=https://127.0.0.1:" + way.address().getPort(),
+                "VAULT_TLS_SERVER_NAME=" + NAME,
+                "VAULT_CACERT=store.pem",
+                vault,
+                "operator",
+                "init",
+                "-key-shares=1",
+                "-key-threshold=1"))
+        .contains("Initial Root Token");
   }
 }
