@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -308,7 +308,7 @@ final class BridgeBrokerIT {
 
   @Test
   void aTruncatedLinkIsNotAnEndOfStream() throws Exception {
-    assumeThat(versions.share()).as("the connection waits for another relay").isFalse();
+    assumeFalse(versions.share(), "the connection waits for another relay");
     BlockingQueue<Socket> atService = new LinkedBlockingQueue<>();
     try (RelayFixture relay = RelayFixture.start(true);
         TestServer service = TestServer.handingOver(atService);

@@ -23,6 +23,7 @@ import org.beaconrelay.endpoint.dial.Replica;
 import org.beaconrelay.endpoint.net.HostPort;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.Role;
+import org.beaconrelay.testing.HostNames;
 import org.beaconrelay.testing.InfoHashes;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.Seeded;
@@ -175,7 +176,7 @@ final class RecoveryIT {
     try (RelayFixture relay = RelayFixture.start(true);
         TestServer service = TestServer.start(TestServer::echo)) {
       List<HostPort> relays =
-          List.of(dead.address(), new HostPort("no-such-host.invalid", 443), relay.address());
+          List.of(dead.address(), new HostPort(HostNames.UNKNOWN, 443), relay.address());
       try (EndpointFixture rig =
           EndpointFixture.of(
               EndpointFixture.bridge(relays, relay.trust(), service.address(), 2),
@@ -183,7 +184,7 @@ final class RecoveryIT {
         rig.bridgeSaid.awaitReady();
         assertCarries(rig);
         assertCarries(rig);
-        String unknown = "relay no-such-host.invalid:443: no such host";
+        String unknown = "relay %s:443: no such host".formatted(HostNames.UNKNOWN);
         rig.bridgeSaid.awaitProblem(unknown);
         rig.brokerSaid.awaitProblem(unknown);
       }

@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
 import org.beaconrelay.cluster.ClusterSettings.MemberName;
+import org.beaconrelay.testing.HostNames;
 import org.beaconrelay.testing.StablePorts;
 import org.junit.jupiter.api.Test;
 
@@ -52,8 +53,7 @@ final class ReplicaCheckTest {
 
   @Test
   void reportsAnUnknownHost() {
-    // A label of more than 63 characters cannot be put into a query, so no name server is asked.
-    assertThat(check("a".repeat(64) + ".invalid", 7800))
+    assertThat(check(HostNames.UNKNOWN, 7800))
         .singleElement()
         .extracting(Finding::toString)
         .asString()

@@ -37,6 +37,7 @@ import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.server.Addresses;
+import org.beaconrelay.testing.HostNames;
 import org.beaconrelay.testing.InfoHashes;
 import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.Patience;
@@ -513,10 +514,11 @@ final class AdminIT {
 
   @Test
   void reportsAnUnknownHost() {
-    Outcome outcome = Outcome.of("disclose", "--admin", "no-such-host.invalid:9443");
+    Outcome outcome = Outcome.of("disclose", "--admin", HostNames.UNKNOWN + ":9443");
     assertThat(outcome.err())
         .startsWith(
-            "beacon: cannot reach the admin port at no-such-host.invalid:9443: unknown host. ");
+            "beacon: cannot reach the admin port at %s:9443: unknown host. "
+                .formatted(HostNames.UNKNOWN));
     assertThat(outcome.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
   }
 

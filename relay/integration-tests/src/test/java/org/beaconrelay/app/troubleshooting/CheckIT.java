@@ -62,6 +62,7 @@ import org.beaconrelay.protocol.Announce;
 import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.Role;
+import org.beaconrelay.testing.HostNames;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.StablePorts;
 import org.beaconrelay.testing.TestCertificates;
@@ -246,7 +247,7 @@ final class CheckIT {
   @Test
   void name() throws Exception {
     // A label of more than 63 characters cannot be put into a query.
-    check(invitation, "--relay=%s.invalid:443".formatted("a".repeat(64)))
+    check(invitation, "--relay=%s:443".formatted(HostNames.UNKNOWN))
         .assertFails(UNAVAILABLE, "name", "no such host", "--relay");
   }
 

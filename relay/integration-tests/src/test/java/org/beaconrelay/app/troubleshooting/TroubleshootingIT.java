@@ -23,6 +23,7 @@ import org.beaconrelay.app.fixtures.LoopbackServer;
 import org.beaconrelay.app.fixtures.ProjectFiles;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.protocol.Role;
+import org.beaconrelay.testing.HostNames;
 import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.StandInStore;
 import org.beaconrelay.testing.TestCertificates;
@@ -143,7 +144,7 @@ final class TroubleshootingIT {
             TroubleshootingIT::damageIdentity,
             TroubleshootingIT::restoreIdentity),
         // A label of more than 63 characters cannot be put into a query.
-        option(way, "name", BRIDGE, "relay", "a".repeat(64) + ".invalid:443", "DNS"),
+        option(way, "name", BRIDGE, "relay", HostNames.UNKNOWN + ":443", "DNS"),
         option(way, "proxy", BROKER, "proxy", "http://" + unusedAddress(), "--proxy"),
         new Fault(
             way, "tcp", both, "the relay runs", () -> site.stop(RELAY), () -> site.restart(RELAY)),
