@@ -13,10 +13,6 @@
   <name>Beacon Relay: micro-benchmarks</name>
 
   <dependencies>
-    <dependency>
-      <groupId>org.beaconrelay</groupId>
-      <artifactId>beacon-server</artifactId>
-    </dependency>
     <!-- Provided: bench/run has beacon.jar and its libraries on the class path. -->
     <dependency>
       <groupId>org.beaconrelay</groupId>
@@ -61,13 +57,8 @@
                 <filter>
                   <artifact>*:*</artifact>
                   <excludes>
-                    <exclude>module-info.class</exclude>
-                    <exclude>META-INF/versions/*/module-info.class</exclude>
                     <exclude>META-INF/MANIFEST.MF</exclude>
-                    <exclude>META-INF/io.netty.versions.properties</exclude>
                     <exclude>META-INF/maven/**</exclude>
-                    <exclude>META-INF/*.SF</exclude>
-                    <exclude>META-INF/*.RSA</exclude>
                   </excludes>
                 </filter>
               </filters>
