@@ -246,7 +246,6 @@ final class CheckIT {
 
   @Test
   void name() throws Exception {
-    // A label of more than 63 characters cannot be put into a query.
     check(invitation, "--relay=%s:443".formatted(HostNames.UNKNOWN))
         .assertFails(UNAVAILABLE, "name", "no such host", "--relay");
   }

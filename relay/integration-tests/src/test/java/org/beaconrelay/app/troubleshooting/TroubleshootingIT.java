@@ -143,7 +143,6 @@ final class TroubleshootingIT {
             "backup",
             TroubleshootingIT::damageIdentity,
             TroubleshootingIT::restoreIdentity),
-        // A label of more than 63 characters cannot be put into a query.
         option(way, "name", BRIDGE, "relay", HostNames.UNKNOWN + ":443", "DNS"),
         option(way, "proxy", BROKER, "proxy", "http://" + unusedAddress(), "--proxy"),
         new Fault(
