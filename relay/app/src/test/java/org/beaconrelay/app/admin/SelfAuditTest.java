@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.concurrent.TimeoutException;
+import org.beaconrelay.app.fixtures.CapturedLog;
 import org.beaconrelay.server.Census;
 import org.beaconrelay.server.ShardStatus;
 import org.jspecify.annotations.Nullable;
