@@ -483,6 +483,10 @@
         <test.casesPercent>25</test.casesPercent>
         <cyclonedx.skip>false</cyclonedx.skip>
       </properties>
+    </profile>
+    <!-- The checkers of Java code. .ci/lint runs them beside the second tier. -->
+    <profile>
+      <id>lint</id>
       <build>
         <pluginManagement>
           <plugins>
@@ -579,7 +583,11 @@
     <profile>
       <id>system</id>
       <properties>
-        <groups>system,long</groups>
+        <!-- The tags of a part: see .ci/run. -->
+        <part>any()</part>
+        <groups>(system | long) &amp; (${part})</groups>
+        <test.isBrief>false</test.isBrief>
+        <unit.forks>2</unit.forks>
         <io_uring.skip>false</io_uring.skip>
         <cyclonedx.skip>false</cyclonedx.skip>
         <excludedGroups/>

@@ -11,8 +11,13 @@ jobs:
     permissions:
       contents: read
 
+  system:
+    uses: ./.github/workflows/system.yml
+    permissions:
+      contents: read
+
   build:
-    needs: test
+    needs: [test, system]
     strategy:
       matrix:
         # Each architecture on a machine of its own, because a class-data archive is made by the runtime that uses it.

@@ -6,9 +6,9 @@ on:
   pull_request:
   workflow_call:
     inputs:
-      system:
-        description: Run the third tier, which needs x86_64, in place of the second.
-        type: boolean
+      part:
+        description: A part of the third tier, which needs x86_64, to run in place of the second tier.
+        type: string
 permissions: {}
 
 jobs:
@@ -16,9 +16,9 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        runner: ${{ fromJSON(inputs.system && '["ubuntu-24.04"]' || '["ubuntu-24.04", "ubuntu-24.04-arm"]') }}
+        runner: ${{ fromJSON(inputs.part && '["ubuntu-24.04"]' || '["ubuntu-24.04", "ubuntu-24.04-arm"]') }}
     runs-on: ${{ matrix.runner }}
-    timeout-minutes: ${{ inputs.system && 300 || 60 }}
+    timeout-minutes: ${{ inputs.part && 90 || 60 }}
     permissions:
       contents: read
     container:
@@ -38,4 +38,6 @@ jobs:
           distribution: temurin
           java-version: 25
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
-      - run: git config --global --add safe.directory "$PWD" && .ci/run ${{ inputs.system && 'system' || '' }}
+      - run: git config --global --add safe.directory "$PWD" && .ci/run ${PART:+system "$PART"}
+        env:
+          PART: ${{ inputs.part }}

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
     value = {"podman", "runc", "iptables", "catatonit", "python3", "curl"},
     root = true)
 @Tag("system")
+@Tag("containers")
 final class ImageIT {
   private static final String FILE = "http://127.0.0.1:9002/file";
 

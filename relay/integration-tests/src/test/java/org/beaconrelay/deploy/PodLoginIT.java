@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// The logins of the guide for Kubernetes, with the commands of its page.
 @Tag("system")
+@Tag("containers")
 final class PodLoginIT {
   /// The JWT login works although the store cannot reach the cluster. The Kubernetes login does
   /// not.

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// `deploy/push`, which the release workflow calls, against a registry on loopback.
 @Tag("system")
+@Tag("containers")
 final class RegistryIT {
   @Test
   @Timeout(Release.TIMEOUT_S + 240) // the script bounds itself

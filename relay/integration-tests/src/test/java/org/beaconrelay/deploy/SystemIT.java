@@ -33,6 +33,7 @@ final class SystemIT {
       value = {"mmdebstrap", "systemd-nspawn"},
       root = true)
   @Tag("system")
+  @Tag("units")
   void unitsWorkInDebian() throws Exception {
     check("boot/run", Release.make().debianPackage());
   }
@@ -46,6 +47,7 @@ final class SystemIT {
       value = {"mmdebstrap", "systemd-nspawn"},
       root = true)
   @Tag("system")
+  @Tag("units")
   void unitsSurviveAnOperator(String suite) throws Exception {
     String deb = Release.make().debianPackage().toString();
     Run run =
@@ -68,6 +70,7 @@ final class SystemIT {
       value = {"mmdebstrap", "systemd-nspawn", "ip", "nsenter", "openssl", "vault"},
       root = true)
   @Tag("system")
+  @Tag("guide")
   void theGuideAndTheProceduresWorkInDebian() throws Exception {
     check("guide/run", Release.make().debianPackage());
   }
@@ -76,6 +79,7 @@ final class SystemIT {
   @Test
   @Needs(value = "mmdebstrap", root = true)
   @Tag("system")
+  @Tag("units")
   void archiveWorksInAMinimalDebian() throws Exception {
     check("boot/minimal", Release.make().archive());
   }
@@ -98,6 +102,7 @@ final class SystemIT {
       },
       root = true)
   @Tag("system")
+  @Tag("containers")
   void chartsWorkInKubernetes() throws Exception {
     check("cluster/run", Release.make().image());
   }
@@ -110,6 +115,7 @@ final class SystemIT {
       value = {"containerd", "podman", "kubelet", "helm", "vault", "jq"},
       root = true)
   @Tag("system")
+  @Tag("containers")
   void theGuideWorksInKubernetes() throws Exception {
     check("cluster/run", Release.make().image(), "join");
   }

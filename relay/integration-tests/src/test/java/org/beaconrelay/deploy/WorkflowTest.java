@@ -2,11 +2,14 @@ package org.beaconrelay.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -36,13 +39,26 @@ final class WorkflowTest {
     assertThat(image("release.yml", "build")).isEqualTo(image("test.yml", "test"));
   }
 
+  @Test
+  void aReleaseWaitsForEachPartOfEachTier() throws IOException {
+    assertThat(job("release.yml", "build").get("needs")).hasToString("[\"test\",\"system\"]");
+    JsonObject matrix =
+        job("system.yml", "system").getAsJsonObject("strategy").getAsJsonObject("matrix");
+    String parts =
+        matrix.getAsJsonArray("part").asList().stream()
+            .map(JsonElement::getAsString)
+            .collect(Collectors.joining(" "));
+    assertThat(lines(Release.PROJECT.resolve(".ci/run"))).contains("parts=(" + parts + ")");
+  }
+
   private static String image(String workflow, String job) throws IOException {
+    return job(workflow, job).getAsJsonObject("container").get("image").getAsString();
+  }
+
+  private static JsonObject job(String workflow, String job) throws IOException {
     return Yaml.read(Files.readString(Release.PROJECT.resolve(".github/workflows/" + workflow)))
         .getAsJsonObject("jobs")
-        .getAsJsonObject(job)
-        .getAsJsonObject("container")
-        .get("image")
-        .getAsString();
+        .getAsJsonObject(job);
   }
 
   private static Stream<String> lines(Path file) {

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Short runs of the tools that are scripts. Only the quickest are in the second tier.
 @Needs("python3")
+@Tag("measurements")
 final class PythonToolsIT {
   private static final Path PERF = ProjectFiles.root().resolve("perf");
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Every contender, with each kind of load.
 @Tag("slow")
+@Tag("measurements")
 final class CompareIT {
   private static final Path PEERS = ProjectFiles.root().resolve("perf/peers");
   private static final Map<String, String> BRIEFLY = Map.of("warmup", "0.5s", "duration", "1s");

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// In a process of its own, because a calibration takes cores and leaves brokers running.
 @Tag("system")
+@Tag("measurements")
 final class CalibrationIT {
   @Test
   @Timeout(value = 15, unit = TimeUnit.MINUTES)
