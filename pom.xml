@@ -55,7 +55,11 @@
     <excludedGroups>slow,tools,system</excludedGroups>
     <!-- Only packages need the list of libraries. -->
     <cyclonedx.skip>true</cyclonedx.skip>
+    <!-- With more than one, a further JVM first lists the tests. That pays only for large modules. -->
+    <unit.forks>1</unit.forks>
     <it.forks>2</it.forks>
+    <!-- Without two lines for each class, a failure is on the last screen. -->
+    <test.isBrief>true</test.isBrief>
     <!-- A fixed order, in which the longest classes of a module start early. -->
     <it.order>reversealphabetical</it.order>
     <io_uring.skip>true</io_uring.skip>
@@ -66,8 +70,9 @@
     <unit.compiler>-XX:TieredStopAtLevel=1</unit.compiler>
     <it.compiler>-XX:TieredStopAtLevel=1</it.compiler>
     <!-- Native access as in the manifest of the packaged relay; assertions as everywhere in tests; and
-      the list of virtual threads opened, of which none may outlive its test. -->
-    <test.jvmArgs>-ea -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED -Dcom.sun.net.ssl.requireCloseNotify=true --add-opens=java.base/jdk.internal.vm=ALL-UNNAMED</test.jvmArgs>
+      the list of virtual threads opened, of which none may outlive its test. SLF4J comes with a library
+      of the tests, and needs no provider. -->
+    <test.jvmArgs>-ea -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED -Dcom.sun.net.ssl.requireCloseNotify=true --add-opens=java.base/jdk.internal.vm=ALL-UNNAMED -Dslf4j.internal.verbosity=ERROR</test.jvmArgs>
     <test.moduleArgs/>
     <!-- JaCoCo sets it during a build with the profile coverage, so argLine reads it late. -->
     <coverage.agent/>
@@ -357,7 +362,10 @@
               <!-- As the launcher sets it: see native-config/find-java. -->
               <LC_ALL>C.UTF-8</LC_ALL>
             </environmentVariables>
-            <forkCount>2</forkCount>
+            <forkCount>${unit.forks}</forkCount>
+            <statelessTestsetInfoReporter>
+              <disable>${test.isBrief}</disable>
+            </statelessTestsetInfoReporter>
             <forkedProcessTimeoutInSeconds>${unit.timeoutS}</forkedProcessTimeoutInSeconds>
             <systemPropertyVariables>
               <beacon.cases.percent>${test.casesPercent}</beacon.cases.percent>
@@ -381,6 +389,9 @@
               <LC_ALL>C.UTF-8</LC_ALL>
             </environmentVariables>
             <forkCount>${it.forks}</forkCount>
+            <statelessTestsetInfoReporter>
+              <disable>${test.isBrief}</disable>
+            </statelessTestsetInfoReporter>
             <runOrder>${it.order}</runOrder>
             <forkedProcessTimeoutInSeconds>${it.timeoutS}</forkedProcessTimeoutInSeconds>
             <systemPropertyVariables>
@@ -404,7 +415,9 @@
     </pluginManagement>
 
     <plugins>
-      <!-- Maven itself may run on an older Java: whatever compiles and tests is a JDK 25 found here. -->
+      <!-- Maven itself may run on an older Java: whatever compiles and tests is a JDK 25 found here.
+        This goal is not marked as thread-safe, because it writes a cache of the JDKs. It does so for this project,
+        before any other has begun. So .mvn/jvm.config turns that warning off. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
@@ -476,6 +489,8 @@
       <id>ci</id>
       <properties>
         <excludedGroups>system</excludedGroups>
+        <test.isBrief>false</test.isBrief>
+        <unit.forks>2</unit.forks>
         <!-- Most slow tests wait for processes and for time to pass. -->
         <it.forks>4</it.forks>
         <unit.compiler/>
@@ -630,6 +645,7 @@
       </activation>
       <properties>
         <excludedGroups/>
+        <test.isBrief>false</test.isBrief>
         <skipITs>true</skipITs>
         <unit.timeoutS>0</unit.timeoutS>
         <unit.compiler/>
@@ -647,6 +663,7 @@
       <properties>
         <excludedGroups/>
         <cyclonedx.skip>false</cyclonedx.skip>
+        <test.isBrief>false</test.isBrief>
         <skipITs>false</skipITs>
         <it.compiler/>
         <test.casesPercent>100</test.casesPercent>

@@ -13,6 +13,10 @@
   <name>Beacon Relay: micro-benchmarks</name>
 
   <dependencies>
+    <dependency>
+      <groupId>org.beaconrelay</groupId>
+      <artifactId>beacon-server</artifactId>
+    </dependency>
     <!-- Provided: bench/run has beacon.jar and its libraries on the class path. -->
     <dependency>
       <groupId>org.beaconrelay</groupId>
@@ -53,6 +57,15 @@
             <configuration>
               <finalName>benchmarks</finalName>
               <createDependencyReducedPom>false</createDependencyReducedPom>
+              <!-- Only JMH: the rest comes with beacon.jar. -->
+              <artifactSet>
+                <excludes>
+                  <exclude>org.beaconrelay:beacon-protocol</exclude>
+                  <exclude>org.beaconrelay:beacon-server</exclude>
+                  <exclude>org.beaconrelay:beacon-watch</exclude>
+                  <exclude>io.netty:*</exclude>
+                </excludes>
+              </artifactSet>
               <filters>
                 <filter>
                   <artifact>*:*</artifact>

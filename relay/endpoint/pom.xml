@@ -13,6 +13,7 @@
   <name>Beacon Relay: bridge, broker, certificates</name>
 
   <properties>
+    <unit.forks>2</unit.forks>
     <!-- Tracks every buffer for BufferLeaks, and records only where it was allocated. -->
     <test.moduleArgs>-Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Djunit.jupiter.extensions.autodetection.enabled=true</test.moduleArgs>
     <!-- BridgeBrokerIT and EndingsIT take longest. -->

@@ -12,6 +12,10 @@
 
   <name>Beacon Relay: who may connect</name>
 
+  <properties>
+    <unit.forks>2</unit.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.beaconrelay</groupId>

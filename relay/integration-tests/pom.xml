@@ -12,11 +12,6 @@
 
   <name>Beacon Relay: integration tests</name>
 
-  <properties>
-    <!-- It has only tests, and so no jar. -->
-    <maven.install.skip>true</maven.install.skip>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.beaconrelay</groupId>
@@ -66,13 +61,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <skipIfEmpty>true</skipIfEmpty>
-        </configuration>
-      </plugin>
       <!-- Tests start hundreds of processes, each with the class-data archive that the launcher uses too. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
