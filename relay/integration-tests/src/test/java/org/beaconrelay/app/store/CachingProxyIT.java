@@ -18,6 +18,7 @@ import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.StablePorts;
 import org.beaconrelay.testing.Tools;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,7 +32,7 @@ final class CachingProxyIT {
   @TempDir private Path folder;
   private final String address = "127.0.0.1:" + StablePorts.next();
   private JoinSite site;
-  private Process proxy;
+  private @Nullable Process proxy;
 
   @BeforeEach
   void start() throws Exception {
@@ -40,7 +41,9 @@ final class CachingProxyIT {
 
   @AfterEach
   void stop() throws Exception {
-    proxy.destroyForcibly().waitFor();
+    if (proxy != null) {
+      proxy.destroyForcibly().waitFor();
+    }
     site.close();
   }
 
