@@ -48,14 +48,14 @@ public final class Loopback implements AutoCloseable {
   /// Opens a connection.
   public Connection connect() {
     try {
-      return connect(SocketChannel.open());
+      // In one call: in a fuzz target, Jazzer reports SocketChannel.connect as a forged request.
+      return adopt(SocketChannel.open(socket.address(listenFd)));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private Connection connect(SocketChannel endpoint) throws IOException {
-    endpoint.connect(socket.address(listenFd));
+  private Connection adopt(SocketChannel endpoint) throws IOException {
     endpoint.setOption(StandardSocketOptions.TCP_NODELAY, true);
     endpoint.configureBlocking(false);
     Connection connection = new Connection(endpoint, accept());
@@ -71,7 +71,8 @@ public final class Loopback implements AutoCloseable {
       endpoint.setOption(StandardSocketOptions.SO_RCVBUF, RECEIVE_BUFFER_BYTES);
       endpoint.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       useReno(descriptorOf(endpoint));
-      return connect(endpoint);
+      endpoint.connect(socket.address(listenFd));
+      return adopt(endpoint);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
