@@ -21,6 +21,7 @@
     <module>server</module>
     <module>cluster</module>
     <module>endpoint</module>
+    <module>simulation</module>
     <module>identity</module>
     <module>app</module>
     <module>integration-tests</module>
@@ -79,10 +80,6 @@
     <!-- Records what the tests run. The module app writes the report. -->
     <profile>
       <id>coverage</id>
-      <properties>
-        <!-- The simulations are slower with the agent. -->
-        <unit.timeoutS>900</unit.timeoutS>
-      </properties>
       <build>
         <plugins>
           <plugin>

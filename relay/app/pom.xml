@@ -264,6 +264,12 @@
           <groupId>org.beaconrelay</groupId>
           <artifactId>beacon-watch</artifactId>
         </dependency>
+        <dependency>
+          <groupId>org.beaconrelay</groupId>
+          <artifactId>beacon-simulation</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
       </dependencies>
       <build>
         <plugins>
