@@ -1,8 +1,10 @@
 package org.beaconrelay.endpoint.simulation;
 
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -45,7 +47,11 @@ final class Timeline {
   /// The loop whose task is running.
   @Nullable SimLoop running;
 
-  private final PriorityQueue<Event> events = new PriorityQueue<>();
+  private final PriorityQueue<Event> delayed = new PriorityQueue<>(Event::compareTo);
+
+  /// Many events have no delay. They come in their order, and need no sorting.
+  private final Queue<Event> immediate = new ArrayDeque<>();
+
   private long nowUs;
   private long scheduled;
   private long digest;
@@ -64,7 +70,7 @@ final class Timeline {
 
   Event atUs(long us, Runnable action) {
     Event event = new Event(Math.max(us, nowUs), scheduled++, action);
-    events.add(event);
+    (us > nowUs ? delayed : immediate).add(event);
     return event;
   }
 
@@ -96,6 +102,7 @@ final class Timeline {
   boolean runUntil(BooleanSupplier condition, long atMostMs) {
     long endUs = nowUs + atMostMs * 1_000;
     while (!condition.getAsBoolean()) {
+      Queue<Event> events = queueOfNext();
       Event next = events.peek();
       if (next == null || next.atUs > endUs) {
         nowUs = endUs;
@@ -110,6 +117,12 @@ final class Timeline {
       }
     }
     return true;
+  }
+
+  private Queue<Event> queueOfNext() {
+    Event first = immediate.peek();
+    Event other = delayed.peek();
+    return first != null && (other == null || first.compareTo(other) < 0) ? immediate : delayed;
   }
 
   void run(long ms) {
