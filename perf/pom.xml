@@ -12,10 +12,6 @@
 
   <name>Beacon Relay: load and comparison</name>
 
-  <properties>
-    <unit.forks>2</unit.forks>
-  </properties>
-
   <dependencies>
     <!-- Provided: the tools have beacon.jar and its libraries on their class path. The others are copied to lib. -->
     <dependency>

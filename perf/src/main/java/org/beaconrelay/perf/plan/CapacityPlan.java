@@ -1,11 +1,13 @@
 package org.beaconrelay.perf.plan;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.DoubleFunction;
+import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.beaconrelay.perf.plan.Usage.Remedy;
 
 /// A deployment for a load: its replicas, its settings, and all its ceilings.
@@ -134,37 +136,46 @@ final class CapacityPlan {
   /// Has the same names in the same order for each factor above 0.
   List<Usage> usages(double factor) {
     Workload load = question.workload().times(factor);
-    List<Usage> usages = new ArrayList<>(relays.usages(load));
-    if (load.hasFleet()) {
-      usages.addAll(bridges.usages(load));
-      usages.addAll(brokers.usages(load));
-    }
-    usages.add(buffers.usage(load));
-    usages.addAll(new Recovery(relays, bridges, costs).usages(load));
-    return usages;
+    return parts().flatMap(part -> part.apply(load).stream()).toList();
+  }
+
+  /// Each calculates some of the usages of a load.
+  private Stream<Function<Workload, List<Usage>>> parts() {
+    return Stream.of(
+        relays::usages,
+        load -> load.hasFleet() ? bridges.usages(load) : List.of(),
+        load -> load.hasFleet() ? brokers.usages(load) : List.of(),
+        load -> List.of(buffers.usage(load)),
+        new Recovery(relays, bridges, costs)::usages);
   }
 
   /// Those of all that the load needs, the lowest first.
   List<Ceiling> ceilings() {
-    List<Usage> planned = usages(1);
-    List<Usage> wanted = wanted();
-    return IntStream.range(0, planned.size())
-        .filter(index -> planned.get(index).needed() > 0)
-        .mapToObj(index -> new Ceiling(planned.get(index), factor(index), wanted.get(index)))
+    return parts()
+        .flatMap(part -> ceilings(factor -> part.apply(question.workload().times(factor))))
         .sorted(Comparator.comparing(Ceiling::isEnough).thenComparingDouble(Ceiling::factor))
         .toList();
   }
 
+  private Stream<Ceiling> ceilings(DoubleFunction<List<Usage>> usages) {
+    List<Usage> planned = usages.apply(1);
+    List<Usage> wanted = usages.apply(question.wantedFactor());
+    return IntStream.range(0, planned.size())
+        .filter(index -> planned.get(index).needed() > 0)
+        .mapToObj(
+            index -> new Ceiling(planned.get(index), factor(usages, index), wanted.get(index)));
+  }
+
   /// The highest factor at which a usage fits.
-  private double factor(int index) {
+  private static double factor(DoubleFunction<List<Usage>> usages, int index) {
     double fitting = 0;
     double tooHigh = Ceiling.MAX_FACTOR;
-    if (usages(tooHigh).get(index).fits()) {
+    if (usages.apply(tooHigh).get(index).fits()) {
       return tooHigh;
     }
     for (int i = 0; i < BISECTIONS; i++) {
       double middle = (fitting + tooHigh) / 2;
-      if (usages(middle).get(index).fits()) {
+      if (usages.apply(middle).get(index).fits()) {
         fitting = middle;
       } else {
         tooHigh = middle;

@@ -43,4 +43,10 @@ public record Option<T>(
   public String meaning() {
     return type.isList() ? help + " Repeatable." : help;
   }
+
+  /// Options are keys of maps, which `beacon plan` reads in its inner loop.
+  @Override
+  public int hashCode() {
+    return key.hashCode();
+  }
 }
