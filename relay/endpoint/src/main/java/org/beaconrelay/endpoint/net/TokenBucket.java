@@ -7,20 +7,20 @@ import java.time.Instant;
 ///
 /// **Thread:** any.
 public final class TokenBucket {
-  private final int burst;
   private final Duration interval;
+  private final Duration timeToFill;
 
   /// When the bucket is full again.
   private Instant fullAt = Instant.MIN;
 
   public TokenBucket(int burst, Duration interval) {
-    this.burst = burst;
     this.interval = interval;
+    this.timeToFill = interval.multipliedBy(burst);
   }
 
   /// The time until there is a token; at most one interval, even if the clock was set back.
   public synchronized Duration delay(Instant now) {
-    Instant ifEmpty = now.plus(interval.multipliedBy(burst));
+    Instant ifEmpty = now.plus(timeToFill);
     fullAt = fullAt.isAfter(ifEmpty) ? ifEmpty : fullAt;
     Instant limit = ifEmpty.minus(interval);
     return fullAt.isAfter(limit) ? Duration.between(limit, fullAt) : Duration.ZERO;
