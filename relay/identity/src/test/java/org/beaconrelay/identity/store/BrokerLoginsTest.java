@@ -9,7 +9,6 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,12 +56,7 @@ final class BrokerLoginsTest {
     server = HttpServer.create(new InetSocketAddress(loopback, 0), 256, "/", this::answer);
     server.setExecutor(Thread::startVirtualThread);
     server.start();
-    URI address = URI.create("http://localhost:" + server.getAddress().getPort());
-    StoreTls.Source none =
-        () -> {
-          throw new IOException("http needs no trust");
-        };
-    StoreNodes nodes = new StoreNodes(address, _ -> List.of(loopback), none, Duration.ofMinutes(5));
+    StoreNodes nodes = PatientHttp.plainNodes(server.getAddress().getPort(), Duration.ofMinutes(5));
     logins = new BrokerLogins(PatientHttp.of(nodes, null)::another, warnings::add);
   }
 
@@ -222,15 +216,7 @@ final class BrokerLoginsTest {
 
   @Test
   void aLoginThatHangsIsNotBlamedOnTheStore() {
-    URI address = URI.create("http://localhost:" + server.getAddress().getPort());
-    StoreNodes nodes =
-        new StoreNodes(
-            address,
-            _ -> List.of(InetAddress.getLoopbackAddress()),
-            () -> {
-              throw new IOException("http needs no trust");
-            },
-            Duration.ofSeconds(1));
+    StoreNodes nodes = PatientHttp.plainNodes(server.getAddress().getPort(), Duration.ofSeconds(1));
     assertThatThrownBy(() -> PatientHttp.of(nodes, null).logIn("slow", "broker", "eyJ.secret"))
         .hasMessageContainingAll("the login at auth/slow", "although the store does");
     revocationHangs = true; // like every other request

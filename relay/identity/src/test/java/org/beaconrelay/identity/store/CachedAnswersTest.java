@@ -9,7 +9,6 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -33,14 +32,8 @@ final class CachedAnswersTest {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     server = HttpServer.create(new InetSocketAddress(loopback, 0), 0, "/", this::answer);
     server.start();
-    URI address = URI.create("http://localhost:" + server.getAddress().getPort());
-    StoreTls.Source none =
-        () -> {
-          throw new IOException("http needs no trust");
-        };
-    http =
-        PatientHttp.of(
-            new StoreNodes(address, _ -> List.of(loopback), none, Duration.ofMinutes(5)), null);
+    StoreNodes nodes = PatientHttp.plainNodes(server.getAddress().getPort(), Duration.ofMinutes(5));
+    http = PatientHttp.of(nodes, null);
   }
 
   @AfterEach

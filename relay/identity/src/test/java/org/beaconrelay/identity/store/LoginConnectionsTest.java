@@ -3,8 +3,6 @@ package org.beaconrelay.identity.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.IOException;
-import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,12 +18,7 @@ final class LoginConnectionsTest {
 
   private StoreHttp create() {
     created++;
-    StoreTls.Source none =
-        () -> {
-          throw new IOException("http needs no trust");
-        };
-    return new StoreHttp(
-        new StoreNodes(URI.create("http://localhost"), _ -> List.of(), none, PATIENCE), null);
+    return new StoreHttp(PatientHttp.plainNodes(80, PATIENCE), null); // it never connects
   }
 
   @Test
