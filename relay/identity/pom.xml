@@ -13,7 +13,8 @@
   <name>Beacon Relay: who may connect</name>
 
   <properties>
-    <unit.forks>2</unit.forks>
+    <!-- For NativeEcdsa. -->
+    <test.moduleArgs>-Djunit.jupiter.extensions.autodetection.enabled=true</test.moduleArgs>
   </properties>
 
   <dependencies>
@@ -32,6 +33,14 @@
     <dependency>
       <groupId>org.beaconrelay</groupId>
       <artifactId>beacon-testing</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- On arm64, this library does not load, and the tests use the JDK's ECDSA. -->
+    <dependency>
+      <groupId>software.amazon.cryptools</groupId>
+      <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+      <version>${corretto-crypto.version}</version>
+      <classifier>linux-x86_64</classifier>
       <scope>test</scope>
     </dependency>
   </dependencies>
