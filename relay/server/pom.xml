@@ -12,6 +12,10 @@
 
   <name>Beacon Relay: server</name>
 
+  <properties>
+    <unit.forks>2</unit.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.beaconrelay</groupId>
