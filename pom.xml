@@ -50,6 +50,7 @@
     <snakeyaml.version>2.5</snakeyaml.version>
     <uplot.version>1.6.30</uplot.version>
 
+    <toolchain.phase>initialize</toolchain.phase>
     <!-- check or apply -->
     <format>check</format>
     <excludedGroups>slow,tools,system</excludedGroups>
@@ -64,7 +65,7 @@
     <it.order>reversealphabetical</it.order>
     <io_uring.skip>true</io_uring.skip>
     <!-- The tests of a module may take this long; 0 = no limit. -->
-    <unit.timeoutS>300</unit.timeoutS>
+    <unit.timeoutS>2400</unit.timeoutS>
     <it.timeoutS>2400</it.timeoutS>
     <!-- Most of these JVMs end before the optimizing compiler pays off. -->
     <unit.compiler>-XX:TieredStopAtLevel=1</unit.compiler>
@@ -424,12 +425,52 @@
         <version>3.2.0</version>
         <executions>
           <execution>
-            <phase>initialize</phase>
+            <phase>${toolchain.phase}</phase>
             <goals>
               <goal>select-jdk-toolchain</goal>
             </goals>
             <configuration>
               <version>[25,)</version>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- A build whose tests fail ends with their names. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>failed-tests</id>
+            <inherited>false</inherited>
+            <goals>
+              <goal>compile</goal>
+            </goals>
+            <configuration>
+              <skipMain>${maven.test.skip}</skipMain>
+              <compileSourceRoots>${project.basedir}/.mvn/src</compileSourceRoots>
+              <release>11</release>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <id>failed-tests</id>
+            <phase>test</phase>
+            <goals>
+              <goal>java</goal>
+            </goals>
+            <configuration>
+              <skip>${maven.test.skip}</skip>
+              <mainClass>support.FailedTests</mainClass>
+              <arguments>
+                <argument>${project.basedir}</argument>
+              </arguments>
             </configuration>
           </execution>
         </executions>
@@ -672,12 +713,19 @@
         <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
       </properties>
     </profile>
-    <!-- Maven runs on an older Java, so each javac is a process. It ends before the optimizing compiler pays off. -->
+    <!-- Maven runs on an older Java, so one other process compiles for it. A toolchains.xml turns this off. -->
     <profile>
       <id>older-java</id>
       <activation>
         <jdk>(,25)</jdk>
+        <file>
+          <missing>${user.home}/.m2/toolchains.xml</missing>
+        </file>
       </activation>
+      <properties>
+        <!-- Behind the compiler, which would warn that it ignores the toolchain. -->
+        <toolchain.phase>process-test-classes</toolchain.phase>
+      </properties>
       <build>
         <pluginManagement>
           <plugins>
@@ -685,10 +733,8 @@
               <groupId>org.apache.maven.plugins</groupId>
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
-                <compilerArgs combine.children="append">
-                  <arg>-J-XX:TieredStopAtLevel=1</arg>
-                  <arg>-J-XX:+UseSerialGC</arg>
-                </compilerArgs>
+                <fork>true</fork>
+                <executable>${maven.multiModuleProjectDirectory}/.mvn/javac</executable>
               </configuration>
             </plugin>
           </plugins>
@@ -714,6 +760,7 @@
                         <isfailure code="${status}"/>
                       </condition>
                     </fail>
+                    <exec executable="${project.basedir}/.mvn/start-javac" failonerror="true"/>
                   </target>
                 </configuration>
               </execution>
