@@ -65,7 +65,7 @@
     <it.order>reversealphabetical</it.order>
     <io_uring.skip>true</io_uring.skip>
     <!-- The tests of a module may take this long; 0 = no limit. -->
-    <unit.timeoutS>2400</unit.timeoutS>
+    <unit.timeoutS>1200</unit.timeoutS>
     <it.timeoutS>2400</it.timeoutS>
     <!-- Most of these JVMs end before the optimizing compiler pays off. -->
     <unit.compiler>-XX:TieredStopAtLevel=1</unit.compiler>
@@ -713,9 +713,32 @@
         <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
       </properties>
     </profile>
-    <!-- Maven runs on an older Java, so one other process compiles for it. A toolchains.xml turns this off. -->
+    <!-- Maven runs on an older Java. A javac that is a process ends before the optimizing compiler pays off. -->
     <profile>
       <id>older-java</id>
+      <activation>
+        <jdk>(,25)</jdk>
+      </activation>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <compilerArgs combine.children="append">
+                  <arg>-J-XX:TieredStopAtLevel=1</arg>
+                  <arg>-J-XX:+UseSerialGC</arg>
+                </compilerArgs>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <!-- One process then compiles all modules. Its scripts cannot find a JDK that only a toolchains.xml names. -->
+    <profile>
+      <id>javac-server</id>
       <activation>
         <jdk>(,25)</jdk>
         <file>

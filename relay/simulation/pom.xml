@@ -8,7 +8,7 @@
     <version>0.5.0</version>
   </parent>
 
-  <!-- These tests compute for long. No module depends on this one, so Maven builds the others meanwhile. -->
+  <!-- These tests compute for long. In a module of their own, they run while Maven builds the others. -->
   <artifactId>beacon-simulation</artifactId>
 
   <name>Beacon Relay: simulation</name>

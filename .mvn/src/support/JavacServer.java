@@ -34,7 +34,7 @@ public final class JavacServer {
     maven.onExit().thenRun(() -> System.exit(0));
     InetAddress loopback = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
     try (ServerSocket server = new ServerSocket(0, 0, loopback)) {
-      System.out.println(server.getLocalPort() + " " + TOKEN);
+      System.out.println("javac-server " + server.getLocalPort() + " " + TOKEN);
       while (true) {
         Socket client = server.accept();
         new Thread(() -> serve(client)).start();
