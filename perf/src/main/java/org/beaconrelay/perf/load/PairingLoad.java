@@ -51,6 +51,11 @@ final class PairingLoad extends Load {
   private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
   private final Thread scheduler = Thread.ofPlatform().daemon().unstarted(this::schedule);
 
+  // The scheduler counts completed pairs in periods of one lifetime.
+  private long periodStartNs = System.nanoTime();
+  private long doneBeforePeriod;
+  private long mostDoneInPeriod;
+
   PairingLoad(PairSource pairs, int perSecond, int requestBytes, int replyBytes, Duration warmup) {
     this.pairs = pairs;
     this.perSecond = perSecond;
@@ -80,7 +85,7 @@ final class PairingLoad extends Load {
     long dueNs = startNs;
     while (!isStopping()) {
       long pairDueNs = dueNs;
-      if (underWay.get() < MAX_OVERDUE + lifetimeNs() / intervalNs) {
+      if (underWay.get() < maxUnderWay()) {
         underWay.incrementAndGet();
         executor.execute(() -> run(pairDueNs));
       } else {
@@ -90,6 +95,19 @@ final class PairingLoad extends Load {
       dueNs += (long) (intervalNs / Math.clamp(share, FIRST_SHARE, 1));
       sleepUntil(dueNs - preparationNs());
     }
+  }
+
+  /// A distant relay needs more pairs under way, but an overloaded one seems distant too. So their
+  /// number grows only with the rate that was reached, as in TCP's slow start.
+  private long maxUnderWay() {
+    long done = done();
+    mostDoneInPeriod = Math.max(mostDoneInPeriod, done - doneBeforePeriod);
+    long nowNs = System.nanoTime();
+    if (nowNs - periodStartNs > lifetimeNs()) {
+      periodStartNs = nowNs;
+      doneBeforePeriod = done;
+    }
+    return MAX_OVERDUE + Math.min(lifetimeNs() / intervalNs, MAX_PREPARED + 2 * mostDoneInPeriod);
   }
 
   private void run(long dueNs) {
