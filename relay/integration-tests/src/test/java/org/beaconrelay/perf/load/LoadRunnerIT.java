@@ -138,7 +138,12 @@ final class LoadRunnerIT {
   @ParameterizedTest
   @CsvSource({"pairing, 50000", "messages, 1000000"})
   void aLoadThatIsTooHighEndsWithTheRateThatWasReached(String scenario, int rate) throws Exception {
-    Map<Figure, Double> figures = run(scenario, "rate=" + rate, "duration=4s");
+    PairSource pairs = relay.contender().pairs();
+    // The load depends on the shortest round trip, and a cold relay answers late.
+    for (int i = 0; i < 5; i++) {
+      pairs.open().close();
+    }
+    Map<Figure, Double> figures = run(pairs, scenario, "rate=" + rate, "duration=4s");
     assertThat(figures.get(Figure.MISSED)).isPositive();
     assertThat(figures.get(Figure.PER_SECOND)).isStrictlyBetween(0.0, (double) rate);
   }
