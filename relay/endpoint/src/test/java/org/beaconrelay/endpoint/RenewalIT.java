@@ -16,6 +16,7 @@ import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.endpoint.dial.DialledLink;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
+import org.beaconrelay.endpoint.net.LinkHandler;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
@@ -41,18 +42,21 @@ final class RenewalIT {
         TunnelRig owner = TunnelRig.start(service, 1)) {
       link.awaitPaired(BridgeTag.NONE, 0, () -> {});
       CompletableFuture<Certificate> shown = new CompletableFuture<>();
-      link.secure(
-          new EndToEndTls(
-              Role.BROKER,
-              IDENTITIES.brokerIdentity(),
-              InstantSource.system(),
-              false,
-              false,
-              TunnelVersion.V1),
-          tunnel -> {
-            shown.complete(tunnel.tls().peer());
-            return new BrokerTunnel(tunnel.link(), owner);
-          });
+      LinkHandler handler =
+          link.secure(
+              new EndToEndTls(
+                  Role.BROKER,
+                  IDENTITIES.brokerIdentity(),
+                  InstantSource.system(),
+                  false,
+                  false,
+                  TunnelVersion.V1),
+              tunnel -> {
+                shown.complete(tunnel.tls().peer());
+                return new BrokerTunnel(tunnel.link(), owner);
+              });
+      // A bridge that reads the close together with the end of the handshake reports a problem.
+      ((BrokerTunnel) handler).offer().get();
       return shown.get();
     }
   }
