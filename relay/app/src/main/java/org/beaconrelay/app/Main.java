@@ -12,6 +12,7 @@ import org.beaconrelay.app.terminal.Subcommand;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.version.VersionCommand;
 import org.beaconrelay.endpoint.text.IoProblems;
+import org.beaconrelay.endpoint.threads.Failures;
 import org.beaconrelay.server.Relay;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
@@ -39,7 +40,12 @@ public final class Main {
     }
     Terminal terminal = Terminal.ofProcess();
     NativeCurves.install(terminal::warn);
-    int exitCode = run(terminal, arguments);
+    int exitCode = ExitCode.FAILURE;
+    try {
+      exitCode = run(terminal, arguments);
+    } catch (RuntimeException | Error e) {
+      Failures.reportFatal(e); // the other threads of a service would go on without this one
+    }
     Terminal.awaitWritten();
     System.exit(exitCode);
   }

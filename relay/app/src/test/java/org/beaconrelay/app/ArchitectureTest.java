@@ -46,6 +46,7 @@ final class ArchitectureTest {
   private static final String ENDPOINT = ROOT + "endpoint";
   private static final String PKI = ENDPOINT + ".pki";
   private static final String TEXT = ENDPOINT + ".text";
+  private static final String THREADS = ENDPOINT + ".threads";
   private static final String SESSION = ENDPOINT + ".session";
   private static final String TUNNEL = ENDPOINT + ".tunnel";
   private static final String MACHINE = ENDPOINT + ".machine";
@@ -139,6 +140,7 @@ final class ArchitectureTest {
                   PROTOCOL)),
           entry(CLUSTER, List.of(SERVER, REPLICAS, RENDEZVOUS, PROTOCOL)),
           entry(PKI, List.of(PROTOCOL, BOUNCY_CASTLE)),
+          entry(THREADS, List.of()),
           entry(TEXT, List.of(PKI, JACKSON)),
           entry(MACHINE, List.of(CLIENT, PROTOCOL, BUFFERS)),
           entry(SESSION, List.of(MACHINE, BUFFERS, "io.netty.util")),
@@ -146,7 +148,7 @@ final class ArchitectureTest {
           entry(SHARED, List.of(TUNNEL, SESSION, MACHINE, BUFFERS)),
           entry(BRIDGE_PLAN, List.of(SHARED, TUNNEL, SESSION, MACHINE, CLIENT, PROTOCOL)),
           entry(BROKER_PLAN, List.of(SHARED, TUNNEL, SESSION, MACHINE, CLIENT, PROTOCOL)),
-          entry(NET, List.of(WATCH, TUNNEL, SESSION, MACHINE, PROTOCOL, NETTY)),
+          entry(NET, List.of(WATCH, THREADS, TEXT, TUNNEL, SESSION, MACHINE, PROTOCOL, NETTY)),
           entry(TLS, List.of(TEXT, MACHINE, PKI, CLIENT, PROTOCOL, NETTY)),
           entry(STATUS, List.of(SESSION, MACHINE, PROTOCOL)),
           entry(V1, List.of(NET, SHARED, TUNNEL, SESSION, MACHINE, BUFFERS, "io.netty.util")),
@@ -286,8 +288,8 @@ final class ArchitectureTest {
   /// Bridge and broker do not use each other.
   private static List<String> withSharedByRoles(String plan) {
     return List.of(
-        plan, ENDPOINT, DIAL, STATUS, TLS, NET, V1, SHARED, TUNNEL, SESSION, MACHINE, PKI, CLIENT,
-        PROTOCOL, NETTY);
+        plan, ENDPOINT, THREADS, DIAL, STATUS, TLS, NET, V1, SHARED, TUNNEL, SESSION, MACHINE, PKI,
+        CLIENT, PROTOCOL, NETTY);
   }
 
   private static final JavaClasses CLASSES =
@@ -314,6 +316,9 @@ final class ArchitectureTest {
     allowed.addAll(MAY_USE.get(userPackage));
     if (userPackage.startsWith(SERVER) && allowed.contains(TRANSPORT)) {
       allowed.add(WATCH);
+    }
+    if (userPackage.startsWith(APP) || userPackage.startsWith(IDENTITY)) {
+      allowed.add(THREADS);
     }
     if (userPackage.startsWith(APP)) {
       allowed.add(TEXT);

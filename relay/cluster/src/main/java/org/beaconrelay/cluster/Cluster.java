@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 import org.beaconrelay.cluster.ClusterSettings.MemberName;
 import org.beaconrelay.server.Addresses;
 import org.beaconrelay.server.ReplicaLinks;
@@ -64,12 +65,16 @@ public final class Cluster implements Offers.Listener, AutoCloseable {
 
   private final Set<InetSocketAddress> dialling = ConcurrentHashMap.newKeySet();
   private final AtomicLong strangerCount = new AtomicLong();
-  private final Thread search = Thread.ofVirtual().name("beacon-cluster").unstarted(this::search);
+  private final Thread search;
   private volatile Map<MemberName, List<InetSocketAddress>> named = Map.of();
   private volatile boolean closed;
 
   private Cluster(
-      ServerSocket server, ClusterSettings settings, ReplicaLinks links, ClusterObserver observer) {
+      ServerSocket server,
+      ClusterSettings settings,
+      ReplicaLinks links,
+      ClusterObserver observer,
+      UnaryOperator<Runnable> retrying) {
     this.server = server;
     this.settings = settings;
     this.links = links;
@@ -79,6 +84,7 @@ public final class Cluster implements Offers.Listener, AutoCloseable {
     this.own =
         new Hello(settings.requireProof(), server.getLocalPort(), links.hopAddress().getPort(), id);
     this.members = new Members(id);
+    this.search = Thread.ofVirtual().name("beacon-cluster").unstarted(retrying.apply(this::search));
   }
 
   /// Opens the port for other members. Call it before the relay starts, so that a port in use is
@@ -98,11 +104,16 @@ public final class Cluster implements Offers.Listener, AutoCloseable {
   ///
   /// @param server accepts their connections
   /// @param links the links of the relay
+  /// @param retrying makes the work of a thread begin again after a failure
   public static Cluster start(
-      ServerSocket server, ClusterSettings settings, ReplicaLinks links, ClusterObserver observer) {
-    Cluster cluster = new Cluster(server, settings, links, observer);
+      ServerSocket server,
+      ClusterSettings settings,
+      ReplicaLinks links,
+      ClusterObserver observer,
+      UnaryOperator<Runnable> retrying) {
+    Cluster cluster = new Cluster(server, settings, links, observer, retrying);
     links.offers().setListener(cluster);
-    Thread.ofVirtual().name("beacon-cluster-accept").start(cluster::accept);
+    Thread.ofVirtual().name("beacon-cluster-accept").start(retrying.apply(cluster::accept));
     cluster.search.start();
     return cluster;
   }
@@ -118,7 +129,12 @@ public final class Cluster implements Offers.Listener, AutoCloseable {
         found.keySet().retainAll(addresses);
         for (InetSocketAddress address : addresses) {
           if (!isFound(address) && dialling.add(address)) {
-            startThread(() -> dial(address));
+            try {
+              startThread(() -> dial(address));
+            } catch (OutOfMemoryError noThread) {
+              dialling.remove(address);
+              throw noThread;
+            }
           }
         }
         Thread.sleep(LOOKUP_INTERVAL);
@@ -251,15 +267,19 @@ public final class Cluster implements Offers.Listener, AutoCloseable {
     if (closed) {
       session.close();
     }
-    if (unused == null) {
-      observer.onJoined(Addresses.format(session.address()), members.count());
-    }
-    startThread(session::send);
-    String why = session.receive();
-    listeners.remove(session);
-    pause(REPLACEMENT_TIME);
-    if (members.remove(session) && !closed) {
-      observer.onLeft(Addresses.format(session.address()), members.count(), why);
+    String why = "this replica has had an error";
+    try {
+      if (unused == null) {
+        observer.onJoined(Addresses.format(session.address()), members.count());
+      }
+      startThread(session::send);
+      why = session.receive();
+    } finally { // a member that stays listed is never dialled again
+      listeners.remove(session);
+      pause(REPLACEMENT_TIME);
+      if (members.remove(session) && !closed) {
+        observer.onLeft(Addresses.format(session.address()), members.count(), why);
+      }
     }
   }
 

@@ -1,6 +1,7 @@
 package org.beaconrelay.identity;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import org.beaconrelay.endpoint.machine.Backoff;
 import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.endpoint.text.IoProblems;
 import org.beaconrelay.endpoint.text.Messages;
+import org.beaconrelay.endpoint.threads.Failures;
 import org.beaconrelay.identity.IdentityStatus.InvitationEnd;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +69,7 @@ public final class BrokerListWatch {
     identity.register(
         hostName() + "/" + ProcessHandle.current().pid(), () -> bridge.applyRules(MAX_APPLY_TIME));
     // A virtual thread would queue behind all handshakes after each answer of the store.
-    Thread.ofPlatform().daemon().name("beacon-broker-list").start(this::run);
+    Thread.ofPlatform().daemon().name("beacon-broker-list").start(Failures.retrying(this::run));
   }
 
   /// From the kernel, because the JDK would ask DNS.
@@ -138,7 +140,11 @@ public final class BrokerListWatch {
     Exception failure = null;
     try {
       use(List.copyOf(identity.refresh()), Instant.now());
-    } catch (IOException | RuntimeException e) { // without this thread, no revocation would arrive
+    } catch (IOException e) {
+      failure = e;
+    } catch (UncheckedIOException e) {
+      failure = e.getCause();
+    } catch (RuntimeException e) { // the status has to say that no revocation arrives
       failure = e;
     }
     boolean isRead = identity.age().toNanos() <= System.nanoTime() - begunNs;

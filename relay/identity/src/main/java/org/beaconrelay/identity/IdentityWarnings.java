@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.endpoint.text.Messages;
+import org.beaconrelay.endpoint.threads.Failures;
 import org.beaconrelay.identity.IdentityStatus.InvitationEnd;
 
 /// Warns once a day of a bridge CA or a reusable invitation that ends soon: its brokers lose access
@@ -28,16 +29,16 @@ public final class IdentityWarnings {
     IdentityWarnings warnings = new IdentityWarnings();
     Thread.ofVirtual()
         .name("beacon-identity-warnings")
-        .start(
-            () -> {
-              while (Waits.sleep(INTERVAL)) {
-                IdentityStatus status = identity.get();
-                warnings.dueForCa(status, Instant.now()).ifPresent(messages::warn);
-                warnings
-                    .due(status.invitations(), Instant.now())
-                    .forEach(invitation -> messages.warn(invitation.warning()));
-              }
-            });
+        .start(Failures.retrying(() -> warnings.giveRegularly(identity, messages)));
+  }
+
+  private void giveRegularly(Supplier<IdentityStatus> identity, Messages messages) {
+    while (Waits.sleep(INTERVAL)) {
+      IdentityStatus status = identity.get();
+      dueForCa(status, Instant.now()).ifPresent(messages::warn);
+      due(status.invitations(), Instant.now())
+          .forEach(invitation -> messages.warn(invitation.warning()));
+    }
   }
 
   /// Call it regularly.

@@ -35,8 +35,9 @@ public abstract class NettyWatch extends FileDescriptor implements Watch {
     }
     try {
       current.onReady(readiness);
-    } catch (RuntimeException | AssertionError e) {
-      // An exception must not reach Netty, which would pause the whole loop for a second.
+    } catch (RuntimeException | Error e) {
+      // Netty would pause the whole loop for a second after an exception, and end it after an
+      // error.
       current.onBug(e);
     }
   }

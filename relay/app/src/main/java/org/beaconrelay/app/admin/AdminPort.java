@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import org.beaconrelay.endpoint.threads.Failures;
 import org.jspecify.annotations.Nullable;
 
 /// HTTP server of the admin port. It binds when it is opened and accepts connections once it is
@@ -77,7 +78,7 @@ public final class AdminPort implements Closeable {
     boolean isFirst = pages == null;
     pages = next;
     if (isFirst) {
-      Thread.ofPlatform().daemon().name("beacon-admin").start(this::acceptAll);
+      Thread.ofPlatform().daemon().name("beacon-admin").start(Failures.retrying(this::acceptAll));
     }
   }
 
@@ -93,19 +94,25 @@ public final class AdminPort implements Closeable {
   }
 
   private void accept() throws InterruptedException {
+    AdminConnection connection;
     try {
       Socket socket = listener.accept();
-      AdminConnection connection =
+      connection =
           new AdminConnection(
               socket, listener.getInetAddress().isLoopbackAddress(), Objects.requireNonNull(pages));
       open.add(connection);
       Thread.ofVirtual().name("beacon-admin-connection").start(() -> run(connection));
-      if (slots.availablePermits() == 0) {
-        closeOldest(connection);
-      }
+
     } catch (IOException _) {
       slots.release();
       Thread.sleep(RETRY_MS); // such as "too many open files", which may pass
+      return;
+    } catch (RuntimeException | Error e) {
+      slots.release();
+      throw e;
+    }
+    if (slots.availablePermits() == 0) {
+      closeOldest(connection);
     }
   }
 

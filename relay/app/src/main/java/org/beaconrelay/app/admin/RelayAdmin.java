@@ -5,6 +5,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
+import org.beaconrelay.endpoint.threads.Failures;
 import org.beaconrelay.server.Census;
 import org.beaconrelay.server.Relay;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +47,7 @@ public final class RelayAdmin extends ServiceAdmin {
   @Override
   void start(AdminPort port) {
     super.start(port);
-    Thread.ofVirtual().name("beacon-admin-audit").start(this::auditRegularly);
+    Thread.ofVirtual().name("beacon-admin-audit").start(Failures.retrying(this::auditRegularly));
   }
 
   private void auditRegularly() {

@@ -216,7 +216,7 @@ record BridgeConfig(
   /// A bridge does not need what it saves there, so a full disk does not keep it from starting.
   private void warnUnsaved(IOException e, Terminal terminal) {
     terminal.warn(
-        "%s: cannot save the new relay options: %s. New invitations have the old ones, or are refused if there are none. Restart the bridge when the %s can be written"
+        "%s: cannot save the new relay options: %s. New invitations have the old ones, or are refused if there are none. The bridge tries again until the %s can be written"
             .formatted(place(), IoProblems.text(e), store == null ? "directory" : "store"));
   }
 

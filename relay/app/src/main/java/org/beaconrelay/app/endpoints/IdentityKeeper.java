@@ -25,6 +25,7 @@ import org.beaconrelay.endpoint.machine.Backoff;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.status.EndpointObserver;
 import org.beaconrelay.endpoint.text.IoProblems;
+import org.beaconrelay.endpoint.threads.Failures;
 import org.beaconrelay.identity.IdentityStatus;
 import org.beaconrelay.identity.invitation.Invitation;
 
@@ -65,9 +66,12 @@ final class IdentityKeeper implements FileWatch.Reader {
     this.given = config.values();
     this.identity = identity;
     this.observer = observer;
-    threads.add(Thread.ofVirtual().name("beacon-identity").unstarted(this::run));
+    threads.add(Thread.ofVirtual().name("beacon-identity").unstarted(Failures.retrying(this::run)));
     if (identity instanceof EnrolledBroker broker) {
-      threads.add(Thread.ofVirtual().name("beacon-next-relay").unstarted(() -> follow(broker)));
+      threads.add(
+          Thread.ofVirtual()
+              .name("beacon-next-relay")
+              .unstarted(Failures.retrying(() -> follow(broker))));
     }
   }
 

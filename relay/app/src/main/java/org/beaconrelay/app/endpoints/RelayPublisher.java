@@ -1,20 +1,24 @@
 package org.beaconrelay.app.endpoints;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.endpoint.status.EndpointObserver;
 import org.beaconrelay.endpoint.status.PeerStatus;
+import org.beaconrelay.endpoint.threads.Failures;
 import org.beaconrelay.identity.BridgeIdentity;
 import org.beaconrelay.identity.InvitedBroker;
 
@@ -23,6 +27,8 @@ import org.beaconrelay.identity.InvitedBroker;
 ///
 /// **Thread:** confined to one at a time. **Owns:** a virtual thread.
 final class RelayPublisher {
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(30);
+
   private final BridgeIdentity identity;
   private final EndpointConfig config;
   private final Consumer<IOException> onFailure;
@@ -33,6 +39,8 @@ final class RelayPublisher {
   private final Set<String> connected = new HashSet<>();
 
   private boolean hasProposed;
+  private boolean isReady;
+  private boolean isUnsaved;
 
   RelayPublisher(
       BridgeIdentity identity,
@@ -83,37 +91,48 @@ final class RelayPublisher {
   ///
   /// @param onReady runs after the first one, so that an invitation after `ready` has these options
   void follow(Bridge bridge, Runnable onReady) {
-    Thread.ofVirtual().name("beacon-bridge-publisher").start(() -> run(bridge, onReady));
+    Thread.ofVirtual()
+        .name("beacon-bridge-publisher")
+        .start(Failures.retrying(() -> run(bridge, onReady)));
   }
 
   private void run(Bridge bridge, Runnable onReady) {
     if (!hasProposed) {
       propose();
     }
-    while (connected.isEmpty()) {
-      publish(awaitChange(bridge));
-    }
-    onReady.run();
-    while (true) {
-      publish(awaitChange(bridge));
+    try {
+      // After a take-over, a late write could replace the options of the next process.
+      while (!bridge.isStopping()) {
+        publish(connectedRelays(bridge));
+        if (!isReady && !connected.isEmpty()) {
+          isReady = true;
+          onReady.run();
+        }
+        boolean _ =
+            changes.tryAcquire(
+                (isUnsaved ? RETRY_INTERVAL : Waits.FOREVER).toMillis(), TimeUnit.MILLISECONDS);
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
     }
   }
 
-  /// @return the relays that are connected then
-  private List<String> awaitChange(Bridge bridge) {
-    changes.acquireUninterruptibly();
+  private static List<String> connectedRelays(Bridge bridge) {
     return bridge.status().relays().stream()
         .filter(PeerStatus::isConnected)
         .map(relay -> relay.peer().name())
         .toList();
   }
 
-  /// Saves the options if one of these relays is connected for the first time. Nothing is withdrawn
-  /// until all relays have connected: the others may be down, or have a wrong port or pin.
+  /// Saves the options if one of these relays is connected for the first time, or the last try has
+  /// failed. Nothing is withdrawn until all relays have connected: the others may be down, or have
+  /// a wrong port or pin.
   void publish(List<String> connectedNow) {
-    if (!connected.addAll(connectedNow)) {
+    boolean isNew = connected.addAll(connectedNow);
+    if (!isNew && !isUnsaved) {
       return;
     }
+    isUnsaved = true;
     List<HostPort> working =
         config.relays().stream().filter(relay -> connected.contains(relay.toString())).toList();
     Map<String, String> options = RelayDefaults.of(config, working);
@@ -122,6 +141,7 @@ final class RelayPublisher {
       Map<String, String> before = identity.relay();
       Map<String, String> saved = isComplete ? options : RelayDefaults.merge(options, before);
       identity.setRelay(saved);
+      isUnsaved = false;
       if (!before.isEmpty() && !before.equals(saved)) {
         warnOfInvitations();
       }
@@ -134,7 +154,9 @@ final class RelayPublisher {
                     .collect(Collectors.joining(", ")));
       }
     } catch (IOException e) {
-      onFailure.accept(e);
+      if (isNew) {
+        onFailure.accept(e);
+      }
     }
   }
 

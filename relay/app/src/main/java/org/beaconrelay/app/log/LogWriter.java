@@ -31,6 +31,9 @@ final class LogWriter<R> implements Runnable {
   private final AtomicLong written = new AtomicLong();
   private volatile boolean stopping;
 
+  /// Records that have left the queue, and still count as held.
+  private int taken;
+
   LogWriter(
       RecordQueue<R> queue,
       LineTarget target,
@@ -93,16 +96,33 @@ final class LogWriter<R> implements Runnable {
   }
 
   private void writeQueued(long maxBatches) throws IOException {
+    try {
+      writeBatches(maxBatches);
+    } catch (RuntimeException | Error e) {
+      // A record may be the cause, and would fail again.
+      dropQueued(new IOException("the writer has failed", e));
+      throw e;
+    }
+  }
+
+  private void writeBatches(long maxBatches) throws IOException {
     long batches = 0;
     for (R first = peek(); first != null && batches++ < maxBatches; first = peek()) {
       long spanStartMs = target.startOfSpan(lines.timeMs(first));
-      int count = takeBatch(first, spanStartMs);
+      takeBatch(first, spanStartMs);
       try {
-        writeBatch(spanStartMs, count, count);
-      } finally {
-        queue.release(count);
+        writeBatch(spanStartMs, taken, taken);
+      } catch (IOException e) {
+        releaseTaken();
+        throw e;
       }
+      releaseTaken();
     }
+  }
+
+  private void releaseTaken() {
+    queue.release(taken);
+    taken = 0;
   }
 
   /// @param lost records that are lost if this fails
@@ -129,21 +149,17 @@ final class LogWriter<R> implements Runnable {
   }
 
   /// Fills the batch with records of one time span.
-  ///
-  /// @return the number of records
-  private int takeBatch(R first, long spanStartMs) {
+  private void takeBatch(R first, long spanStartMs) {
     batch.setLength(0);
-    int count = 0;
     @Nullable R next = first;
     while (next != null
         && batch.length() + LinkLines.MAX_BYTES <= BATCH_BYTES
         && target.startOfSpan(lines.timeMs(next)) == spanStartMs) {
       lines.append(batch, next);
       queue.remove();
-      count++;
+      taken++;
       next = peek();
     }
-    return count;
   }
 
   private long maintain() throws IOException {
@@ -156,12 +172,11 @@ final class LogWriter<R> implements Runnable {
   }
 
   private void dropQueued(IOException why) {
-    int count = 0;
-    for (; queue.peek() != null; count++) {
+    for (; queue.peek() != null; taken++) {
       queue.remove();
     }
-    problems.addDropped(count, why);
-    queue.release(count);
+    problems.addDropped(taken, why);
+    releaseTaken();
   }
 
   private void pause() {

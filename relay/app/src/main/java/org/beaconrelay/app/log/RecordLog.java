@@ -9,6 +9,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import org.beaconrelay.endpoint.threads.Failures;
 import org.jspecify.annotations.Nullable;
 
 /// A log that nothing waits for. Records that do not fit into its queue or cannot be written are
@@ -30,7 +31,10 @@ public abstract sealed class RecordLog<R> permits ConnectionLog, AccessLog {
   private final LogWriter<R> writer;
   private final Thread writing;
   private final Thread reporting =
-      Thread.ofPlatform().daemon().name("beacon-log-problem").unstarted(this::reportRegularly);
+      Thread.ofPlatform()
+          .daemon()
+          .name("beacon-log-problem")
+          .unstarted(Failures.retrying(this::reportRegularly));
 
   private final CountDownLatch started = new CountDownLatch(1);
 
@@ -45,7 +49,8 @@ public abstract sealed class RecordLog<R> permits ConnectionLog, AccessLog {
     this.lines = lines;
     this.problems = problems;
     this.writer = new LogWriter<>(queue, target, lines, clock, problems);
-    this.writing = Thread.ofPlatform().daemon().name("beacon-log").unstarted(writer);
+    this.writing =
+        Thread.ofPlatform().daemon().name("beacon-log").unstarted(Failures.retrying(writer));
   }
 
   /// @param files creates the target for a file

@@ -8,6 +8,7 @@ import java.util.StringJoiner;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
+import org.beaconrelay.endpoint.threads.Failures;
 import org.beaconrelay.server.admission.Refusal;
 import org.beaconrelay.server.metrics.Counter;
 
@@ -38,7 +39,10 @@ final class RefusalSummary {
 
   /// Starts a thread that checks every few seconds, until the process ends.
   void start() {
-    Thread.ofPlatform().daemon().name("beacon-refusals").start(this::checkRegularly);
+    Thread.ofPlatform()
+        .daemon()
+        .name("beacon-refusals")
+        .start(Failures.retrying(this::checkRegularly));
   }
 
   private void checkRegularly() {

@@ -36,6 +36,7 @@ import org.beaconrelay.app.values.Durations;
 import org.beaconrelay.app.version.BuildInfo;
 import org.beaconrelay.cluster.Cluster;
 import org.beaconrelay.endpoint.text.IoProblems;
+import org.beaconrelay.endpoint.threads.Failures;
 import org.beaconrelay.server.Addresses;
 import org.beaconrelay.server.HeapNeeds;
 import org.beaconrelay.server.Relay;
@@ -85,6 +86,7 @@ public final class RelayProcess {
   /// @param configLine every value in effect
   /// @return an [ExitCode] if it could not start
   int run(String configLine) {
+    loops.whenFailed(Failures::reportFatal);
     terminal.announce(startLine());
     terminal.announce(configLine);
     TakeOver takeOver;
@@ -187,7 +189,8 @@ public final class RelayProcess {
               clusterPort,
               config.cluster().settings(),
               relay.replicas(),
-              new ClusterMessages(terminal));
+              new ClusterMessages(terminal),
+              Failures::retrying);
       ClusterIdentity identity = config.cluster().identity();
       Thread.startVirtualThread(
           () ->

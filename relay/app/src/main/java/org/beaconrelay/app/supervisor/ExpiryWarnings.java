@@ -8,6 +8,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.endpoint.pki.Validity;
+import org.beaconrelay.endpoint.threads.Failures;
 import org.jspecify.annotations.Nullable;
 
 /// Warns 30 days, 7 days and 1 day before a certificate expires, or earlier in the life of one that
@@ -42,9 +43,13 @@ public final class ExpiryWarnings {
   public static void keepGiving(
       Supplier<@Nullable X509Certificate> inUse, String advice, Terminal terminal) {
     ExpiryWarnings warnings = new ExpiryWarnings(advice);
+    Failures.retrying(() -> warnings.giveRegularly(inUse, terminal)).run();
+  }
+
+  private void giveRegularly(Supplier<@Nullable X509Certificate> inUse, Terminal terminal) {
     while (true) {
       X509Certificate certificate = inUse.get();
-      String warning = certificate == null ? null : warnings.next(certificate, Instant.now());
+      String warning = certificate == null ? null : next(certificate, Instant.now());
       if (warning != null) {
         terminal.warn(warning);
       }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.beaconrelay.app.values.BadValueException;
+import org.beaconrelay.endpoint.threads.Failures;
 
 /// Reads files again when they change: when they are overwritten or replaced, or when a symbolic
 /// link to them changes, as in Kubernetes.
@@ -84,6 +85,13 @@ public final class FileWatch {
   /// @param reported a problem that needs no further report
   private void reload(String reported) {
     checksSinceRead = 0;
+    if (!Failures.completes(() -> load(reported))) {
+      problem = "the files could not be read again. The log says why";
+      checksSinceRead = RETRY_AFTER_CHECKS;
+    }
+  }
+
+  private void load(String reported) {
     try {
       reader.read();
       problem = "";

@@ -3,6 +3,7 @@ package org.beaconrelay.app.supervisor;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
+import org.beaconrelay.endpoint.threads.Failures;
 
 /// Keeps the heap in proportion to what a service holds. The serial collector frees old objects
 /// only when the heap is at its maximum, which follows the memory of the host. Without this class,
@@ -41,13 +42,14 @@ public final class FullCollections {
     Thread.ofPlatform()
         .daemon()
         .name("beacon-heap")
-        .start(
-            () -> {
-              while (true) {
-                LockSupport.parkNanos(INTERVAL.toNanos());
-                collections.collectIfDue();
-              }
-            });
+        .start(Failures.retrying(collections::collectRegularly));
+  }
+
+  private void collectRegularly() {
+    while (true) {
+      LockSupport.parkNanos(INTERVAL.toNanos());
+      collectIfDue();
+    }
   }
 
   void collectIfDue() {

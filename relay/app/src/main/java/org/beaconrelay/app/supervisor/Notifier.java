@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.Durations;
+import org.beaconrelay.endpoint.threads.Failures;
 import org.beaconrelay.server.linux.Errno;
 import org.beaconrelay.server.linux.UnixDatagram;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +48,7 @@ public final class Notifier {
       Thread.ofPlatform()
           .daemon()
           .name("beacon-watchdog")
-          .start(() -> keepAlive(timeout.dividedBy(2), liveness));
+          .start(Failures.retrying(() -> keepAlive(timeout.dividedBy(2), liveness)));
     }
   }
 

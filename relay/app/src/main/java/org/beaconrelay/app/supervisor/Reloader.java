@@ -10,6 +10,7 @@ import java.util.List;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.endpoint.text.IoProblems;
+import org.beaconrelay.endpoint.threads.Failures;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the files of a service again when they change and on SIGHUP, and knows which of them are
@@ -57,7 +58,7 @@ public final class Reloader {
   /// Looks for changes, and reads all files on SIGHUP, until the process ends.
   public void start(List<FileWatch> files) {
     watches = List.copyOf(files);
-    Thread.ofPlatform().daemon().name("beacon-files").start(this::run);
+    Thread.ofPlatform().daemon().name("beacon-files").start(Failures.retrying(this::run));
   }
 
   /// Answers `systemctl reload` from now on. Call it before systemd learns that this process is
@@ -102,6 +103,9 @@ public final class Reloader {
   }
 
   private void run() {
+    // Java opens a jar when it first looks there, and never tries again. Later, descriptors can be
+    // used up, or an upgrade can have replaced the file.
+    ClassLoader.getSystemResource("no/such/resource");
     try {
       while (true) {
         if (Hangup.await(INTERVAL)) {

@@ -15,6 +15,7 @@ import java.util.function.IntSupplier;
 import org.beaconrelay.app.supervisor.ServiceState.Earlier;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.endpoint.text.IoProblems;
+import org.beaconrelay.endpoint.threads.Failures;
 
 /// The processes of a service that were replaced, and finish their connections. Each has a file in
 /// the runtime directory, with the number of its connections.
@@ -58,30 +59,29 @@ final class EarlierProcesses {
 
   /// Tells the connections of this process, until it ends. That also shows that it does not hang.
   void keepReporting(IntSupplier connections, Terminal terminal) {
-    if (report(connections, terminal)) {
-      Thread.ofPlatform()
-          .daemon()
-          .name("beacon-finishing")
-          .start(
-              () -> {
-                do {
-                  LockSupport.parkNanos(TakeOverListener.CHECK_INTERVAL.toNanos());
-                } while (report(connections, terminal));
-              });
-    }
+    Runnable step = () -> report(connections, terminal);
+    Failures.completes(step);
+    Thread.ofPlatform()
+        .daemon()
+        .name("beacon-finishing")
+        .start(
+            () -> {
+              while (true) {
+                LockSupport.parkNanos(TakeOverListener.CHECK_INTERVAL.toNanos());
+                Failures.completes(step);
+              }
+            });
   }
 
-  private boolean report(IntSupplier connections, Terminal terminal) {
+  private void report(IntSupplier connections, Terminal terminal) {
     long pid = ProcessHandle.current().pid();
     try {
       write(pid, String.valueOf(connections.getAsInt()));
-      return true;
     } catch (IOException e) {
       // Without its file, it is not taken for one that hangs.
       if (directory.resolve(PREFIX + pid).toFile().delete()) {
         warn(terminal, e);
       }
-      return false;
     }
   }
 

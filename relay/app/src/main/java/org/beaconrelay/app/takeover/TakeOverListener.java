@@ -24,6 +24,7 @@ import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.ServiceAddresses;
 import org.beaconrelay.endpoint.pki.HeldFile;
 import org.beaconrelay.endpoint.text.IoProblems;
+import org.beaconrelay.endpoint.threads.Failures;
 import org.beaconrelay.server.linux.DescriptorSocket;
 import org.beaconrelay.server.linux.Errno;
 import org.beaconrelay.server.linux.ErrnoException;
@@ -196,7 +197,7 @@ public final class TakeOverListener {
     admin = adminPort;
     endSharing();
     earlier.endSurplus(terminal);
-    Thread.ofPlatform().daemon().name("beacon-successor").start(this::run);
+    Thread.ofPlatform().daemon().name("beacon-successor").start(Failures.retrying(this::run));
   }
 
   /// The other processes of this service.
@@ -223,8 +224,7 @@ public final class TakeOverListener {
   }
 
   private void run() {
-    // Java opens a jar when it first looks there. An upgrade replaces the files, but not open ones.
-    ClassLoader.getSystemResource("no/such/resource");
+
     try {
       while (!isReplaced && mayLive()) {
         earlier.endHung(role, terminal);
@@ -234,6 +234,7 @@ public final class TakeOverListener {
       }
       if (listener != null) {
         listener.close();
+        listener = null;
       }
       while (isReplaced && !service.hasFinished() && mayLive()) {
         Thread.sleep(CHECK_INTERVAL);
@@ -264,13 +265,23 @@ public final class TakeOverListener {
       DescriptorSocket successor = listener.accept(CHECK_INTERVAL);
       if (successor != null) {
         hasWarned = false;
-        successors.incrementAndGet();
-        Thread.ofPlatform().daemon().name("beacon-successor").start(() -> serve(successor));
+        startServing(successor);
       }
     } catch (ErrnoException e) {
       // Such as "too many open files". The next process stays in the queue.
       warn(e.getMessage());
       Thread.sleep(ACCEPT_PAUSE);
+    }
+  }
+
+  private void startServing(DescriptorSocket successor) {
+    successors.incrementAndGet();
+    try {
+      Thread.ofPlatform().daemon().name("beacon-successor").start(() -> serve(successor));
+    } catch (OutOfMemoryError noThread) {
+      successors.decrementAndGet();
+      successor.close(); // the next process exits, and does not kill this one for its silence
+      throw noThread;
     }
   }
 
@@ -353,7 +364,7 @@ public final class TakeOverListener {
           admin.close();
         }
       } finally {
-        earlier.keepReporting(service::openConnections, terminal);
+        Failures.completes(() -> earlier.keepReporting(service::openConnections, terminal));
         isReplaced = true;
       }
     }

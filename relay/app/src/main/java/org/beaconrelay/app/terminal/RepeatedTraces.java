@@ -1,18 +1,19 @@
 package org.beaconrelay.app.terminal;
 
+import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.logging.Filter;
 import java.util.logging.Handler;
-import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
+import org.beaconrelay.endpoint.text.IoProblems;
 import org.beaconrelay.endpoint.text.Quoted;
 
 /// Lets a stack trace through once for each place in the code. After that, the same failure gets
-/// one line a minute.
+/// one line a minute. A lack of resources gets no trace.
 ///
 /// **Thread:** any.
 final class RepeatedTraces implements Filter {
@@ -39,12 +40,7 @@ final class RepeatedTraces implements Filter {
     for (Handler handler : root.getHandlers()) {
       handler.setFilter(filter);
     }
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, defect) ->
-            root.log(
-                Level.SEVERE,
-                "Exception in thread %s: a defect, please report it".formatted(thread.getName()),
-                defect));
+    Thread.setDefaultUncaughtExceptionHandler(new FailureHandler());
   }
 
   @Override
@@ -64,12 +60,19 @@ final class RepeatedTraces implements Filter {
         return false;
       }
       line.setMessage(
-          "%s: %s (%d more)"
-              .formatted(line.getMessage(), Quoted.line(problem.toString()), before.unreported));
+          "%s: %s (%d more)".formatted(line.getMessage(), textOf(problem), before.unreported));
+      line.setThrown(null);
+    } else if (FailureHandler.isShortage(problem)) {
+      line.setMessage(line.getMessage() + ": " + textOf(problem));
       line.setThrown(null);
     }
     before.reportedNs = nowNs;
     before.unreported = 0;
     return true;
+  }
+
+  private static String textOf(Throwable problem) {
+    return Quoted.line(
+        problem instanceof UncheckedIOException e ? IoProblems.text(e) : problem.toString());
   }
 }

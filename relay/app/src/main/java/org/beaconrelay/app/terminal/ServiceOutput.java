@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongFunction;
+import org.beaconrelay.endpoint.threads.Failures;
 
 /// Standard output or standard error of a service. Writing never blocks, because the reader can
 /// stand still: a log driver that hangs must not stop the service. Lines that do not fit into the
@@ -31,7 +32,6 @@ final class ServiceOutput extends OutputStream {
   private int queuedBytes;
   private long dropped;
   private boolean writing;
-  private boolean hasThread;
 
   private ServiceOutput(FileDescriptor target, LongFunction<String> dropNotice) {
     this.target = new FileOutputStream(target);
@@ -46,6 +46,11 @@ final class ServiceOutput extends OutputStream {
       FileDescriptor target, PrintStream replaced, LongFunction<String> dropNotice) {
     ServiceOutput output = new ServiceOutput(target, dropNotice);
     OPEN.add(output);
+    // Now, because the first line can be about a lack of threads.
+    Thread.ofPlatform()
+        .daemon()
+        .name("beacon-output")
+        .start(Failures.retrying(output::writeQueued));
     return new PrintStream(output, true, replaced.charset());
   }
 
@@ -94,10 +99,6 @@ final class ServiceOutput extends OutputStream {
     queuedBytes += line.length;
     writing = true;
     notifyAll();
-    if (!hasThread) { // it stays, because starting one blocks the event loop that logs
-      hasThread = true;
-      Thread.ofPlatform().daemon().name("beacon-output").start(this::writeQueued);
-    }
   }
 
   private void writeQueued() {

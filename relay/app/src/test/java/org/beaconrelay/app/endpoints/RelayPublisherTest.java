@@ -3,6 +3,8 @@ package org.beaconrelay.app.endpoints;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.Flags;
 import org.beaconrelay.app.options.OptionValues;
@@ -25,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class RelayPublisherTest {
   @TempDir private Path directory;
   private final List<String> warnings = new ArrayList<>();
+  private Consumer<IOException> onFailure = Assertions::fail;
 
   /// It stands still, because a pause would move the end of an invitation that is issued again.
   private final InstantSource clock = InstantSource.fixed(Instant.now());
@@ -40,8 +44,7 @@ final class RelayPublisherTest {
     }
     OptionValues values = Flags.values(BridgeOptions.ALL, flags.toArray(String[]::new));
     EndpointConfig config = Objects.requireNonNull(EndpointConfig.read(values, Role.BRIDGE));
-    RelayPublisher publisher =
-        new RelayPublisher(folder(), config, Assertions::fail, warnings::add);
+    RelayPublisher publisher = new RelayPublisher(folder(), config, onFailure, warnings::add);
     publisher.propose();
     return publisher;
   }
@@ -135,6 +138,23 @@ final class RelayPublisherTest {
     first.publish(List.of("a:1"));
     start("b:1").publish(List.of("b:1"));
     first.publish(List.of("a:1"));
+    assertPublished("b:1");
+  }
+
+  @Test
+  void savesTheOptionsWhenTheDirectoryWorksAgain(@TempDir Path elsewhere) throws Exception {
+    List<IOException> failures = new ArrayList<>();
+    onFailure = failures::add;
+    start("a:1").publish(List.of("a:1"));
+    RelayPublisher bridge = start("b:1");
+
+    Path moved = Files.move(directory, elsewhere.resolve("moved"));
+    bridge.publish(List.of("b:1"));
+    bridge.publish(List.of("b:1"));
+    Files.move(moved, directory);
+    bridge.publish(List.of("b:1"));
+
+    assertThat(failures).hasSize(1);
     assertPublished("b:1");
   }
 }

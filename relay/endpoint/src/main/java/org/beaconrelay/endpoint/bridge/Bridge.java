@@ -47,6 +47,7 @@ import org.beaconrelay.endpoint.status.EndpointObserver;
 import org.beaconrelay.endpoint.status.EndpointStatus;
 import org.beaconrelay.endpoint.status.EventRecord;
 import org.beaconrelay.endpoint.status.PeerStatus;
+import org.beaconrelay.endpoint.threads.Failures;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
@@ -63,8 +64,6 @@ import org.jspecify.annotations.Nullable;
 public final class Bridge implements Endpoint {
   /// The number of services that a bridge can offer.
   public static final int MAX_SERVICES = ServiceOffer.MAX_SERVICES;
-
-  private static final Duration PAUSE_AFTER_DEFECT = Duration.ofSeconds(1);
 
   private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(10);
 
@@ -132,6 +131,7 @@ public final class Bridge implements Endpoint {
   private final IoLoop planLoop;
   private final List<Thread> tasks = new CopyOnWriteArrayList<>();
   private final AtomicBoolean isListening = new AtomicBoolean();
+  private volatile boolean isStopping;
 
   private Bridge(
       Settings settings,
@@ -296,28 +296,14 @@ public final class Bridge implements Endpoint {
   ///
   /// @param task returns the time until it runs again
   private void repeat(String thread, Supplier<Duration> task) {
-    tasks.add(
-        Thread.ofVirtual()
-            .name(thread)
-            .start(
-                () -> {
-                  Duration pause = runOnce(task);
-                  while (Waits.sleep(pause)) {
-                    pause = runOnce(task);
-                  }
-                }));
-  }
-
-  /// A defect must not end the lookups or the health checks for good.
-  private static Duration runOnce(Supplier<Duration> task) {
-    try {
-      return task.get();
-    } catch (RuntimeException e) {
-      Thread.currentThread()
-          .getUncaughtExceptionHandler()
-          .uncaughtException(Thread.currentThread(), e);
-      return PAUSE_AFTER_DEFECT;
-    }
+    Runnable loop =
+        () -> {
+          Duration pause;
+          do {
+            pause = task.get();
+          } while (Waits.sleep(pause));
+        };
+    tasks.add(Thread.ofVirtual().name(thread).start(Failures.retrying(loop)));
   }
 
   // ---- state
@@ -388,7 +374,13 @@ public final class Bridge implements Endpoint {
 
   @Override
   public void stopListening() {
+    isStopping = true;
     planLoop.await(plan::stop);
+  }
+
+  /// Whether it drains, or another process has taken over.
+  public boolean isStopping() {
+    return isStopping;
   }
 
   @Override

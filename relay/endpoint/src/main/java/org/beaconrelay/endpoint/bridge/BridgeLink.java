@@ -56,7 +56,7 @@ final class BridgeLink implements BridgeCommands.Dialling {
     DialledLink link;
     try {
       link = pair();
-    } catch (IOException | RuntimeException e) { // or the pool would never replace this link
+    } catch (IOException | RuntimeException | Error e) { // or the pool never replaces this link
       onFailure(e);
       return;
     }
@@ -66,7 +66,7 @@ final class BridgeLink implements BridgeCommands.Dialling {
       link.secure(ca.endToEnd(), this::newTunnel);
     } catch (InterruptedException | InterruptedIOException _) {
       link.reset();
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | Error e) {
       link.close();
       plan.onHandshakeFailed(ErrorText.of(e));
     }
@@ -89,7 +89,7 @@ final class BridgeLink implements BridgeCommands.Dialling {
       relay.onConnected();
       events.onReady();
       return link;
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | Error e) {
       link.close();
       throw e;
     } finally {
@@ -97,7 +97,7 @@ final class BridgeLink implements BridgeCommands.Dialling {
     }
   }
 
-  private void onFailure(Exception problem) {
+  private void onFailure(Throwable problem) {
     boolean hasWaitedLongEnough =
         problem instanceof RejectedException rejected
             && rejected.reason() == RejectReason.WAIT_TIMEOUT;

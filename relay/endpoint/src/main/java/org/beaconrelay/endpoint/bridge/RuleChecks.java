@@ -59,7 +59,7 @@ final class RuleChecks {
   private OptionalLong revision() {
     try {
       return OptionalLong.of(rules.revision());
-    } catch (IOException | RuntimeException _) {
+    } catch (IOException | RuntimeException | Error _) {
       return OptionalLong.empty(); // each broker is checked instead, which reports the reason
     }
   }
@@ -76,7 +76,7 @@ final class RuleChecks {
       guest.onAllowed(allowed.name(), allowed.services());
     } catch (DeniedException e) {
       guest.onDenied(e);
-    } catch (IOException | RuntimeException e) { // without a result, no check would follow
+    } catch (IOException | RuntimeException | Error e) { // without a result, no check would follow
       guest.onCheckFailed(ErrorText.of(e));
     }
   }

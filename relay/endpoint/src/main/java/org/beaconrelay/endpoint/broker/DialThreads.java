@@ -87,7 +87,7 @@ final class DialThreads {
         }
       } catch (IOException e) {
         dial.onFailure(e);
-      } catch (RuntimeException e) { // otherwise the plan would wait for this dial for ever
+      } catch (RuntimeException | Error e) { // or the plan would wait for this dial for ever
         dial.onFailure(new IOException(ErrorText.of(e), e));
       } finally {
         threads.remove(thread);

@@ -14,6 +14,8 @@ public final class Alarm {
   /// Before any time of a clock, but still safe to subtract from one.
   public static final long LONG_AGO = Long.MIN_VALUE / 2;
 
+  private static final long RETRY_MS = 1_000;
+
   private final Loop loop;
   private final LongConsumer onTime;
   private long deadlineMs = NEVER;
@@ -45,6 +47,11 @@ public final class Alarm {
   private void ring() {
     scheduled = null;
     deadlineMs = NEVER;
-    onTime.accept(loop.nowMs());
+    try {
+      onTime.accept(loop.nowMs());
+    } catch (RuntimeException | Error e) {
+      addDeadline(loop.nowMs() + RETRY_MS); // the machine may not have set its next deadline
+      throw e;
+    }
   }
 }

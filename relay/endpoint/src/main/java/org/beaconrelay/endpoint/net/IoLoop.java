@@ -15,6 +15,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.beaconrelay.endpoint.machine.Loop;
+import org.beaconrelay.endpoint.threads.Failures;
 import org.beaconrelay.watch.EpollWatch;
 import org.beaconrelay.watch.ReadyListener;
 import org.beaconrelay.watch.Watch;
@@ -60,6 +61,17 @@ public final class IoLoop implements Loop {
   private final class Turns extends SingleThreadIoEventLoop {
     Turns(ThreadFactory threads) {
       super(null, threads, EpollIoHandler.newFactory());
+    }
+
+    /// Netty would only stop this loop.
+    @Override
+    protected void run() {
+      try {
+        super.run();
+      } catch (RuntimeException | Error e) {
+        Failures.reportFatal(e);
+        throw e;
+      }
     }
 
     /// While this is true, a poll does not wait.
@@ -169,14 +181,8 @@ public final class IoLoop implements Loop {
     try {
       task.run();
     } catch (RuntimeException | Error e) {
-      reportDefect(e);
+      Failures.report(e);
     }
-  }
-
-  static void reportDefect(Throwable defect) {
-    Thread.currentThread()
-        .getUncaughtExceptionHandler()
-        .uncaughtException(Thread.currentThread(), defect);
   }
 
   // ---- sockets, on the loop

@@ -6,6 +6,7 @@ import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
+import org.beaconrelay.endpoint.threads.Failures;
 import org.beaconrelay.watch.Readiness;
 import org.beaconrelay.watch.ReadyListener;
 import org.beaconrelay.watch.Watch;
@@ -155,7 +156,7 @@ public final class ListeningSocket {
 
     @Override
     public void onBug(Throwable bug) {
-      IoLoop.reportDefect(bug);
+      Failures.report(bug);
     }
 
     /// epoll(7): a close would leave the socket in the set while another process has it too.

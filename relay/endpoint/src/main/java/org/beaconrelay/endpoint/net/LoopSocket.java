@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Queue;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.Socket;
+import org.beaconrelay.endpoint.threads.Failures;
 import org.beaconrelay.watch.Readiness;
 import org.beaconrelay.watch.ReadyListener;
 import org.beaconrelay.watch.Watch;
@@ -92,7 +93,7 @@ public abstract class LoopSocket implements Socket {
     @Override
     public void onBug(Throwable bug) {
       if (!(bug instanceof OutOfMemoryError)) {
-        IoLoop.reportDefect(bug);
+        Failures.report(bug);
       }
       // A second error would end the thread of the loop.
       IoLoop.runTask(() -> onDefect(bug));
@@ -186,7 +187,11 @@ public abstract class LoopSocket implements Socket {
     @Override
     public void run() {
       if (timers.remove(this)) {
-        task.run();
+        try {
+          task.run();
+        } catch (RuntimeException | Error e) {
+          callbacks.onBug(e); // without its timer, the socket might never end
+        }
       }
     }
   }

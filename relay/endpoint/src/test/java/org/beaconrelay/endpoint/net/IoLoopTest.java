@@ -13,6 +13,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.beaconrelay.endpoint.threads.Failures;
 import org.beaconrelay.watch.Readiness;
 import org.beaconrelay.watch.ReadyListener;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,7 @@ final class IoLoopTest {
 
     @Override
     public void onBug(Throwable bug) {
-      IoLoop.reportDefect(bug);
+      Failures.report(bug);
     }
   }
 

@@ -113,7 +113,7 @@ final class RecordChanges {
           takeLateOnes();
         }
         putBack(forNextRound);
-      } catch (IOException | RuntimeException e) {
+      } catch (IOException | RuntimeException | Error e) {
         taken.forEach(change -> change.result().completeExceptionally(e));
       }
     }

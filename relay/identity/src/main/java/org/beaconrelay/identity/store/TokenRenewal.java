@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import org.beaconrelay.endpoint.machine.Backoff;
 import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.endpoint.text.IoProblems;
+import org.beaconrelay.endpoint.threads.Failures;
 import org.beaconrelay.identity.RefusedException;
 import org.beaconrelay.identity.list.StoreOutageException;
 import org.jspecify.annotations.Nullable;
@@ -76,12 +77,13 @@ final class TokenRenewal {
     Thread.ofPlatform()
         .daemon()
         .name("beacon-store-token")
-        .start(
-            () -> {
-              do {
-                run();
-              } while (Waits.sleep(INTERVAL));
-            });
+        .start(Failures.retrying(this::runRegularly));
+  }
+
+  private void runRegularly() {
+    do {
+      run();
+    } while (Waits.sleep(INTERVAL));
   }
 
   /// Does what is due.

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** that of the loop, except the constructor. **Owns:** a descriptor.
 public final class Alarm implements ReadyListener {
+  /// Short, because it can replace a time that the action has set.
+  private static final long RETRY_NS = 10_000_000;
+
   private final TimerFd timer = new TimerFd();
   private final EventLoop loop;
   private final Runnable action;
@@ -22,7 +25,7 @@ public final class Alarm implements ReadyListener {
   private final int fd;
   private @Nullable Watch watch;
 
-  /// @param onBug receives exceptions of the action, which are defects
+  /// @param onBug receives exceptions of the action, which are defects. The action then runs again.
   /// @throws IllegalStateException if no descriptor is left
   public Alarm(EventLoop loop, Runnable action, Consumer<Throwable> onBug) {
     this.loop = loop;
@@ -49,6 +52,7 @@ public final class Alarm implements ReadyListener {
 
   @Override
   public void onBug(Throwable bug) {
+    set(RETRY_NS); // the action may not have set its next time
     onBug.accept(bug);
   }
 

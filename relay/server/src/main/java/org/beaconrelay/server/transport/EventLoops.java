@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -27,6 +28,12 @@ public final class EventLoops implements AutoCloseable {
 
   public List<EventLoop> loops() {
     return loops;
+  }
+
+  /// @param listener gets the failure that ends a loop, on its thread. The relay cannot work
+  ///   without that loop.
+  public void whenFailed(Consumer<Throwable> listener) {
+    group.onFailure = listener;
   }
 
   /// Stops the loops after they have run the actions submitted so far.

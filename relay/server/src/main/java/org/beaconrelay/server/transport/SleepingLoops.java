@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Netty event loops that sleep until there is something to do.
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// Unmodified Netty loops wake up once a second to remove cancelled timers, and this relay has
 /// none. With io_uring that would cost a kernel timer and one more system call per wake-up.
 final class SleepingLoops extends MultiThreadIoEventLoopGroup {
+  /// See [EventLoops#whenFailed].
+  volatile Consumer<Throwable> onFailure = _ -> {};
+
   SleepingLoops(int count, ThreadFactory threads, IoHandlerFactory handlers) {
     super(count, threads, handlers);
   }
@@ -32,6 +36,16 @@ final class SleepingLoops extends MultiThreadIoEventLoopGroup {
 
     private Loop(SleepingLoops group, Executor thread, IoHandlerFactory handlers) {
       super(group, thread, handlers);
+    }
+
+    @Override
+    protected void run() {
+      try {
+        super.run();
+      } catch (RuntimeException | Error e) {
+        ((SleepingLoops) parent()).onFailure.accept(e);
+        throw e;
+      }
     }
 
     @Override

@@ -88,8 +88,8 @@ final class AlarmTest {
             () -> {
               throw bug;
             });
+    await(() -> alarm.set(DELAY_NS));
     for (int i = 0; i < 2; i++) {
-      await(() -> alarm.set(DELAY_NS));
       assertThat(bugs.poll(10, TimeUnit.SECONDS)).isSameAs(bug);
     }
     await(alarm::close);
