@@ -123,7 +123,7 @@ public final class Cluster implements Offers.Listener, AutoCloseable {
   private void search() {
     try {
       while (true) {
-        named = MemberAddresses.of(settings.members());
+        named = MemberAddresses.of(settings);
         Set<InetSocketAddress> addresses = new LinkedHashSet<>();
         named.values().forEach(addresses::addAll);
         found.keySet().retainAll(addresses);

@@ -95,6 +95,8 @@ record EndpointReport(
             service.isRestartPending(),
             "not_applied",
             service.notApplied(),
+            "dns_problem",
+            service.dnsProblem(),
             "earlier_processes",
             service.earlier().stream().map(EndpointReport::json).toList(),
             "last_problem",

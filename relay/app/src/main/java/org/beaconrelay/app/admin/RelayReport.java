@@ -89,6 +89,8 @@ record RelayReport(
             service.isRestartPending(),
             "not_applied",
             service.notApplied(),
+            "dns_problem",
+            service.dnsProblem(),
             "audit",
             object("ok", audit.isOk(), "runs", audit.audits(), "failures", audit.failures()));
     report.putAll(trust());

@@ -17,13 +17,7 @@ final class StatusText {
     add("role", "%s, version %s".formatted(role, version));
     add("started", time(ProcessStats.started()));
     add("ready", reasons.isEmpty() ? "yes" : "no: " + String.join("; ", reasons));
-    if (service.isRestartPending()) {
-      add(
-          "problem",
-          "the service was restarted, but this process still serves, with the earlier"
-              + " configuration. The journal says why");
-    }
-    service.notApplied().forEach(problem -> add("problem", problem));
+    service.problems().forEach(problem -> add("problem", problem));
     for (ServiceState.Earlier process : service.earlier()) {
       add(
           "earlier",

@@ -5,7 +5,6 @@ import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.Service;
 import org.beaconrelay.app.options.ServiceCommand;
-import org.beaconrelay.endpoint.net.HostNames;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
@@ -30,7 +29,7 @@ public final class BrokerCommand extends ServiceCommand {
   @Override
   protected @Nullable Service configure(OptionValues values) {
     BufferMemory.apply(values);
-    HostNames.limitCache();
+
     return BrokerConfig.read(values);
   }
 }

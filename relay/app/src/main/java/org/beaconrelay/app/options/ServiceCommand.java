@@ -5,6 +5,7 @@ import java.util.List;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.Subcommand;
 import org.beaconrelay.app.terminal.Terminal;
+import org.beaconrelay.endpoint.net.HostNames;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
@@ -72,6 +73,7 @@ public abstract class ServiceCommand implements Subcommand {
     OptionValues values = OptionFlags.read(options, arguments, terminal.environment());
     boolean checkOnly = values.get(OptionSet.CHECK_CONFIG);
     Terminal log = checkOnly ? terminal : terminal.ofService(values.get(OptionSet.LOG_LEVEL));
+    HostNames.prepare(log);
     Service service = configure(values);
     if (service == null || !values.problems().isEmpty()) {
       values.problems().lines().forEach(log::complain);

@@ -13,6 +13,7 @@ import org.beaconrelay.app.supervisor.ExpiryWarnings;
 import org.beaconrelay.app.values.MemberNames;
 import org.beaconrelay.cluster.ClusterSettings;
 import org.beaconrelay.cluster.ClusterSettings.MemberName;
+import org.beaconrelay.endpoint.net.HostNames;
 import org.beaconrelay.endpoint.pki.CertificateFile;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +45,9 @@ record ClusterConfig(ClusterSettings settings, ClusterIdentity identity) {
     ClusterIdentity identity = identity(values);
     return members == null || identity == null
         ? null
-        : new ClusterConfig(new ClusterSettings(listen, members, identity, requireProof), identity);
+        : new ClusterConfig(
+            new ClusterSettings(listen, members, HostNames::lookUp, identity, requireProof),
+            identity);
   }
 
   private static @Nullable List<MemberName> members(OptionValues values, int port) {

@@ -1,6 +1,7 @@
 package org.beaconrelay.app.supervisor;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 
 /// What else belongs to the service of this process, and what of it is not in effect.
@@ -9,11 +10,27 @@ import java.util.List;
 /// @param isRestartPending whether the service was restarted, and no process has taken over from
 ///   this one
 /// @param notApplied see [Reloader#notApplied]
+/// @param dnsProblem which lookups fail; empty if none does
 public record ServiceState(
-    List<Earlier> earlier, boolean isRestartPending, List<String> notApplied) {
+    List<Earlier> earlier, boolean isRestartPending, List<String> notApplied, String dnsProblem) {
   /// Without systemd, and with all files applied.
-  public static final ServiceState NONE = new ServiceState(List.of(), false, List.of());
+  public static final ServiceState NONE = new ServiceState(List.of(), false, List.of(), "");
 
   /// @param connections -1 if it is of a version that does not tell
   public record Earlier(long pid, Instant started, int connections) {}
+
+  /// A sentence for each thing that needs attention.
+  public List<String> problems() {
+    List<String> problems = new ArrayList<>();
+    if (isRestartPending) {
+      problems.add(
+          "the service was restarted, but this process still serves, with the earlier"
+              + " configuration. The journal says why");
+    }
+    problems.addAll(notApplied);
+    if (!dnsProblem.isEmpty()) {
+      problems.add(dnsProblem);
+    }
+    return problems;
+  }
 }

@@ -22,6 +22,7 @@ import org.beaconrelay.app.supervisor.ServiceState;
 import org.beaconrelay.app.supervisor.Supervisor;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.ServiceAddresses;
+import org.beaconrelay.endpoint.net.HostNames;
 import org.beaconrelay.endpoint.pki.HeldFile;
 import org.beaconrelay.endpoint.text.IoProblems;
 import org.beaconrelay.endpoint.threads.Failures;
@@ -115,9 +116,11 @@ public final class TakeOverListener {
 
   /// @param listener null without systemd
   public static ServiceState stateOf(@Nullable TakeOverListener listener, Reloader reloader) {
-    return listener == null
-        ? new ServiceState(List.of(), false, reloader.notApplied())
-        : new ServiceState(listener.earlier(), listener.isRestartPending(), reloader.notApplied());
+    return new ServiceState(
+        listener == null ? List.of() : listener.earlier(),
+        listener != null && listener.isRestartPending(),
+        reloader.notApplied(),
+        HostNames.problem());
   }
 
   /// Tells services apart that share a runtime directory: by role and control group, which a unit

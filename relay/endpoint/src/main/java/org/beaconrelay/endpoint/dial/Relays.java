@@ -68,8 +68,8 @@ public final class Relays {
         new Peer("relay", relay.toString(), ""), state, Instant.now(), 0, problem);
   }
 
-  /// Resolves all relays, and reports every unknown name to the observer. While a name cannot be
-  /// resolved, its last known addresses are used. Blocks.
+  /// Resolves all relays, and reports every unknown name to the observer. A relay whose name is
+  /// gone keeps its addresses, because their links would be closed otherwise. Blocks.
   ///
   /// @return an empty list if no relay has ever had an address
   public List<Replica> lookUp() {

@@ -4,28 +4,52 @@ import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.Security;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.beaconrelay.endpoint.text.Messages;
+import org.beaconrelay.endpoint.threads.Failures;
 
-/// Resolves host names.
+/// Resolves the host names of a process, all through one [NameCache].
 ///
 /// **Thread:** any; blocks.
 public final class HostNames {
   private static final List<InetAddress> LOOPBACK =
       List.of(InetAddress.ofLiteral("127.0.0.1"), InetAddress.ofLiteral("::1"));
 
+  private static final Duration REFRESH_PAUSE = Duration.ofSeconds(5);
+
+  /// getaddrinfo(3) would block the carrier of a virtual thread, and a small host has only one.
+  private static final NameCache CACHE =
+      new NameCache(
+          InetAddress::getAllByName,
+          lookup -> Thread.ofPlatform().daemon().name("beacon-lookup").start(lookup),
+          System::nanoTime);
+
+  private static final AtomicBoolean IS_REFRESHING = new AtomicBoolean();
+
   private HostNames() {}
 
-  /// Makes this JVM remember answers for one second, so that a service or relay is found as soon as
-  /// its new address is known. The defaults are 30 s, and 10 s for unknown names. Call it before
-  /// any name is resolved: later, it has no effect.
-  public static void limitCache() {
-    Security.setProperty("networkaddress.cache.ttl", "1");
-    Security.setProperty("networkaddress.cache.negative.ttl", "1");
+  /// Logs when DNS fails, and switches off the JDK's own cache, which would hide a new address for
+  /// 30 s. Call it before any name is resolved.
+  public static void prepare(Messages log) {
+    Security.setProperty("networkaddress.cache.ttl", "0");
+    Security.setProperty("networkaddress.cache.negative.ttl", "0");
+    CACHE.reportTo(log);
+  }
+
+  /// Which lookups fail; empty if none does.
+  public static String problem() {
+    return CACHE.problem();
   }
 
   /// Whether [#resolve] is known to need no DNS lookup for this host.
   public static boolean isKnown(String host) {
-    return host.equalsIgnoreCase("localhost") || NetUtil.isValidIpV4Address(host);
+    return host.equalsIgnoreCase("localhost") || isAddress(host);
+  }
+
+  private static boolean isAddress(String host) {
+    return host.contains(":") || NetUtil.isValidIpV4Address(host);
   }
 
   /// Resolves a name or an address. `localhost` is both loopback addresses, whatever /etc/hosts
@@ -33,6 +57,23 @@ public final class HostNames {
   ///
   /// @return at least one address
   public static List<InetAddress> resolve(String host) throws UnknownHostException {
-    return host.equalsIgnoreCase("localhost") ? LOOPBACK : List.of(InetAddress.getAllByName(host));
+    return host.equalsIgnoreCase("localhost") ? LOOPBACK : lookUp(host);
+  }
+
+  /// Like [#resolve], but `localhost` is a name like any other.
+  public static List<InetAddress> lookUp(String host) throws UnknownHostException {
+    if (isAddress(host)) {
+      return List.of(InetAddress.getAllByName(host));
+    }
+    if (!IS_REFRESHING.getAndSet(true)) {
+      Thread.ofVirtual().name("beacon-names").start(Failures.retrying(HostNames::refreshRegularly));
+    }
+    return CACHE.resolve(host);
+  }
+
+  private static void refreshRegularly() {
+    while (Waits.sleep(REFRESH_PAUSE)) {
+      CACHE.refresh();
+    }
   }
 }

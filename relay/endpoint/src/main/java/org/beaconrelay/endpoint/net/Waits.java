@@ -47,8 +47,7 @@ public final class Waits {
     }
   }
 
-  /// Waits for a step of a stop, which an interrupt must not skip. The thread keeps its interrupt
-  /// flag.
+  /// Waits for a step that an interrupt must not skip. The thread keeps its interrupt flag.
   static void uninterruptibly(CountDownLatch done, Duration atMost) {
     long dueNs = System.nanoTime() + atMost.toNanos();
     boolean wasInterrupted = false;

@@ -2,7 +2,6 @@ package org.beaconrelay.identity.store;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.net.InetAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -12,6 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.beaconrelay.endpoint.machine.Backoff;
+import org.beaconrelay.endpoint.net.HostNames;
 import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.identity.Logins;
 import org.beaconrelay.identity.list.StoreOutageException;
@@ -61,7 +61,7 @@ public final class KvEngine implements VersionedEntries {
     StoreNodes nodes =
         new StoreNodes(
             settings.address(),
-            host -> List.of(InetAddress.getAllByName(host)),
+            HostNames::lookUp,
             tls,
             settings.timeout(),
             new StoreNodes.Advice(own, settings.unusedProxy()));

@@ -52,6 +52,7 @@ final class FailingThreadsIT {
   private static final List<String> OF_BRIDGE =
       List.of(
           "beacon-bridge:Bridge:lookUp",
+          "beacon-names:NameCache:refresh",
           "beacon-bridge-services:ServiceConnector:check",
           "beacon-bridge-health:HealthCheck:ask",
           "beacon-bridge-link:BridgeLink:pair",
@@ -97,7 +98,7 @@ final class FailingThreadsIT {
         CountingService service = new CountingService();
         StandInStore store = new StandInStore(null)) {
       store.start("127.0.0.1", StandInStore.Role.ACTIVE);
-      String address = "--identity-store=http://127.0.0.1:" + store.port;
+      String address = "--identity-store=http://localhost:" + store.port;
       String token = "--store-token-file=" + Files.writeString(folder.resolve("token"), "token");
       assertThat(Outcome.of("store", "create", address, token).exitCode()).isZero();
       BeaconProcess relay =
