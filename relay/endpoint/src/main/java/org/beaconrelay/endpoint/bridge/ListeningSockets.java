@@ -3,8 +3,10 @@ package org.beaconrelay.endpoint.bridge;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -24,15 +26,21 @@ final class ListeningSockets {
 
   private ListeningSockets() {}
 
-  /// Whether a program listens on this address of this host, or on all its addresses, and its
-  /// accept queue is empty.
+  /// Whether this host has the address, a program listens on it or on all addresses, and its accept
+  /// queue is empty. The table does not show IPV6_V6ONLY, so `[::]` counts for IPv4 too.
   static boolean contain(InetSocketAddress address) throws IOException {
-    String host = hex(address.getAddress());
+    InetAddress ip = address.getAddress();
+    if (!ip.isLoopbackAddress()
+        && !ip.isAnyLocalAddress()
+        && NetworkInterface.getByInetAddress(ip) == null) {
+      return false;
+    }
+    String host = hex(ip);
     Pattern listening =
         Pattern.compile(
             "\\s*\\d+: ((%s)?%s|0+):%04X 0+:0000 0A 0+:0+ .*"
                 .formatted(IPV4_MAPPED, host, address.getPort()));
-    return matches(IPV4, listening) || matches(IPV6, listening);
+    return (ip instanceof Inet4Address && matches(IPV4, listening)) || matches(IPV6, listening);
   }
 
   /// The same for a Unix socket. A program in another network namespace is not found.

@@ -28,6 +28,9 @@ final class ListeningSocketsTest {
     "'::', 127.0.0.1, true",
     "'::1', '::1', true",
     "127.0.0.2, 127.0.0.1, false",
+    "0.0.0.0, 203.0.113.77, false",
+    "'::', '2001:db8::77', false",
+    "0.0.0.0, 127.0.0.2, true",
     "'::1', 127.0.0.1, false"
   })
   void containTheAddressOfAProgram(String listens, String asked, boolean isFound)
@@ -40,6 +43,17 @@ final class ListeningSocketsTest {
       assertThat(ListeningSockets.contain(address)).isEqualTo(isFound);
       server.close();
       assertThat(ListeningSockets.contain(address)).isFalse();
+    }
+  }
+
+  @Test
+  void doNotContainAnAddressOfIpv6ForAProgramWithOnlyIpv4() throws IOException {
+    int port = StablePorts.next();
+    try (ServerSocketChannel _ =
+        ServerSocketChannel.open(StandardProtocolFamily.INET)
+            .bind(new InetSocketAddress("0.0.0.0", port))) {
+      assertThat(ListeningSockets.contain(new InetSocketAddress("127.0.0.1", port))).isTrue();
+      assertThat(ListeningSockets.contain(new InetSocketAddress("::1", port))).isFalse();
     }
   }
 
