@@ -101,8 +101,9 @@ public final class EndpointFixture implements AutoCloseable {
         Map.of(),
         trust,
         List.of(identity),
-        services,
-        proxyHeader,
+        services.stream()
+            .map(each -> new NamedService(each.name(), each.address(), proxyHeader, true))
+            .toList(),
         pool,
         maxConnections,
         4_096,

@@ -53,7 +53,6 @@ final class RawRig implements AutoCloseable {
                 relay.trust(),
                 List.of(IDENTITIES.bridgeIdentity()),
                 EndpointFixture.services(own(service).address()),
-                null,
                 2,
                 maxConnections,
                 4_096,

@@ -48,7 +48,7 @@ final class TrustIT {
         settings.trust(),
         identity,
         settings.services(),
-        settings.proxyHeader(),
+        null,
         settings.pool(),
         settings.maxConnections());
   }

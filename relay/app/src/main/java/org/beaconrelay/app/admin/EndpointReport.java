@@ -115,7 +115,7 @@ record EndpointReport(
         "state",
         word(peer.state()),
         "connected_now",
-        peer.isConnected() && isCurrent(peer),
+        peer.state() == PeerStatus.State.CONNECTED && isCurrent(peer),
         "since",
         time(peer.since()),
         "links",
@@ -235,6 +235,7 @@ record EndpointReport(
     String state =
         switch (peer.state()) {
           case UNTRIED -> "not tried yet";
+          case UNTESTED -> "not tested; it counts as reachable until a caller fails";
           case CONNECTED ->
               isCurrent(peer)
                   ? "connected since " + time(peer.since())

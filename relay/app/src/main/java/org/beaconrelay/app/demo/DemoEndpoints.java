@@ -53,7 +53,6 @@ record DemoEndpoints(
         pinsOf(relays),
         List.of(ofBridge),
         List.of(new NamedService("", new ServiceAddress.Tcp(new HostPort(LOOPBACK, servicePort)))),
-        null,
         POOL,
         POOL * 2,
         4_096,

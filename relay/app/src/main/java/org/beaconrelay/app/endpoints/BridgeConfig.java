@@ -8,7 +8,6 @@ import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Supplier;
 import org.beaconrelay.app.log.AccessLog;
 import org.beaconrelay.app.log.LogSettings;
@@ -26,7 +25,6 @@ import org.beaconrelay.app.terminal.KeyValueLine;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.bridge.BrokerRules;
-import org.beaconrelay.endpoint.bridge.CallerProxyHeader;
 import org.beaconrelay.endpoint.bridge.NamedService;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.status.EndpointObserver;
@@ -40,7 +38,6 @@ import org.beaconrelay.identity.directory.BridgeFolder;
 import org.beaconrelay.identity.store.ClientCertificate;
 import org.beaconrelay.identity.store.KvEngine;
 import org.beaconrelay.protocol.Role;
-import org.beaconrelay.server.settings.AddressRange;
 import org.jspecify.annotations.Nullable;
 
 /// The configuration of a bridge.
@@ -58,9 +55,9 @@ record BridgeConfig(
   /// @return null if there are problems
   static @Nullable BridgeConfig read(OptionValues values) {
     EndpointConfig endpoint = EndpointConfig.read(values, Role.BRIDGE);
-    List<NamedService> services = BridgeServices.read(values);
+    List<NamedService> services = BridgeServices.withOptions(values, BridgeServices.read(values));
     Map<String, URI> healthChecks = BridgeServices.healthChecks(values, services);
-    CallerProxyHeader proxyHeader = proxyHeader(values);
+
     int pool = values.get(BridgeOptions.POOL);
     int tunnels = MaxTunnels.read(values);
     int perBroker =
@@ -88,7 +85,6 @@ record BridgeConfig(
                 endpoint.trust(),
                 endpoint.identities(),
                 services,
-                proxyHeader,
                 pool,
                 endpoint.maxConnections(),
                 tunnels,
@@ -110,24 +106,6 @@ record BridgeConfig(
               + " --identity-store. To go back instead, delete the file `imported` in this"
               + " directory, and repeat there what was revoked and invited in the store");
     }
-  }
-
-  private static @Nullable CallerProxyHeader proxyHeader(OptionValues values) {
-    Optional<Integer> version = values.get(BridgeOptions.SEND_PROXY);
-    List<AddressRange> callers = values.get(BridgeOptions.CALLER_ADDRESSES);
-    if (version.isPresent() && callers.isEmpty()) {
-      values.refuse(
-          BridgeOptions.SEND_PROXY,
-          "needs the networks of the callers: add --caller-addresses, such as 10.0.0.0/8");
-    } else if (version.isEmpty() && !callers.isEmpty()) {
-      values.refuse(BridgeOptions.CALLER_ADDRESSES, "has no effect without --send-proxy");
-    }
-    return version
-        .map(
-            known ->
-                new CallerProxyHeader(
-                    known, caller -> callers.stream().anyMatch(range -> range.contains(caller))))
-        .orElse(null);
   }
 
   @Override

@@ -151,7 +151,6 @@ final class CheckConfig {
             hashesOf(config, values),
             services,
             config.newHealthChecks(),
-            config.settings().proxyHeader(),
             names),
         config.store() == null
             ? null

@@ -6,13 +6,13 @@ import static org.beaconrelay.app.options.OptionGroup.LIMITS;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import org.beaconrelay.app.log.AccessLog;
 import org.beaconrelay.app.log.Destination;
 import org.beaconrelay.app.log.Privacy;
 import org.beaconrelay.app.log.Retention;
 import org.beaconrelay.app.values.AddressRanges;
 import org.beaconrelay.app.values.HealthUrl;
+import org.beaconrelay.app.values.PerService;
 import org.beaconrelay.app.values.ServiceAddresses;
 import org.beaconrelay.app.values.ValueType;
 import org.beaconrelay.endpoint.bridge.NamedService;
@@ -34,21 +34,35 @@ public final class BridgeOptions {
               "HTTP or HTTPS URL that answers 2xx while a service is healthy. Otherwise brokers"
                   + " prefer other bridges. With several services, name the one that it checks.");
 
+  public static final Option<List<PerService<Boolean>>> SERVICE_TEST =
+      ALL.add(
+              CONNECTIONS,
+              "service-test",
+              PerService.listOf(ValueType.ON_OFF),
+              PerService.all(true))
+          .help(
+              "Whether the bridge tests a service with an empty connection while it has no callers."
+                  + " MySQL and MariaDB need `off`. Without a name, it is for all services.");
+
   public static final Option<Integer> POOL =
       ALL.add(CONNECTIONS, "pool", ValueType.count(1, 1_000), 4)
           .help(
               "Links that wait at each replica of the relay. While brokers queue there, the bridge"
                   + " opens more by itself, up to 64.");
 
-  public static final Option<Optional<Integer>> SEND_PROXY =
+  /// The version of the header; 0 for none.
+  public static final Option<List<PerService<Integer>>> SEND_PROXY =
       ALL.add(
               CONNECTIONS,
               "send-proxy",
-              ValueType.oneOf(List.of(1, 2), version -> "v" + version).optional(),
-              Optional.empty())
+              PerService.listOf(
+                  ValueType.oneOf(
+                      List.of(1, 2, 0), version -> version == 0 ? "off" : "v" + version)),
+              PerService.all(0))
           .help(
-              "Tells the service the address of each caller, with a header of the PROXY protocol."
-                  + " The service must expect it. Needs `--caller-addresses`.");
+              "Tells a service the address of each caller, with a header of the PROXY protocol. The"
+                  + " service must expect it. Without a name, it is for all services. Needs"
+                  + " `--caller-addresses`.");
 
   public static final Option<List<AddressRange>> CALLER_ADDRESSES =
       ALL.add(

@@ -1,16 +1,23 @@
 package org.beaconrelay.app.options;
 
+import java.net.InetAddress;
 import java.net.URI;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.beaconrelay.app.values.HealthUrl;
+import org.beaconrelay.app.values.PerService;
 import org.beaconrelay.endpoint.bridge.Bridge;
+import org.beaconrelay.endpoint.bridge.CallerProxyHeader;
 import org.beaconrelay.endpoint.bridge.NamedService;
+import org.beaconrelay.server.settings.AddressRange;
 import org.jspecify.annotations.Nullable;
 
-/// Reads `--service` and `--health-check`, and checks that they fit together.
+/// Reads `--service` and the options for single services, and checks that they fit together.
 public final class BridgeServices {
   private BridgeServices() {}
 
@@ -23,6 +30,66 @@ public final class BridgeServices {
       return null;
     }
     return services;
+  }
+
+  /// Applies `--send-proxy` and `--service-test`.
+  ///
+  /// @param services null if they have problems, and so is the result
+  public static @Nullable List<NamedService> withOptions(
+      OptionValues values, @Nullable List<NamedService> services) {
+    Map<String, Integer> versions = byName(values, BridgeOptions.SEND_PROXY, services);
+    Map<String, Boolean> tests = byName(values, BridgeOptions.SERVICE_TEST, services);
+    Predicate<InetAddress> callers =
+        callers(values, versions.values().stream().anyMatch(version -> version != 0));
+    if (services == null) {
+      return null;
+    }
+    List<NamedService> complete = new ArrayList<>();
+    for (NamedService service : services) {
+      int version = versions.getOrDefault(service.offeredName(), versions.getOrDefault("", 0));
+      complete.add(
+          new NamedService(
+              service.name(),
+              service.address(),
+              version == 0 ? null : new CallerProxyHeader(version, callers),
+              tests.getOrDefault(service.offeredName(), tests.getOrDefault("", true))));
+    }
+    return List.copyOf(complete);
+  }
+
+  /// @return has the value for all services under the empty name
+  private static <T> Map<String, T> byName(
+      OptionValues values,
+      Option<List<PerService<T>>> option,
+      @Nullable List<NamedService> services) {
+    List<String> names =
+        services == null ? null : services.stream().map(NamedService::offeredName).toList();
+    Map<String, T> byName = new HashMap<>();
+    for (PerService<T> given : values.get(option)) {
+      String name = given.service();
+      if (byName.put(name, given.value()) != null) {
+        values.refuse(
+            option,
+            "has two values for %s: remove one".formatted(name.isEmpty() ? "all services" : name));
+      } else if (!name.isEmpty() && names != null && !names.contains(name)) {
+        values.refuse(
+            option,
+            "%s is none of the services: write %s".formatted(name, String.join(" or ", names)));
+      }
+    }
+    return byName;
+  }
+
+  private static Predicate<InetAddress> callers(OptionValues values, boolean sendsHeaders) {
+    List<AddressRange> ranges = values.get(BridgeOptions.CALLER_ADDRESSES);
+    if (sendsHeaders && ranges.isEmpty()) {
+      values.refuse(
+          BridgeOptions.SEND_PROXY,
+          "needs the networks of the callers: add --caller-addresses, such as 10.0.0.0/8");
+    } else if (!sendsHeaders && !ranges.isEmpty()) {
+      values.refuse(BridgeOptions.CALLER_ADDRESSES, "has no effect without --send-proxy");
+    }
+    return caller -> ranges.stream().anyMatch(range -> range.contains(caller));
   }
 
   /// @return by the names that brokers call the services

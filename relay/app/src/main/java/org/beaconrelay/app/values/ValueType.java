@@ -181,6 +181,15 @@ public record ValueType<T>(
     return parser.parse(text);
   }
 
+  boolean accepts(String text) {
+    try {
+      parse(text);
+      return true;
+    } catch (BadValueException _) {
+      return false;
+    }
+  }
+
   public String format(T value) {
     return formatter.apply(value);
   }

@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.beaconrelay.app.fixtures.OpenSsl;
 import org.beaconrelay.app.fixtures.TestPki;
 import org.beaconrelay.app.options.BridgeOptions;
@@ -162,6 +163,41 @@ final class EndpointConfigTest {
         .doesNotContain("hidden");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "v2             | 222",
+        "V1             | 111",
+        "web=v2         | 200",
+        "db = off, v2   | 202",
+        "3=v1,web=v2    | 201"
+      })
+  void eachServiceHasItsOwnProxyHeader(String given, String versions) {
+    BridgeConfig bridge =
+        parseBridge(
+            "--service",
+            "web=h:1,db=h:2,h:3",
+            "--send-proxy",
+            given,
+            "--caller-addresses",
+            "10.0.0.0/8");
+    assertThat(
+            bridge.settings().services().stream()
+                .map(NamedService::proxyHeader)
+                .map(header -> header == null ? "0" : String.valueOf(header.version()))
+                .collect(Collectors.joining()))
+        .isEqualTo(versions);
+  }
+
+  @Test
+  void theTestOfOneServiceCanBeOff() {
+    BridgeConfig bridge = parseBridge("--service", "web=h:1,db=h:2", "--service-test", "db=off");
+    assertThat(bridge.settings().services())
+        .extracting(NamedService::isTested)
+        .containsExactly(true, false);
+  }
+
   @Test
   void hasDefaults() {
     BridgeConfig bridge = parseBridge();
@@ -244,10 +280,11 @@ final class EndpointConfigTest {
                  + " store-path=identity store-token-file=none store-role=none store-jwt-file=none"
                  + " store-login=kubernetes store-ca=host store-server-name=none"
                  + " store-client-cert=none store-client-key=none store-namespace=none"
-                 + " store-max-age=off service=127.0.0.1:8200(flag) health-check=off pool=4"
-                 + " send-proxy=off caller-addresses=off certificate-lifetime=7d"
-                 + " max-tunnels=5000(flag) max-tunnels-per-broker=2500(derived) access-log=off"
-                 + " log-address=full retention=7d max-log-lines-per-broker=2000000 log-level=info")
+                 + " store-max-age=off service=127.0.0.1:8200(flag) health-check=off"
+                 + " service-test=on pool=4 send-proxy=off caller-addresses=off"
+                 + " certificate-lifetime=7d max-tunnels=5000(flag)"
+                 + " max-tunnels-per-broker=2500(derived) access-log=off log-address=full"
+                 + " retention=7d max-log-lines-per-broker=2000000 log-level=info")
                 .formatted(PIN, file("ca.pem"), file("bridge.pem"), file("bridge.key")));
     OptionValues broker = broker();
     BrokerConfig.read(broker);
@@ -307,6 +344,9 @@ final class EndpointConfigTest {
         "--service         | unix=1:2,unix:/a | brokers call the service without a name unix",
         "--service         | -!=1:2    | is not a name for a service",
         "--service         | unix:db   | write an absolute path",
+        "--send-proxy      | v2=web    | write web=v2",
+        "--service-test    | db=off    | db is none of the services: write 8200",
+        "--service-test    | on,off    | has two values for all services",
         "--send-proxy      | v3        | write v1 or v2",
         "--send-proxy      | v2        | needs the networks of the callers: add --caller-addresses",
         "--caller-addresses | 10.0.0.0/8 | has no effect without --send-proxy",

@@ -80,7 +80,6 @@ public final class Bridge implements Endpoint {
   /// @param identities one for each bridge CA; two while brokers change from one CA to another
   /// @param services 1 to [#MAX_SERVICES], with different [NamedService#offeredName]s. At most one
   ///   has no name.
-  /// @param proxyHeader how services learn the callers' addresses, null if they do not
   /// @param pool waiting links per replica and bridge CA, at least 1
   /// @param maxConnections concurrent connections to services, at least 1
   /// @param maxTunnels of all brokers
@@ -93,7 +92,6 @@ public final class Bridge implements Endpoint {
       RelayTrust trust,
       List<EndpointIdentity> identities,
       List<NamedService> services,
-      @Nullable CallerProxyHeader proxyHeader,
       int pool,
       int maxConnections,
       int maxTunnels,
@@ -108,7 +106,6 @@ public final class Bridge implements Endpoint {
           trust,
           List.of(identity),
           services,
-          proxyHeader,
           pool,
           maxConnections,
           maxTunnels,
@@ -143,8 +140,7 @@ public final class Bridge implements Endpoint {
     this.events = new EventRecord(observer);
     this.relays = new Relays(events, HostNames::resolve);
     relays.use(settings.relays(), settings.proxies());
-    this.services =
-        new ServiceConnector(settings.services(), settings.proxyHeader(), memory, events);
+    this.services = new ServiceConnector(settings.services(), memory, events);
 
     for (EndpointIdentity identity : settings.identities()) {
       authorities.add(BridgeCa.of(identity, settings, loops, newest));

@@ -1,11 +1,22 @@
 package org.beaconrelay.endpoint.bridge;
 
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
+import org.jspecify.annotations.Nullable;
 
 /// A service that a bridge offers.
 ///
 /// @param name what brokers call it; empty for the one that they get if they name none
-public record NamedService(String name, ServiceAddress address) {
+/// @param proxyHeader how it learns the callers' addresses; null if it does not
+/// @param isTested whether the bridge may connect to it without a caller
+public record NamedService(
+    String name,
+    ServiceAddress address,
+    @Nullable CallerProxyHeader proxyHeader,
+    boolean isTested) {
+  public NamedService(String name, ServiceAddress address) {
+    this(name, address, null, true);
+  }
+
   /// Whether a service can have this name.
   public static boolean isName(String text) {
     return OpenRequest.isName(text);

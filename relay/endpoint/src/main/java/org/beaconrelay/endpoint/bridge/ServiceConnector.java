@@ -31,13 +31,9 @@ final class ServiceConnector {
   private final Map<String, ServiceDialler> services = new LinkedHashMap<>();
 
   private final ServiceOffer offer;
-  private final @Nullable CallerProxyHeader proxyHeader;
 
-  ServiceConnector(
-      List<NamedService> named,
-      @Nullable CallerProxyHeader proxyHeader,
-      MemoryBudget memory,
-      EventRecord events) {
+  ServiceConnector(List<NamedService> named, MemoryBudget memory, EventRecord events) {
+
     named.forEach(
         each -> services.put(each.offeredName(), new ServiceDialler(each, memory, events)));
     String defaultName =
@@ -47,7 +43,6 @@ final class ServiceConnector {
             .findFirst()
             .orElse("");
     this.offer = new ServiceOffer(new TreeSet<>(services.keySet()), defaultName);
-    this.proxyHeader = proxyHeader;
   }
 
   /// @param listener is told when brokers should avoid a service, and when no longer
@@ -91,7 +86,7 @@ final class ServiceConnector {
       String name, OpenRequest request, Loop loop, Consumer<@Nullable LocalSocket> result) {
     ServiceDialler service = requireNonNull(services.get(name));
     Runnable connect = () -> connect(service, request.caller(), (IoLoop) loop, result);
-    if (service.hasToResolve() || proxyHeader != null) {
+    if (service.hasToResolve() || service.proxyHeader() != null) {
       Thread.ofVirtual().name("beacon-bridge-connect").start(connect);
     } else {
       connect.run();
@@ -103,6 +98,7 @@ final class ServiceConnector {
       @Nullable InetSocketAddress caller,
       IoLoop loop,
       Consumer<@Nullable LocalSocket> result) {
+    CallerProxyHeader proxyHeader = service.proxyHeader();
     InetSocketAddress shownCaller = proxyHeader == null ? null : proxyHeader.check(caller);
     service.connect(
         loop,

@@ -43,6 +43,9 @@ final class ServiceDialler {
   /// TLS handshake for instance.
   private static final Duration CONNECT_INTERVAL = Duration.ofHours(1);
 
+  /// How long brokers avoid a service that is not tested, after a caller has not reached it.
+  private static final Duration AVOID_TIME = Duration.ofSeconds(30);
+
   private final NamedService service;
   private final MemoryBudget memory;
   private final EventRecord events;
@@ -51,6 +54,7 @@ final class ServiceDialler {
   private final OpenSockets open = new OpenSockets();
   private final Map<IoLoop, ConnectQueue<PlainSocket>> queues = new ConcurrentHashMap<>();
   private volatile long connectedNs;
+  private volatile long failedNs;
   private volatile boolean isHere;
   private volatile @Nullable SocketAddress lastGood;
   private Consumer<Boolean> listener = _ -> {};
@@ -112,6 +116,10 @@ final class ServiceDialler {
       checked.reportNews();
       report();
     };
+  }
+
+  @Nullable CallerProxyHeader proxyHeader() {
+    return service.proxyHeader();
   }
 
   /// Whether [#connect] can block.
@@ -195,6 +203,7 @@ final class ServiceDialler {
   }
 
   private void fail(Throwable problem, Consumer<@Nullable PlainSocket> result) {
+    failedNs = clockNs.getAsLong();
     reachability.onFailure(ErrorText.of(problem));
     report(false);
     result.accept(null);
@@ -206,7 +215,7 @@ final class ServiceDialler {
   /// regularly. Blocks while it resolves the name.
   ///
   /// A service on this host notices nothing. One on another host sees a connection that is closed
-  /// at once, like those of load balancers.
+  /// at once, like those of load balancers, unless its test is off.
   void check(IoLoop loop) {
     reachability.reportNews();
     State state = reachability.status().state();
@@ -245,7 +254,29 @@ final class ServiceDialler {
     return true;
   }
 
+  /// Without a test, only a caller can show that the service is back. So it has to get callers
+  /// again.
+  private void assumeReachable() {
+    try {
+      List<SocketAddress> _ = addresses();
+    } catch (IOException e) {
+      fail(e, _ -> {});
+      return;
+    }
+    State state = reachability.status().state();
+    if (state == State.UNTRIED
+        || (state == State.LOST && clockNs.getAsLong() - failedNs >= AVOID_TIME.toNanos())) {
+      reachability.onUntested();
+      report(true);
+    }
+  }
+
   private void tryConnection(IoLoop loop, Runnable done) {
+    if (!service.isTested()) {
+      assumeReachable();
+      done.run();
+      return;
+    }
     connect(
         loop,
         connection -> {

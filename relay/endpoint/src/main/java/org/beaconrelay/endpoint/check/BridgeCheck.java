@@ -22,7 +22,6 @@ import org.beaconrelay.endpoint.net.IoLoops;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.InfoHash;
-import org.jspecify.annotations.Nullable;
 
 /// Tests what a bridge connects to: its relays, and its services. It never announces as a bridge:
 /// its link would be the newest at the relay, and catch a real broker.
@@ -43,7 +42,6 @@ public final class BridgeCheck {
   }
 
   /// @param bridgeCas those that are known without the key of a CA
-  /// @param proxyHeader null if the services expect none
   /// @param healthChecks by offered name. Each says why its service is unhealthy, or nothing.
   public record Settings(
       RelayRoute route,
@@ -51,7 +49,6 @@ public final class BridgeCheck {
       Hashes hashes,
       List<NamedService> services,
       Map<String, Supplier<String>> healthChecks,
-      @Nullable CallerProxyHeader proxyHeader,
       ServiceNames names)
       implements PathCheck.Subject {}
 
@@ -88,7 +85,9 @@ public final class BridgeCheck {
       hops.check(
           nameOf(service, settings.services()),
           () -> connect(service),
-          "connected to " + service.address(),
+          "connected to "
+              + service.address()
+              + (service.proxyHeader() == null ? "" : ", with a PROXY header"),
           lines);
       checkHealth(service, lines);
     }
@@ -189,7 +188,7 @@ public final class BridgeCheck {
             Hop.SERVICE,
             "Check that the service runs at %s, or correct --service".formatted(service.address()),
             () -> DirectConnection.open(loops, service.address()));
-    CallerProxyHeader header = settings.proxyHeader();
+    CallerProxyHeader header = service.proxyHeader();
     if (header != null) {
       stream.write(
           (header.version() == 1 ? NO_CALLER_V1 : NO_CALLER_V2)

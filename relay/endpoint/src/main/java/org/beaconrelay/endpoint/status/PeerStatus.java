@@ -39,11 +39,14 @@ public record PeerStatus(Peer peer, State state, Instant since, int links, Strin
   public enum State {
     UNTRIED,
     CONNECTED,
-    LOST
+    LOST,
+    /// A service whose test is off, until its next caller.
+    UNTESTED
   }
 
+  /// Also if that is only assumed.
   public boolean isConnected() {
-    return state == State.CONNECTED;
+    return state == State.CONNECTED || state == State.UNTESTED;
   }
 
   /// Whether it is connected, or only its health check fails.

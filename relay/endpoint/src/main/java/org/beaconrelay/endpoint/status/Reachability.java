@@ -62,6 +62,11 @@ public final class Reachability {
     change(State.CONNECTED, "");
   }
 
+  public synchronized void onUntested() {
+    outage = Duration.ZERO;
+    change(State.UNTESTED, "");
+  }
+
   /// An attempt to connect has failed, or a link has ended. While other links are open, the state
   /// does not change.
   public synchronized void onFailure(String why) {
@@ -112,6 +117,9 @@ public final class Reachability {
   }
 
   private String recovery() {
+    if (state == State.UNTESTED) {
+      return peer + " is not tested, so it counts as reachable until a caller fails";
+    }
     String after = outage.isZero() ? "" : " after %d s".formatted(outage.toSeconds());
     return (peer.isHealth() ? peer + " is healthy" : "connected to " + peer)
         + (wasConnected ? " again" : "")

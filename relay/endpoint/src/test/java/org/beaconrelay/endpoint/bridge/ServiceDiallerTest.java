@@ -25,6 +25,7 @@ import org.beaconrelay.endpoint.net.IoLoops;
 import org.beaconrelay.endpoint.net.PlainSocket;
 import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.beaconrelay.endpoint.status.EventRecord;
+import org.beaconrelay.endpoint.status.PeerStatus;
 import org.beaconrelay.testing.Patience;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -70,14 +71,16 @@ final class ServiceDiallerTest {
     return server;
   }
 
-  private void checkForADay(Path path) {
+  private ServiceDialler dialler(Path path, boolean isTested) {
+    return new ServiceDialler(
+        new NamedService("", new ServiceAddress.Unix(path.toString()), null, isTested),
+        new MemoryBudget(1 << 20),
+        new EventRecord(new RecordingObserver()),
+        nowNs::get);
+  }
+
+  private void checkForADay(ServiceDialler service) {
     IoLoop loop = loops.next();
-    ServiceDialler service =
-        new ServiceDialler(
-            new NamedService("", new ServiceAddress.Unix(path.toString())),
-            new MemoryBudget(1 << 20),
-            new EventRecord(new RecordingObserver()),
-            nowNs::get);
     service.check(loop);
     Patience.until(PATIENCE, "it is found", () -> service.status().isConnected());
     for (Duration time = Duration.ZERO;
@@ -149,7 +152,7 @@ final class ServiceDiallerTest {
   void aServiceOnThisHostNoticesNothing() throws Exception {
     Path socket = folder.resolve("socket");
     try (ServerSocketChannel _ = startService(socket)) {
-      checkForADay(socket);
+      checkForADay(dialler(socket, true));
       assertThat(accepted).hasValue(0);
     }
   }
@@ -160,9 +163,33 @@ final class ServiceDiallerTest {
   void aServiceElsewhereSeesAtMostOneConnectionAnHour() throws Exception {
     Path link = Files.createSymbolicLink(folder.resolve("link"), folder.resolve("socket"));
     try (ServerSocketChannel _ = startService(folder.resolve("socket"))) {
-      checkForADay(link);
+      checkForADay(dialler(link, true));
       Patience.until(PATIENCE, "it is checked", () -> accepted.get() > 1);
       assertThat(accepted.get()).isLessThanOrEqualTo(25);
     }
+  }
+
+  @Test
+  void aServiceWithoutATestSeesOnlyCallersAndGetsThemAgainAfterAnOutage() throws Exception {
+    Path link = Files.createSymbolicLink(folder.resolve("link"), folder.resolve("socket"));
+    ServiceDialler service = dialler(link, false);
+    List<Boolean> told = new CopyOnWriteArrayList<>();
+    service.reportTo(told::add);
+    service.check(loops.next());
+    assertThat(service.status().state()).isEqualTo(PeerStatus.State.UNTESTED);
+
+    CompletableFuture<Boolean> isConnected = new CompletableFuture<>();
+    service.connect(loops.next(), connection -> isConnected.complete(connection != null));
+    assertThat(isConnected.get()).isFalse();
+    service.check(loops.next());
+    assertThat(told).containsExactly(false);
+
+    try (ServerSocketChannel _ = startService(folder.resolve("socket"))) {
+      nowNs.addAndGet(Duration.ofSeconds(30).toNanos());
+      service.checkNow(loops.next(), () -> {});
+      checkForADay(service);
+      assertThat(accepted).hasValue(0);
+    }
+    assertThat(told).containsExactly(false, true);
   }
 }
