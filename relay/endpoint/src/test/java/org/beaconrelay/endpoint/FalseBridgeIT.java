@@ -49,6 +49,13 @@ final class FalseBridgeIT {
       this.reason = reason;
     }
 
+    String message() {
+      return (this == SHOWS_ANOTHER_CERTIFICATE
+              ? "the peer did not prove that it is the bridge: "
+              : "the handshake with the bridge did not finish: ")
+          + reason;
+    }
+
     /// @param heard gets the bytes from the broker, also those in front of a reset
     void with(Socket broker, OutputStream heard) throws IOException, GeneralSecurityException {
       switch (this) {
@@ -146,7 +153,7 @@ final class FalseBridgeIT {
       }
       assertThat(service.accepted()).isEqualTo(1);
       assertThat(rig.brokerSaid.awaitProblem("delayed a connection: relay "))
-          .contains("the peer did not prove that it is the bridge: " + conduct.reason);
+          .contains(conduct.message());
       assertThat(rig.brokerSaid.problems()).as("one line for all attempts").hasSize(1);
     }
   }
@@ -175,7 +182,7 @@ final class FalseBridgeIT {
         caller.getOutputStream().write(SECRET.getBytes(US_ASCII));
         assertThatThrownBy(() -> caller.getInputStream().read())
             .isInstanceOf(SocketException.class);
-        String why = "the peer did not prove that it is the bridge: " + conduct.reason;
+        String why = conduct.message();
         assertThat(said.awaitProblem("closed a connection: relay ")).contains(why);
         assertThat(said.problems()).as("one line for all attempts").hasSizeLessThan(3);
       }

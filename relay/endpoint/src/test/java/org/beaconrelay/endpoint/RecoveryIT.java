@@ -135,6 +135,18 @@ final class RecoveryIT {
     }
   }
 
+  @Test
+  void aLinkThatEndsDuringTheHandshakeIsNoRejectedBroker() throws Exception {
+    try (RelayFixture relay = RelayFixture.withoutProof();
+        TestServer service = TestServer.start(TestServer::echo);
+        EndpointFixture rig = EndpointFixture.start(relay, service, 1)) {
+      try (TestLink broker = TestLink.announce(at(relay), Role.BROKER, infoHash())) {
+        broker.awaitPaired();
+      }
+      rig.bridgeSaid.awaitProblem("the handshake with a broker did not finish: ");
+    }
+  }
+
   /// Anyone who knows the info_hash can occupy the bridge's links, but only for a short time.
   @Test
   void aBrokerReachesTheBridgeDespiteStrangers() throws Exception {

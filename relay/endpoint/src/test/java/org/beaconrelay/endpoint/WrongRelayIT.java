@@ -255,8 +255,7 @@ final class WrongRelayIT {
   void reportsThatTheCounterpartSpeaksNoTls() throws Exception {
     try (TestServer pairing = TestServer.start(WrongRelayIT::pairWithAMailServer);
         EndpointFixture rig = rigAt(pairing, PLAIN)) {
-      assertThat(rig.refusalAfterADial())
-          .contains("did not prove that it is the bridge: TLS failed: ");
+      assertThat(rig.refusalAfterADial()).contains("with the bridge did not finish: TLS failed: ");
       rig.bridgeSaid.awaitProblem("rejected a broker: TLS failed: ");
     }
   }

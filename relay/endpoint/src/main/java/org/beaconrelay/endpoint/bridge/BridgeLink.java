@@ -1,5 +1,7 @@
 package org.beaconrelay.endpoint.bridge;
 
+import io.netty.channel.unix.Errors;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.concurrent.CountDownLatch;
@@ -68,7 +70,8 @@ final class BridgeLink implements BridgeCommands.Dialling {
       link.reset();
     } catch (IOException | RuntimeException | Error e) {
       link.close();
-      plan.onHandshakeFailed(ErrorText.of(e));
+      plan.onHandshakeFailed(
+          e instanceof EOFException || e instanceof Errors.NativeIoException, ErrorText.of(e));
     }
   }
 

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Function;
 import org.beaconrelay.client.RejectedException;
-import org.beaconrelay.endpoint.broker.plan.FalseBridgeException;
+import org.beaconrelay.endpoint.broker.plan.HandshakeException;
 import org.beaconrelay.endpoint.dial.DialledLink;
 import org.beaconrelay.endpoint.dial.OpenTunnel;
 import org.beaconrelay.endpoint.dial.Relays;
@@ -138,7 +138,8 @@ final class BrokerLink implements AutoCloseable {
     } catch (DeniedException e) {
       throw e;
     } catch (IOException e) {
-      throw new FalseBridgeException(link.replica(), ErrorText.of(e), e);
+      throw new HandshakeException(
+          link.replica(), ErrorText.isRefusedCertificate(e), ErrorText.of(e), e);
     }
   }
 

@@ -7,7 +7,8 @@ public enum ResetReason {
   DENIED("the broker's access has ended"),
   OUT_OF_MEMORY("there is no memory for its data"),
   DISPLACED("its broker or process has too much of --max-connections while another one waits"),
-  STOPPED("this process stops");
+  STOPPED("this process stops"),
+  DEFECT("this process has a defect");
 
   private final String text;
 

@@ -50,6 +50,13 @@ public final class ErrorText {
     };
   }
 
+  /// Whether this end has refused the certificate of its peer, or the peer lacks its key.
+  public static boolean isRefusedCertificate(Throwable problem) {
+    return problem.getCause() instanceof CertificateException
+        || (problem instanceof SSLException
+            && String.valueOf(problem.getMessage()).endsWith(":BAD_SIGNATURE"));
+  }
+
   /// Returns the text of strerror(3), as other messages have it.
   private static String ofSystemCall(String message) {
     Matcher failed = SYSTEM_CALL.matcher(message);

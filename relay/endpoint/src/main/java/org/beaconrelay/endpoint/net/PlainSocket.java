@@ -243,6 +243,7 @@ public final class PlainSocket extends StreamSocket {
 
   @Override
   void onDefect(Throwable defect) {
-    local.reset(ResetReason.OUT_OF_MEMORY);
+    local.reset(
+        defect instanceof OutOfMemoryError ? ResetReason.OUT_OF_MEMORY : ResetReason.DEFECT);
   }
 }

@@ -9,17 +9,25 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.beaconrelay.endpoint.RecordingObserver;
+import org.beaconrelay.endpoint.machine.ResetReason;
+import org.beaconrelay.endpoint.status.EventRecord;
 import org.beaconrelay.endpoint.threads.Failures;
+import org.beaconrelay.testing.Patience;
 import org.beaconrelay.watch.Readiness;
 import org.beaconrelay.watch.ReadyListener;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 final class IoLoopTest {
   private static final class NoEvents implements ReadyListener {
@@ -76,6 +84,23 @@ final class IoLoopTest {
     assertIsReset(address);
 
     assertThat(reported.getNow(null)).hasMessage("planted by the test");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"DEFECT", "OUT_OF_MEMORY"})
+  void aTimerThatFailsResetsItsSocketForThatReason(ResetReason reason) throws IOException {
+    EventRecord events = new EventRecord(new RecordingObserver());
+    loop.await(() -> Thread.currentThread().setUncaughtExceptionHandler((_, _) -> {}));
+    try (ServerSocket service = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      PlainSocket socket = RealSockets.connect(loop, service.getLocalSocketAddress(), events);
+      socket.schedule(
+          Duration.ZERO,
+          () -> {
+            throw reason == ResetReason.DEFECT ? new AssertionError() : new OutOfMemoryError();
+          });
+      Patience.until(RealSockets.PATIENCE, "it is reset", () -> !socket.isOpen());
+    }
+    assertThat(events.connections(0, 0, 0).reset()).containsEntry(reason, 1L);
   }
 
   private static void assertIsReset(InetSocketAddress address) {

@@ -313,7 +313,7 @@ final class SimBridge extends SimProcess implements BridgeCommands {
     @Override
     void onFailure(IOException problem) {
       if (isPaired) {
-        waiting.onHandshakeFailed(String.valueOf(problem.getMessage()));
+        waiting.onHandshakeFailed(false, String.valueOf(problem.getMessage()));
       } else {
         waiting.onFailure(problem);
       }

@@ -10,7 +10,7 @@ import org.beaconrelay.endpoint.broker.plan.BrokerLimits;
 import org.beaconrelay.endpoint.broker.plan.BrokerPlan;
 import org.beaconrelay.endpoint.broker.plan.Dial;
 import org.beaconrelay.endpoint.broker.plan.EnrolmentPlan;
-import org.beaconrelay.endpoint.broker.plan.FalseBridgeException;
+import org.beaconrelay.endpoint.broker.plan.HandshakeException;
 import org.beaconrelay.endpoint.broker.plan.TriedBridges;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.tunnel.Call;
@@ -285,7 +285,7 @@ final class SimBroker extends SimProcess implements BrokerCommands {
     @Override
     void onFailure(IOException problem) {
       dial.onFailure(
-          isPaired ? new FalseBridgeException(relay, problem.toString(), null) : problem);
+          isPaired ? new HandshakeException(relay, false, problem.toString(), null) : problem);
     }
 
     @Override

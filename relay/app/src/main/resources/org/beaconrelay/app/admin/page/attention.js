@@ -16,9 +16,7 @@ function failed(now, kind, singular, plural) {
 
 function concerns(now) {
   const list = now.not_applied.map(problem => `Configuration: ${problem}.`);
-  if (now.dns_problem) {
-    list.push(`${now.dns_problem}.`);
-  }
+  if (now.dns_problem) list.push(`${now.dns_problem}.`);
   if (now.restart_pending) list.push("The service was restarted, but this process still serves. The journal says why.");
   const alone = now.links.waiting_brokers;
   if (alone > 0) list.push(`${number(alone)} broker ${alone === 1 ? "link waits" : "links wait"}, because the wanted bridge is not here.`);

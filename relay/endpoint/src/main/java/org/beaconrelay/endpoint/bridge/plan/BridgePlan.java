@@ -208,10 +208,10 @@ public final class BridgePlan {
     }
 
     @Override
-    public void onRejected(String why) {
-      events.onDecision(() -> "rejects a paired link: " + why);
+    public void onRejected(String problem) {
+      events.onDecision(() -> "closes a paired link: " + problem);
       if (phase == Phase.SERVING) {
-        events.onProblem("rejected a broker: " + why);
+        events.onProblem(problem);
       }
     }
 

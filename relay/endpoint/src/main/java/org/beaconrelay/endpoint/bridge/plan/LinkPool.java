@@ -32,6 +32,8 @@ import org.beaconrelay.protocol.RejectReason;
 ///
 /// **Thread:** the loop of the plan.
 public final class LinkPool {
+  static final String REJECTED = "rejected a broker: ";
+
   /// Limits the links that are opened at the same time. If all links of a large pool reconnected to
   /// a restarted relay at once, many would time out after the relay had done half of their work.
   /// Enough for 1,000 links in 8 s if the relay is 100 ms away.
@@ -54,7 +56,9 @@ public final class LinkPool {
     void onTunnel(Guest guest, AcceptedTunnel tunnel);
 
     /// A link was paired, but gets no tunnel.
-    void onRejected(String why);
+    ///
+    /// @param problem a line for the operator
+    void onRejected(String problem);
 
     /// A link has ended while it waited.
     void onLinkLost();
@@ -197,7 +201,7 @@ public final class LinkPool {
       return false;
     }
     WaitingLink oldest = unprovedSinceMs.firstEntry().getKey();
-    reject(oldest, "no answer in time");
+    reject(oldest, REJECTED + "no answer in time");
     oldest.close();
     return true;
   }
@@ -323,9 +327,9 @@ public final class LinkPool {
     reconcile(nowMs);
   }
 
-  void onHandshakeFailed(WaitingLink link, String why) {
+  void onHandshakeFailed(WaitingLink link, String problem) {
     if (link.state == WaitingLink.State.SECURING) {
-      reject(link, why);
+      reject(link, problem);
       reconcile(loop.nowMs());
     }
   }
@@ -336,12 +340,12 @@ public final class LinkPool {
         guest.link, events, limits.counters(), limits.tag(), guest::onHello);
   }
 
-  private void reject(WaitingLink link, String why) {
+  private void reject(WaitingLink link, String problem) {
     link.state = WaitingLink.State.DONE;
     unprovedSinceMs.remove(link);
     failedHandshakesInARow++;
     size.shrink();
-    owner.onRejected(why);
+    owner.onRejected(problem);
   }
 
   // ---- calls from the plan

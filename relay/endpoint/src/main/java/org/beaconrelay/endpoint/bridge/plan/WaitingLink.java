@@ -83,8 +83,11 @@ public final class WaitingLink {
     pool.loop.execute(() -> pool.onFailure(this, problem));
   }
 
-  public void onHandshakeFailed(String why) {
-    pool.loop.execute(() -> pool.onHandshakeFailed(this, why));
+  /// @param hasLinkEnded false if this bridge has ended the handshake
+  public void onHandshakeFailed(boolean hasLinkEnded, String why) {
+    String problem =
+        (hasLinkEnded ? "the handshake with a broker did not finish: " : LinkPool.REJECTED) + why;
+    pool.loop.execute(() -> pool.onHandshakeFailed(this, problem));
   }
 
   /// The handshake has selected a shared tunnel. Call it on the loop of the link.

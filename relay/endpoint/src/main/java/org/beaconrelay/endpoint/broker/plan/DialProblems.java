@@ -21,8 +21,8 @@ final class DialProblems {
   private final long waitTimeoutMs;
   private boolean wasQueued;
   private @Nullable IOException last;
-  private @Nullable IOException falseBridge;
-  private long falseBridgeMs;
+  private @Nullable HandshakeException handshake;
+  private long handshakeMs;
 
   DialProblems(long waitTimeoutMs) {
     this.waitTimeoutMs = waitTimeoutMs;
@@ -41,31 +41,37 @@ final class DialProblems {
 
   void onFailure(IOException problem, long nowMs) {
     last = problem;
-    if (problem instanceof FalseBridgeException && recentFalseBridge(nowMs) == null) {
-      falseBridge = problem;
-      falseBridgeMs = nowMs;
+    HandshakeException earlier = recentHandshake(nowMs);
+    if (earlier != null && earlier.isCertificateRefused) {
+      return;
+    }
+    if (problem instanceof HandshakeException failed) {
+      handshake = failed;
+      handshakeMs = nowMs;
+    } else if (!isWaitTimeout(problem)) {
+      handshake = null; // its relay has probably stopped, which this failure says
     }
   }
 
   /// Forgets all problems.
   ///
-  /// @return the failure of a recent dial that reached a false bridge; null if there was none
+  /// @return a recent failure of a handshake; null if there was none
   @Nullable IOException onSuccess(long nowMs) {
-    IOException delay = recentFalseBridge(nowMs);
+    IOException delay = recentHandshake(nowMs);
     last = null;
-    falseBridge = null;
+    handshake = null;
     return delay;
   }
 
-  private @Nullable IOException recentFalseBridge(long nowMs) {
-    return nowMs - falseBridgeMs <= waitTimeoutMs ? falseBridge : null;
+  private @Nullable HandshakeException recentHandshake(long nowMs) {
+    return nowMs - handshakeMs <= waitTimeoutMs ? handshake : null;
   }
 
   /// Whether the cause is that a relay works, but has no bridge.
   ///
   /// @param isWaiting whether a link waits at a relay at the moment
   private boolean isNoBridge(boolean isWaiting, long nowMs) {
-    return recentFalseBridge(nowMs) == null && (isWaiting || isWaitTimeout(last));
+    return recentHandshake(nowMs) == null && (isWaiting || isWaitTimeout(last));
   }
 
   static boolean isWaitTimeout(@Nullable IOException problem) {
@@ -84,9 +90,9 @@ final class DialProblems {
   ///
   /// @param isWaiting whether a link waits at a relay at the moment
   IOException cause(boolean isWaiting, long nowMs) {
-    IOException stranger = recentFalseBridge(nowMs);
-    if (stranger != null) {
-      return stranger;
+    IOException failed = recentHandshake(nowMs);
+    if (failed != null) {
+      return failed;
     }
     if (isNoBridge(isWaiting, nowMs)) {
       return new IOException(
