@@ -263,7 +263,18 @@ final class ArchitectureTest {
                   PICOCLI)),
           entry(
               REPORT,
-              List.of(OPTIONS, VALUES, TERMINAL, LOG, LINK, ENDPOINT, PROTOCOL, JACKSON, PICOCLI)),
+              List.of(
+                  IDENTITY,
+                  SUPERVISOR,
+                  OPTIONS,
+                  VALUES,
+                  TERMINAL,
+                  LOG,
+                  LINK,
+                  ENDPOINT,
+                  PROTOCOL,
+                  JACKSON,
+                  PICOCLI)),
           entry(PROVE, List.of(VALUES, TERMINAL, ENDPOINT, CLIENT, PROTOCOL, PICOCLI)),
           entry(DEMO, List.of(PROVE, LOG, TERMINAL, ENDPOINT, PKI, PROTOCOL, HTTP_SERVER, PICOCLI)),
           entry(

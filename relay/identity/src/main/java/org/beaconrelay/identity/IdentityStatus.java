@@ -1,9 +1,12 @@
 package org.beaconrelay.identity;
 
+import static java.util.Objects.requireNonNullElse;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The state of an identity that a bridge or broker keeps itself.
@@ -77,5 +80,14 @@ public record IdentityStatus(
   /// Empty if there is none.
   public String listProblem() {
     return list == null ? "" : list.problem();
+  }
+
+  /// A sentence for each thing that needs attention.
+  public List<String> problems(Instant now) {
+    return Stream.concat(
+            Stream.of(listProblem(), renewalProblem, requireNonNullElse(caWarning(now), "")),
+            invitations.stream().filter(each -> each.isNear(now)).map(InvitationEnd::warning))
+        .filter(problem -> !problem.isEmpty())
+        .toList();
   }
 }

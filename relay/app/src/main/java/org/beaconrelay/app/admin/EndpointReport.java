@@ -31,6 +31,11 @@ record EndpointReport(
     String version,
     List<String> reasons,
     ServiceState service) {
+  private Stream<String> ownProblems() {
+    return Stream.concat(
+        identity.problems(Instant.now()).stream(), status.serviceFaults().stream());
+  }
+
   // ---- for programs
 
   Response json() {
@@ -51,6 +56,8 @@ record EndpointReport(
             reasons.isEmpty(),
             "not_ready_reasons",
             reasons,
+            "problems",
+            Stream.concat(service.problems().stream(), ownProblems()).toList(),
             "relays",
             status.relays().stream().map(this::jsonOfPeer).toList(),
             status.role() == Role.BRIDGE ? "services" : "bridges",
@@ -158,22 +165,9 @@ record EndpointReport(
 
   Response text() {
     StatusText text = new StatusText(word(status.role()), version, reasons, service);
-    if (!identity.listProblem().isEmpty()) {
-      text.add("problem", identity.listProblem());
-    }
-    if (!identity.renewalProblem().isEmpty()) {
-      text.add("problem", identity.renewalProblem());
-    }
-    String caWarning = identity.caWarning(Instant.now());
-    if (caWarning != null) {
-      text.add("problem", caWarning);
-    }
-    identity.invitations().stream()
-        .filter(invitation -> invitation.isNear(Instant.now()))
-        .forEach(invitation -> text.add("problem", invitation.warning()));
-    status.serviceFaults().forEach(fault -> text.add("problem", fault));
-    Problem problem = status.lastProblem();
-    text.add("last problem", problem == null ? "none" : time(problem.at()) + " " + problem.text());
+    ownProblems().forEach(problem -> text.add("problem", problem));
+    Problem last = status.lastProblem();
+    text.add("last problem", last == null ? "none" : time(last.at()) + " " + last.text());
     Stream.concat(status.relays().stream(), status.targets().stream())
         .sorted(Comparator.comparing(PeerStatus::isConnected)) // what is lost comes first
         .forEach(peer -> add(text, peer));

@@ -26,6 +26,7 @@ import org.beaconrelay.endpoint.check.Report;
 import org.beaconrelay.endpoint.check.Report.Reach;
 import org.beaconrelay.endpoint.check.Report.Section;
 import org.beaconrelay.endpoint.check.Report.TrustRoot;
+import org.beaconrelay.protocol.Role;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParseResult;
@@ -92,13 +93,14 @@ public final class CheckCommand implements Subcommand {
             && PackagedFiles.selectsNothing(values)
             && !values.isGiven(CheckOptions.AS)
             && values.problems().isEmpty();
-    Report report = hasNoEndpoint ? withoutEndpoint() : check(values, files);
+    CheckConclusion conclusion =
+        hasNoEndpoint ? new CheckConclusion(withoutEndpoint(), null, null) : check(values, files);
     if (isJson) {
-      CheckOutput.printJson(report, terminal);
+      CheckOutput.printJson(conclusion, terminal);
     } else {
-      CheckOutput.printText(report, terminal);
+      CheckOutput.printText(conclusion, terminal);
     }
-    return exitCodeOf(report);
+    return exitCodeOf(conclusion.report());
   }
 
   private static Report withoutEndpoint() {
@@ -111,20 +113,20 @@ public final class CheckCommand implements Subcommand {
             "no option and no file of the package describes a broker or a bridge",
             "Run the check beside one, or give it --config, or options such as --invite or --relay."
                 + " On a relay's host, run `beacon status` and `beacon doctor`");
-    return new Report(
-        List.of(new Section(CheckConclusion.NO_ENDPOINT, List.of(line))), List.of(), Reach.UNKNOWN);
+    return new Report(List.of(new Section("this host", List.of(line))), List.of(), Reach.UNKNOWN);
   }
 
   /// @param files see [PackagedFiles#meantBy]
-  private static Report check(OptionValues values, List<Path> files) {
+  private static CheckConclusion check(OptionValues values, List<Path> files) {
     Duration timeout = values.get(CheckOptions.TIMEOUT);
     boolean isOnlyConfiguration = values.get(OptionSet.CHECK_CONFIG);
     // Without the file, every required option would be reported as missing.
     boolean isUnreadable = !files.isEmpty() && !Files.isReadable(files.getFirst());
     CheckConfig.Subject subject = isUnreadable ? null : CheckConfig.read(values);
     List<Section> sections = new ArrayList<>(List.of(configuration(values, files)));
+    Role role = CheckConfig.isOfBridge(values) ? Role.BRIDGE : Role.BROKER;
     if (subject == null || !values.problems().isEmpty() || isOnlyConfiguration) {
-      return new Report(sections, List.of(), Reach.UNKNOWN);
+      return new CheckConclusion(new Report(sections, List.of(), Reach.UNKNOWN), role, null);
     }
     CompletableFuture<Section> store =
         subject.store() == null ? null : subject.store().start(timeout);
@@ -133,15 +135,11 @@ public final class CheckCommand implements Subcommand {
     if (store != null) {
       sections.add(store.join());
     }
+    ProcessCheck.Result process = null;
     if (subject.process() != null) {
       boolean hasFailed = !path.reach().hasAll() && path.lines(Status.FAIL).findAny().isPresent();
-      sections.add(
-          new Section(
-              ProcessCheck.titleOf(subject.process().role()),
-              List.of(
-                  hasFailed
-                      ? ProcessCheck.line(Status.SKIP, "not tested", "")
-                      : subject.process().run(timeout))));
+      process = hasFailed ? ProcessCheck.Result.NOT_TESTED : subject.process().run(timeout);
+      sections.add(new Section("running " + subject.process().role(), List.of(process.line())));
     }
     List<TrustRoot> roots = new ArrayList<>(path.roots());
     BuildInfo build = BuildInfo.read();
@@ -150,7 +148,7 @@ public final class CheckCommand implements Subcommand {
             Report.Kind.PROGRAM,
             BuildInfo.sha256(),
             "on this host: version %s, commit %s".formatted(build.version(), build.commit())));
-    return new Report(sections, roots, path.reach());
+    return new CheckConclusion(new Report(sections, roots, path.reach()), role, process);
   }
 
   private static Section configuration(OptionValues values, List<Path> files) {

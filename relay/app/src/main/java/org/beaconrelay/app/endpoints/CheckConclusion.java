@@ -1,6 +1,7 @@
 package org.beaconrelay.app.endpoints;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -10,11 +11,14 @@ import org.beaconrelay.endpoint.check.Line.Status;
 import org.beaconrelay.endpoint.check.Report;
 import org.beaconrelay.endpoint.check.Report.Reach;
 import org.beaconrelay.endpoint.check.Report.Section;
+import org.beaconrelay.protocol.Role;
+import org.jspecify.annotations.Nullable;
 
 /// The last line of `beacon check`: whether callers are served, and what is degraded.
-record CheckConclusion(Report report) {
-  /// The title of the only section on a host without an endpoint.
-  static final String NO_ENDPOINT = "this host";
+///
+/// @param role null on a host without an endpoint
+/// @param process null if the check has no line about the running process
+record CheckConclusion(Report report, @Nullable Role role, ProcessCheck.@Nullable Result process) {
 
   private static final int MAX_NAMED = 3;
 
@@ -28,19 +32,17 @@ record CheckConclusion(Report report) {
 
   /// Can contain what a peer has sent.
   String text() {
-    if (subject().equals(NO_ENDPOINT)) {
+    if (role == null) {
       return "No callers to check: this host has no broker or bridge. For a relay, run `beacon"
           + " status`.";
     }
     Reach reach = report.reach();
-    Line last = report.sections().getLast().lines().getLast();
+    String subject = role.name().toLowerCase(Locale.ROOT);
     String failed = faults("Failed", line -> line.status() == Status.FAIL);
-    if (report.sections().getLast().title().equals(ProcessCheck.titleOf(subject()))
-        && last.status() == Status.FAIL) {
-      return "Callers may not be served: the running %s has a fault.%s"
-          .formatted(subject(), failed);
+    if (process != null && process.line().status() == Status.FAIL) {
+      return "Callers may not be served: the running %s has a fault.%s".formatted(subject, failed);
     }
-    boolean isRunning = ProcessCheck.saysReady(last);
+    boolean isRunning = process != null && process.isReady();
     if (!reach.isCertain() && !(isRunning && reach.hasAll())) {
       return "Unknown whether callers are served: not every hop was tested." + failed;
     }
@@ -50,7 +52,7 @@ record CheckConclusion(Report report) {
           + " still work."
           + failed;
     }
-    String through = subject().equals("bridge") ? " through this bridge" : "";
+    String through = role == Role.BRIDGE ? " through this bridge" : "";
     // If no node is healthy, callers get an unhealthy one.
     String areNot = hasFailed(Hop.HEALTH) ? "may not be" : "are not";
     if (reach.served().isEmpty()) {
@@ -69,20 +71,16 @@ record CheckConclusion(Report report) {
     if (report.lines(Status.FAIL).anyMatch(line -> OF_SERVICES.contains(line.hop()))) {
       return "Some callers may not be served." + failed;
     }
-    if (last.hop() == Hop.PROCESS && !isRunning) {
+    if (process != null && !isRunning) {
       return "Callers may not be served: the path works, but %s.%s"
-          .formatted(last.result(), failed);
+          .formatted(process.line().result(), failed);
     }
     String degraded = faults("Degraded", CheckConclusion::isDegraded);
     return "Callers are served%s%s.%s"
         .formatted(
             through,
-            isRunning ? "" : " if the %s runs with these options".formatted(subject()),
+            isRunning ? "" : " if the %s runs with these options".formatted(subject),
             degraded.isEmpty() ? " Nothing is degraded." : degraded);
-  }
-
-  private String subject() {
-    return report.sections().getFirst().title();
   }
 
   private boolean hasFailed(Hop hop) {

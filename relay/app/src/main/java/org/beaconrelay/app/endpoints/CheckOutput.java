@@ -34,7 +34,8 @@ final class CheckOutput {
 
   // ---- for people
 
-  static void printText(Report report, Terminal terminal) {
+  static void printText(CheckConclusion conclusion, Terminal terminal) {
+    Report report = conclusion.report();
     for (Section section : report.sections()) {
       terminal.print(safe(section.title()));
       section.lines().forEach(line -> print(line, terminal));
@@ -55,7 +56,7 @@ final class CheckOutput {
                 report.lines(Status.WARN).count(),
                 report.lines(Status.FAIL).count(),
                 report.lines(Status.SKIP).count()));
-    terminal.print(safe(new CheckConclusion(report).text()));
+    terminal.print(safe(conclusion.text()));
   }
 
   private static void print(Line line, Terminal terminal) {
@@ -87,7 +88,8 @@ final class CheckOutput {
 
   // ---- for programs
 
-  static void printJson(Report report, Terminal terminal) {
+  static void printJson(CheckConclusion conclusion, Terminal terminal) {
+    Report report = conclusion.report();
     String json =
         JsonText.of(
             JsonText.object(
@@ -96,7 +98,7 @@ final class CheckOutput {
                 "complete",
                 report.lines(Status.SKIP).findAny().isEmpty() && !report.roots().isEmpty(),
                 "conclusion",
-                safe(new CheckConclusion(report).text()),
+                safe(conclusion.text()),
                 "lines",
                 report.sections().stream()
                     .flatMap(section -> section.lines().stream().map(line -> json(section, line)))

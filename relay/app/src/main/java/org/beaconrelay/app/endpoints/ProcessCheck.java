@@ -4,18 +4,16 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import org.beaconrelay.app.report.AdminClient;
+import org.beaconrelay.app.report.ProcessStatus;
 import org.beaconrelay.endpoint.check.Hop;
 import org.beaconrelay.endpoint.check.Line;
 import org.beaconrelay.endpoint.check.Line.Status;
 import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.endpoint.text.IoProblems;
-import org.beaconrelay.endpoint.text.Quoted;
 import org.beaconrelay.protocol.RejectReason;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +28,11 @@ record ProcessCheck(String role, InetSocketAddress admin) {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   private static final Duration PAUSE = Duration.ofMillis(250);
-  private static final String HAS_PROBLEM = " has a problem: ";
+
+  /// @param isReady whether the process has said so, and serves its callers
+  record Result(Line line, boolean isReady) {
+    static final Result NOT_TESTED = notReady(Status.SKIP, "not tested", "");
+  }
 
   /// @return null if it has no admin port, or one that the kernel chooses
   static @Nullable ProcessCheck of(EndpointConfig config) {
@@ -42,11 +44,11 @@ record ProcessCheck(String role, InetSocketAddress admin) {
   }
 
   /// @param timeout that of the check
-  Line run(Duration timeout) {
+  Result run(Duration timeout) {
     long patienceNs = Math.min(PATIENCE.toNanos(), timeout.toNanos() / 2);
     long endNs = System.nanoTime() + patienceNs;
-    Line late =
-        line(
+    Result late =
+        notReady(
             Status.FAIL,
             "the admin port does not answer in time",
             "The %s may hang. Restart it".formatted(role));
@@ -55,49 +57,50 @@ record ProcessCheck(String role, InetSocketAddress admin) {
         .join();
   }
 
-  private Line askUntil(long endNs) {
-    Line line = ask();
-    while (line.status() == Status.FAIL && System.nanoTime() - endNs < 0 && Waits.sleep(PAUSE)) {
-      line = ask();
+  private Result askUntil(long endNs) {
+    Result result = ask();
+    while (result.line().status() == Status.FAIL
+        && System.nanoTime() - endNs < 0
+        && Waits.sleep(PAUSE)) {
+      result = ask();
     }
-    return line;
+    return result;
   }
 
-  private Line ask() {
+  private Result ask() {
     try {
-      return judge(AdminClient.read(admin, "/status.txt"));
+      return judge(AdminClient.status(admin));
     } catch (ConnectException _) {
-      return line(
+      return notReady(
           Status.WARN,
           "no %s runs at --admin".formatted(role),
           "If it should, start it, or read its log: it may lack rights that this check has");
     } catch (IOException e) {
-      return line(Status.WARN, "the admin port: " + IoProblems.text(e), "See `beacon status`");
+      return notReady(Status.WARN, "the admin port: " + IoProblems.text(e), "See `beacon status`");
     }
   }
 
-  private Line judge(String status) throws IOException {
-    if (values(status, "role").stream().noneMatch(found -> found.startsWith(role))) {
-      return line(Status.WARN, "the process at --admin is no " + role, "Give each its own --admin");
+  Result judge(ProcessStatus status) {
+    if (!status.role().equals(role)) {
+      return notReady(
+          Status.WARN, "the process at --admin is no " + role, "Give each its own --admin");
     }
-    String ready = String.join("", values(status, "ready"));
-    if (!ready.equals("yes")) {
-      return failure("is not ready: " + ready.replaceFirst("^no: ", ""));
+    if (!status.isReady()) {
+      return new Result(
+          failure("is not ready: " + String.join("; ", status.notReadyReasons())), false);
     }
-    List<String> problems = values(status, "problem");
     // With the options of this check, a caller would make the broker find its service.
-    boolean hasOtherOptions =
-        problems.stream().anyMatch(problem -> problem.contains("is not applied"));
-    String lostService = hasOtherOptions ? AdminClient.firstServiceProblem(admin) : null;
-    if (lostService != null) {
-      return failure("refuses callers: " + Quoted.plain(lostService));
+    if (!status.isApplied() && !status.serviceProblems().isEmpty()) {
+      return new Result(failure("refuses callers: " + status.serviceProblems().getFirst()), false);
     }
-    return problems.isEmpty()
-        ? line(Status.OK, "the running %s is ready".formatted(role), "")
-        : line(
-            Status.WARN,
-            "the running " + role + HAS_PROBLEM + problems.getFirst(),
-            "See `beacon status`");
+    return new Result(
+        status.problems().isEmpty()
+            ? line(Status.OK, "the running %s is ready".formatted(role), "")
+            : line(
+                Status.WARN,
+                "the running %s has a problem: %s".formatted(role, status.problems().getFirst()),
+                "See `beacon status`"),
+        true);
   }
 
   private Line failure(String fault) {
@@ -120,26 +123,11 @@ record ProcessCheck(String role, InetSocketAddress admin) {
             .formatted(role));
   }
 
-  /// The lines of `beacon status` that have this name.
-  private static List<String> values(String status, String name) {
-    return Pattern.compile("(?m)^" + name + "  +(.*)$")
-        .matcher(status)
-        .results()
-        .map(found -> found.group(1))
-        .toList();
+  private static Result notReady(Status status, String result, String advice) {
+    return new Result(line(status, result, advice), false);
   }
 
-  static String titleOf(String role) {
-    return "running " + role;
-  }
-
-  static boolean saysReady(Line line) {
-    return line.hop() == Hop.PROCESS
-        && (line.status() == Status.OK
-            || (line.status() == Status.WARN && line.result().contains(HAS_PROBLEM)));
-  }
-
-  static Line line(Status status, String result, String advice) {
+  private static Line line(Status status, String result, String advice) {
     return new Line(Hop.PROCESS, "", status, 0, result, advice);
   }
 }

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// @param log what is logged about links
 /// @param cluster the other replicas, or null
 /// @param transportReason why the relay uses this transport
+/// @param mayUseEpollInstead whether `auto` has chosen io_uring
 /// @param host the host that defaults depend on
 /// @param values what the configuration was made from
 public record RelayConfig(
@@ -34,12 +35,10 @@ public record RelayConfig(
     LogSettings log,
     @Nullable ClusterConfig cluster,
     String transportReason,
+    boolean mayUseEpollInstead,
     Host host,
     OptionValues values)
     implements Service {
-
-  /// The reason of a transport that the operator has chosen.
-  static final String CONFIGURED = "configured";
 
   @Override
   public int run(String configLine, Terminal terminal) {
@@ -48,7 +47,7 @@ public record RelayConfig(
       loops = Relay.createLoops(settings.engine());
     } catch (RelayStartException e) {
       String why = String.valueOf(e.getMessage());
-      if (transportReason.equals(CONFIGURED) || settings.engine().transport() == Transport.EPOLL) {
+      if (!mayUseEpollInstead) {
         terminal.complain(why + ". Choose another --transport, or fewer --event-loops");
         return ExitCode.UNAVAILABLE;
       }
@@ -62,6 +61,7 @@ public record RelayConfig(
               log,
               cluster,
               why,
+              false,
               host,
               values)
           .run(values.line(), terminal);

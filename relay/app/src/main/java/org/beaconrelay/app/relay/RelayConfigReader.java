@@ -66,6 +66,7 @@ final class RelayConfigReader {
         LogOptions.ofRelay(values),
         cluster,
         choice.reason(),
+        choice.mayUseEpollInstead(),
         host,
         values);
   }
@@ -122,7 +123,7 @@ final class RelayConfigReader {
   private TransportChoice transport() {
     String wanted = values.get(RelayOptions.TRANSPORT, "auto");
     if (wanted.equals(Transport.EPOLL.label())) {
-      return new TransportChoice(Transport.EPOLL, RelayConfig.CONFIGURED);
+      return new TransportChoice(Transport.EPOLL, "configured", false);
     }
     String fault = host.ioUringProbe().get();
     if (wanted.equals(Transport.IO_URING.label())) {
@@ -131,17 +132,17 @@ final class RelayConfigReader {
             RelayOptions.TRANSPORT,
             "io_uring cannot be used here (%s); write auto or epoll".formatted(fault));
       }
-      return new TransportChoice(Transport.IO_URING, RelayConfig.CONFIGURED);
+      return new TransportChoice(Transport.IO_URING, "configured", false);
     }
     TransportChoice choice =
         fault == null
-            ? new TransportChoice(Transport.IO_URING, "io_uring is available")
-            : new TransportChoice(Transport.EPOLL, "io_uring is not available: " + fault);
+            ? new TransportChoice(Transport.IO_URING, "io_uring is available", true)
+            : new TransportChoice(Transport.EPOLL, "io_uring is not available: " + fault, false);
     values.show(RelayOptions.TRANSPORT, choice.transport().label());
     return choice;
   }
 
-  private record TransportChoice(Transport transport, String reason) {}
+  private record TransportChoice(Transport transport, String reason, boolean mayUseEpollInstead) {}
 
   private EngineSettings engine(Transport transport, int eventLoops, DescriptorPlan plan) {
     long minBudgetBytes = MIN_BUDGET_BYTES_PER_LOOP * eventLoops;

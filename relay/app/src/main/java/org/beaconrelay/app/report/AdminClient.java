@@ -2,8 +2,6 @@ package org.beaconrelay.app.report;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -14,6 +12,7 @@ import java.net.Proxy;
 import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.beaconrelay.app.terminal.ExitCode;
@@ -23,7 +22,6 @@ import org.beaconrelay.app.values.HostPorts;
 import org.beaconrelay.endpoint.net.HostPort;
 import org.beaconrelay.endpoint.text.IoProblems;
 import org.beaconrelay.endpoint.text.Quoted;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 
 /// An HTTP client for the admin port of a relay, a bridge or a broker.
@@ -90,25 +88,23 @@ public final class AdminClient {
   /// @param listening the value of a process's `--admin`
   /// @throws ConnectException if the port cannot be reached
   public static String read(InetSocketAddress listening, String path) throws IOException {
-    InetAddress address = listening.getAddress();
-    String host =
-        (address.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : address).getHostAddress();
-    try (InputStream answer = get(new HostPort(host, listening.getPort()), path)) {
+    try (InputStream answer = get(listening, path)) {
       return new String(answer.readNBytes(MAX_PAGE_BYTES), UTF_8);
     }
   }
 
-  /// Why a listener of a broker leads nowhere; null if all work.
-  public static @Nullable String firstServiceProblem(InetSocketAddress listening)
-      throws IOException {
-    try (JsonParser json = new JsonFactory().createParser(read(listening, "/status"))) {
-      while (json.nextToken() != null) {
-        if (json.isExpectedStartArrayToken() && "service_problems".equals(json.currentName())) {
-          return json.nextTextValue();
-        }
-      }
-      return null;
+  /// Reads `/status` of a bridge or broker. See [#read].
+  public static ProcessStatus status(InetSocketAddress listening) throws IOException {
+    try (InputStream answer = get(listening, "/status")) {
+      return ProcessStatus.parse(answer, Instant.now());
     }
+  }
+
+  private static InputStream get(InetSocketAddress listening, String path) throws IOException {
+    InetAddress address = listening.getAddress();
+    String host =
+        (address.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : address).getHostAddress();
+    return get(new HostPort(host, listening.getPort()), path);
   }
 
   /// Requests a page. Reading the stream fails if the response is cut off.
