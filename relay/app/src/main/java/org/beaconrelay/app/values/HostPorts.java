@@ -21,6 +21,28 @@ public final class HostPorts {
 
   /// Parses an address to connect to. Port 0 is not allowed.
   public static HostPort parse(String text) throws BadValueException {
+    return parse(text, "%s");
+  }
+
+  /// @param format see [AddressHints#improve]
+  static HostPort parse(String text, String format) throws BadValueException {
+    try {
+      return parseExactly(text);
+    } catch (BadValueException e) {
+      throw AddressHints.improve(e, text, false, format);
+    }
+  }
+
+  static boolean isValid(String text) {
+    try {
+      parseExactly(text);
+      return true;
+    } catch (BadValueException _) {
+      return false;
+    }
+  }
+
+  private static HostPort parseExactly(String text) throws BadValueException {
     HostPort parsed = split(text, 1, "relay.example.com:443, 10.0.0.7:443 or [fd00::7]:443");
     String host = parsed.host();
     if (host.contains(":") ? !isAddress(host) : !host.matches(NAME)) {
@@ -32,11 +54,11 @@ public final class HostPorts {
   public static HostPort parse(String text, int defaultPort) throws BadValueException {
     boolean hasPort =
         text.indexOf(':') == text.lastIndexOf(':') ? text.contains(":") : text.contains("]:");
-    if (hasPort) {
+    if (hasPort || text.contains("://")) {
       return parse(text);
     }
     String host = text.contains(":") && !text.startsWith("[") ? "[" + text + "]" : text;
-    return new HostPort(parse(host + ":" + MAX_PORT).host(), defaultPort);
+    return new HostPort(parseExactly(host + ":" + MAX_PORT).host(), defaultPort);
   }
 
   /// The server of an http or https URL.
@@ -65,7 +87,7 @@ public final class HostPorts {
       throw new BadValueException("leave out the scheme: write HOST:PORT, as in " + examples);
     }
     int colon = text.lastIndexOf(':');
-    if (colon <= 0) {
+    if (colon <= 0 || text.endsWith("]")) {
       throw new BadValueException("write HOST:PORT, as in " + examples);
     }
     String host = text.substring(0, colon);

@@ -23,16 +23,17 @@ public final class ListenAddresses {
   private ListenAddresses() {}
 
   static List<InetSocketAddress> all(String text) throws BadValueException {
-    return all(text, HostLimits::hasIpv6);
+    return all(text, "%s", HostLimits::hasIpv6);
   }
 
   /// `[::]` stands for all IPv6 addresses of this host, which can be none. So the same
   /// configuration with `0.0.0.0` and `[::]` works on every host.
   ///
+  /// @param format see [AddressHints#improve]
   /// @param hasIpv6 is asked only if it matters, because its first answer delays a broker's start
-  static List<InetSocketAddress> all(String text, BooleanSupplier hasIpv6)
+  static List<InetSocketAddress> all(String text, String format, BooleanSupplier hasIpv6)
       throws BadValueException {
-    InetSocketAddress address = parse(text);
+    InetSocketAddress address = parse(text, format);
     if (address.equals(at("::", address.getPort())) && !hasIpv6.getAsBoolean()) {
       return List.of();
     }
@@ -52,8 +53,16 @@ public final class ListenAddresses {
   }
 
   public static InetSocketAddress parse(String text) throws BadValueException {
-    HostPort parsed = HostPorts.split(text, 0, "0.0.0.0:443, 127.0.0.1:0 or [::]:443");
-    return new InetSocketAddress(address(parsed.host()), parsed.port());
+    return parse(text, "%s");
+  }
+
+  private static InetSocketAddress parse(String text, String format) throws BadValueException {
+    try {
+      HostPort parsed = HostPorts.split(text, 0, "0.0.0.0:443, 127.0.0.1:0 or [::]:443");
+      return new InetSocketAddress(address(parsed.host()), parsed.port());
+    } catch (BadValueException e) {
+      throw AddressHints.improve(e, text, true, format);
+    }
   }
 
   private static InetAddress address(String host) throws BadValueException {

@@ -9,6 +9,7 @@ import org.beaconrelay.endpoint.bridge.ServiceAddress;
 import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.endpoint.text.Quoted;
 import org.beaconrelay.server.Addresses;
+import org.beaconrelay.server.HostLimits;
 
 /// Services as people write them: `127.0.0.1:8200`, `vault=127.0.0.1:8200` or `db=unix:/run/db`.
 /// For listeners, the name is at the end: `127.0.0.1:8200=vault`.
@@ -33,27 +34,59 @@ public final class ServiceAddresses {
 
   private static NamedService service(String text) throws BadValueException {
     int equals = text.indexOf('=');
+    if (equals > 0 && isAddress(text.substring(0, equals)) && isName(text.substring(equals + 1))) {
+      throw new BadValueException("at a bridge, the name comes first: write " + swap(text, equals));
+    }
     String name = equals < 0 ? "" : name(text.substring(0, equals));
     String address = text.substring(equals + 1);
+    String format = name.isEmpty() ? "%s" : name + "=%s";
+    refuseOtherUnixForm(address, format);
     return new NamedService(
         name,
         address.startsWith(UNIX)
             ? new ServiceAddress.Unix(path(address))
-            : new ServiceAddress.Tcp(HostPorts.parse(address)));
+            : new ServiceAddress.Tcp(HostPorts.parse(address, format)));
   }
 
   private static List<Listener> listeners(String text) throws BadValueException {
     int equals = text.lastIndexOf('=');
+    if (equals > 0 && isName(text.substring(0, equals)) && isAddress(text.substring(equals + 1))) {
+      throw new BadValueException("at a broker, the name comes last: write " + swap(text, equals));
+    }
     String name = equals < 0 ? "" : name(text.substring(equals + 1));
     String address = equals < 0 ? text : text.substring(0, equals);
     if (address.startsWith(UNIX)) {
       return List.of(new Listener(parse(address), name));
     }
-    return ListenAddresses.all(address).stream().map(ip -> new Listener(ip, name)).toList();
+    String format = name.isEmpty() ? "%s" : "%s=" + name;
+    refuseOtherUnixForm(address, format);
+    return ListenAddresses.all(address, format, HostLimits::hasIpv6).stream()
+        .map(ip -> new Listener(ip, name))
+        .toList();
+  }
+
+  private static boolean isAddress(String text) {
+    return text.startsWith(UNIX) || HostPorts.isValid(text);
+  }
+
+  private static boolean isName(String text) {
+    return !text.isEmpty() && NamedService.isName(text);
+  }
+
+  private static String swap(String text, int equals) {
+    return text.substring(equals + 1) + "=" + text.substring(0, equals);
+  }
+
+  /// A bare path, or the form of HAProxy, Caddy or socat.
+  private static void refuseOtherUnixForm(String address, String format) throws BadValueException {
+    String path = address.replaceFirst("^(unix[@/]|UNIX(-[A-Z]+)?:)", "");
+    if (path.startsWith("/")) {
+      throw new BadValueException("for a Unix socket, write " + format.formatted(UNIX + path));
+    }
   }
 
   static String name(String text) throws BadValueException {
-    if (text.isEmpty() || !NamedService.isName(text)) {
+    if (!isName(text)) {
       throw new BadValueException(
           Quoted.of(text)
               + " is not a name for a service: write up to 64 letters, digits, dots, hyphens and"

@@ -23,6 +23,9 @@ public final class StoreAddresses {
   private StoreAddresses() {}
 
   private static URI url(String text) throws BadValueException {
+    if (HostPorts.isValid(text)) {
+      throw new BadValueException("put https:// in front of it");
+    }
     URI url;
     try {
       url = new URI(text.toLowerCase(Locale.ROOT).replaceFirst("(/v1)?/?$", ""));
@@ -48,7 +51,7 @@ public final class StoreAddresses {
     String path = text.replaceAll("^/|/$", "");
     if (!PARTS.matcher(path).matches()) {
       throw new BadValueException(
-          "write letters, digits, dots, hyphens and underscores, with / between the parts");
+          "write letters, digits, dots, hyphens and underscores, with / between up to 16 parts");
     }
     return path;
   }

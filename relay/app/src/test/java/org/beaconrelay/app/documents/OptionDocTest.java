@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.beaconrelay.app.CommandLines;
 import org.beaconrelay.app.fixtures.ProjectFiles;
@@ -15,6 +17,8 @@ import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.Option;
 import org.beaconrelay.app.options.OptionHelp.Entry;
 import org.beaconrelay.app.options.RelayOptions;
+import org.beaconrelay.app.values.BadValueException;
+import org.beaconrelay.app.values.Durations;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -23,6 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Checks the option tables of docs/reference.md against the options.
 final class OptionDocTest {
   private static final String PAGE = "docs/reference.md";
+  private static final Pattern RANGE =
+      Pattern.compile("(?:out of range:|at least|at most) (\\w+( to \\w+| or more)?)");
 
   static Stream<Arguments> services() {
     return Stream.of(
@@ -70,5 +76,29 @@ final class OptionDocTest {
     // A bar ends a cell of the table, even in code.
     return "| `%s` | %s | %s |"
         .formatted(option.name().replace("|", "\\|"), option.defaultText(), option.meaning());
+  }
+
+  /// Takes the limits from the messages for values that are too small and too large.
+  @ParameterizedTest
+  @MethodSource("services")
+  void hasTheRangeOfEveryNumber(String command, List<Option<?>> options) throws IOException {
+    List<String> rows = ProjectFiles.table(PAGE, "### Ranges");
+    for (Option<?> option : options) {
+      for (String value : List.of("999999999999999999", "999999999d", "0ms")) {
+        try {
+          option.type().parse(value);
+        } catch (BadValueException e) {
+          Matcher range = RANGE.matcher(e.advice());
+          if (range.find() && !range.group(1).equals(Durations.format(Durations.MAX))) {
+            assertThat(rows)
+                .as("%s of `beacon %s: %s", option.flag(), command, e.advice())
+                .anyMatch(
+                    row ->
+                        row.contains("`" + option.flag() + "`")
+                            && row.replace(",", "").contains(" " + range.group(1) + " "));
+          }
+        }
+      }
+    }
   }
 }

@@ -92,7 +92,7 @@ final class RelayConfigReaderTest {
   void refusesAnInvalidAdminAddress() {
     assertThat(problemsOf("--admin", "9443"))
         .containsExactly(
-            "flag --admin \"9443\": write HOST:PORT, as in 0.0.0.0:443, 127.0.0.1:0 or [::]:443;"
+            "flag --admin \"9443\": write HOST:PORT, probably 127.0.0.1:9443;"
                 + " off disables it");
   }
 

@@ -33,7 +33,7 @@ final class HostPortsTest {
         "relay             | write HOST:PORT, as in relay.example.com:443",
         "relay:0           | write a port from 1 to 65535",
         "relay:65536       | write a port from 1 to 65535",
-        "https://relay:443 | leave out the scheme: write HOST:PORT",
+        "https://relay:443 | write HOST:PORT, probably relay:443",
         "re lay:443        | is not a host name or IP address",
         "relay/x:443       | is not a host name or IP address",
         "-relay:443        | is not a host name or IP address",

@@ -37,7 +37,7 @@ final class ListenAddressesTest {
         "127.0.0.1:-1                | write a port from 0 to 65535",
         "127.0.0.1:https             | write a port from 0 to 65535",
         "::1:443                     | put brackets around an IPv6 address",
-        "[::1]                       | put brackets around an IPv6 address",
+        "[::1]                       | write HOST:PORT",
         "[::zz]:443                  | [::zz] is not an IPv6 address",
         "[127.0.0.1]:443             | [127.0.0.1] is not an IPv6 address",
         "*:443                       | write 0.0.0.0 for all IPv4 addresses",
@@ -61,11 +61,13 @@ final class ListenAddressesTest {
   /// So that the Helm charts can have the same configuration in every cluster.
   @Test
   void allAddressesOfIpv6CanBeNone() throws BadValueException {
-    assertThat(ListenAddresses.all("[::]:443", () -> true)).containsExactly(address("::", 443));
-    assertThat(ListenAddresses.all("[::]:443", () -> false)).isEmpty();
-    assertThat(ListenAddresses.all("[::1]:443", () -> false)).containsExactly(address("::1", 443));
+    assertThat(ListenAddresses.all("[::]:443", "%s", () -> true))
+        .containsExactly(address("::", 443));
+    assertThat(ListenAddresses.all("[::]:443", "%s", () -> false)).isEmpty();
+    assertThat(ListenAddresses.all("[::1]:443", "%s", () -> false))
+        .containsExactly(address("::1", 443));
     ValueType<List<InetSocketAddress>> onlyIpv4 =
-        ListenAddresses.TYPE.list(text -> ListenAddresses.all(text, () -> false));
+        ListenAddresses.TYPE.list(text -> ListenAddresses.all(text, "%s", () -> false));
     assertThat(onlyIpv4.parse("0.0.0.0:443,[::]:443")).containsExactly(address("0.0.0.0", 443));
     assertThatExceptionOfType(BadValueException.class)
         .isThrownBy(() -> onlyIpv4.parse("[::]:443"))
