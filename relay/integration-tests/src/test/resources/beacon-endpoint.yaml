@@ -25,6 +25,12 @@ bridge-of-several-services:
     services: ["vault=openbao.openbao:8200", "db=postgres.data:5432"]
   certificate: { secret: bridge }
   options: { pool: 8, send-proxy: v2, caller-addresses: [10.0.0.0/8] }
+bridge-with-options-for-single-services:
+  bridge:
+    beacon: { address: "relay.example.com:443" }
+    services: ["web=nginx.web:80", "mail=postfix.mail:25", "db=mariadb.data:3306"]
+  certificate: { secret: bridge }
+  options: { send-proxy: [web=v2, mail=v1], caller-addresses: [10.0.0.0/8], service-test: [db=off] }
 broker-with-invitation:
   operator: { broker: { invitation: beacon-invitation, listeners: [{ port: 8200 }] } }
 broker: &broker

@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -96,6 +97,29 @@ final class ConnectionLogTest {
     log.stop(PATIENCE);
     assertThat(memory.closed).isTrue();
     assertThat(reported).isEmpty();
+  }
+
+  @Test
+  @Tag("slow")
+  void countsWhatADefectLosesAndGoesOn() throws InterruptedException {
+    AtomicBoolean fails = new AtomicBoolean(true);
+    ConnectionLog log =
+        log(
+            new Memory() {
+              @Override
+              public void write(long spanStartMs, byte[] text) {
+                if (fails.getAndSet(false)) {
+                  throw new IllegalStateException("planted by the test");
+                }
+              }
+            });
+    close(log, CAPACITY);
+    log.start();
+    Patience.until(PATIENCE, "the queue is free", () -> log.unwritten() == 0);
+    close(log, CAPACITY);
+    log.stop(PATIENCE);
+    assertThat(log.dropped()).isEqualTo(CAPACITY);
+    assertThat(log.written()).isEqualTo(CAPACITY);
   }
 
   @Test
