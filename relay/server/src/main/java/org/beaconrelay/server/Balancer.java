@@ -65,7 +65,17 @@ final class Balancer {
   }
 
   private void endInterval() {
-    long elapsedNs = io.deadlines().nowNs() - begunNs;
+    try {
+      balance(io.deadlines().nowNs() - begunNs);
+    } finally { // a meter that is not reset never starts the timer again
+      if (meter.workBytes() > 0) {
+        beginInterval();
+      }
+      meter.beginInterval();
+    }
+  }
+
+  private void balance(long elapsedNs) {
     leaving.forEach(Pair::stay);
     leaving.clear();
     int permille = permilleOf(meter.workBytes(), elapsedNs);
@@ -74,10 +84,6 @@ final class Balancer {
     if (unevenIntervals >= UNEVEN_INTERVALS) {
       shed(elapsedNs);
     }
-    if (meter.workBytes() > 0) {
-      beginInterval();
-    }
-    meter.beginInterval();
   }
 
   private static int permilleOf(long workBytes, long elapsedNs) {

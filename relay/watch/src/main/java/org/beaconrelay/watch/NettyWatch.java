@@ -35,7 +35,7 @@ public abstract class NettyWatch extends FileDescriptor implements Watch {
     }
     try {
       current.onReady(readiness);
-    } catch (RuntimeException | Error e) {
+    } catch (RuntimeException | AssertionError | VirtualMachineError e) {
       // Netty would pause the whole loop for a second after an exception, and end it after an
       // error.
       current.onBug(e);

@@ -42,6 +42,9 @@ final class RelayPublisher {
   private boolean isReady;
   private boolean isUnsaved;
 
+  /// What was saved when this bridge started, or last wrote.
+  private Map<String, String> known = Map.of();
+
   RelayPublisher(
       BridgeIdentity identity,
       EndpointConfig config,
@@ -57,7 +60,9 @@ final class RelayPublisher {
   void propose() {
     hasProposed = true;
     try {
+      known = identity.relay();
       identity.proposeRelay(RelayDefaults.of(config));
+      known = identity.relay();
     } catch (IOException e) {
       onFailure.accept(e);
     }
@@ -139,8 +144,13 @@ final class RelayPublisher {
     try {
       boolean isComplete = working.equals(config.relays());
       Map<String, String> before = identity.relay();
+      if (!isNew && !before.equals(known)) {
+        isUnsaved = false; // another bridge has saved its options, which can withdraw a pin
+        return;
+      }
       Map<String, String> saved = isComplete ? options : RelayDefaults.merge(options, before);
       identity.setRelay(saved);
+      known = saved;
       isUnsaved = false;
       if (!before.isEmpty() && !before.equals(saved)) {
         warnOfInvitations();

@@ -99,8 +99,12 @@ final class LogWriter<R> implements Runnable {
     try {
       writeBatches(maxBatches);
     } catch (RuntimeException | Error e) {
-      // A record may be the cause, and would fail again.
-      dropQueued(new IOException("the writer has failed", e));
+      if (queue.peek() != null) { // it may be the cause, and would fail again
+        queue.remove();
+        taken++;
+      }
+      problems.addDropped(taken, new IOException("the writer has failed", e));
+      releaseTaken();
       throw e;
     }
   }

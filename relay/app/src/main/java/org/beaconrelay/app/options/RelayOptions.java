@@ -128,7 +128,7 @@ public final class RelayOptions {
       ALL.addDerived(
               BYTES,
               "pipe-budget",
-              ValueType.size(1, 1L << 40),
+              ValueType.size(64 << 10, 1L << 40),
               "derived from memory and pipe limits")
           .help("Capacity of all pipes together.");
 

@@ -60,7 +60,6 @@ final class EarlierProcesses {
   /// Tells the connections of this process, until it ends. That also shows that it does not hang.
   void keepReporting(IntSupplier connections, Terminal terminal) {
     Runnable step = () -> report(connections, terminal);
-    Failures.completes(step);
     Thread.ofPlatform()
         .daemon()
         .name("beacon-finishing")
@@ -71,6 +70,8 @@ final class EarlierProcesses {
                 Failures.completes(step);
               }
             });
+    // Only with the thread: a number that is never renewed would get this process killed.
+    step.run();
   }
 
   private void report(IntSupplier connections, Terminal terminal) {

@@ -91,6 +91,7 @@ public final class TakeOverListener {
   /// The next process does not inherit it, but binds its own beside it.
   private @Nullable AdminPort admin;
 
+  private boolean shouldListen;
   private boolean hasWarned;
   private volatile boolean isReplaced;
 
@@ -161,6 +162,7 @@ public final class TakeOverListener {
 
   /// Lets the next process connect.
   public void listen() {
+    shouldListen = true;
     Path first = directory.resolve("." + file.getFileName());
     try {
       Files.deleteIfExists(first);
@@ -249,9 +251,9 @@ public final class TakeOverListener {
   }
 
   /// The next process deletes the file just before it takes over. If it dies between the two, later
-  /// ones must still find this one.
+  /// ones must still find this one. The first [#listen] can also have failed.
   private void restoreFile() {
-    if (listener != null && successors.get() == 0 && Files.notExists(file) && !isReplaced) {
+    if (shouldListen && successors.get() == 0 && Files.notExists(file) && !isReplaced) {
       listen();
       if (isReplaced) {
         remove(file); // a stop has begun meanwhile

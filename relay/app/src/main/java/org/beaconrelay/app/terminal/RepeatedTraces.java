@@ -1,6 +1,7 @@
 package org.beaconrelay.app.terminal;
 
 import java.io.UncheckedIOException;
+import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -35,6 +36,8 @@ final class RepeatedTraces implements Filter {
 
   /// Applies it to Netty, the JDK, and exceptions that nobody catches.
   static void install() {
+    // The first line would open the file of time zones, and can be about a lack of descriptors.
+    ZoneId _ = ZoneId.systemDefault();
     Logger root = Logger.getLogger("");
     RepeatedTraces filter = new RepeatedTraces(System::nanoTime);
     for (Handler handler : root.getHandlers()) {

@@ -28,8 +28,7 @@ final class AddressHints {
 
   private static final List<Form> FORMS =
       List.of(
-          new Form("PORT", "127.0.0.1:$1"),
-          new Form(":PORT", "127.0.0.1:$1", "0.0.0.0:$1"), // Go and HAProxy
+          new Form(":?PORT", "127.0.0.1:$1"),
           new Form("[a-z][\\w+:]*://(?:[^/]*@)?HOST:PORT(?:[/?].*)?", "$1:$2"),
           new Form("(?:https|wss)://HOST(?:/.*)?", "$1:443"),
           new Form("(?:http|ws)://HOST(?:/.*)?", "$1:80"),
@@ -61,7 +60,10 @@ final class AddressHints {
         StringBuilder meant = new StringBuilder();
         found.appendReplacement(meant, listens ? form.toListen : form.toConnect);
         if (!text.contentEquals(meant) && HostPorts.isValid(meant.toString())) {
-          return new BadValueException("write HOST:PORT, probably " + format.formatted(meant));
+          return new BadValueException(
+              "write HOST:PORT%s, probably %s"
+                  .formatted(
+                      listens ? " (0.0.0.0 lets other hosts in)" : "", format.formatted(meant)));
         }
       }
     }

@@ -23,9 +23,7 @@ public final class StoreAddresses {
   private StoreAddresses() {}
 
   private static URI url(String text) throws BadValueException {
-    if (HostPorts.isValid(text)) {
-      throw new BadValueException("put https:// in front of it");
-    }
+
     URI url;
     try {
       url = new URI(text.toLowerCase(Locale.ROOT).replaceFirst("(/v1)?/?$", ""));

@@ -23,6 +23,8 @@ import org.beaconrelay.protocol.Role;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Which relays a bridge passes on to its brokers.
 final class RelayPublisherTest {
@@ -141,8 +143,10 @@ final class RelayPublisherTest {
     assertPublished("b:1");
   }
 
-  @Test
-  void savesTheOptionsWhenTheDirectoryWorksAgain(@TempDir Path elsewhere) throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void triesAgainUnlessAnotherBridgeHasSavedMeanwhile(boolean hasAnother, @TempDir Path elsewhere)
+      throws Exception {
     List<IOException> failures = new ArrayList<>();
     onFailure = failures::add;
     start("a:1").publish(List.of("a:1"));
@@ -150,11 +154,13 @@ final class RelayPublisherTest {
 
     Path moved = Files.move(directory, elsewhere.resolve("moved"));
     bridge.publish(List.of("b:1"));
-    bridge.publish(List.of("b:1"));
     Files.move(moved, directory);
+    if (hasAnother) {
+      start("c:1").publish(List.of("c:1"));
+    }
     bridge.publish(List.of("b:1"));
 
     assertThat(failures).hasSize(1);
-    assertPublished("b:1");
+    assertPublished(hasAnother ? "c:1" : "b:1");
   }
 }

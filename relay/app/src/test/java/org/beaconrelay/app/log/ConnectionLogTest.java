@@ -118,8 +118,8 @@ final class ConnectionLogTest {
     Patience.until(PATIENCE, "the queue is free", () -> log.unwritten() == 0);
     close(log, CAPACITY);
     log.stop(PATIENCE);
-    assertThat(log.dropped()).isEqualTo(CAPACITY);
-    assertThat(log.written()).isEqualTo(CAPACITY);
+    assertThat(log.dropped()).as("one batch").isBetween(1L, 20L);
+    assertThat(log.written() + log.dropped()).isEqualTo(2 * CAPACITY);
   }
 
   @Test

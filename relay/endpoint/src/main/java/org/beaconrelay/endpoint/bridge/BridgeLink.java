@@ -15,6 +15,7 @@ import org.beaconrelay.endpoint.net.ErrorText;
 import org.beaconrelay.endpoint.net.LinkHandler;
 import org.beaconrelay.endpoint.status.EventRecord;
 import org.beaconrelay.endpoint.status.Reachability;
+import org.beaconrelay.endpoint.threads.Failures;
 import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
 import org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel;
 import org.beaconrelay.protocol.RejectReason;
@@ -59,6 +60,7 @@ final class BridgeLink implements BridgeCommands.Dialling {
     try {
       link = pair();
     } catch (IOException | RuntimeException | Error e) { // or the pool never replaces this link
+      Failures.reportIfUnchecked(e);
       onFailure(e);
       return;
     }
@@ -69,6 +71,7 @@ final class BridgeLink implements BridgeCommands.Dialling {
     } catch (InterruptedException | InterruptedIOException _) {
       link.reset();
     } catch (IOException | RuntimeException | Error e) {
+      Failures.reportIfUnchecked(e);
       link.close();
       plan.onHandshakeFailed(
           e instanceof EOFException || e instanceof Errors.NativeIoException, ErrorText.of(e));

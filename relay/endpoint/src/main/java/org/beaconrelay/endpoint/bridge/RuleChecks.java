@@ -18,6 +18,7 @@ import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.net.ErrorText;
 import org.beaconrelay.endpoint.pki.Sha256;
 import org.beaconrelay.endpoint.status.EventRecord;
+import org.beaconrelay.endpoint.threads.Failures;
 import org.beaconrelay.endpoint.tunnel.Answer;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
@@ -59,7 +60,8 @@ final class RuleChecks {
   private OptionalLong revision() {
     try {
       return OptionalLong.of(rules.revision());
-    } catch (IOException | RuntimeException | Error _) {
+    } catch (IOException | RuntimeException | Error e) {
+      Failures.reportIfUnchecked(e);
       return OptionalLong.empty(); // each broker is checked instead, which reports the reason
     }
   }
@@ -77,6 +79,7 @@ final class RuleChecks {
     } catch (DeniedException e) {
       guest.onDenied(e);
     } catch (IOException | RuntimeException | Error e) { // without a result, no check would follow
+      Failures.reportIfUnchecked(e);
       guest.onCheckFailed(ErrorText.of(e));
     }
   }

@@ -13,6 +13,7 @@ import org.beaconrelay.endpoint.dial.Replica;
 import org.beaconrelay.endpoint.net.ErrorText;
 import org.beaconrelay.endpoint.net.IoLoop;
 import org.beaconrelay.endpoint.net.Waits;
+import org.beaconrelay.endpoint.threads.Failures;
 import org.beaconrelay.protocol.BridgeTag;
 
 /// Runs lookups and dials, each on a virtual thread.
@@ -88,6 +89,7 @@ final class DialThreads {
       } catch (IOException e) {
         dial.onFailure(e);
       } catch (RuntimeException | Error e) { // or the plan would wait for this dial for ever
+        Failures.report(e);
         dial.onFailure(new IOException(ErrorText.of(e), e));
       } finally {
         threads.remove(thread);

@@ -59,6 +59,7 @@ final class NameCache {
     List<InetAddress> addresses = List.of();
     Health health = Health.GOOD;
     @Nullable CountDownLatch running;
+    String error = "";
     long begunNs;
     long endedNs;
     long answeredNs;
@@ -140,7 +141,7 @@ final class NameCache {
       try {
         threads.execute(() -> run(name));
       } catch (OutOfMemoryError noThread) {
-        end(name, null);
+        end(name, null, "no thread can be started");
         Failures.report(noThread);
       }
     }
@@ -148,21 +149,25 @@ final class NameCache {
 
   private void run(Name name) {
     List<InetAddress> answer = null;
+    String error = "a defect";
     try {
       answer = List.of(lookup.of(name.host));
     } catch (UnknownHostException e) {
-      if (UNKNOWN_NAME.stream().anyMatch(String.valueOf(e.getMessage())::contains)) {
+      error = String.valueOf(e.getMessage()).replace(name.host + ": ", "");
+      if (UNKNOWN_NAME.stream().anyMatch(error::contains)) {
         answer = List.of();
       }
     } finally {
-      end(name, answer);
+      end(name, answer, error);
     }
   }
 
   /// @param answer empty if the name is unknown; null if the lookup has failed
-  private synchronized void end(Name name, @Nullable List<InetAddress> answer) {
+  /// @param error why it has failed
+  private synchronized void end(Name name, @Nullable List<InetAddress> answer, String error) {
     requireNonNull(name.running).countDown();
     name.running = null;
+    name.error = error;
     name.endedNs = clockNs.getAsLong();
     boolean isSlow = hasPassed(MAX_WAIT, name.begunNs);
     // After a timeout, the next name server or source of nsswitch.conf(5) may not know the name.
@@ -222,16 +227,16 @@ final class NameCache {
             .filter(name -> name.health != Health.GOOD)
             .map(this::describe)
             .toList();
-    return failing.isEmpty()
-        ? ""
-        : "DNS fails: %s. Check the name servers".formatted(String.join("; ", failing));
+    return failing.isEmpty() ? "" : "DNS fails: " + String.join("; ", failing);
   }
 
   private String describe(Name name) {
     return "the lookup of %s %s%s"
         .formatted(
             name.host,
-            name.health == Health.SLOW ? "gets no answer in time" : "ends with an error",
+            name.health == Health.SLOW
+                ? "gets no answer in time"
+                : "has failed (%s)".formatted(name.error),
             hasAnswer(name)
                 ? ", so its answer of %d s ago stays in use"
                     .formatted(since(name.answeredNs).toSeconds())

@@ -40,18 +40,26 @@ public final class Failures {
     try {
       step.run();
       return true;
-    } catch (LinkageError e) {
-      reportFatal(e); // the JVM never tries to link or initialise that class again
     } catch (RuntimeException | Error e) {
       report(e);
     }
     return false;
   }
 
-  /// Reports a failure after which the work goes on.
+  /// Reports a failure after which the work goes on. A [LinkageError] is fatal, because the JVM
+  /// never tries to link or initialise that class again.
   public static void report(Throwable failure) {
     Thread thread = Thread.currentThread();
-    thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
+    thread
+        .getUncaughtExceptionHandler()
+        .uncaughtException(thread, failure instanceof LinkageError ? new Fatal(failure) : failure);
+  }
+
+  /// For a step whose caller also gets the failure, but only expects those of I/O.
+  public static void reportIfUnchecked(Throwable failure) {
+    if (failure instanceof RuntimeException || failure instanceof Error) {
+      report(failure);
+    }
   }
 
   /// Reports a failure that only a new process can mend.

@@ -124,7 +124,8 @@ final class NameCacheTest {
   void anAnswerServesForADayOfFailures() throws UnknownHostException {
     dns = FAILING;
     assertThat(after(NameCache.MAX_AGE.minusSeconds(1))).containsExactly(OLD);
-    assertThat(cache.problem()).contains("its answer of 86399 s ago stays in use");
+    assertThat(cache.problem())
+        .contains("Temporary failure", "its answer of 86399 s ago stays in use");
     assertThatThrownBy(() -> after(Duration.ofSeconds(1))).isInstanceOf(DnsFailureException.class);
   }
 
@@ -151,7 +152,9 @@ final class NameCacheTest {
   @Test
   void anUnusedNameHasARecentAnswerWhenDnsFails() throws UnknownHostException {
     dns = answering(NEW);
-    refreshAfter(Duration.ofDays(7));
+    for (int hours = 0; hours < 48; hours++) {
+      refreshAfter(Duration.ofHours(1));
+    }
     dns = FAILING;
     assertThat(after(Duration.ofHours(1))).containsExactly(NEW);
   }

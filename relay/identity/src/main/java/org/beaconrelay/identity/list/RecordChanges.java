@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.beaconrelay.endpoint.net.TokenBucket;
 import org.beaconrelay.endpoint.net.Waits;
+import org.beaconrelay.endpoint.threads.Failures;
 import org.beaconrelay.identity.InvitedBroker;
 import org.beaconrelay.identity.Timing;
 import org.jspecify.annotations.Nullable;
@@ -114,6 +115,7 @@ final class RecordChanges {
         }
         putBack(forNextRound);
       } catch (IOException | RuntimeException | Error e) {
+        Failures.reportIfUnchecked(e);
         taken.forEach(change -> change.result().completeExceptionally(e));
       }
     }

@@ -123,6 +123,7 @@ final class FailingThreadsIT {
               .launchedBy(launcher(OF_BROKER))
               .startReady("--listen=127.0.0.1:0", "--admin=127.0.0.1:0");
 
+      bridge.hangUp();
       assertGoesOn(relay, OF_RELAY);
       assertGoesOn(broker, OF_BROKER);
       assertGoesOn(bridge, OF_BRIDGE);
