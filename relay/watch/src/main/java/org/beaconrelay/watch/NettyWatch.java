@@ -36,8 +36,7 @@ public abstract class NettyWatch extends FileDescriptor implements Watch {
     try {
       current.onReady(readiness);
     } catch (RuntimeException | AssertionError | VirtualMachineError e) {
-      // Netty would pause the whole loop for a second after an exception, and end it after an
-      // error.
+      // Netty would pause the whole loop for a second, or end it.
       current.onBug(e);
     }
   }

@@ -102,7 +102,6 @@ public final class AdminPort implements Closeable {
               socket, listener.getInetAddress().isLoopbackAddress(), Objects.requireNonNull(pages));
       open.add(connection);
       Thread.ofVirtual().name("beacon-admin-connection").start(() -> run(connection));
-
     } catch (IOException _) {
       slots.release();
       Thread.sleep(RETRY_MS); // such as "too many open files", which may pass

@@ -30,7 +30,6 @@ public final class BridgeCommand extends ServiceCommand {
   @Override
   protected @Nullable Service configure(OptionValues values) {
     BufferMemory.apply(values);
-
     return BridgeConfig.read(values);
   }
 }

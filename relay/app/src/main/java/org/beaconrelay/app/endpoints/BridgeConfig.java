@@ -57,7 +57,6 @@ record BridgeConfig(
     EndpointConfig endpoint = EndpointConfig.read(values, Role.BRIDGE);
     List<NamedService> services = BridgeServices.withOptions(values, BridgeServices.read(values));
     Map<String, URI> healthChecks = BridgeServices.healthChecks(values, services);
-
     int pool = values.get(BridgeOptions.POOL);
     int tunnels = MaxTunnels.read(values);
     int perBroker =

@@ -29,7 +29,6 @@ public final class BrokerCommand extends ServiceCommand {
   @Override
   protected @Nullable Service configure(OptionValues values) {
     BufferMemory.apply(values);
-
     return BrokerConfig.read(values);
   }
 }

@@ -229,7 +229,6 @@ public final class TakeOverListener {
   }
 
   private void run() {
-
     try {
       while (!isReplaced && mayLive()) {
         earlier.endHung(role, terminal);

@@ -33,7 +33,6 @@ final class ServiceConnector {
   private final ServiceOffer offer;
 
   ServiceConnector(List<NamedService> named, MemoryBudget memory, EventRecord events) {
-
     named.forEach(
         each -> services.put(each.offeredName(), new ServiceDialler(each, memory, events)));
     String defaultName =

@@ -7,6 +7,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.beaconrelay.app.fixtures.BeaconProcess;
@@ -70,15 +71,26 @@ final class FailingThreadsIT {
               "beacon-next-relay:IdentityKeeper:moveToNextRelay",
           "beacon-broker-lookup:Relays:lookUp", "beacon-broker-dial:BrokerLink:connect");
 
+  /// These need traffic, and a take-over.
+  private static final String BALANCER = "beacon-shard:Balancer:balance";
+
+  private static final String FINISHING = "beacon-finishing:EarlierProcesses:report";
+
   @TempDir private Path folder;
 
-  private List<String> launcher(List<String> own) throws IOException {
+  private List<String> launcher(String role, List<String> own) throws IOException {
+    List<String> places = new ArrayList<>(withCommon(own));
+    places.addAll(List.of(BALANCER, FINISHING));
     return List.of(
         "env",
-        FaultAgent.variable(folder, withCommon(own)),
-        "RUNTIME_DIRECTORY=" + Files.createTempDirectory(folder, ""),
+        FaultAgent.variable(folder, places),
+        runtimeDirectory(role),
         "NOTIFY_SOCKET=" + folder.resolve("nobody"),
         "WATCHDOG_USEC=20000000");
+  }
+
+  private String runtimeDirectory(String role) throws IOException {
+    return "RUNTIME_DIRECTORY=" + Files.createDirectories(folder.resolve(role));
   }
 
   private static List<String> withCommon(List<String> own) {
@@ -105,22 +117,22 @@ final class FailingThreadsIT {
           processes
               .command("relay", "--listen=127.0.0.1:0", "--admin", "127.0.0.1:0")
               .with(Replicas.clusterOptions(folder, 0))
-              .launchedBy(launcher(OF_RELAY))
-              .startReady("--connection-log=" + folder.resolve("log"));
-      BeaconProcess bridge =
+              .launchedBy(launcher("relay", OF_RELAY))
+              .startReady("--event-loops=2", "--connection-log=" + folder.resolve("log"));
+      Processes.Command bridges =
           processes
               .command("bridge", address, token, "--admin=127.0.0.1:0")
-              .launchedBy(launcher(OF_BRIDGE))
-              .startReady(
+              .with(
                   "--relay=127.0.0.1:" + relay.readyLine().address().getPort(),
                   "--relay-pin=" + relay.readyLine().certificateSha256(),
                   "--service=" + service.address(),
                   "--health-check=http://127.0.0.1:%d/v1/sys/health".formatted(store.port));
+      BeaconProcess bridge = bridges.launchedBy(launcher("bridge", OF_BRIDGE)).startReady();
       String invitation = Outcome.of("invite", "shop", address, token).out().strip();
       BeaconProcess broker =
           processes
               .command("broker", "--invite=" + invitation, "--wait-timeout=2m")
-              .launchedBy(launcher(OF_BROKER))
+              .launchedBy(launcher("broker", OF_BROKER))
               .startReady("--listen=127.0.0.1:0", "--admin=127.0.0.1:0");
 
       bridge.hangUp();
@@ -128,6 +140,14 @@ final class FailingThreadsIT {
       assertGoesOn(broker, OF_BROKER);
       assertGoesOn(bridge, OF_BRIDGE);
       try (Socket caller = CountingService.connect(broker.readyLine().address())) {
+        Patience.until(
+            Duration.ofMinutes(1),
+            BALANCER,
+            () ->
+                CountingService.answers(caller, 1 << 14)
+                    && relay.err().contains(FaultAgent.PASSED + BALANCER));
+        bridges.launchedBy(List.of("env", runtimeDirectory("bridge"))).startReady();
+        bridge.awaitErr(FaultAgent.PASSED + FINISHING);
         assertThat(CountingService.answers(caller, 1)).isTrue();
         assertThat(Outcome.of("revoke", "shop", address, token).exitCode()).isZero();
         Patience.until(
