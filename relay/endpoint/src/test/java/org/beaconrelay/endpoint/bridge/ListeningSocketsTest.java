@@ -52,8 +52,13 @@ final class ListeningSocketsTest {
     try (ServerSocketChannel _ =
         ServerSocketChannel.open(StandardProtocolFamily.INET)
             .bind(new InetSocketAddress("0.0.0.0", port))) {
-      assertThat(ListeningSockets.contain(new InetSocketAddress("127.0.0.1", port))).isTrue();
-      assertThat(ListeningSockets.contain(new InetSocketAddress("::1", port))).isFalse();
+      assertThat(
+              ListeningSockets.contain(
+                  new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port)))
+          .isTrue();
+      assertThat(
+              ListeningSockets.contain(new InetSocketAddress(InetAddress.ofLiteral("::1"), port)))
+          .isFalse();
     }
   }
 
