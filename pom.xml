@@ -533,8 +533,7 @@
         <test.isBrief>false</test.isBrief>
         <unit.forks>2</unit.forks>
         <!-- Most slow tests wait for processes and for time to pass. -->
-        <it.forks>4</it.forks>
-        <unit.compiler/>
+        <it.forks>5</it.forks>
         <io_uring.skip>false</io_uring.skip>
         <test.casesPercent>25</test.casesPercent>
         <cyclonedx.skip>false</cyclonedx.skip>

@@ -131,7 +131,7 @@
       <id>ci</id>
       <properties>
         <!-- Its slow tests mostly wait for timeouts. -->
-        <it.forks>5</it.forks>
+        <it.forks>6</it.forks>
       </properties>
     </profile>
   </profiles>

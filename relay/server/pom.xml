@@ -145,6 +145,9 @@
       <properties>
         <!-- Its slow tests compute much: handshakes and fuzzing. -->
         <it.compiler/>
+        <it.forks>4</it.forks>
+        <!-- AllocationTest waits for the optimizing compiler. -->
+        <unit.compiler/>
       </properties>
     </profile>
   </profiles>
