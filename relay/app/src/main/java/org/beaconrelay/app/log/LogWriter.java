@@ -70,7 +70,7 @@ final class LogWriter<R> implements Runnable {
           writeSummaries(lines.takeDue(Long.MAX_VALUE));
         }
         long dueMs = maintain();
-        if (!last) {
+        if (!stopping) { // a wait inside the write can have used up the stop's wake-up
           queue.await(Math.clamp(dueMs - clock.millis(), 0, MAX_WAIT.toMillis()));
         }
       } catch (IOException e) {
