@@ -36,6 +36,7 @@ record ConfigCheck(int exitCode, List<String> lines) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("@" + Release.PROJECT.resolve("native-config/jvm.options"));
+    command.add("-XX:TieredStopAtLevel=1");
     command.add("-XX:SharedArchiveFile=" + APP.resolve("beacon.jsa"));
     command.add("-Djava.library.path=" + APP.resolve("native"));
     command.addAll(List.of("-jar", APP.resolve("beacon.jar").toString()));
