@@ -42,7 +42,7 @@ final class RelayPublisher {
   private boolean isReady;
   private boolean isUnsaved;
 
-  /// What was saved when this bridge started, or last wrote.
+  /// What was saved when this bridge last looked.
   private Map<String, String> known = Map.of();
 
   RelayPublisher(
@@ -60,7 +60,6 @@ final class RelayPublisher {
   void propose() {
     hasProposed = true;
     try {
-      known = identity.relay();
       identity.proposeRelay(RelayDefaults.of(config));
       known = identity.relay();
     } catch (IOException e) {
@@ -145,9 +144,13 @@ final class RelayPublisher {
       boolean isComplete = working.equals(config.relays());
       Map<String, String> before = identity.relay();
       if (!isNew && !before.equals(known)) {
-        isUnsaved = false; // another bridge has saved its options, which can withdraw a pin
+        isUnsaved = false; // a late write could restore a pin that was withdrawn
+        onWarning.accept(
+            "the relay options of this bridge stay unsaved, because another bridge may have saved"
+                + " newer ones. To save them, restart this one");
         return;
       }
+      known = before;
       Map<String, String> saved = isComplete ? options : RelayDefaults.merge(options, before);
       identity.setRelay(saved);
       known = saved;

@@ -152,9 +152,12 @@ final class RelayPublisherTest {
     start("a:1").publish(List.of("a:1"));
     RelayPublisher bridge = start("b:1");
 
-    Path moved = Files.move(directory, elsewhere.resolve("moved"));
+    Path file = directory.resolve("relay");
+    Path moved = Files.move(file, elsewhere.resolve("moved"));
+    Files.createDirectory(file);
     bridge.publish(List.of("b:1"));
-    Files.move(moved, directory);
+    Files.delete(file);
+    Files.move(moved, file);
     if (hasAnother) {
       start("c:1").publish(List.of("c:1"));
     }
