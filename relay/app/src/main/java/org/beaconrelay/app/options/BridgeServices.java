@@ -74,7 +74,8 @@ public final class BridgeServices {
       } else if (!name.isEmpty() && names != null && !names.contains(name)) {
         values.refuse(
             option,
-            "%s is none of the services: write %s".formatted(name, String.join(" or ", names)));
+            "%s is none of the services: write %s in front of ="
+                .formatted(name, String.join(" or ", names)));
       }
     }
     return byName;
@@ -82,12 +83,15 @@ public final class BridgeServices {
 
   private static Predicate<InetAddress> callers(OptionValues values, boolean sendsHeaders) {
     List<AddressRange> ranges = values.get(BridgeOptions.CALLER_ADDRESSES);
+    boolean isMistyped =
+        values.isGiven(BridgeOptions.SEND_PROXY)
+            && values.again().find(BridgeOptions.SEND_PROXY) == null;
     if (sendsHeaders && ranges.isEmpty()) {
       values.refuse(
           BridgeOptions.SEND_PROXY,
           "needs the networks of the callers: add --caller-addresses, such as 10.0.0.0/8");
-    } else if (!sendsHeaders && !ranges.isEmpty()) {
-      values.refuse(BridgeOptions.CALLER_ADDRESSES, "has no effect without --send-proxy");
+    } else if (!sendsHeaders && !ranges.isEmpty() && !isMistyped) {
+      values.refuse(BridgeOptions.CALLER_ADDRESSES, "has no effect without --send-proxy v1 or v2");
     }
     return caller -> ranges.stream().anyMatch(range -> range.contains(caller));
   }

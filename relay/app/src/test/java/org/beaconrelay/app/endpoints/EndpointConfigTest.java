@@ -191,6 +191,12 @@ final class EndpointConfigTest {
   }
 
   @Test
+  void aMistypedProxyHeaderIsOneProblem() {
+    assertThat(problemsOf(bridge("--send-proxy", "v3", "--caller-addresses", "10.0.0.0/8")))
+        .hasSize(1);
+  }
+
+  @Test
   void theTestOfOneServiceCanBeOff() {
     BridgeConfig bridge = parseBridge("--service", "web=h:1,db=h:2", "--service-test", "db=off");
     assertThat(bridge.settings().services())
