@@ -6,11 +6,13 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.function.Function;
+import org.beaconrelay.endpoint.text.IoProblems;
 import org.beaconrelay.server.transport.ProxyHeader;
 
 /// A connection to the admin port: one request, one response, then it is closed.
@@ -95,6 +97,8 @@ final class AdminConnection {
     }
     try {
       return pages.apply(request);
+    } catch (UncheckedIOException e) { // such as a lack of descriptors
+      return Response.text(503, IoProblems.text(e));
     } catch (RuntimeException | AssertionError e) {
       LOGGER.log(Level.ERROR, "admin port: a page failed: a defect, please report it", e);
       return Response.text(500, "this page failed: a defect, see standard error of this process");

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// is closed, preferably one that has not sent its request yet. So clients that hold connections
 /// open cannot block a health probe.
 ///
-/// **Thread:** any. One thread, `beacon-admin`, accepts; each connection has a virtual thread.
-/// **Owns:** the listening socket and the connections.
+/// **Thread:** any. One thread, `beacon-admin`, accepts; each connection has another. **Owns:** the
+/// listening socket and the connections.
 public final class AdminPort implements Closeable {
   /// Each uses a file descriptor of the reserve that links cannot use.
   static final int MAX_CONNECTIONS = 32;
@@ -94,21 +94,26 @@ public final class AdminPort implements Closeable {
   }
 
   private void accept() throws InterruptedException {
-    AdminConnection connection;
+    Socket socket;
     try {
-      Socket socket = listener.accept();
-      connection =
-          new AdminConnection(
-              socket, listener.getInetAddress().isLoopbackAddress(), Objects.requireNonNull(pages));
-      open.add(connection);
-      Thread.ofVirtual().name("beacon-admin-connection").start(() -> run(connection));
+      socket = listener.accept();
     } catch (IOException _) {
       slots.release();
       Thread.sleep(RETRY_MS); // such as "too many open files", which may pass
       return;
-    } catch (RuntimeException | Error e) {
-      slots.release();
-      throw e;
+    }
+    AdminConnection connection =
+        new AdminConnection(
+            socket, listener.getInetAddress().isLoopbackAddress(), Objects.requireNonNull(pages));
+    open.add(connection);
+    try {
+      // The first virtual thread that waits for a socket creates the JDK's poller. Without a free
+      // descriptor, that fails for good.
+      Thread.ofPlatform().daemon().name("beacon-admin-connection").start(() -> run(connection));
+    } catch (OutOfMemoryError noThread) {
+      connection.close();
+      release(connection);
+      throw noThread;
     }
     if (slots.availablePermits() == 0) {
       closeOldest(connection);
@@ -119,9 +124,13 @@ public final class AdminPort implements Closeable {
     try {
       connection.run();
     } finally {
-      open.remove(connection);
-      slots.release();
+      release(connection);
     }
+  }
+
+  private void release(AdminConnection connection) {
+    open.remove(connection);
+    slots.release();
   }
 
   private void closeOldest(AdminConnection newest) {

@@ -36,7 +36,8 @@ record ProcessStats(
   private static int countFds() {
     String[] descriptors = SELF.resolve("fd").toFile().list();
     if (descriptors == null) {
-      throw new IllegalStateException("cannot read /proc/self/fd");
+      throw new UncheckedIOException(
+          "cannot read /proc/self/fd", new IOException("probably too many open files"));
     }
     return descriptors.length - 1; // that of this listing
   }

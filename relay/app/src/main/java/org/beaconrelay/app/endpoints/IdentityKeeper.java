@@ -1,6 +1,7 @@
 package org.beaconrelay.app.endpoints;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -245,7 +246,9 @@ final class IdentityKeeper implements FileWatch.Reader {
   }
 
   private static String textOf(Exception e) {
-    return Objects.requireNonNullElse(e.getMessage(), e.toString());
+    return e instanceof UncheckedIOException problem
+        ? IoProblems.text(problem)
+        : Objects.requireNonNullElse(e.getMessage(), e.toString());
   }
 
   private EndpointConfig configWith(Map<String, String> relay) throws BadValueException {

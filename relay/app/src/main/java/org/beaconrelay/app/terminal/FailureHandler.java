@@ -13,7 +13,7 @@ final class FailureHandler implements Thread.UncaughtExceptionHandler {
 
   @Override
   public void uncaughtException(Thread thread, Throwable failure) {
-    if (failure instanceof Failures.Fatal) {
+    if (Failures.isFatal(failure)) {
       end(thread, failure);
     } else if (isShortage(failure)) {
       log.log(

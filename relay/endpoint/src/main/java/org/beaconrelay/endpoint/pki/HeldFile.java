@@ -43,7 +43,7 @@ public final class HeldFile implements AutoCloseable {
     int descriptor = SystemCalls.open(directory);
     if (descriptor < 0) {
       Files.getOwner(directory); // throws with the usual causes
-      throw new IOException("the directory cannot be opened");
+      throw new IOException("the directory cannot be opened: probably too many open files");
     }
     return new HeldFile(descriptor);
   }

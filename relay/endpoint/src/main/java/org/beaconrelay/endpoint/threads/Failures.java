@@ -10,8 +10,7 @@ import java.time.Duration;
 public final class Failures {
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
-  /// Asks the handler to end the process.
-  public static final class Fatal extends RuntimeException {
+  private static final class Fatal extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private Fatal(Throwable cause) {
@@ -46,13 +45,10 @@ public final class Failures {
     return false;
   }
 
-  /// Reports a failure after which the work goes on. A [LinkageError] is fatal, because the JVM
-  /// never tries to link or initialise that class again.
+  /// Reports a failure after which the work goes on, unless it [#isFatal].
   public static void report(Throwable failure) {
     Thread thread = Thread.currentThread();
-    thread
-        .getUncaughtExceptionHandler()
-        .uncaughtException(thread, failure instanceof LinkageError ? new Fatal(failure) : failure);
+    thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
   }
 
   /// For a step whose caller also gets the failure, but only expects those of I/O.
@@ -65,5 +61,11 @@ public final class Failures {
   /// Reports a failure that only a new process can mend.
   public static void reportFatal(Throwable failure) {
     report(new Fatal(failure));
+  }
+
+  /// Whether the handler has to end the process. After a [LinkageError], the JVM never tries to
+  /// link or initialise that class again.
+  public static boolean isFatal(Throwable reported) {
+    return reported instanceof Fatal || reported instanceof LinkageError;
   }
 }

@@ -41,6 +41,6 @@ final class FailuresTest {
         };
     assertThat(reportsOf(() -> Failures.completes(step)))
         .singleElement()
-        .isInstanceOf(Failures.Fatal.class);
+        .matches(Failures::isFatal);
   }
 }

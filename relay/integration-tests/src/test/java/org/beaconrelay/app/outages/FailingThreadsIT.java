@@ -1,5 +1,6 @@
 package org.beaconrelay.app.outages;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -16,6 +17,7 @@ import org.beaconrelay.app.fixtures.EndpointFiles;
 import org.beaconrelay.app.fixtures.FaultAgent;
 import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.app.fixtures.Processes;
+import org.beaconrelay.app.fixtures.RelayJar;
 import org.beaconrelay.app.fixtures.Replicas;
 import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.Patience;
@@ -178,6 +180,27 @@ final class FailingThreadsIT {
 
       assertThat(process.awaitExitCode()).isOne();
       assertThat(process.err()).contains("this process ends, because", "planted by the test");
+    }
+  }
+
+  /// A blocking accept(2) has its descriptor already, so one client gets in.
+  @Test
+  @Needs("prlimit")
+  void theAdminPortOutlastsAFirstClientThatCameWithoutDescriptors() throws Exception {
+    try (RelayJar relay = RelayJar.readyWithAdmin(folder)) {
+      relay.hangUp();
+      relay.awaitErr("SIGHUP");
+      limitDescriptors(relay, 3);
+      try (Socket first = new Socket(relay.admin().getHost(), relay.admin().getPort())) {
+        Thread.sleep(500); // so that the port has to wait for the request
+        limitDescriptors(relay, 1_000);
+        first
+            .getOutputStream()
+            .write("GET /livez HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(US_ASCII));
+        assertThat(first.getInputStream().readAllBytes())
+            .asString(US_ASCII)
+            .startsWith("HTTP/1.1 200");
+      }
     }
   }
 
