@@ -306,6 +306,8 @@ final class ArchitectureTest {
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
+          // The profile coverage adds this module, which has only tests.
+          .withImportOption(location -> !location.contains("/endpoint/simulation/"))
           .importPackages(WATCH, PROTOCOL, CLIENT, SERVER, CLUSTER, ENDPOINT, IDENTITY, APP);
 
   @Test
