@@ -60,6 +60,7 @@ final class RelayPublisher {
   void propose() {
     hasProposed = true;
     try {
+      known = identity.relay(); // in case the write fails
       identity.proposeRelay(RelayDefaults.of(config));
       known = identity.relay();
     } catch (IOException e) {
@@ -143,7 +144,8 @@ final class RelayPublisher {
     try {
       boolean isComplete = working.equals(config.relays());
       Map<String, String> before = identity.relay();
-      if (!isNew && !before.equals(known)) {
+      Map<String, String> saved = isComplete ? options : RelayDefaults.merge(options, before);
+      if (!isNew && !before.equals(known) && !before.equals(saved)) {
         isUnsaved = false; // a late write could restore a pin that was withdrawn
         onWarning.accept(
             "the relay options of this bridge stay unsaved, because another bridge may have saved"
@@ -151,7 +153,6 @@ final class RelayPublisher {
         return;
       }
       known = before;
-      Map<String, String> saved = isComplete ? options : RelayDefaults.merge(options, before);
       identity.setRelay(saved);
       known = saved;
       isUnsaved = false;

@@ -23,7 +23,6 @@ public final class StoreAddresses {
   private StoreAddresses() {}
 
   private static URI url(String text) throws BadValueException {
-
     URI url;
     try {
       url = new URI(text.toLowerCase(Locale.ROOT).replaceFirst("(/v1)?/?$", ""));
