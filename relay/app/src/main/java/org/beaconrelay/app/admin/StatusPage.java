@@ -11,6 +11,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Properties;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// `/`: the status page for browsers. It is one document that contains its styles, scripts and the
 /// chart library, so it needs no other host. Its Content-Security-Policy forbids everything else.
@@ -33,15 +34,16 @@ final class StatusPage {
           "links.js",
           "polling.js");
 
+  /// Built at the first request, and not by a class initialiser, whose failure ends the process.
+  private static @Nullable Response cached;
+
   private StatusPage() {}
 
-  /// Built at the first request.
-  private static final class Cached {
-    static final Response RESPONSE = build();
-  }
-
-  static Response answer() {
-    return Cached.RESPONSE;
+  static synchronized Response answer() {
+    if (cached == null) {
+      cached = build();
+    }
+    return cached;
   }
 
   private static Response build() {

@@ -4,7 +4,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.Socket;
+import java.net.URI;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -180,6 +183,29 @@ final class FailingThreadsIT {
 
       assertThat(process.awaitExitCode()).isOne();
       assertThat(process.err()).contains("this process ends, because", "planted by the test");
+    }
+  }
+
+  @Test
+  void aStatusPageThatCannotBeBuiltFailsOnlyItsRequest() throws Exception {
+    String place = "beacon-admin-connection:StatusPage:build";
+    try (Processes processes = new Processes(folder)) {
+      String admin = "127.0.0.1:" + StablePorts.next();
+      processes
+          .command("relay", "--listen=127.0.0.1:0", "--admin", admin)
+          .launchedBy(List.of("env", FaultAgent.variable(folder, List.of(place))))
+          .startReady();
+      URL page = URI.create("http://" + admin).toURL();
+      Patience.until(
+          Duration.ofMinutes(1),
+          "the page is served",
+          () -> {
+            try (InputStream _ = page.openStream()) {
+              return true;
+            } catch (IOException _) {
+              return false;
+            }
+          });
     }
   }
 
