@@ -6,6 +6,7 @@ import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.beaconrelay.client.RejectedException;
@@ -14,12 +15,14 @@ import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.protocol.RejectReason;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Many brokers of one bridge, 40 ms from the relay, with handshakes that take processor time.
+@Timeout(value = 30, unit = TimeUnit.MINUTES) // for the largest fleet, on a busy host
 final class FleetTest {
-  /// `-Dbeacon.brokers=20000` takes a minute.
+  /// `-Dbeacon.brokers=20000` takes minutes.
   private static final int LARGE_FLEET = Integer.getInteger("beacon.brokers", 1_000);
 
   /// Enough for that fleet to connect.
