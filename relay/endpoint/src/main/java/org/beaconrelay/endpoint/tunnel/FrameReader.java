@@ -29,7 +29,12 @@ public final class FrameReader<T extends Enum<T>> {
   private final T data;
   private final int dataFieldsLength;
   private final Sink<T> sink;
-  private final ByteBuf frame = Unpooled.buffer(FrameHeader.LENGTH, Integer.MAX_VALUE);
+  private final ByteBuf payload = Unpooled.buffer(FrameHeader.LENGTH, MAX_OTHER_PAYLOAD_BYTES);
+
+  /// The bytes of the [FrameHeader] that have come, the last one in the lowest bits.
+  private long header;
+
+  private int headerBytes;
   private int dataLeftBytes;
 
   /// @param types in the order of their values on the wire, which begin with 1
@@ -62,37 +67,53 @@ public final class FrameReader<T extends Enum<T>> {
         int length = Math.min(dataLeftBytes, in.readableBytes());
         dataLeftBytes -= length;
         sink.onData(in.readRetainedSlice(length));
-      } else {
-        int missing = frameLength() - frame.readableBytes();
-        frame.writeBytes(in, Math.min(missing, in.readableBytes()));
-        if (frame.readableBytes() == frameLength()) {
-          passOn();
-        }
+      } else if (readHeader(in) && readPayload(in)) {
+        passOn();
       }
     }
   }
 
-  /// The number of bytes to collect: the header, and then also the payload. Of DATA, only the
-  /// fields.
-  private int frameLength() throws ProtocolException {
-    if (frame.readableBytes() < FrameHeader.LENGTH) {
-      return FrameHeader.LENGTH;
+  /// @return whether it is complete
+  private boolean readHeader(ByteBuf in) {
+    if (headerBytes == 0 && in.isReadable(FrameHeader.LENGTH)) {
+      header = in.readLong();
+      headerBytes = FrameHeader.LENGTH;
     }
-    int length = frame.getUnsignedMedium(1);
+    for (; headerBytes < FrameHeader.LENGTH && in.isReadable(); headerBytes++) {
+      header = (header << Byte.SIZE) | in.readUnsignedByte();
+    }
+    return headerBytes == FrameHeader.LENGTH;
+  }
+
+  /// @return whether it is complete
+  private boolean readPayload(ByteBuf in) throws ProtocolException {
+    int missing = lengthToCollect() - payload.readableBytes();
+    int length = Math.min(missing, in.readableBytes());
+    if (length == Long.BYTES) {
+      payload.writeLong(in.readLong()); // the fields of DATA, without the checks of a copy
+    } else {
+      payload.writeBytes(in, length);
+    }
+    return length == missing;
+  }
+
+  /// That of the payload. Of DATA, only the fields.
+  private int lengthToCollect() throws ProtocolException {
+    int length = FrameHeader.payloadLength(header);
     if (type() == data) {
       if (length <= dataFieldsLength || length > dataFieldsLength + FrameHeader.MAX_DATA_BYTES) {
         throw new ProtocolException("the peer sent DATA with a length of %d".formatted(length));
       }
-      return FrameHeader.LENGTH + dataFieldsLength;
+      return dataFieldsLength;
     }
     if (length > MAX_OTHER_PAYLOAD_BYTES) {
       throw new ProtocolException("the peer sent a frame %s of %d bytes".formatted(type(), length));
     }
-    return FrameHeader.LENGTH + length;
+    return length;
   }
 
   private T type() throws ProtocolException {
-    int value = frame.getUnsignedByte(0);
+    int value = FrameHeader.type(header);
     if (value < 1 || value > types.length) {
       throw new ProtocolException("the peer sent bytes that are no frame");
     }
@@ -101,11 +122,12 @@ public final class FrameReader<T extends Enum<T>> {
 
   private void passOn() throws IOException {
     T type = type();
-    int number = frame.getInt(4);
+
     if (type == data) {
-      dataLeftBytes = frame.getUnsignedMedium(1) - dataFieldsLength;
+      dataLeftBytes = FrameHeader.payloadLength(header) - dataFieldsLength;
     }
-    sink.onFrame(type, number, frame.skipBytes(FrameHeader.LENGTH));
-    frame.clear();
+    sink.onFrame(type, FrameHeader.number(header), payload);
+    payload.clear();
+    headerBytes = 0;
   }
 }

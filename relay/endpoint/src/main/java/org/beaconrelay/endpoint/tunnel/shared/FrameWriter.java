@@ -97,8 +97,7 @@ final class FrameWriter implements TunnelOutput {
     ByteBuf header =
         hasRoom ? data.setIndex(0, 0) : FrameHeader.newBuffer(FrameHeader.HEADROOM_BYTES);
     FrameHeader.write(header, SharedFrame.DATA, SharedFrame.OFFSETS_LENGTH + length, number)
-        .writeInt((int) offset)
-        .writeInt((int) received);
+        .writeLong(FrameHeader.join((int) offset, (int) received));
     if (hasRoom) {
       data.writerIndex(FrameHeader.HEADROOM_BYTES + length);
     } else {
