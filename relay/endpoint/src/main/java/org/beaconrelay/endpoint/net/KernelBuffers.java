@@ -30,6 +30,9 @@ public final class KernelBuffers implements BufferTuning.Kernel {
   private final boolean canUnlock;
   private boolean isLocked;
 
+  /// The size of the buffer, which cannot change while it is locked; 0 if it is not known.
+  private int lockedBytes;
+
   KernelBuffers(Descriptor socket) {
     this.socket = socket;
     this.canUnlock = tryToUnlock(socket);
@@ -73,12 +76,15 @@ public final class KernelBuffers implements BufferTuning.Kernel {
     if (canUnlock && locked != isLocked) {
       socket.set(SOL_SOCKET, SO_BUF_LOCK, locked ? SOCK_RCVBUF_LOCK : 0);
       isLocked = locked;
+      lockedBytes = 0;
     }
   }
 
   @Override
   public int receiveBytes() {
-    return socket.get(SOL_SOCKET, SO_RCVBUF);
+    int bytes = lockedBytes > 0 ? lockedBytes : socket.get(SOL_SOCKET, SO_RCVBUF);
+    lockedBytes = isLocked ? bytes : 0;
+    return bytes;
   }
 
   @Override
@@ -87,6 +93,7 @@ public final class KernelBuffers implements BufferTuning.Kernel {
     // The kernel has derived this limit from the former size, and would keep it.
     socket.set(IPPROTO_TCP, TCP_WINDOW_CLAMP, bytes);
     isLocked = true;
+    lockedBytes = 0;
   }
 
   @Override

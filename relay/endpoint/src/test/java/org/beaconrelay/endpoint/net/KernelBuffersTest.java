@@ -93,4 +93,19 @@ final class KernelBuffersTest {
       unix.close();
     }
   }
+
+  @Test
+  void theSizeIsReadAgainAfterTheBufferWasUnlocked() throws IOException {
+    KernelBuffers kernel = new KernelBuffers(socket);
+    kernel.setLocked(true);
+    assertThat(kernel.receiveBytes()).isEqualTo(BufferTuning.FIRST_BYTES);
+
+    kernel.setLocked(false);
+    socket.setReceiveBufferSize(BufferTuning.FIRST_BYTES); // which Linux doubles
+    kernel.setLocked(true);
+    assertThat(kernel.receiveBytes()).isEqualTo(2 * BufferTuning.FIRST_BYTES);
+
+    kernel.setReceiveBytes(128 << 10);
+    assertThat(kernel.receiveBytes()).isEqualTo(128 << 10);
+  }
 }
