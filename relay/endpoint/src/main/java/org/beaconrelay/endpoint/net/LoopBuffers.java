@@ -31,6 +31,9 @@ final class LoopBuffers {
 
   private static final int MAX_PARTS = 64;
 
+  private static final int KEPT_READS = 8;
+  private static final int MAX_KEPT_BYTES = 1 << 13;
+
   /// A buffer that is allocated at its first use.
   static final class Scratch {
     private final int capacity;
@@ -97,6 +100,38 @@ final class LoopBuffers {
 
   private boolean isLending;
 
+  /// The latest small results of [#forRead]. This class holds a reference to each.
+  private final @Nullable ByteBuf[] smallReads = new ByteBuf[KEPT_READS];
+
+  private int oldestRead;
+
+  /// An empty buffer for the data of a caller or service, which its user has to release.
+  ///
+  /// At an ordinary pace, the peer has confirmed one message before the next is read. Taking its
+  /// buffer again saves the long way through the allocator.
+  ByteBuf forRead(int capacity) {
+    if (capacity > MAX_KEPT_BYTES) {
+      return Buffers.ALLOCATOR.directBuffer(capacity, capacity);
+    }
+    for (ByteBuf kept : smallReads) {
+      if (kept != null && kept.capacity() == capacity && kept.refCnt() == 1) {
+        return kept.clear().retain();
+      }
+    }
+    ByteBuf buffer = Buffers.ALLOCATOR.directBuffer(capacity, capacity);
+    replaceOldestRead(buffer);
+    return buffer.retain();
+  }
+
+  private void replaceOldestRead(@Nullable ByteBuf buffer) {
+    ByteBuf oldest = smallReads[oldestRead];
+    smallReads[oldestRead] = buffer;
+    oldestRead = (oldestRead + 1) % KEPT_READS;
+    if (oldest != null) {
+      oldest.release();
+    }
+  }
+
   /// Gives a handler the bytes of [#plain]. Sockets that get slices of it send or copy them before
   /// this method returns.
   void lendPlain(LinkHandler to) throws IOException {
@@ -120,6 +155,9 @@ final class LoopBuffers {
   }
 
   void free() {
+    for (int i = 0; i < KEPT_READS; i++) {
+      replaceOldestRead(null);
+    }
     List.of(received, plain, staged, sealed, innerReceived, innerSealed).forEach(Scratch::free);
   }
 }

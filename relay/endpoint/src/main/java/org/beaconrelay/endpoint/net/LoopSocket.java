@@ -151,7 +151,15 @@ public abstract class LoopSocket implements Socket {
 
   @Override
   public final void execute(Runnable task) {
-    loop.execute(() -> runOnLoop(task));
+    loop.execute(new OwnTask(this, task));
+  }
+
+  /// No lambda: without the optimizing compiler, each one that captures costs a call into the JVM.
+  private record OwnTask(LoopSocket socket, Runnable task) implements Runnable {
+    @Override
+    public void run() {
+      socket.runOnLoop(task);
+    }
   }
 
   private void runOnLoop(Runnable task) {

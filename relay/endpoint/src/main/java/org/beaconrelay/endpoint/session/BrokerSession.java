@@ -4,6 +4,7 @@ import static java.util.Comparator.comparing;
 import static java.util.Comparator.comparingInt;
 import static java.util.Objects.requireNonNull;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.beaconrelay.endpoint.machine.Events;
@@ -148,7 +149,7 @@ public final class BrokerSession extends Session {
   /// Brings back the connections that went through a far relay while the near one was down. Call it
   /// every second.
   public void leaveFarTunnels() {
-    SessionTunnel near = best();
+    SessionTunnel near = tunnels.size() > 1 ? best() : null;
     if (near == null || near.carrier.isSilent() || near.carrier.ageMs() < Timeouts.HOLD_DOWN_MS) {
       return;
     }
@@ -167,7 +168,11 @@ public final class BrokerSession extends Session {
   }
 
   private void emptyRetiring() {
-    tunnels.stream().filter(tunnel -> tunnel.retiring).toList().forEach(this::empty);
+    for (SessionTunnel tunnel : new ArrayList<>(tunnels)) {
+      if (tunnel.retiring) {
+        empty(tunnel);
+      }
+    }
   }
 
   private void empty(SessionTunnel tunnel) {

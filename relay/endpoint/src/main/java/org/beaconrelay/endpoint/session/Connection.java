@@ -39,6 +39,7 @@ public final class Connection {
 
   final SendStream sending;
   final ReceiveStream receiving;
+  final TurnQueue.Place turn = new TurnQueue.Place(this);
 
   State state = State.DETACHED;
 

@@ -112,7 +112,8 @@ final class SendBuffer {
     if (chunk.sendIndex == chunk.data.writerIndex()) {
       sent.add(unsent.removeFirst());
     }
-    ByteBuf part = chunk.data.retainedSlice(from - headroom, headroom + length);
+    // retainedSlice would take its object from a pool, which costs more than a new one.
+    ByteBuf part = chunk.data.slice(from - headroom, headroom + length).retain();
     output.data(number, offset, received, part.skipBytes(headroom), headroom);
     return length;
   }

@@ -12,9 +12,8 @@ final class SessionSocket implements LocalSocket.Peer {
 
   private static final int MAX_WRITE_BYTES = 1 << 16;
 
-  /// About what a tunnel reads in one turn, so that none of it is copied for a reader that keeps
-  /// up.
-  private static final int TRANSFER_WRITE_BYTES = 1 << 18;
+  /// What a tunnel reads in one turn, so that none of it is copied for a reader that keeps up.
+  private static final int TRANSFER_WRITE_BYTES = 288 << 10;
 
   /// A reader that has taken this much does not stand still.
   private static final int TRANSFER_BYTES = 1 << 20;
@@ -22,6 +21,7 @@ final class SessionSocket implements LocalSocket.Peer {
   final LocalSocket local;
   private final Session session;
   private final Connection connection;
+  private final Runnable flushTask = this::flushNow;
   private boolean isFlushDue;
 
   SessionSocket(Session session, Connection connection, LocalSocket local) {
@@ -57,12 +57,13 @@ final class SessionSocket implements LocalSocket.Peer {
   void flush() {
     if (!isFlushDue) {
       isFlushDue = true;
-      session.loop.execute(
-          () -> {
-            isFlushDue = false;
-            local.flush();
-          });
+      session.loop.execute(flushTask);
     }
+  }
+
+  private void flushNow() {
+    isFlushDue = false;
+    local.flush();
   }
 
   /// The peer has ended its direction, after all that was written.

@@ -1,7 +1,6 @@
 package org.beaconrelay.endpoint.session;
 
 import java.util.LinkedHashSet;
-import java.util.SequencedSet;
 import java.util.Set;
 
 /// A tunnel as its session sees it: which connections it carries, and whose turn it is to send.
@@ -42,8 +41,8 @@ public final class SessionTunnel {
   int leaving;
 
   private final InFlightLimit inFlight;
-  private final SequencedSet<Connection> turns = new LinkedHashSet<>();
-  private final SequencedSet<Connection> smallTurns = new LinkedHashSet<>();
+  private final TurnQueue turns = new TurnQueue();
+  private final TurnQueue smallTurns = new TurnQueue();
   private int smallInARow;
 
   public SessionTunnel(TunnelOutput output, InFlightLimit inFlight, Carrier carrier) {
@@ -87,14 +86,13 @@ public final class SessionTunnel {
     connection.sending.rewind();
     connection.tunnel = null;
     connection.state = Connection.State.DETACHED;
-    turns.remove(connection); // else a peer that repeats OPEN would fill the queues
-    smallTurns.remove(connection);
+    connection.turn.leave();
   }
 
   /// A connection of this tunnel may have something to send.
   void offer(Connection connection) {
-    if (connection.hasToSend() && !turns.contains(connection) && !smallTurns.contains(connection)) {
-      (connection.sending.unsentBytes() <= SMALL_BYTES ? smallTurns : turns).add(connection);
+    if (connection.hasToSend() && !connection.turn.isQueued()) {
+      (connection.sending.unsentBytes() <= SMALL_BYTES ? smallTurns : turns).add(connection.turn);
     }
   }
 

@@ -62,6 +62,9 @@ final class LoopSessions implements Dial.Host {
     void onServiceMissing();
   }
 
+  /// Each change of the load makes the plan reconcile, so smaller ones are not reported.
+  private static final int LOAD_STEP_PERCENT = 5;
+
   private final Loop loop;
   private final Plan plan;
   private final PeerBudget budget;
@@ -460,6 +463,7 @@ final class LoopSessions implements Dial.Host {
   private void measure(long nowMs) {
     if (measuringSinceMs != Alarm.NEVER && nowMs - measuringSinceMs >= Timeouts.LOAD_MS) {
       busyPercent = (int) (100 * (loop.busyMs() - busyBeforeMs) / (nowMs - measuringSinceMs));
+      busyPercent -= busyPercent % LOAD_STEP_PERCENT;
       sessions.values().forEach(row -> row.session.findLarge());
       sessions.values().forEach(row -> row.session.leaveFarTunnels());
       measuringSinceMs = Alarm.NEVER;

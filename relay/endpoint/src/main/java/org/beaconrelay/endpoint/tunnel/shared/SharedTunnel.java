@@ -67,6 +67,7 @@ public abstract class SharedTunnel implements SessionTunnel.Carrier {
   private final Events events;
   private final long startMs;
   private final long retireWallMs;
+  private final Runnable flushTask = this::flushNow;
   private long carriedBytesLeft;
 
   private volatile State state = State.GREETING;
@@ -348,7 +349,7 @@ public abstract class SharedTunnel implements SessionTunnel.Carrier {
   final void flush() {
     if (!isFlushDue) {
       isFlushDue = true;
-      socket.execute(this::flushNow);
+      socket.execute(flushTask);
     }
   }
 
