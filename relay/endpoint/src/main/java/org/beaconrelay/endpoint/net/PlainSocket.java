@@ -31,15 +31,8 @@ public final class PlainSocket extends StreamSocket {
   private static final int FIRST_BUFFER_BYTES = 4_096;
   private static final int MAX_BUFFER_BYTES = FrameHeader.MAX_DATA_BYTES;
 
-  /// What the kernel may hold for a peer that does not read. The rest waits in the process, where
-  /// the budget counts it.
-  private static final int UNSENT_BYTES = 4 << 10;
-
   /// The sender is charged for the queue of a Unix socket. Linux doubles it (socket(7)).
   private static final int UNIX_SEND_BYTES = 32 << 10;
-
-  /// Small answers need no check of the kernel's queue.
-  private static final int CHECK_AFTER_BYTES = 8 << 10;
 
   // socket(7) and tcp(7)
   private static final int SO_ERROR = 4;
@@ -52,11 +45,11 @@ public final class PlainSocket extends StreamSocket {
   /// Null unless it is a TCP socket that has connected.
   private @Nullable BufferTuning tuning;
 
+  /// The same.
+  private @Nullable UnsentLimit unsent;
+
   private int bufferBytes = FIRST_BUFFER_BYTES;
   private boolean hasInputEnded;
-
-  /// What had been sent when the kernel's queue was last checked.
-  private long checkedBytes;
 
   /// Call it on the loop, and [#start] when the socket is connected.
   ///
@@ -75,7 +68,8 @@ public final class PlainSocket extends StreamSocket {
     }
     if (descriptor.isTcp()) {
       TcpOptions.apply(descriptor, TcpOptions.LOCAL_PROBES);
-      descriptor.set(Descriptor.IPPROTO_TCP, TCP_NOTSENT_LOWAT, UNSENT_BYTES);
+      unsent = new UnsentLimit(new KernelQueue(), this, memory.kernelAccount());
+      whenClosed(unsent::release);
       tuning = new BufferTuning(new KernelBuffers(descriptor), this, memory.kernelAccount());
     } else {
       descriptor.set(Descriptor.SOL_SOCKET, SO_SNDBUF, UNIX_SEND_BYTES);
@@ -132,7 +126,7 @@ public final class PlainSocket extends StreamSocket {
     int size =
         Math.clamp((long) creditBytes + FrameHeader.HEADROOM_BYTES, MIN_BUFFER_BYTES, bufferBytes);
     int room = size - FrameHeader.HEADROOM_BYTES;
-    ByteBuf data = Buffers.ALLOCATOR.directBuffer(size, size);
+    ByteBuf data = loop().buffers.forRead(size);
     int length = receive(data.internalNioBuffer(FrameHeader.HEADROOM_BYTES, room));
     if (length <= 0) {
       data.release();
@@ -201,20 +195,51 @@ public final class PlainSocket extends StreamSocket {
     }
   }
 
-  /// TCP_NOTSENT_LOWAT is not enough to keep the kernel's queue short: the kernel still fills the
-  /// packet that it has begun, with up to 64 KiB. So a flush waits until that packet has left.
   @Override
   public void flush() {
     if (output.isEmpty()) {
       return;
     }
-    if (!waitsForRoom() && sentBytes() - checkedBytes >= CHECK_AFTER_BYTES && descriptor.isTcp()) {
-      checkedBytes = sentBytes();
-      if (descriptor.unsentBytes() >= UNSENT_BYTES) {
-        waitForRoom();
-      }
+    if (unsent != null && !waitsForRoom()) {
+      unsent.beforeSend();
     }
     sendQueued();
+  }
+
+  @Override
+  void onRoom() {
+    if (unsent != null) {
+      unsent.onRoom();
+    }
+  }
+
+  /// After a close, no budget would count a long queue, and Linux would drop it if the reader
+  /// pauses for minutes (tcp_orphan_retries in tcp(7)).
+  @Override
+  boolean drainKernel() {
+    return unsent == null || unsent.shorten();
+  }
+
+  private final class KernelQueue implements UnsentLimit.Kernel {
+    @Override
+    public long takenBytes() {
+      return sentBytes();
+    }
+
+    @Override
+    public long unsentBytes() {
+      return descriptor.unsentBytes();
+    }
+
+    @Override
+    public void setLimit(int bytes) {
+      descriptor.set(Descriptor.IPPROTO_TCP, TCP_NOTSENT_LOWAT, bytes);
+    }
+
+    @Override
+    public void awaitRoom() {
+      waitForRoom();
+    }
   }
 
   @Override

@@ -58,6 +58,16 @@ public abstract class StreamSocket extends LoopSocket {
 
   abstract void onWritabilityChanged();
 
+  /// The wait of [#waitForRoom] is over.
+  void onRoom() {}
+
+  /// The kernel has taken all that a task of [#whenWritten] waits for.
+  ///
+  /// @return false if the task also has to wait for room
+  boolean drainKernel() {
+    return true;
+  }
+
   /// The kernel takes nothing any more. What it has received can still be read.
   abstract void onOutputFailure(IOException problem);
 
@@ -138,6 +148,7 @@ public abstract class StreamSocket extends LoopSocket {
     }
     if (waitsForRoom && (readiness & (Readiness.WRITABLE | FAILED)) != 0) {
       waitsForRoom = false;
+      onRoom();
       sendQueued();
       settleSoon();
     }
@@ -153,7 +164,7 @@ public abstract class StreamSocket extends LoopSocket {
     reportOutputProblem();
     while (!writtenTasks.isEmpty()
         && outputProblem == null
-        && (hasOutputEnded || writtenTasks.element().offset <= sentBytes)) {
+        && (hasOutputEnded || (writtenTasks.element().offset <= sentBytes && drainKernel()))) {
       writtenTasks.remove().task.run();
     }
     if (hasWritabilityChanged && isOpen()) {

@@ -2,8 +2,8 @@ package org.beaconrelay.endpoint.session;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/// What the kernel's receive buffers for the connections of one peer take of their pool. That is
-/// their size, however empty they are, so it never refuses or resets a connection.
+/// What the kernel's buffers for the connections of one peer take of their pool. That is their
+/// size, however empty they are, so it never refuses or resets a connection.
 ///
 /// **Thread:** any.
 public final class KernelAccount {

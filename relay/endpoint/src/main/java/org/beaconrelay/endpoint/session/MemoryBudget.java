@@ -21,7 +21,7 @@ public final class MemoryBudget {
   /// What the buffers of the process hold.
   final AtomicLong bufferBytes = new AtomicLong();
 
-  /// By how much the kernel's receive buffers exceed their first size.
+  /// By how much the kernel's receive buffers and send queues exceed their first size.
   final AtomicLong kernelBytes = new AtomicLong();
 
   final CreditWaits creditWaits = new CreditWaits();
@@ -81,7 +81,7 @@ public final class MemoryBudget {
     return receiving.bytes.get() < poolBytes / 2;
   }
 
-  /// For the sockets of connections that are in no session.
+  /// For send queues, and for the receive buffers of connections that are in no session.
   public KernelAccount kernelAccount() {
     return withoutSession;
   }

@@ -56,8 +56,8 @@ public final class RealSockets {
     return socket;
   }
 
-  private static <S extends StreamSocket> S connect(
-      IoLoop loop, SocketAddress address, IoLoop.Job<S> open) throws IOException {
+  static <S extends StreamSocket> S connect(IoLoop loop, SocketAddress address, IoLoop.Job<S> open)
+      throws IOException {
     CompletableFuture<S> result = new CompletableFuture<>();
     on(
         loop,
