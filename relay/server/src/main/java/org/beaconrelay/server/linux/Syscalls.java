@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// System calls on the descriptors of links and pipes.
 ///
 /// Every call returns the kernel's result, or `-errno`. None throws or blocks, and those that move
-/// relayed bytes allocate nothing.
+/// relayed bytes create no object of their own (docs/decisions/0012).
 ///
 /// **Thread:** confined to one at a time, because calls share scratch memory.
 public final class Syscalls {
