@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.Deque;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -39,6 +41,10 @@ final class PairingLoad extends Load {
 
   /// The broker's announce and its proof, request and reply.
   private static final int PAIR_ROUND_TRIPS = 4;
+
+  /// Garbage would make the generator collect every few seconds. With hundreds of prepared pairs,
+  /// that takes milliseconds, which would count as the relay's latency.
+  private static final Deque<ByteBuffer> SPARE_BUFFERS = new ConcurrentLinkedDeque<>();
 
   private final PairSource pairs;
   private final int perSecond;
@@ -149,15 +155,15 @@ final class PairingLoad extends Load {
   /// @param content identifies the message
   static void transfer(SocketChannel from, SocketChannel to, int length, long content)
       throws IOException {
-    ByteBuffer sent = ByteBuffer.allocate(length);
+    ByteBuffer sent = buffer(length);
     while (sent.remaining() >= Long.BYTES) {
       sent.putLong(content);
     }
-    sent.clear();
+    sent.rewind();
     while (sent.hasRemaining()) {
       from.write(sent);
     }
-    ByteBuffer received = ByteBuffer.allocate(length);
+    ByteBuffer received = buffer(length);
     while (received.hasRemaining()) {
       if (to.read(received) < 0) {
         throw new EOFException("a pair ended before its message had arrived");
@@ -166,6 +172,15 @@ final class PairingLoad extends Load {
     if (!received.flip().equals(sent.flip())) {
       throw new IOException("a pair delivered wrong data");
     }
+    SPARE_BUFFERS.push(sent);
+    SPARE_BUFFERS.push(received);
+  }
+
+  private static ByteBuffer buffer(int length) {
+    ByteBuffer spare = SPARE_BUFFERS.poll();
+    return spare == null || spare.capacity() < length
+        ? ByteBuffer.allocate(length)
+        : spare.clear().limit(length);
   }
 
   @Override
