@@ -3,7 +3,6 @@ package org.beaconrelay.bench;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.concurrent.TimeUnit;
 import org.beaconrelay.app.curves.NativeCurves;
 import org.beaconrelay.endpoint.pki.CertificateAuthority;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
@@ -17,27 +16,13 @@ import org.beaconrelay.server.proof.ProofVerifier;
 import org.beaconrelay.server.proof.ShownCertificates;
 import org.beaconrelay.server.proof.VerifiedCertificates;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Fork;
-import org.openjdk.jmh.annotations.Measurement;
-import org.openjdk.jmh.annotations.Mode;
-import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
-import org.openjdk.jmh.annotations.Warmup;
 
 /// What a relay does to check the certificate of a link, with all parsing.
 ///
 /// Run: `bench/run Certificate`
-@State(Scope.Thread)
-@BenchmarkMode(Mode.AverageTime)
-@OutputTimeUnit(TimeUnit.MICROSECONDS)
-@Fork(3)
-@Warmup(iterations = 5, time = 1)
-@Measurement(iterations = 5, time = 1)
-public class CertificateBenchmark {
+public class CertificateBenchmark extends RelayRole {
   /// What computes ECDSA. A relay uses the JDK only if AWS-LC cannot be loaded.
   @Param({"aws-lc", "jdk"})
   private String library = "";
@@ -64,7 +49,15 @@ public class CertificateBenchmark {
 
   /// A new broker of this CA.
   public static EndpointIdentity broker(CertificateAuthority ca) {
-    KeyedCertificate own = ca.issueBroker(Duration.ofDays(1));
+    return identity(ca, ca.issueBroker(Duration.ofDays(1)));
+  }
+
+  /// A new bridge of this CA.
+  public static EndpointIdentity bridge(CertificateAuthority ca) {
+    return identity(ca, ca.issueBridge(Duration.ofDays(1)));
+  }
+
+  private static EndpointIdentity identity(CertificateAuthority ca, KeyedCertificate own) {
     return new EndpointIdentity(ca.own().certificate(), own.chain(), own.key());
   }
 

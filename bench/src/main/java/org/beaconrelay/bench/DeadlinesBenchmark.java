@@ -5,24 +5,10 @@ import java.util.concurrent.TimeUnit;
 import org.beaconrelay.server.time.Deadline;
 import org.beaconrelay.server.time.DeadlineWheel;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Fork;
-import org.openjdk.jmh.annotations.Measurement;
-import org.openjdk.jmh.annotations.Mode;
-import org.openjdk.jmh.annotations.OutputTimeUnit;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
-import org.openjdk.jmh.annotations.Warmup;
 
 /// The deadlines of 100,000 links, up to a minute ahead.
-@State(Scope.Thread)
-@BenchmarkMode(Mode.AverageTime)
-@OutputTimeUnit(TimeUnit.NANOSECONDS)
-@Fork(3)
-@Warmup(iterations = 3, time = 1)
-@Measurement(iterations = 5, time = 1)
-public class DeadlinesBenchmark {
+public class DeadlinesBenchmark extends RelayRole {
   private static final int LINKS = 100_000;
   private static final long LONGEST_NS = TimeUnit.MINUTES.toNanos(1);
 

@@ -1,7 +1,6 @@
 package org.beaconrelay.bench;
 
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.Role;
@@ -11,27 +10,13 @@ import org.beaconrelay.server.rendezvous.MatchResult;
 import org.beaconrelay.server.rendezvous.Rendezvous;
 import org.beaconrelay.server.rendezvous.WaitingLink;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Fork;
-import org.openjdk.jmh.annotations.Measurement;
-import org.openjdk.jmh.annotations.Mode;
-import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
-import org.openjdk.jmh.annotations.Warmup;
 
 /// Pairing two announces, and withdrawing one, while many other links wait. Includes hashing.
 ///
 /// Run: `bench/run Rendezvous`
-@State(Scope.Thread)
-@BenchmarkMode(Mode.AverageTime)
-@OutputTimeUnit(TimeUnit.NANOSECONDS)
-@Fork(value = 3, jvmArgsAppend = "-Xmx1g")
-@Warmup(iterations = 3, time = 1)
-@Measurement(iterations = 5, time = 1)
-public class RendezvousBenchmark {
+public class RendezvousBenchmark extends RelayRole {
   private static final int INPUTS = 1024;
 
   @Param({"1", "1000", "1000000"})

@@ -6,7 +6,6 @@ import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
-import java.util.concurrent.TimeUnit;
 import org.beaconrelay.server.linux.Syscalls;
 import org.beaconrelay.server.linux.TcpSockets;
 import org.beaconrelay.server.metrics.Counter;
@@ -20,33 +19,19 @@ import org.beaconrelay.server.splice.SpliceEngine;
 import org.beaconrelay.server.splice.WorkMeter;
 import org.beaconrelay.watch.Readiness;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Fork;
-import org.openjdk.jmh.annotations.Measurement;
-import org.openjdk.jmh.annotations.Mode;
-import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
-import org.openjdk.jmh.annotations.Warmup;
 
 /// Moves a message through a running splice on loopback, from the sender's write to the receiver's
 /// read, on one thread. This is the data plane's work on a wake-up, with its system calls, but
 /// without a poller.
 ///
-/// Run: `bench/run SpliceBenchmark`; `gc.alloc.rate.norm` must be 0 B/op, except for rounding.
-@State(Scope.Thread)
-@BenchmarkMode(Mode.AverageTime)
-@OutputTimeUnit(TimeUnit.MICROSECONDS)
-@Fork(value = 3, jvmArgsAppend = "--enable-native-access=ALL-UNNAMED")
-@Warmup(iterations = 3, time = 1)
-@Measurement(iterations = 5, time = 1)
-public class SpliceBenchmark {
+/// Run: `bench/run SpliceBenchmark`
+public class SpliceBenchmark extends RelayRole {
   private static final int PIPE_BYTES = 1 << 20;
 
-  @Param({"64", "1448", "65536"})
+  @Param({"64", "65536"})
   private int messageBytes;
 
   @Param({"false", "true"})

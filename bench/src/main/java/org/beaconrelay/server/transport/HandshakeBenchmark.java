@@ -11,11 +11,11 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 import org.beaconrelay.bench.CertificateBenchmark;
+import org.beaconrelay.bench.RelayRole;
 import org.beaconrelay.endpoint.pki.CertificateAuthority;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.endpoint.pki.PkiException;
@@ -23,26 +23,12 @@ import org.beaconrelay.endpoint.tls.CachedKeys;
 import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.beaconrelay.endpoint.tls.TlsContexts;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Fork;
-import org.openjdk.jmh.annotations.Measurement;
-import org.openjdk.jmh.annotations.Mode;
-import org.openjdk.jmh.annotations.OutputTimeUnit;
-import org.openjdk.jmh.annotations.Scope;
-import org.openjdk.jmh.annotations.State;
-import org.openjdk.jmh.annotations.Warmup;
 
 /// The handshake of a link's outer TLS, with the endpoint's certificate and without sockets. The
 /// time is that of both sides together.
 ///
 /// Run: `bench/run Handshake`
-@State(Scope.Thread)
-@BenchmarkMode(Mode.AverageTime)
-@OutputTimeUnit(TimeUnit.MICROSECONDS)
-@Fork(3)
-@Warmup(iterations = 5, time = 1)
-@Measurement(iterations = 5, time = 1)
-public class HandshakeBenchmark {
+public class HandshakeBenchmark extends RelayRole {
   private static final int MAX_STEPS = 100;
 
   private final ByteBuffer toRelay = ByteBuffer.allocateDirect(TlsRecords.MAX_LENGTH);
