@@ -13,7 +13,7 @@ import time
 
 from lib.callers import Caller, Callers, EchoService
 from lib.chains import running_chain
-from lib.processes import build
+from lib.processes import build, peer_versions
 from lib.report import spread, table
 from lib.site import Site
 from lib.usage import Paragraphs
@@ -54,6 +54,8 @@ def main() -> None:
         median_s, last_s, missing = zip(*taken)
         rows.append([chain, spread(median_s, digits=2), spread(last_s, digits=2), spread(missing)])
     print(table(rows), end="")
+    if peers := peer_versions(*arguments.chains):
+        print(f"\npeers    {peers}")
     if failed := [chain for chain, taken in samples.items() if any(missing for _, _, missing in taken)]:
         raise SystemExit(f"callers got no answer through {', '.join(failed)}")
 

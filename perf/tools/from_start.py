@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Compares chains from caller to service that have just started. Needs haproxy and nginx-light.
+"""Compares chains from caller to service that have just started. Needs haproxy and nginx-light: for current
+ones, see `perf/install-peers --help`.
 
 Beacon has its default options and limits, apart from the admin port and the drain timeout. HAProxy has buffers of 256
 KiB at the ends, and splices in the middle. All processes share all cores. CPU time covers all threads, including Java's
@@ -43,7 +44,7 @@ import sys
 from collections.abc import Callable
 
 from lib.chains import PARTS, Chain, running_chain
-from lib.processes import LAUNCHER, build, cpu_ns
+from lib.processes import LAUNCHER, build, cpu_ns, peer_versions
 from lib.report import spread, table
 from lib.site import Site
 from lib.turns import Loads, upload_service, web_service
@@ -191,12 +192,13 @@ def main() -> None:
     names = arguments.contender
     for launcher in {LAUNCHER}.union(*map(launchers, names)):
         build(launcher)
+    peers = peer_versions(HAPROXY)
     rounds = []
     for number in range(arguments.rounds):
         print(f"compare: round {number + 1} of {arguments.rounds}", file=sys.stderr)
         first = number % len(names)  # so that none always has the first turn
         rounds.append(run_round(names[first:] + names[:first], arguments.scale))
-    print(report(names, rounds), end="")
+    print(f"{report(names, rounds)}\npeers    {peers}")
 
 
 if __name__ == "__main__":

@@ -5,17 +5,16 @@ Replaces the files in perf/results, each with its commit, machine and commands, 
 even if its tool calls it a failure. The exit code is 1 if a tool fails.
 
 All of it takes over two hours. It needs root, iproute2, Chromium, and the programs that `perf/compare --help` and
-`perf/storm --help` name.
+`perf/storm --help` name. Take their current versions: see `perf/install-peers --help`.
 
 Examples:
-  sudo perf/measure
+  sudo env PATH=~/peers/bin:$PATH perf/measure
   perf/measure compare startup     # only these files
 """
 from __future__ import annotations
 
 import argparse
 import datetime
-import json
 import os
 import pathlib
 import platform
@@ -29,27 +28,22 @@ from lib.processes import LAUNCHER, PERF
 from lib.usage import Paragraphs
 
 RESULTS = PERF / "results"
-RELAYS = "--contender beacon,haproxy,nginx,c --rounds 7 --set duration=2s"
+RELAYS = "--rounds 7 --set duration=2s --contender beacon,haproxy,nginx,c"
 ON_PATH = "--scenario transfers --rounds 2 --contender chain-beacon"
 # What beacon plan answers from without --calibrate.
 CALIBRATION = "perf/src/main/resources/org/beaconrelay/perf/plan/published.json"
-PICTURED = ["perf/target/moving.json", "perf/target/pairing.json"]
 
 # The commands for each file. They run at the top of the checkout.
 COMMANDS = {
     "compare": [
-        f"perf/compare --scenario one-pair,tunnel,bulk,messages {RELAYS} --preheat 15 --set warmup=0.5s"
-        f" --out {PICTURED[0]}",
-        f"perf/compare --scenario churn {RELAYS} --preheat 40 --set warmup=1s --set rate=1000 --out {PICTURED[1]}",
+        f"perf/compare --scenario one-pair,tunnel,bulk {RELAYS} --preheat 15 --set warmup=0.5s",
+        f"perf/compare --scenario messages {RELAYS},haproxy-copy --preheat 15 --set warmup=0.5s",
+        f"perf/compare --scenario churn {RELAYS},haproxy-copy --preheat 40 --set warmup=1s --set rate=1000",
         "perf/compare --scenario one-pair,churn --contender beacon,haproxy --rounds 3 --set duration=5s",
     ],
     "compare-threads": [
         "perf/compare --scenario saturation,bulk,messages --contender beacon,haproxy,haproxy-copy --threads 2"
         " --bridge-cas 1 --rounds 7 --preheat 15 --set warmup=0.5s --set duration=2s",
-    ],
-    "compare-messages": [
-        "perf/compare --scenario messages --contender beacon,haproxy-copy --rounds 7 --preheat 15 --set warmup=0.5s"
-        " --set duration=1s",
     ],
     "compare-chain": [
         "perf/compare --scenario connections,bulk --contender chain-beacon,chain-stunnel --rounds 5 --preheat 30"
@@ -98,10 +92,7 @@ COMMANDS = {
     "crowd": ["perf/crowd"],
     "burst": ["perf/burst"],
     "outages": ["perf/outages --relays 1 kill restart"],
-    "jmh": [
-        "bench/run -f 1 -v SILENT -jvmArgsPrepend --sun-misc-unsafe-memory-access=allow -rf text -rff /dev/stdout"
-        " 'Handshake|Certificate|Rendezvous|Deadlines|Counters|Splice'"
-    ],
+    "jmh": ["bench/run 'Pairing|Keepalive|Accounting|Frame|WakeUp|SpliceBenchmark'"],
 }
 
 
@@ -135,9 +126,8 @@ def measure(name: str, launcher: str) -> bool:
             text += f"\nIt has failed, with exit code {run.returncode}.\n"
             has_failed = True
     (RESULTS / f"{name}.txt").write_text(text)
-    if name == "compare":
-        runs = [run for file in PICTURED for run in json.loads(pathlib.Path(file).read_text())["runs"]]
-        (RESULTS / "compare.svg").write_text(picture.comparison(runs))
+    if name in ("compare", "compare-from-start"):
+        picture.draw_plots(RESULTS)
     if name == "plan":
         picture.screenshot(RESULTS / "plan.html", RESULTS / "plan.png")
     return not has_failed

@@ -16,7 +16,7 @@ In addition:
   haproxy  answers as go does, and verifies the bridge's certificate each time
 
 The report names the key exchange that each contender has negotiated, and says if one is not X25519MLKEM768. HAProxy
-needs OpenSSL 3.5 for that, and Debian 12 has 3.0. With --classic, all contenders use the same.
+needs OpenSSL 3.5 for that: see `perf/install-peers --help`. With --classic, all contenders use the same.
 
 The exit code is 1, without any figure, if a handshake fails or a link is rejected or not paired. It is also 1 if a
 contender accepts a wrongly signed certificate, which each gets after its last round.
@@ -41,7 +41,7 @@ import subprocess
 import sys
 import time
 
-from lib.processes import LAUNCHER, PERF, Part
+from lib.processes import LAUNCHER, PERF, Part, peer_versions
 from lib.report import spread, table
 from lib.site import LOOPBACK, Site
 from lib.usage import Paragraphs
@@ -113,12 +113,10 @@ def find_go() -> Contender:
 
 
 def find_haproxy() -> Contender:
-    details = output_of("haproxy", "-vv", advice="Install it, or leave it out with --contender beacon.")
-    version = re.search(r"version ([\d.]+)", details)
-    library = re.search(r"Running on \S+ version : (\S+ \S+)", details)
-    if not version or not library:
-        raise SystemExit("haproxy -vv names no TLS library. Install a HAProxy with TLS, or use --contender beacon.")
-    return Contender("haproxy", f"{version[1]}, {library[1]}")
+    version = peer_versions("haproxy")
+    if " on " not in version:
+        raise SystemExit("cannot find a haproxy with TLS. Install one, or leave it out with --contender beacon.")
+    return Contender("haproxy", version)
 
 
 def find_beacon(name: str) -> Contender:

@@ -1,61 +1,88 @@
-"""The manual's pictures: the CPU time of each relay divided by HAProxy's, and the top of a capacity report."""
+"""The manual's pictures. Plots take their numbers from the published tables, so the two cannot differ."""
 from __future__ import annotations
 
 import math
 import pathlib
-import statistics
 import subprocess
-from typing import Any
 
-LOADS = {"one-pair": "1 pair, bulk", "tunnel": "1 tunnel, bulk", "bulk": "16 pairs, bulk",
-         "messages": "small messages", "churn": "short pairs"}  # fmt: skip
-RELAYS = {"beacon": ("Beacon", "#0a62c3"), "nginx": ("nginx", "#d9a441"), "c": ("minimal splice loop in C", "#a9b1ba")}
-WIDTH, LEFT, RIGHT, TOP = 720, 130, 670, 78
-BAR, GROUP = 15, 60
-TICK = 0.5
+from lib.results import Spread, cell, scenario, tables
 
+RELAY_LOADS = {"one-pair": "1 pair, bulk", "tunnel": "1 tunnel, bulk with confirmations", "bulk": "16 pairs, bulk",
+               "messages": "64 pairs, 64-byte messages", "churn": "1,000 short pairs a second"}  # fmt: skip
+CHAIN_LOADS = {"new connections": "a new connection", "busy requests": "requests of 16 busy callers",
+               "first 2 GiB": "the first 2 GiB of downloads", "later GiB: CPU": "downloads after 8 GiB",
+               "uploads": "uploads", "paced requests: CPU": "single requests with pauses"}  # fmt: skip
+PEERS = {"haproxy": "HAProxy", "nginx": "nginx", "c": "splice loop in C"}
+COLOURS = {"Beacon": "#5b9fe8", "HAProxy": "#6fbf9a", "nginx": "#d9a441", "splice loop in C": "#a9b1ba"}
+WIDTH, LEFT, RIGHT, TOP = 780, 240, 630, 72
+BAR, GAP = 16, 12
+MAX_TICKS = 8
 
-def ratios(runs: list[dict[str, Any]], scenario: str, relay: str) -> list[float]:
-    """Round by round."""
-
-    def cpu(target: str) -> list[float]:
-        chosen = (run["figures"] for run in runs if (run["scenario"], run["target"]) == (scenario, target))
-        return [figures.get("CPU_PER_GIB") or figures["CPU_EACH"] for figures in chosen]
-
-    return [own / other for own, other in zip(cpu(relay), cpu("haproxy"))]
+# By the label of a group of bars, and then by a key of COLOURS.
+Groups = dict[str, dict[str, Spread]]
 
 
 def text(x: float, y: float, content: str, style: str = "") -> str:
     return f'<text x="{x:.0f}" y="{y:.0f}" {style}>{content}</text>'
 
 
-def comparison(runs: list[dict[str, Any]]) -> str:
-    """Takes the runs of perf/compare --out, and returns SVG."""
-    measured = {(load, relay): ratios(runs, load, relay) for load in LOADS for relay in RELAYS}
-    ticks = math.ceil(max(1.0, *(max(each) for each in measured.values())) / TICK)
-    scale = (RIGHT - LEFT) / (ticks * TICK)
-    bottom = TOP + GROUP * len(LOADS) - 8
-    parts = [text(12, 24, "CPU time, divided by HAProxy's. Less is better; lines show the range of all rounds.",
-                  'font-weight="bold"')]  # fmt: skip
-    for place, (name, colour) in enumerate(RELAYS.values()):
-        parts.append(f'<rect x="{LEFT + 90 * place}" y="40" width="12" height="12" fill="{colour}"/>')
-        parts.append(text(LEFT + 90 * place + 17, 51, name))
-    for tick in (number * TICK for number in range(ticks + 1)):
-        colour, label = ("#222", "HAProxy") if tick == 1 else ("#ddd", f"{tick:g}")
-        parts.append(f'<path d="M{LEFT + tick * scale:.1f} {TOP - 8}V{bottom}" stroke="{colour}"/>')
-        parts.append(text(LEFT + tick * scale, bottom + 17, label, 'text-anchor="middle"'))
-    for row, (load, label) in enumerate(LOADS.items()):
-        parts.append(text(LEFT - 10, TOP + GROUP * row + 26, label, 'text-anchor="end"'))
-        for place, (relay, (_, colour)) in enumerate(RELAYS.items()):
-            each, y = measured[load, relay], TOP + GROUP * row + BAR * place
-            median, least, most = statistics.median(each), LEFT + min(each) * scale, LEFT + max(each) * scale
-            parts.append(f'<rect x="{LEFT}" y="{y}" width="{median * scale:.1f}" height="{BAR - 2}" fill="{colour}"/>')
-            parts.append(f'<path d="M{least:.1f} {y + BAR / 2 - 1}H{most:.1f}" stroke="#222"/>')
-            ink = "#fff" if relay == "beacon" else "#222"
-            parts.append(text(LEFT + 4, y + 11, f"{median:.2f}", f'font-size="11" fill="{ink}"'))
+def bars(title: str, groups: Groups, level: float = 0) -> str:
+    """Returns SVG: a bar for each median, and a line for its range. The axis has a dark line at `level`."""
+    names = list(next(iter(groups.values())))
+    highest = max(level, *(each.most for group in groups.values() for each in group.values()))
+    tick = 2 ** math.ceil(math.log2(highest / MAX_TICKS))
+    ticks = math.ceil(highest / tick)
+    scale, height = (RIGHT - LEFT) / (ticks * tick), BAR * len(names) + GAP
+    bottom = TOP + height * len(groups) - GAP // 2
+    parts = [text(12, 24, title, 'font-weight="bold"'), text(RIGHT + 14, 51, "median (range)")]
+    for place, name in enumerate(names):
+        parts.append(f'<rect x="{LEFT + 88 * place}" y="40" width="12" height="12" fill="{COLOURS[name]}"/>')
+        parts.append(text(LEFT + 88 * place + 17, 51, name))
+    for value in (number * tick for number in range(ticks + 1)):
+        parts.append(f'<path d="M{LEFT + value * scale:.1f} {TOP - 8}V{bottom}" stroke="#ddd"/>')
+        parts.append(text(LEFT + value * scale, bottom + 17, f"{value:g}", 'text-anchor="middle"'))
+    for row, (label, group) in enumerate(groups.items()):
+        parts.append(text(LEFT - 10, TOP + height * row + BAR * len(names) / 2 + 4, label, 'text-anchor="end"'))
+        for place, (name, (median, least, most)) in enumerate(group.items()):
+            y = TOP + height * row + BAR * place
+            parts += [f'<rect x="{LEFT}" y="{y}" width="{median * scale:.1f}" height="14" fill="{COLOURS[name]}"/>',
+                      f'<path d="M{LEFT + least * scale:.1f} {y + 7}H{LEFT + most * scale:.1f}" stroke="#222"/>',
+                      text(RIGHT + 14, y + 12, f"{median:.2f} ({least:.2f}-{most:.2f})")]  # fmt: skip
+    parts.append(f'<path d="M{LEFT + level * scale:.1f} {TOP - 8}V{bottom}" stroke="#222"/>')
     return (f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{bottom + 30}" font-family="sans-serif"'
             ' font-size="13" fill="#222">\n<rect width="100%" height="100%" fill="#fff"/>\n'
             + "\n".join(parts) + "\n</svg>\n")  # fmt: skip
+
+
+def relay_costs(result: pathlib.Path) -> str:
+    groups = {}
+    for name, label in RELAY_LOADS.items():
+        _, ratios = scenario(result, name)
+        # HAProxy counts with its cheaper setting: with splice, or without.
+        groups[label] = {title: max(cell(ratios, "CPU", column) for column in ratios[0] if column.startswith(peer))
+                         for peer, title in PEERS.items()}  # fmt: skip
+    return bars("CPU time of Beacon's relay, divided by that of another. Below 1, Beacon wins.", groups, level=1)
+
+
+def short_pairs(result: pathlib.Path) -> str:
+    figures, _ = scenario(result, "churn")
+    rows = {"latency p50,": "median", "latency p90,": "90th percentile", "latency p99,": "99th percentile"}
+    groups = {label: {title: Spread(*(us / 1000 for us in cell(figures, row, column)))
+                      for column, title in ({"beacon": "Beacon"} | PEERS).items()}
+              for row, label in rows.items()}  # fmt: skip
+    return bars("Milliseconds until a short pair has its reply, at 1,000 pairs a second", groups)
+
+
+def chain_costs(result: pathlib.Path) -> str:
+    table = tables(result)[0]
+    groups = {label: {"Beacon": cell(table, row, "this / HAProxy")} for row, label in CHAIN_LOADS.items()}
+    return bars("CPU time of the whole chain, divided by that of three HAProxy. Below 1, Beacon wins.", groups, level=1)
+
+
+def draw_plots(results: pathlib.Path) -> None:
+    (results / "compare.svg").write_text(relay_costs(results / "compare.txt"))
+    (results / "short-pairs.svg").write_text(short_pairs(results / "compare.txt"))
+    (results / "chain.svg").write_text(chain_costs(results / "compare-from-start.txt"))
 
 
 def screenshot(page: pathlib.Path, image: pathlib.Path) -> None:

@@ -159,3 +159,8 @@ def stand_still(part: Part, seconds: float = 15) -> None:
 
 
 RELAY_FAULTS: dict[str, Callable[[Part], None]] = {"kill": kill_and_start, "restart": restart, "freeze": stand_still}
+
+
+def peer_versions(*contenders: str) -> str:
+    """Names the programs other than Beacon, and their TLS libraries. Warns of a library that would be unfair."""
+    return subprocess.check_output([PERF / "peers/versions", *contenders], text=True).strip()

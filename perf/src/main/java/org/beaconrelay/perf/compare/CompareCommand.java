@@ -1,6 +1,7 @@
 package org.beaconrelay.perf.compare;
 
 import java.io.IOException;
+import java.io.Reader;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,6 +50,7 @@ import picocli.CommandLine.Option;
           c                a minimal splice loop: what the kernel alone costs
 
         perf/peers has all contenders, each with its defaults or faster settings.
+        For their current versions, see perf/install-peers --help.
         Endpoints of Beacon dial the relay from both sides. The other relays accept
         one connection and dial the second one. To add a contender, add a script that
         listens on FRONT_PORT of loopback and forwards to BACK_PORT.
@@ -206,6 +208,10 @@ public final class CompareCommand extends ToolCommand {
     Map<String, String> facts = MeasuredRuns.facts(commandLine());
     facts.put("cores", CORE.isEmpty() ? "shared with the generator" : "one, without the generator");
     facts.put("path", path == null ? "loopback" : path + " (round trip in ms, Mbit/s, loss in %)");
+    String peers = peerVersions();
+    if (!peers.isEmpty()) {
+      facts.put("peers", peers);
+    }
     List<MeasuredRun> runs = new ArrayList<>();
     for (Scenario scenario : all) {
       runs.addAll(compare(scenario));
@@ -217,6 +223,15 @@ public final class CompareCommand extends ToolCommand {
       result.write(out);
     }
     return 0;
+  }
+
+  private String peerVersions() throws IOException {
+    ProcessBuilder versions = new ProcessBuilder(script("versions").toString());
+    versions.command().addAll(contenders);
+    try (Reader output =
+        versions.redirectError(ProcessBuilder.Redirect.INHERIT).start().inputReader()) {
+      return output.readAllAsString().strip();
+    }
   }
 
   private static Path script(String name) {

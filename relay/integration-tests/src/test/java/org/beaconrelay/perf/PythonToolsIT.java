@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Short runs of the tools that are scripts. Only the quickest are in the second tier.
 @Needs("python3")
@@ -93,8 +95,11 @@ final class PythonToolsIT {
   @Needs({"haproxy", "nginx", "openssl", "ss"})
   @Tag("system")
   void comparesChainsFromTheirStart() throws Exception {
+    List<String> lines = rows("./compare", "--from-start", "--rounds=1", "--scale=0.004");
+    assertThat(lines.getLast()).matches("peers +HAProxy [\\d.]+ on OpenSSL [\\d.]+");
     List<List<String>> rows =
-        rows("./compare", "--from-start", "--rounds=1", "--scale=0.004").stream()
+        lines.stream()
+            .filter(line -> line.startsWith("|"))
             .map(row -> List.of(row.substring(2).split(" *\\| ?", -1)))
             .toList();
     assertThat(rows).hasSize(16);
@@ -424,5 +429,49 @@ final class PythonToolsIT {
   @Timeout(value = 15, unit = TimeUnit.MINUTES)
   void holdsLinksInAnEmulatedMachine() throws Exception {
     assertThat(rows("./million", "--links", "20000")).contains("all checks passed");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3.0.19, true", "3.5.0, false"})
+  void namesTheLibraryThatAPeerRunsOnAndWarnsOfASlowOne(String version, boolean warns)
+      throws Exception {
+    Path haproxy =
+        Files.writeString(
+            folder.resolve("haproxy"),
+            """
+            #!/bin/sh
+            echo 'HAProxy version 3.2.1-1 2025/06/11'
+            echo 'Built with SSL library version : OpenSSL 3.0.2 15 Mar 2022'
+            echo 'Running on SSL library version : OpenSSL %s 8 Apr 2025'
+            """
+                .formatted(version));
+    assertThat(haproxy.toFile().setExecutable(true)).isTrue();
+
+    Run run =
+        run(
+            Map.of("PATH", folder + ":" + System.getenv("PATH")),
+            "peers/versions",
+            "beacon=/old/haproxy",
+            "haproxy",
+            "chain-haproxy");
+
+    assertThat(run.report()).isEqualTo("HAProxy 3.2.1 on OpenSSL %s\n", version);
+    assertThat(run.errors().contains("warning: a peer runs on OpenSSL 3.0")).isEqualTo(warns);
+  }
+
+  @Test
+  void thePublishedPlotsShowThePublishedResults() throws Exception {
+    Path published = PERF.resolve("results");
+    for (String name : List.of("compare.txt", "compare-from-start.txt")) {
+      Files.copy(published.resolve(name), folder.resolve(name));
+    }
+    String draw =
+        "import pathlib, sys, lib.picture; lib.picture.draw_plots(pathlib.Path(sys.argv[1]))";
+
+    rows("env", "PYTHONPATH=tools", "python3", "-c", draw, folder.toString());
+
+    for (String name : List.of("compare.svg", "short-pairs.svg", "chain.svg")) {
+      assertThat(published.resolve(name)).hasSameTextualContentAs(folder.resolve(name));
+    }
   }
 }
