@@ -117,7 +117,7 @@ public final class EndpointMetrics {
           gauge(
               "beacon_endpoint_buffer_bytes",
               "Memory for the data of connections, until the peer has confirmed it or a socket"
-                  + " takes it. It includes enlarged receive buffers in the kernel.",
+                  + " takes it. It includes enlarged socket buffers in the kernel.",
               status -> status.sessions().bufferBytes()),
           gauge(
               "beacon_endpoint_buffer_limit_bytes",

@@ -26,7 +26,7 @@ final class UnsentLimit {
     /// TCP_NOTSENT_LOWAT (tcp(7)).
     void setLimit(int bytes);
 
-    /// Sends nothing until less than the limit is unsent. [UnsentLimit#onRoom] follows.
+    /// Sends nothing until the kernel reports room. [UnsentLimit#onRoom] follows.
     void awaitRoom();
   }
 
@@ -42,7 +42,13 @@ final class UnsentLimit {
   static final int LONG_BYTES = 512 << 10;
 
   /// Beyond its limit, the kernel still fills the packet that it has begun.
-  static final int COUNTED_BYTES = LONG_BYTES + (64 << 10);
+  private static final int PACKET_BYTES = 64 << 10;
+
+  static final int COUNTED_BYTES = LONG_BYTES + PACKET_BYTES;
+
+  /// Linux reports room below half of the limit. The rest is then no more than a short queue can
+  /// hold.
+  static final int DRAINING_BYTES = 2 * PACKET_BYTES;
 
   /// A reader is fast if it takes this much within [#FAST].
   static final int FAST_BYTES = 4 << 20;
@@ -124,7 +130,7 @@ final class UnsentLimit {
   boolean shorten() {
     if (state == State.LONG) {
       state = State.DRAINING;
-      kernel.setLimit(SHORT_BYTES);
+      kernel.setLimit(DRAINING_BYTES);
       kernel.awaitRoom();
     }
     return state == State.SHORT;
@@ -132,6 +138,7 @@ final class UnsentLimit {
 
   void onRoom() {
     if (state == State.DRAINING) {
+      kernel.setLimit(SHORT_BYTES);
       release();
     }
   }

@@ -88,13 +88,14 @@ final class UnsentLimitTest {
   @Test
   void theQueueOfAStalledReaderCountsUntilItHasDrained() {
     Caller caller = new Caller().read(10, FAST_MS).stall();
-    assertThat(caller.limitBytes).isEqualTo(SHORT_BYTES);
+    assertThat(caller.limitBytes).isEqualTo(UnsentLimit.DRAINING_BYTES);
     assertThat(caller.awaitsRoom).isTrue();
     assertThat(caller.limit.shorten()).isFalse();
     assertThat(caller.socket.loop().hasTimers()).isFalse();
     assertThat(memory.heldBytes()).isEqualTo(COUNTED_BYTES);
 
     caller.limit.onRoom();
+    assertThat(caller.limitBytes).isEqualTo(SHORT_BYTES);
     assertThat(caller.limit.shorten()).isTrue();
     assertThat(memory.heldBytes()).isZero();
 
