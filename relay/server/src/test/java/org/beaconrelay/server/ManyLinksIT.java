@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /// One shard with many links, half of them paired, in a JVM with the usual options. Whatever has to
 /// pass all links takes many steps. The test prints the longest ones.
 ///
-/// `-Dbeacon.links=1000000` gives the figures of docs/capacity.md.
+/// `-Dbeacon.links=1000000` gives the figures of docs/measurements.md.
 @Tag("slow")
 final class ManyLinksIT {
   private static final String LINKS = "beacon.links";
