@@ -19,6 +19,7 @@ import org.beaconrelay.server.splice.SpliceEngine;
 import org.beaconrelay.server.splice.WorkMeter;
 import org.beaconrelay.watch.Readiness;
 import org.openjdk.jmh.annotations.Benchmark;
+import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.TearDown;
@@ -28,6 +29,7 @@ import org.openjdk.jmh.annotations.TearDown;
 /// without a poller.
 ///
 /// Run: `bench/run SpliceBenchmark`
+@Measurement(iterations = 3, time = 1) // the last one includes what the tear-down allocates
 public class SpliceBenchmark extends RelayRole {
   private static final int PIPE_BYTES = 1 << 20;
 

@@ -14,6 +14,7 @@ import org.beaconrelay.server.Relay;
 import org.beaconrelay.server.RelayStartException;
 import org.jspecify.annotations.NullUnmarked;
 import org.openjdk.jmh.annotations.Benchmark;
+import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.TearDown;
@@ -23,6 +24,7 @@ import org.openjdk.jmh.annotations.Warmup;
 /// wake-up of the receiver.
 @NullUnmarked
 @Warmup(iterations = 20, time = 1) // C2 begins after 200,000 calls in Netty
+@Measurement(iterations = 3, time = 1) // the last one includes what the tear-down allocates
 public class WakeUpBenchmark extends RelayRole {
   @Param({"epoll", "io_uring"})
   private String transport;
