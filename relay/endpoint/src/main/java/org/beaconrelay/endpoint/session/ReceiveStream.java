@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
 import java.util.function.BooleanSupplier;
+import org.beaconrelay.endpoint.machine.Alarm;
+import org.beaconrelay.endpoint.machine.Timeouts;
 import org.jspecify.annotations.Nullable;
 
 /// The direction of a connection from the peer to its socket: `taken <= received`.
@@ -28,6 +30,9 @@ final class ReceiveStream {
 
   /// The value of `received` that the peer was sent last.
   private long confirmed;
+
+  /// Since when that value has been out of date.
+  private long unconfirmedSinceMs = Alarm.NEVER;
 
   private @Nullable EndKind end;
   private int reason;
@@ -211,6 +216,7 @@ final class ReceiveStream {
   /// Returns how much was received, and records it as sent.
   long confirm() {
     confirmed = confirmable();
+    unconfirmedSinceMs = Alarm.NEVER;
     return confirmed;
   }
 
@@ -222,6 +228,19 @@ final class ReceiveStream {
   /// Whether the peer should know soon how much was received, or how far it may send.
   boolean isConfirmPending() {
     return confirmed != confirmable() || window.canAdvance(taken);
+  }
+
+  /// A pending CONFIRM waits, because DATA in the other direction can make it unnecessary.
+  void delayConfirm(long nowMs) {
+    unconfirmedSinceMs = Math.min(unconfirmedSinceMs, nowMs);
+  }
+
+  /// When a pending CONFIRM has to be sent. DATA carries no limit, so a new one does not wait for
+  /// it.
+  long confirmDueMs() {
+    return unconfirmedSinceMs == Alarm.NEVER || window.canAdvance(taken)
+        ? Alarm.LONG_AGO
+        : unconfirmedSinceMs + Timeouts.CONFIRM_DELAY_MS;
   }
 
   /// Adapts the window to what the socket has taken.

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -186,17 +187,28 @@ public abstract class Session {
 
   /// Sends the CONFIRMs that were delayed.
   public void confirmAll() {
-    for (Connection connection : confirmPending) {
+    confirmDueBy(Alarm.NEVER);
+  }
+
+  private void confirmDueBy(long latestMs) {
+    for (Iterator<Connection> pending = confirmPending.iterator(); pending.hasNext(); ) {
+      Connection connection = pending.next();
       if (connection.isAttached() && connection.receiving.isConfirmPending()) {
+        long dueMs = connection.receiving.confirmDueMs();
+        if (dueMs > latestMs) {
+          alarm.addDeadline(dueMs);
+          continue;
+        }
         connection.sendConfirm(requireNonNull(connection.tunnel));
         connection.flushTunnel();
       }
+      pending.remove();
     }
-    confirmPending.clear();
   }
 
   void onTime(long nowMs) {
-    confirmAll();
+    // Also those that are due soon, so that many connections share a TLS record.
+    confirmDueBy(nowMs + Timeouts.CONFIRM_DELAY_MS / 2);
     if (budget.isExhausted()) {
       connections.values().stream()
           .filter(connection -> connection.receiving.holdsMemory())
@@ -342,6 +354,7 @@ public abstract class Session {
       if (connection.receiving.updateWindow(nowMs)) {
         connection.sendConfirm(requireNonNull(connection.tunnel));
       } else if (connection.receiving.isConfirmPending()) {
+        connection.receiving.delayConfirm(nowMs);
         confirmPending.add(connection);
         alarm.addDeadline(nowMs + Timeouts.CONFIRM_DELAY_MS);
       }

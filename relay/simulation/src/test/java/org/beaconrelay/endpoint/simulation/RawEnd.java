@@ -70,11 +70,15 @@ final class RawEnd extends SimLink {
 
   /// Sends frames, waits for [#ANSWER_MS], and returns the frames received since the last call.
   List<RawTunnel.Frame> send(byte[]... frames) {
+    return sendAndWait(ANSWER_MS, frames);
+  }
+
+  List<RawTunnel.Frame> sendAndWait(long waitMs, byte[]... frames) {
     byte[] all = RawPeer.join(frames);
     if (!requireNonNull(end).wasReset()) {
       end.send(all, 0, all.length);
     }
-    time.run(ANSWER_MS);
+    time.run(waitMs);
     List<RawTunnel.Frame> answers = List.copyOf(received);
     received.clear();
     return answers;
