@@ -30,6 +30,7 @@ import org.beaconrelay.endpoint.check.RelayRoute;
 import org.beaconrelay.endpoint.check.ServiceNames;
 import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.endpoint.pki.CertificateFile;
+import org.beaconrelay.endpoint.pki.FileRights;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.identity.directory.BridgeFolder;
 import org.beaconrelay.identity.invitation.BrokerMembership;
@@ -85,7 +86,8 @@ final class CheckConfig {
     }
     if (existing != null && !(Files.isDirectory(existing) && Files.isWritable(existing))) {
       values.warn(
-          "this user cannot write to --identity. The broker needs that for its certificates");
+          FileRights.ownUser()
+              + " cannot write to --identity. The broker needs that for its certificates");
     }
   }
 

@@ -44,7 +44,8 @@ public final class LogDestinations {
   private static Destination ofFile(Path path, Kind kind) throws BadValueException {
     boolean exists = Files.exists(path);
     if (exists && !Files.isWritable(path)) {
-      throw new BadValueException("this user is not allowed to write to it: check its permissions");
+      throw new BadValueException(
+          FileRights.ownUser() + " is not allowed to write to it: check its permissions");
     }
     if (exists && !Files.isRegularFile(path)) {
       return new Destination.Stream(path);
@@ -52,8 +53,8 @@ public final class LogDestinations {
     Path folder = Objects.requireNonNull(path.getParent(), "an absolute file has a parent");
     if (!Files.isWritable(folder)) {
       throw new BadValueException(
-          "this user is not allowed to create files in %s, which is needed to rotate the log"
-              .formatted(folder));
+          "%s is not allowed to create files in %s, which is needed to rotate the log"
+              .formatted(FileRights.ownUser(), folder));
     }
     if (exists) {
       requireLog(path, kind);

@@ -11,6 +11,10 @@ import org.jspecify.annotations.Nullable;
 /// Says whose rights stand in the way of a file.
 public final class FileRights {
   private static final String DENIED = "permission denied";
+  private static final String SERVICE = "the service";
+
+  /// What Java calls a user that has no name.
+  private static final String UNNAMED = "?";
 
   /// Where [OwnerRights] has a directory, while root uses it with the rights of its owner.
   private static final Path HELD_DIRECTORIES = Path.of("/proc/self/fd");
@@ -52,8 +56,6 @@ public final class FileRights {
   }
 
   private static String describe(String what, PosixFileAttributes rights) {
-    String user = System.getProperty("user.name", "root");
-    // Java calls a user without a name "?".
     return "%s: %s belongs to %s:%s, with the mode %s. Give %s access with chown or chmod"
         .formatted(
             DENIED,
@@ -61,6 +63,26 @@ public final class FileRights {
             rights.owner().getName(),
             rights.group().getName(),
             PosixFilePermissions.toString(rights.permissions()),
-            user.equals("root") || user.equals("?") ? "the service" : "the user " + user);
+            ownUser());
+  }
+
+  /// The user of this process for a message. Has the number too, because the host of a container
+  /// does not know the name.
+  public static String ownUser() {
+    try {
+      return nameOf(System.getProperty("user.name", UNNAMED), OwnerRights.effectiveUser());
+    } catch (IOException _) {
+      return SERVICE; // /proc is not mounted
+    }
+  }
+
+  static String nameOf(String user, int uid) {
+    if (uid == ThreadIds.ROOT || user.equals("root")) {
+      return SERVICE; // root is denied only while it acts for another user
+    }
+    String number = Integer.toUnsignedString(uid);
+    return user.equals(UNNAMED)
+        ? "the user " + number
+        : "the user %s (uid %s)".formatted(user, number);
   }
 }

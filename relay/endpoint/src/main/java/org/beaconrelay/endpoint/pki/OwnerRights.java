@@ -50,7 +50,7 @@ final class OwnerRights {
   }
 
   private static <T> T use(Path directory, boolean ownerCounts, Task<T> task) throws IOException {
-    if (ownerOf(THIS_THREAD) != ThreadIds.ROOT) {
+    if (effectiveUser() != ThreadIds.ROOT) {
       return task.run(directory);
     }
     Way way = follow(directory.toAbsolutePath(), MAX_LINKS);
@@ -86,6 +86,10 @@ final class OwnerRights {
       }
     }
     return new Way(path.normalize(), ThreadIds.ROOT);
+  }
+
+  static int effectiveUser() throws IOException {
+    return ownerOf(THIS_THREAD);
   }
 
   private static int ownerOf(Path path, LinkOption... options) throws IOException {

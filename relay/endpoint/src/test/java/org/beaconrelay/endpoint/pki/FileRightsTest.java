@@ -38,4 +38,11 @@ final class FileRightsTest {
     Path loop = folder.resolve("loop");
     assertThat(explain(Files.createSymbolicLink(loop, loop))).isEqualTo("permission denied");
   }
+
+  @Test
+  void givesTheNumberOfItsUser() {
+    assertThat(FileRights.nameOf("beacon", 65532)).isEqualTo("the user beacon (uid 65532)");
+    assertThat(FileRights.nameOf("?", 1_000_650_000)).isEqualTo("the user 1000650000");
+    assertThat(FileRights.nameOf("root", 0)).isEqualTo("the service");
+  }
 }

@@ -530,7 +530,7 @@ final class ConnectionLogIT {
       Outcome outcome = relay.awaitEnd();
       assertThat(outcome.exitCode()).isEqualTo(ExitCode.CONFIGURATION);
       assertThat(outcome.err())
-          .contains("this user is not allowed to create files in " + folder)
+          .contains(" is not allowed to create files in " + folder)
           .hasLineCount(1);
     } finally {
       Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
