@@ -27,13 +27,16 @@ import org.jspecify.annotations.Nullable;
 /// Reads and changes the entries with the brokers of a store: the [ListHead], and in the second
 /// format each [ListPage]. All that it reads or writes goes to the [KnownBrokers].
 ///
-/// A page is read when its stamp in the head has changed. A writer changes the page first, then the
-/// stamp. If it dies between them, the next process that reads the page mends the stamp. A lockout
-/// or an invitation cannot wait for that, so its writer first spoils the stamp, which makes every
-/// bridge look.
+/// The head has a *stamp* for each page, with a digest of its content. A process polls only the
+/// head, and reads a page when its stamp has changed.
 ///
-/// The list counts as read only if the store vouches for the head, or a write of it has succeeded.
-/// Otherwise a standby that has lost its cluster could hide revocations for ever.
+/// A writer changes the page first, then the stamp. If it dies in between, the next process that
+/// reads the page corrects the stamp. That is too late for a lockout or an invitation. So their
+/// writer first *spoils* the stamp: it writes one that matches no content, which makes every bridge
+/// read the page.
+///
+/// The list counts as read only if the store proves that the head is the latest one, or accepts a
+/// write of it. Otherwise a standby that has lost its cluster could hide revocations for ever.
 ///
 /// **Thread:** any; blocks.
 final class StoredList {
@@ -42,7 +45,7 @@ final class StoredList {
     T apply(T before) throws IOException;
   }
 
-  /// @param lacksRevocations whether [Revocations] knows more
+  /// @param lacksRevocations whether [Revocations] has a revocation that this head lacks
   record Head(Entry entry, ListHead content, boolean lacksRevocations) {
     BrokerList list() {
       return content.list();
@@ -55,9 +58,9 @@ final class StoredList {
   private record Reading(Entry entry, boolean isLatest, long begunNs) {}
 
   /// @param stamp that the head had before the page was read
-  /// @param wasLatest whether it did fit that stamp, or was written. Otherwise a node that lags may
-  ///   have answered.
-  /// @param ends of the certificates of its brokers
+  /// @param wasLatest whether the page matched that stamp, or this process wrote it. Otherwise a
+  ///   node that lags may have answered.
+  /// @param ends when the certificates of its brokers expire
   private record Page(
       Entry entry,
       BrokerList list,
@@ -71,9 +74,9 @@ final class StoredList {
   /// While many pages are read, the head is read this often, because revocations appear there.
   private static final long HEAD_INTERVAL_NS = 1_000_000_000;
 
-  /// Another bridge may have renewed a certificate, which changes no stamp. So its page is read
-  /// once at this time before the end that is known here, and with each refresh in the last
-  /// seconds.
+  /// Another bridge may have renewed a certificate, which changes no stamp. So a page is read again
+  /// this long before one of its certificates seems to expire. Within [#LAST_LOOKS] of that time,
+  /// each refresh reads it.
   private static final Duration EARLY_LOOK = Duration.ofMinutes(5);
 
   private static final Duration LAST_LOOKS = Duration.ofSeconds(10);
@@ -100,14 +103,14 @@ final class StoredList {
   private final LongConsumer onRead;
   private final Map<Integer, Page> pages = new ConcurrentHashMap<>();
 
-  /// The pages that were not read since [#onAsked] had a doubt.
+  /// The pages that may have a certificate which this process does not know: see [#onAsked].
   private final Set<Integer> doubted = ConcurrentHashMap.newKeySet();
 
   private volatile Head head;
   private volatile boolean hasLaterFormat;
   private volatile boolean isVouchedFor;
 
-  /// When the last read of the head began that is known to have found the latest one.
+  /// The start of the last read that is proven to have found the latest head.
   private long latestNs;
 
   private long readNs;
@@ -193,7 +196,7 @@ final class StoredList {
     try {
       loadPage(number);
     } catch (RefusedException e) {
-      // The head again, because a token that has just expired must cut nobody off.
+      // If the token has just expired, this read throws too, and no broker is cut off.
       readHead();
       refused.onRefused(head.content(), this::isStale, known.all());
       throw new RefusedException(
@@ -251,7 +254,7 @@ final class StoredList {
     }
   }
 
-  /// Whether a read of the whole list has begun since then. Needs the turn.
+  /// Whether a read of the whole list has begun since then. Call it inside [StoreTurns#run].
   boolean wasReadSince(long thenNs) {
     return readNs - thenNs >= 0;
   }
@@ -300,7 +303,8 @@ final class StoredList {
     return use(number, entry, list, false);
   }
 
-  /// A rollback is a further version, so those before it have the revocations that it has undone.
+  /// A rollback writes old content as a new version. So the versions before it still have the
+  /// revocations that it has undone.
   private void rememberEarlierVersions(int number, long latest) throws IOException {
     for (long version = latest - 1; version > Math.max(0, latest - KEPT_VERSIONS); version--) {
       BrokerList list = parseIfWhole(number, store.read(ListPage.entryOf(number), version));
@@ -385,7 +389,9 @@ final class StoredList {
     return head.list().brokers().containsKey(broker.id());
   }
 
-  /// A copy of a record of the head has not lost its revocation, but waits for it.
+  /// Restores the revocations that a page has lost, but skips the brokers that are in the head. For
+  /// example, a broker is revoked in the head while its page still has the earlier record. That
+  /// page has lost nothing: [#moveToPages] brings it the revocation later.
   private BrokerList withRevocations(BrokerList page) {
     return page.map(broker -> isInHead(broker) ? broker : revocations.applyTo(broker));
   }
@@ -410,14 +416,15 @@ final class StoredList {
         && now.isBefore(page.readAt().plus(LATELY));
   }
 
-  /// Whether [#changePage] would write some back, as after a restore.
+  /// Whether the page has lost revocations, as after a restore. [#changePage] writes them back.
   boolean lacksRevocations(int number) {
     Page page = pages.get(number);
     return page != null && page.lacksRevocations();
   }
 
-  /// A broker without a valid certificate in its record may have one from another bridge. Its end
-  /// must become known here, or nothing would look for the renewal. A record with a login has none.
+  /// A broker asks for access. If its record has no valid certificate, another bridge may have
+  /// issued one, so its page is read again. Otherwise this bridge would not know when to look for
+  /// the renewal. A record with a login never has a certificate.
   void onAsked(InvitedBroker broker) {
     Instant end = broker.certifiedUntil();
     if (broker.denied() == null
@@ -455,7 +462,7 @@ final class StoredList {
 
   // ---- changing
 
-  /// Also writes back what the head has lost.
+  /// Also writes back the revocations that the head has lost.
   ///
   /// @return what the store has then
   Head changeHead(Change<ListHead> change) throws IOException {
@@ -482,7 +489,7 @@ final class StoredList {
         });
   }
 
-  /// Also writes back what the page has lost, and mends its stamp.
+  /// Also writes back the revocations that the page has lost, and corrects its stamp.
   ///
   /// @return what the store has then
   BrokerList changePage(int number, Change<BrokerList> change) throws IOException {
@@ -504,8 +511,9 @@ final class StoredList {
     return page.list();
   }
 
-  /// A stamp that has changed since the page was written can be that of a later change. This digest
-  /// in its place would vouch for an old copy, so the next reader has to settle the page.
+  /// Stamps a page that this process has written. If the stamp has changed meanwhile, another
+  /// writer may have a newer page, and this digest would mark an old copy as the latest. So the
+  /// stamp is spoilt instead, and the next reader corrects it.
   private static ListHead stamp(ListHead head, int number, Page page) {
     if (head.stamps().get(number).equals(page.stamp()) || head.describes(number, page.digest())) {
       return head.withStamp(number, page.digest());
@@ -513,8 +521,8 @@ final class StoredList {
     return head.isSpoilt(number) ? head : head.withSpoiltStamp(number);
   }
 
-  /// Settles the pages that do not fit their stamps. A writer has died or is not done yet, or a
-  /// node that lags has answered, so they can lack a lockout.
+  /// Reads and stamps each page that does not match its stamp, because it can lack a lockout. That
+  /// happens if a writer has died or is not done yet, or if a node that lags has answered.
   void mendStamps() throws IOException {
     for (int number = 0; number < ListPage.COUNT; number++) {
       Page page = pages.get(number);

@@ -24,9 +24,13 @@ import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.jspecify.annotations.Nullable;
 
 /// Limits the connections to services to `--max-connections`. A connection within the limit *has
-/// room*; further ones queue. While several brokers are connected, each may use at most 90 % of the
-/// limit. Within a broker, the process with the fewest connections gets room first. If none becomes
-/// free, the process with the most gives way.
+/// room*. Further ones wait in the *lane* of their broker.
+///
+/// While several brokers are connected, each may use at most 90 % of the limit. Within a broker,
+/// the process with the fewest connections gets room first. If no connection ends in time, the
+/// bridge resets one of the process that has the most. For example, one pod has leaked all
+/// connections. The caller of a second pod waits for [Timeouts#DISPLACE_MS], and then gets the room
+/// of the first pod's newest connection.
 ///
 /// **Thread:** the loop of the plan, except where a method says otherwise.
 final class ConnectionQueue {
@@ -134,7 +138,8 @@ final class ConnectionQueue {
     }
   }
 
-  /// Brokers can have left, and the last one may use all connections.
+  /// Forgets empty lanes, and looks for room again: if only one broker is left, it may use all
+  /// connections.
   void sweep(long nowMs) {
     lanes.values().removeIf(ConnectionLane::isEmpty);
     reconcile(nowMs);
@@ -215,8 +220,9 @@ final class ConnectionQueue {
         .ifPresent(victim -> displace(victim, "its broker has left no room for others"));
   }
 
-  /// Resets a connection of the broker's largest process for one of its smallest. The wait spares a
-  /// load whose connections end by themselves.
+  /// Within one broker, resets a connection of the process that has the most, so that the process
+  /// with the fewest gets room. It waits first, because under an ordinary load room soon becomes
+  /// free by itself.
   private void displaceWithinIfDue(ConnectionLane lane, long nowMs) {
     if (lane.isAsking) {
       return;
@@ -248,10 +254,11 @@ final class ConnectionQueue {
     }
   }
 
-  /// @return null also if another broker has to give way first
+  /// @return the connection to reset; null if there is none, or if another broker exceeds its share
+  ///   and has to lose one first
   private @Nullable Entry victimFor(Entry waiter) {
     Entry victim = waiter.lane.victimFor(waiter);
-    // After a renewal, the lane can take a new session of a process for another process.
+    // After a renewal, two sessions of one process can look like two processes. The key tells.
     return victim == null
             || victim.request.guest().key().equals(waiter.request.guest().key())
             || lanesThatYieldTo(waiter.lane).findAny().isPresent()
@@ -259,7 +266,8 @@ final class ConnectionQueue {
         : victim;
   }
 
-  /// The room passes on directly, because a broker that has waited longer would take free room.
+  /// Gives the victim's room straight to the waiter. If it became free first, a broker that has
+  /// waited longer would take it.
   private void replace(Entry victim, Entry waiter) {
     victim.lane.removeOpen(victim);
     victim.lane.addOpen(waiter);
@@ -298,7 +306,7 @@ final class ConnectionQueue {
     }
     for (Entry waiter : lane.waitingOf(guest.session)) {
       Guest.Request request = waiter.request;
-      // An earlier broker calls the default service by the empty name.
+      // A broker of an earlier version calls the default service by the empty name.
       boolean isMeant =
           services.names().contains(request.service())
               || services.names().contains(request.open().service());

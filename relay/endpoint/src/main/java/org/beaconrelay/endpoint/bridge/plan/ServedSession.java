@@ -20,6 +20,16 @@ import org.beaconrelay.endpoint.tunnel.shared.TunnelGroup;
 /// A session of a bridge with one broker process, and its tunnels. It decides when the session
 /// ends.
 ///
+/// | state | leads to | when |
+/// |---|---|---|
+/// | IN_USE | NEEDS_TUNNEL | it has connections, and its last active tunnel ends or retires |
+/// | NEEDS_TUNNEL | IN_USE | a tunnel joins, or no connection is left in a retiring one |
+/// | NEEDS_TUNNEL | IN_USE | the broker has not replaced a retiring tunnel in time |
+/// | IN_USE, NEEDS_TUNNEL | UNUSED | it has neither tunnels nor connections |
+/// | UNUSED | IN_USE | a tunnel joins |
+/// | UNUSED | ENDED | no tunnel has joined for [Timeouts#RESUME_MS] |
+/// | any | ENDED | the broker sends QUIT, or the plan ends the session |
+///
 /// **Thread:** its loop, except where a method says otherwise.
 final class ServedSession {
   enum State {

@@ -15,6 +15,15 @@ import org.jspecify.annotations.Nullable;
 /// One link of a [LinkPool], until it carries a tunnel. The code that dials the link reports each
 /// step here.
 ///
+/// | state | leads to | when |
+/// |---|---|---|
+/// | DIALLING | WAITING | the relay sends WAITING |
+/// | DIALLING, WAITING | PAIRED | the relay sends PAIRED |
+/// | PAIRED | SECURING | the pool has room for another handshake |
+/// | SECURING | DONE | the handshake succeeds or fails |
+/// | DIALLING, WAITING | DONE | the link fails |
+/// | any | DONE | the pool closes the link |
+///
 /// **Thread:** any, except where a method says otherwise. Its fields belong to the loop of the
 /// plan.
 public final class WaitingLink {

@@ -28,6 +28,12 @@ import org.jspecify.annotations.Nullable;
 /// [KnownBridges], the [SingleTunnels], or the reports of the [LoopSessions]. Then `reconcile`
 /// compares the desired state with the actual one.
 ///
+/// | state | leads to | when |
+/// |---|---|---|
+/// | ENROLLING | SERVING | the broker gets a certificate |
+/// | SERVING | ENROLLING | it has only an enrolment certificate again |
+/// | any | CLOSED | the broker stops |
+///
 /// **Thread:** the first loop, except where a method says otherwise.
 public final class BrokerPlan {
   private enum Phase {

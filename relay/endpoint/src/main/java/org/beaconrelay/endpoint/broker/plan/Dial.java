@@ -14,6 +14,15 @@ import org.jspecify.annotations.Nullable;
 
 /// One attempt to open a tunnel through one route. The code that dials reports each step here.
 ///
+/// | state | leads to | when |
+/// |---|---|---|
+/// | CONNECTING | ANNOUNCING | the TCP connection is established |
+/// | ANNOUNCING | WAITING | the relay sends WAITING |
+/// | ANNOUNCING, WAITING | GREETING | the relay sends PAIRED |
+/// | ANNOUNCING | its end | the relay sends the list of bridges |
+/// | GREETING | its end | the bridge accepts or refuses the broker |
+/// | any | its end | the link fails, or [Dials] cancels the dial |
+///
 /// **Thread:** any, except where a method says otherwise. Its fields belong to the loop of the
 /// plan.
 public final class Dial {

@@ -26,6 +26,13 @@ import org.jspecify.annotations.Nullable;
 /// Finds one tunnel for an enrolment or a renewal. It has its own [Dials], because relays and
 /// bridges can answer an enrolment certificate differently than the broker's other one.
 ///
+/// | state | leads to | when |
+/// |---|---|---|
+/// | DIALLING | CHOOSING | a bridge has failed, in this search or in an earlier one |
+/// | CHOOSING | LISTING | the relays are asked which bridges wait |
+/// | LISTING | DIALLING | they have answered, or take too long |
+/// | any | DONE | a tunnel is open, a denial is final, the time is up, or it is cancelled |
+///
 /// **Thread:** any. Its fields belong to its loop.
 public final class EnrolmentPlan {
   /// Gets one of the two calls, on the loop.

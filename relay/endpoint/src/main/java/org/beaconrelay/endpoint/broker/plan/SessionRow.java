@@ -27,6 +27,11 @@ import org.jspecify.annotations.Nullable;
 
 /// A session of a broker with one bridge process, and its tunnels.
 ///
+/// | state | leads to | when |
+/// |---|---|---|
+/// | OPEN | STOPPING | the bridge sends STOP |
+/// | OPEN, STOPPING | ENDED | the bridge or the broker ends the session |
+///
 /// **Thread:** the loop of the session.
 final class SessionRow {
   /// The addresses of relays can change all the time.
@@ -36,7 +41,7 @@ final class SessionRow {
     OPEN,
     /// The bridge stops, and takes no further connections.
     STOPPING,
-    /// The bridge has ended the session.
+    /// Its connections are reset, and its tunnels closed.
     ENDED
   }
 
