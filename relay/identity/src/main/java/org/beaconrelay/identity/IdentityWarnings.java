@@ -29,10 +29,10 @@ public final class IdentityWarnings {
     IdentityWarnings warnings = new IdentityWarnings();
     Thread.ofVirtual()
         .name("beacon-identity-warnings")
-        .start(Failures.retrying(() -> warnings.giveRegularly(identity, messages)));
+        .start(Failures.retrying(() -> warnings.warnRegularly(identity, messages)));
   }
 
-  private void giveRegularly(Supplier<IdentityStatus> identity, Messages messages) {
+  private void warnRegularly(Supplier<IdentityStatus> identity, Messages messages) {
     while (Waits.sleep(INTERVAL)) {
       IdentityStatus status = identity.get();
       dueForCa(status, Instant.now()).ifPresent(messages::warn);

@@ -152,7 +152,7 @@ final class EndpointProcess implements EndpointObserver {
       takeOverListener.start(adminPort);
     }
     FullCollections.start(() -> 0);
-    ExpiryWarnings.keepGiving(
+    ExpiryWarnings.warnUntilExit(
         () -> endpoint.status().expiring(),
         keeper == null
             ? "the certificate of --cert or the bridge CA of --ca expires at %s. Replace it"

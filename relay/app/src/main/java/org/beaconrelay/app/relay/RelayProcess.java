@@ -122,7 +122,7 @@ public final class RelayProcess {
     FullCollections.start(() -> HeapNeeds.usualBytesFor(relay.openLinks() + unwrittenRecords()));
     HostWarnings.of(config, Host.readSomaxconn()).forEach(terminal::warn);
     RelayIdentity identity = config.tls().identity();
-    ExpiryWarnings.keepGiving(
+    ExpiryWarnings.warnUntilExit(
         () -> identity == null ? null : identity.certificate().certificate(),
         config.tls().expiryAdvice(),
         terminal);
@@ -194,7 +194,7 @@ public final class RelayProcess {
       ClusterIdentity identity = config.cluster().identity();
       Thread.startVirtualThread(
           () ->
-              ExpiryWarnings.keepGiving(
+              ExpiryWarnings.warnUntilExit(
                   identity::certificate, ClusterIdentity.EXPIRY_ADVICE, terminal));
     }
     return relay;

@@ -40,13 +40,13 @@ public final class ExpiryWarnings {
   ///
   /// @param inUse the certificate in use that expires first; null for none
   /// @param advice what expires and what to do; `%s` stands for the time
-  public static void keepGiving(
+  public static void warnUntilExit(
       Supplier<@Nullable X509Certificate> inUse, String advice, Terminal terminal) {
     ExpiryWarnings warnings = new ExpiryWarnings(advice);
-    Failures.retrying(() -> warnings.giveRegularly(inUse, terminal)).run();
+    Failures.retrying(() -> warnings.warnRegularly(inUse, terminal)).run();
   }
 
-  private void giveRegularly(Supplier<@Nullable X509Certificate> inUse, Terminal terminal) {
+  private void warnRegularly(Supplier<@Nullable X509Certificate> inUse, Terminal terminal) {
     while (true) {
       X509Certificate certificate = inUse.get();
       String warning = certificate == null ? null : next(certificate, Instant.now());

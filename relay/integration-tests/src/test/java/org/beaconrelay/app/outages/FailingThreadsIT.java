@@ -45,7 +45,7 @@ final class FailingThreadsIT {
           "beacon-successor:TakeOverListener:mayLive",
           "beacon-watchdog:Notifier:send",
           "beacon-output:ServiceOutput:next",
-          "main:ExpiryWarnings:giveRegularly");
+          "main:ExpiryWarnings:warnRegularly");
   private static final List<String> OF_RELAY =
       List.of(
           "beacon-admin-audit:SelfAudit:run",
@@ -66,7 +66,7 @@ final class FailingThreadsIT {
           "beacon-broker-list:BrokerListWatch:refresh",
           "beacon-store-token:TokenRenewal:run",
           "beacon-store-changes:RecordChanges$Round:writeHead",
-          "beacon-identity-warnings:IdentityWarnings:giveRegularly",
+          "beacon-identity-warnings:IdentityWarnings:warnRegularly",
           "beacon-bridge:AccessChecks:onSecond",
           "beacon-bridge-brokers:InvitedBrokers:revision",
           "beacon-files:IdentityKeeper:read");
