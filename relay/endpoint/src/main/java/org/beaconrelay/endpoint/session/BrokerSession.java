@@ -50,7 +50,12 @@ public final class BrokerSession extends Session {
 
   /// Whether a connection can begin at once.
   public boolean canBegin() {
-    return hasNumbers() && tunnels.stream().anyMatch(SessionTunnel::isCertified);
+    for (SessionTunnel tunnel : tunnels) {
+      if (tunnel.isCertified()) {
+        return hasNumbers();
+      }
+    }
+    return false;
   }
 
   // ---- tunnels

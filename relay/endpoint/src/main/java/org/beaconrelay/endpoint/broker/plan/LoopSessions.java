@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.io.EOFException;
 import java.io.IOException;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -481,7 +481,12 @@ final class LoopSessions implements Dial.Host {
   }
 
   private boolean hasConnections() {
-    return sessions.values().stream().anyMatch(row -> row.session.size() > 0);
+    for (SessionRow row : sessions.values()) {
+      if (row.session.size() > 0) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// For each bridge, an active loop keeps shared tunnels on two routes, those of newer sessions
@@ -505,13 +510,19 @@ final class LoopSessions implements Dial.Host {
   }
 
   private LoopReport report() {
-    Collection<SessionRow> all = sessions.values();
+    boolean takesCallers = false;
+    boolean bridgeStops = false;
+    List<BridgeReport> reports = new ArrayList<>();
+    for (SessionRow row : sessions.values()) {
+      takesCallers |= row.canBegin();
+      bridgeStops |= row.state == SessionRow.State.STOPPING && !row.tunnels.isEmpty();
+      reports.add(row.report());
+    }
     return new LoopReport(
-        all.stream().anyMatch(SessionRow::canBegin),
-        all.stream()
-            .anyMatch(row -> row.state == SessionRow.State.STOPPING && !row.tunnels.isEmpty()),
-        BridgeReport.sum(all.stream().map(SessionRow::report)),
-        all.size(),
+        takesCallers,
+        bridgeStops,
+        BridgeReport.sum(reports.stream()),
+        sessions.size(),
         busyPercent);
   }
 }

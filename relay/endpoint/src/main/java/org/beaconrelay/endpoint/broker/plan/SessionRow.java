@@ -1,6 +1,8 @@
 package org.beaconrelay.endpoint.broker.plan;
 
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|---|
 /// | OPEN | STOPPING | the bridge sends STOP |
 /// | OPEN, STOPPING | ENDED | the bridge or the broker ends the session |
+///
+/// What runs every second uses loops. Java interprets such code for minutes, and streams then add 3
+/// % to the CPU time of a broker with single requests.
 ///
 /// **Thread:** the loop of the session.
 final class SessionRow {
@@ -143,10 +148,7 @@ final class SessionRow {
         tag,
         state != State.OPEN,
         needsTunnel() || (takesCallers() && session.wantsDedicatedTunnel()),
-        sharedTunnels().stream()
-            .filter(_ -> takesCallers())
-            .map(SharedTunnel::route)
-            .collect(Collectors.toUnmodifiableSet()),
+        takesCallers() ? sharedRoutes() : Set.of(),
         routesNotNearer(),
         tunnels.all().size(),
         session.size(),
@@ -166,7 +168,17 @@ final class SessionRow {
   }
 
   List<SharedBrokerTunnel> sharedTunnels() {
-    return tunnels.all().stream().filter(SharedBrokerTunnel::isShared).toList();
+    List<SharedBrokerTunnel> shared = new ArrayList<>(tunnels.all());
+    shared.removeIf(tunnel -> !tunnel.isShared());
+    return shared;
+  }
+
+  private Set<Route> sharedRoutes() {
+    Set<Route> routes = new HashSet<>();
+    for (SharedBrokerTunnel tunnel : sharedTunnels()) {
+      routes.add(tunnel.route());
+    }
+    return Set.copyOf(routes);
   }
 
   /// Call it before tunnels are retired.
@@ -179,10 +191,11 @@ final class SessionRow {
   }
 
   private long nearestMs() {
-    return sharedTunnels().stream()
-        .mapToLong(SharedBrokerTunnel::shortestRoundTripMs)
-        .min()
-        .orElse(Distance.UNKNOWN);
+    long nearestMs = Distance.UNKNOWN;
+    for (SharedBrokerTunnel tunnel : sharedTunnels()) {
+      nearestMs = Math.min(nearestMs, tunnel.shortestRoundTripMs());
+    }
+    return nearestMs;
   }
 
   /// See [BridgeReport#routesNotNearer].
@@ -203,16 +216,20 @@ final class SessionRow {
   /// @param most how many routes may have a tunnel
   List<SharedBrokerTunnel> surplus(Set<Route> kept, int most) {
     long nearestMs = nearestMs();
-    List<SharedBrokerTunnel> shared =
-        sharedTunnels().stream()
-            .sorted(
-                Comparator.comparing(
-                    tunnel -> Nearest.isFurther(tunnel.shortestRoundTripMs(), nearestMs)))
-            .toList();
-    List<SharedBrokerTunnel> surplus =
-        shared.stream().filter(tunnel -> kept.size() >= most || !kept.add(tunnel.route())).toList();
+    List<SharedBrokerTunnel> shared = sharedTunnels();
+    shared.sort(
+        Comparator.comparing(tunnel -> Nearest.isFurther(tunnel.shortestRoundTripMs(), nearestMs)));
+    List<SharedBrokerTunnel> surplus = new ArrayList<>();
+    for (SharedBrokerTunnel tunnel : shared) {
+      if (kept.size() >= most || !kept.add(tunnel.route())) {
+        surplus.add(tunnel);
+      }
+    }
     boolean needsOne = session.size() > 0 && surplus.size() == shared.size();
-    return surplus.stream().skip(needsOne ? 1 : 0).toList();
+    if (needsOne && !surplus.isEmpty()) {
+      surplus.removeFirst();
+    }
+    return surplus;
   }
 
   // ---- without a tunnel

@@ -29,7 +29,12 @@ public final class TunnelGroup<T extends SharedTunnel> {
 
   /// Whether any tunnel is open and not retiring.
   public boolean hasActive() {
-    return tunnels.stream().anyMatch(SharedTunnel::isActive);
+    for (T tunnel : tunnels) {
+      if (tunnel.isActive()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   void add(T tunnel) {
@@ -57,6 +62,10 @@ public final class TunnelGroup<T extends SharedTunnel> {
   }
 
   private long doubtMs() {
-    return tunnels.stream().mapToLong(tunnel -> tunnel.path.askedMs()).min().orElse(Alarm.NEVER);
+    long earliestMs = Alarm.NEVER;
+    for (T tunnel : tunnels) {
+      earliestMs = Math.min(earliestMs, tunnel.askedMs());
+    }
+    return earliestMs;
   }
 }
