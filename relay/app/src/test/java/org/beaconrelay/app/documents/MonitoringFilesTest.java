@@ -123,7 +123,6 @@ final class MonitoringFilesTest {
             "beacon_config_applied",
             "beacon_event_loops",
             "beacon_heap_limit_bytes",
-            "beacon_pipes_limit",
             "beacon_replicas_absent",
             "beacon_replicas_enabled",
             "beacon_restart_pending",
