@@ -4,8 +4,8 @@ beacon:
   # Set it to false to install nothing, if this chart is a part of another one.
   enabled: true
 
-  # Number of relays. They act as one: it does not matter which of them a bridge or a broker reaches.
-  # Beside an autoscaler, write null.
+  # Number of relays, at most 10. They act as one: it does not matter which of them a bridge or a
+  # broker reaches. Beside an autoscaler, write null.
   replicas: 3
 
   # Name of an existing secret with tls.crt, tls.key and ca.crt, with which replicas trust each other.
@@ -78,8 +78,19 @@ image:
   tag: ""
   # Takes precedence over the tag, such as sha256:0123….
   digest: ""
+  # Always, IfNotPresent or Never. Default: that of Kubernetes.
+  pullPolicy: ""
   # Names of secrets for the registry.
   pullSecrets: []
+
+# Choose these two before you install. Names are cut to 50 characters.
+# Replaces the name of the chart in the names of objects, and in the label app.kubernetes.io/name.
+nameOverride: ""
+# Replaces the whole name of objects, apart from suffixes such as -tls.
+fullnameOverride: ""
+
+# Labels of all objects and pods. They cannot replace those of the chart.
+commonLabels: {}
 
 # Annotations and labels of the pods, for example for a service mesh.
 podAnnotations: {}
@@ -87,6 +98,31 @@ podLabels: {}
 
 # Further environment variables, as in a container: a list of `name` with `value` or `valueFrom`.
 extraEnv: []
+
+# Further volumes, as in a pod, and their mounts, as in a container.
+extraVolumes: []
+extraVolumeMounts: []
+
+# The security contexts of pod and container. Your fields are merged into the defaults below. null
+# removes a field, and `enabled: false` removes all.
+# podSecurityContext:
+#   runAsNonRoot: true
+#   fsGroup: 65532    # lets Beacon read its key; not on OpenShift, which sets its own
+#   seccompProfile: {type: RuntimeDefault}
+# securityContext:
+#   allowPrivilegeEscalation: false
+#   readOnlyRootFilesystem: true
+#   capabilities: {drop: [ALL]}
+
+podDisruptionBudget:
+  enabled: true
+  # Set one of these two, as a number or a percentage. By default, one pod may be unavailable.
+  # minAvailable: 50%
+  # maxUnavailable: 1
+  # Or IfHealthyBudget.
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  # Default: the name of the Deployment.
+  nameOverride: ""
 
 # By default, pods use the service account `default`. Beacon itself needs no permission.
 serviceAccount:
@@ -107,5 +143,8 @@ priorityClassName: ""
 nodeSelector: {}
 affinity: {}
 tolerations: []
+# Replaces the default, which spreads the pods over zones and nodes where it can. A constraint without
+# labelSelector selects the pods of this release.
+topologySpreadConstraints: []
 # Settings of the pod's network, as beacon plan prints them: { net.ipv4.tcp_wmem: "4096 16384 33554432" }
 sysctls: {}

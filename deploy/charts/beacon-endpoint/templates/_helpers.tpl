@@ -1,6 +1,24 @@
+{{- define "endpoint.application" -}}
+{{ .Values.nameOverride | default .Chart.Name | trunc 50 | trimSuffix "-" }}
+{{- end }}
+
+{{- /* The start of each object's name. It leaves room for a suffix. */ -}}
 {{- define "endpoint.name" -}}
-{{- $name := ternary .Release.Name (printf "%s-%s" .Release.Name .Chart.Name) (contains "beacon" .Release.Name) -}}
-{{- $name | trunc 50 | trimSuffix "-" -}}
+{{- $isTelling := contains (.Values.nameOverride | default "beacon") .Release.Name -}}
+{{- $name := ternary .Release.Name (printf "%s-%s" .Release.Name (include "endpoint.application" .)) $isTelling -}}
+{{- .Values.fullnameOverride | default $name | trunc 50 | trimSuffix "-" -}}
+{{- end }}
+
+{{- /* Empty unless this upgrade renames the objects of the release. */ -}}
+{{- define "endpoint.formerName" -}}
+{{- if and .Release.IsUpgrade (not (lookup "apps/v1" "Deployment" .Release.Namespace (include "endpoint.name" .))) -}}
+{{- range (lookup "apps/v1" "Deployment" .Release.Namespace "").items -}}
+{{- $labels := .metadata.labels | default dict -}}
+{{- if and (eq (get $labels "app.kubernetes.io/instance") $.Release.Name) (regexMatch (printf `^%s-[0-9]+\.` $.Chart.Name) (get $labels "helm.sh/chart")) -}}
+{{ .metadata.name }}
+{{- end -}}
+{{- end -}}
+{{- end -}}
 {{- end }}
 
 {{- define "endpoint.role" -}}
@@ -13,16 +31,25 @@
 {{- end }}
 
 {{- define "endpoint.selector" -}}
-app.kubernetes.io/name: {{ .Chart.Name }}
+app.kubernetes.io/name: {{ include "endpoint.application" . | quote }}
 app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end }}
 
-{{- define "endpoint.labels" -}}
+{{- define "endpoint.ownLabels" -}}
 {{ include "endpoint.selector" . }}
 app.kubernetes.io/component: {{ include "endpoint.role" . }}
 app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
+{{- end }}
+
+{{- /* In a merge, the first value of a label holds. So no value can break a selector. */ -}}
+{{- define "endpoint.labels" -}}
+{{ merge (include "endpoint.ownLabels" . | fromYaml) (.Values.commonLabels | default dict) | toYaml }}
+{{- end }}
+
+{{- define "endpoint.podLabels" -}}
+{{ merge (include "endpoint.ownLabels" . | fromYaml) (.Values.podLabels | default dict) (.Values.commonLabels | default dict) | toYaml }}
 {{- end }}
 
 {{- /* What the endpoint proves its identity with: certificate, join, invitation, or a store or volume that keeps its identity. */ -}}

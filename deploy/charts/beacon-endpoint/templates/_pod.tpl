@@ -13,20 +13,7 @@ priorityClassName: {{ . }}
 {{- end }}
 enableServiceLinks: false
 securityContext:
-  runAsNonRoot: true
-  {{- if not (.Capabilities.APIVersions.Has "security.openshift.io/v1") }}
-  # Lets the endpoint read its key. OpenShift chooses a group by itself.
-  fsGroup: 65532
-  {{- end }}
-  seccompProfile:
-    type: RuntimeDefault
-  {{- with .Values.sysctls }}
-  sysctls:
-    {{- range $name, $value := . }}
-    - name: {{ $name | quote }}
-      value: {{ $value | quote }}
-    {{- end }}
-  {{- end }}
+  {{- include "endpoint.podSecurityContext" . | nindent 2 }}
 {{- with .Values.image.pullSecrets }}
 imagePullSecrets:
   {{- range . }}
@@ -94,6 +81,9 @@ volumes:
     configMap:
       name: {{ include "endpoint.name" . }}-relay
   {{- end }}
+  {{- with .Values.extraVolumes }}
+  {{- toYaml . | nindent 2 }}
+  {{- end }}
 {{- with .Values.nodeSelector }}
 nodeSelector:
   {{- toYaml . | nindent 2 }}
@@ -110,6 +100,9 @@ tolerations:
 {{- $store := .Values.bridge.identity.store | default dict }}
 {{- with .Values.image }}
 image: {{ .repository }}{{ if .digest }}@{{ .digest }}{{ else }}:{{ .tag | default $.Chart.AppVersion }}{{ end }}
+{{- with .pullPolicy }}
+imagePullPolicy: {{ . }}
+{{- end }}
 {{- end }}
 env:
   {{- include "endpoint.options" . | trim | nindent 2 }}
@@ -126,11 +119,7 @@ env:
 resources:
   {{- toYaml .Values.resources | nindent 2 }}
 securityContext:
-  allowPrivilegeEscalation: false
-  readOnlyRootFilesystem: true
-  capabilities:
-    drop:
-      - ALL
+  {{- include "endpoint.securityContext" . | nindent 2 }}
 volumeMounts:
   {{- if eq $identity "certificate" }}
   - name: tls
@@ -167,5 +156,8 @@ volumeMounts:
   - name: relay
     mountPath: /etc/beacon/relay
     readOnly: true
+  {{- end }}
+  {{- with .Values.extraVolumeMounts }}
+  {{- toYaml . | nindent 2 }}
   {{- end }}
 {{- end }}

@@ -112,3 +112,8 @@
 {{- fail (printf "options.%s does not work here: set %s instead" $option $value) }}
 {{- end }}
 {{- end }}
+{{- range list "fsGroup" "fsGroupChangePolicy" "supplementalGroups" "sysctls" }}
+{{- if hasKey ($.Values.securityContext | default dict) . }}
+{{- fail (printf "securityContext is that of the container: move %s to podSecurityContext" .) }}
+{{- end }}
+{{- end }}

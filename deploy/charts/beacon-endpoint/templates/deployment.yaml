@@ -20,7 +20,7 @@ spec:
   template:
     metadata:
       labels:
-        {{- merge (include "endpoint.labels" . | fromYaml) (.Values.podLabels | default dict) | toYaml | nindent 8 }}
+        {{- include "endpoint.podLabels" . | nindent 8 }}
       {{- with .Values.podAnnotations }}
       annotations:
         {{- toYaml . | nindent 8 }}
@@ -29,16 +29,7 @@ spec:
       {{- include "endpoint.pod" . | trim | nindent 6 }}
       terminationGracePeriodSeconds: {{ add .Values.drainSeconds 15 }}
       topologySpreadConstraints:
-        {{- range list "topology.kubernetes.io/zone" "kubernetes.io/hostname" }}
-        - topologyKey: {{ . }}
-          maxSkew: 1
-          whenUnsatisfiable: ScheduleAnyway
-          labelSelector:
-            matchLabels:
-              {{- include "endpoint.selector" $ | nindent 14 }}
-          matchLabelKeys:
-            - pod-template-hash
-        {{- end }}
+        {{- include "endpoint.topologySpreadConstraints" . | nindent 8 }}
       {{- with include "endpoint.affinity" . | fromYaml }}
       affinity:
         {{- toYaml . | nindent 8 }}

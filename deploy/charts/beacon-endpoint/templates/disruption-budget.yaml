@@ -1,13 +1,22 @@
+{{- $budget := .Values.podDisruptionBudget | default dict }}
+{{- if ne (toString $budget.enabled) "false" }}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ include "endpoint.name" . }}
+  name: {{ $budget.nameOverride | default (include "endpoint.name" .) }}
   labels:
     {{- include "endpoint.labels" . | nindent 4 }}
 spec:
-  maxUnavailable: 1
-  # Otherwise pods that are not ready would keep their node from being drained.
-  unhealthyPodEvictionPolicy: AlwaysAllow
+  {{- if kindIs "invalid" $budget.minAvailable }}
+  maxUnavailable: {{ ternary 1 $budget.maxUnavailable (kindIs "invalid" $budget.maxUnavailable) }}
+  {{- else if kindIs "invalid" $budget.maxUnavailable }}
+  minAvailable: {{ $budget.minAvailable }}
+  {{- else }}
+  {{- fail "podDisruptionBudget has minAvailable and maxUnavailable: remove one of them" }}
+  {{- end }}
+  # With IfHealthyBudget, pods that are not ready can keep their node from being drained.
+  unhealthyPodEvictionPolicy: {{ $budget.unhealthyPodEvictionPolicy | default "AlwaysAllow" }}
   selector:
     matchLabels:
       {{- include "endpoint.selector" . | nindent 6 }}
+{{- end }}

@@ -1,4 +1,7 @@
 {{- if and (include "endpoint.hasVolume" .) (not .Values.bridge.identity.existingClaim) }}
+{{- with include "endpoint.formerName" . }}
+{{- fail (printf "a new name would give the bridge an empty volume, and cut off every broker. Restore nameOverride and fullnameOverride, or set bridge.identity.existingClaim=%s-identity" .) }}
+{{- end }}
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

@@ -13,6 +13,13 @@ spec:
   podMetricsEndpoints:
     - port: admin
       path: /metrics
+      {{- if .Values.nameOverride }}
+      # The alert rules still need this name.
+      relabelings:
+        - action: replace
+          targetLabel: job
+          replacement: beacon-endpoint
+      {{- end }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule

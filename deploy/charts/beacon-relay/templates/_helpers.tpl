@@ -1,18 +1,45 @@
+{{- define "relay.application" -}}
+{{ .Values.nameOverride | default .Chart.Name | trunc 50 | trimSuffix "-" }}
+{{- end }}
+
+{{- /* The start of each object's name. It leaves room for a suffix. */ -}}
 {{- define "relay.name" -}}
-{{- $name := ternary .Release.Name (printf "%s-%s" .Release.Name .Chart.Name) (contains "beacon" .Release.Name) -}}
-{{- $name | trunc 50 | trimSuffix "-" -}}
+{{- $isTelling := contains (.Values.nameOverride | default "beacon") .Release.Name -}}
+{{- $name := ternary .Release.Name (printf "%s-%s" .Release.Name (include "relay.application" .)) $isTelling -}}
+{{- .Values.fullnameOverride | default $name | trunc 50 | trimSuffix "-" -}}
+{{- end }}
+
+{{- /* Empty unless this upgrade renames the objects of the release. */ -}}
+{{- define "relay.formerName" -}}
+{{- if and .Release.IsUpgrade (not (lookup "apps/v1" "Deployment" .Release.Namespace (include "relay.name" .))) -}}
+{{- range (lookup "apps/v1" "Deployment" .Release.Namespace "").items -}}
+{{- $labels := .metadata.labels | default dict -}}
+{{- if and (eq (get $labels "app.kubernetes.io/instance") $.Release.Name) (regexMatch (printf `^%s-[0-9]+\.` $.Chart.Name) (get $labels "helm.sh/chart")) -}}
+{{ .metadata.name }}
+{{- end -}}
+{{- end -}}
+{{- end -}}
 {{- end }}
 
 {{- define "relay.selector" -}}
-app.kubernetes.io/name: {{ .Chart.Name }}
+app.kubernetes.io/name: {{ include "relay.application" . | quote }}
 app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end }}
 
-{{- define "relay.labels" -}}
+{{- define "relay.ownLabels" -}}
 {{ include "relay.selector" . }}
 app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
+{{- end }}
+
+{{- /* In a merge, the first value of a label holds. So no value can break a selector. */ -}}
+{{- define "relay.labels" -}}
+{{ merge (include "relay.ownLabels" . | fromYaml) (.Values.commonLabels | default dict) | toYaml }}
+{{- end }}
+
+{{- define "relay.podLabels" -}}
+{{ merge (include "relay.ownLabels" . | fromYaml) (.Values.podLabels | default dict) (.Values.commonLabels | default dict) | toYaml }}
 {{- end }}
 
 {{- /* The secret with the certificate. Empty if the option tls replaces it. */ -}}

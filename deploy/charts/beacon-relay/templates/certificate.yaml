@@ -42,8 +42,13 @@ data:
   {{- if $kept }}
   {{- toYaml $kept.data | nindent 2 }}
   {{- else }}
+  {{- with include "relay.formerName" . }}
+  {{- if lookup "v1" "Secret" $.Release.Namespace (printf "%s-self-signed" .) }}
+  {{- fail (printf "a new name would replace the key that endpoints pin. Restore nameOverride and fullnameOverride, or copy the secret %s-self-signed and set beacon.ingress.tls.secret" .) }}
+  {{- end }}
+  {{- end }}
   {{- $name := $host | default (include "relay.name" .) }}
-  {{- $made := genSelfSignedCert $name (list) (list $name) 3650 }}
+  {{- $made := genSelfSignedCertWithKey $name (list) (list $name) 3650 (genPrivateKey "ecdsa") }}
   tls.crt: {{ $made.Cert | b64enc }}
   tls.key: {{ $made.Key | b64enc }}
   {{- end }}

@@ -1,5 +1,8 @@
 {{- /* Mistakes that the schema cannot describe in a sentence. */ -}}
 {{- with .Values.beacon }}
+{{- if and .enabled (gt (int .replicas) 10) }}
+{{- fail (printf "beacon.replicas is %d, but a group has at most 10: install the chart once for each group" (int .replicas)) }}
+{{- end }}
 {{- if regexMatch "[:/]" .ingress.host }}
 {{- fail (printf "beacon.ingress.host is %s: write the name alone, such as relay.example.com" .ingress.host) }}
 {{- end }}
@@ -23,4 +26,9 @@
 {{- end }}
 {{- if and .Values.beacon.enabled .Values.service.loadBalancerSourceRanges (ne .Values.service.type "LoadBalancer") }}
 {{- fail "service.loadBalancerSourceRanges needs the type LoadBalancer: set beacon.options.allow-from instead" }}
+{{- end }}
+{{- range list "fsGroup" "fsGroupChangePolicy" "supplementalGroups" "sysctls" }}
+{{- if hasKey ($.Values.securityContext | default dict) . }}
+{{- fail (printf "securityContext is that of the container: move %s to podSecurityContext" .) }}
+{{- end }}
 {{- end }}

@@ -25,7 +25,7 @@ spec:
   template:
     metadata:
       labels:
-        {{- merge (include "relay.labels" . | fromYaml) (.Values.podLabels | default dict) | toYaml | nindent 8 }}
+        {{- include "relay.podLabels" . | nindent 8 }}
       {{- with .Values.podAnnotations }}
       annotations:
         {{- toYaml . | nindent 8 }}
@@ -41,20 +41,7 @@ spec:
       enableServiceLinks: false
       terminationGracePeriodSeconds: {{ add .Values.beacon.drainSeconds 15 }}
       securityContext:
-        runAsNonRoot: true
-        {{- if not (.Capabilities.APIVersions.Has "security.openshift.io/v1") }}
-        # Lets the relay read its key. OpenShift chooses a group by itself.
-        fsGroup: 65532
-        {{- end }}
-        seccompProfile:
-          type: RuntimeDefault
-        {{- with .Values.sysctls }}
-        sysctls:
-          {{- range $name, $value := . }}
-          - name: {{ $name | quote }}
-            value: {{ $value | quote }}
-          {{- end }}
-        {{- end }}
+        {{- include "relay.podSecurityContext" . | nindent 8 }}
       {{- with .Values.image.pullSecrets }}
       imagePullSecrets:
         {{- range . }}
@@ -62,20 +49,14 @@ spec:
         {{- end }}
       {{- end }}
       topologySpreadConstraints:
-        {{- range list "topology.kubernetes.io/zone" "kubernetes.io/hostname" }}
-        - topologyKey: {{ . }}
-          maxSkew: 1
-          whenUnsatisfiable: ScheduleAnyway
-          labelSelector:
-            matchLabels:
-              {{- include "relay.selector" $ | nindent 14 }}
-          matchLabelKeys:
-            - pod-template-hash
-        {{- end }}
+        {{- include "relay.topologySpreadConstraints" . | nindent 8 }}
       containers:
         - name: relay
           {{- with .Values.image }}
           image: {{ .repository }}{{ if .digest }}@{{ .digest }}{{ else }}:{{ .tag | default $.Chart.AppVersion }}{{ end }}
+          {{- with .pullPolicy }}
+          imagePullPolicy: {{ . }}
+          {{- end }}
           {{- end }}
           args:
             - relay
@@ -122,11 +103,7 @@ spec:
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
           securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop:
-                - ALL
+            {{- include "relay.securityContext" . | nindent 12 }}
           volumeMounts:
             {{- if include "relay.secret" . }}
             - name: tls
@@ -140,6 +117,9 @@ spec:
             - name: hashes
               mountPath: /etc/beacon/hashes
               readOnly: true
+            {{- end }}
+            {{- with .Values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
             {{- end }}
       volumes:
         {{- with include "relay.secret" . }}
@@ -156,6 +136,9 @@ spec:
         - name: hashes
           configMap:
             name: {{ include "relay.name" . }}-hashes
+        {{- end }}
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
         {{- end }}
       {{- with .Values.nodeSelector }}
       nodeSelector:

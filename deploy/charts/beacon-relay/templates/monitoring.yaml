@@ -14,6 +14,13 @@ spec:
   podMetricsEndpoints:
     - port: admin
       path: /metrics
+      {{- if .Values.nameOverride }}
+      # The alert rules still need this name.
+      relabelings:
+        - action: replace
+          targetLabel: job
+          replacement: beacon-relay
+      {{- end }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule

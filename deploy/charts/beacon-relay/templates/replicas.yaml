@@ -73,7 +73,7 @@ data:
   {{- toYaml $kept.data | nindent 2 }}
   {{- else }}
   {{- $name := printf "%s-replicas" (include "relay.name" .) }}
-  {{- $made := genSelfSignedCert $name (list) (list $name) 3650 }}
+  {{- $made := genSelfSignedCertWithKey $name (list) (list $name) 3650 (genPrivateKey "ecdsa") }}
   ca.crt: {{ $made.Cert | b64enc }}
   tls.crt: {{ $made.Cert | b64enc }}
   tls.key: {{ $made.Key | b64enc }}

@@ -68,9 +68,10 @@ final class ChartRules {
     assertThat(Manifests.at(spec, "securityContext", "seccompProfile"))
         .hasToString("{\"type\":\"RuntimeDefault\"}");
     assertThat(Manifests.at(container, "securityContext"))
-        .hasToString(
-            "{\"allowPrivilegeEscalation\":false,\"readOnlyRootFilesystem\":true,"
-                + "\"capabilities\":{\"drop\":[\"ALL\"]}}");
+        .isEqualTo(
+            Yaml.read(
+                "{allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities:"
+                    + " {drop: [ALL]}}"));
 
     Map<String, Integer> ports = manifests.ports();
     String admin = manifests.environment().getOrDefault("BEACON_ADMIN", "");

@@ -44,7 +44,9 @@ interface CustomResource {
   record PodMonitorSpec(
       String jobLabel, V1LabelSelector selector, List<MetricsEndpoint> podMetricsEndpoints) {}
 
-  record MetricsEndpoint(String port, String path) {}
+  record MetricsEndpoint(String port, String path, List<Relabeling> relabelings) {}
+
+  record Relabeling(String action, String targetLabel, String replacement) {}
 
   /// `monitoring.coreos.com/v1`
   record PrometheusRule(String apiVersion, String kind, V1ObjectMeta metadata, RuleSpec spec)

@@ -14,6 +14,8 @@ import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPublicKey;
+import java.util.Base64;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -53,6 +55,7 @@ final class RelayChartIT {
         "{replicas: 3} | additional properties 'replicas' not allowed",
         "{beacon: {replicas: three}} | at '/beacon/replicas': got string, want integer",
         "{service: {type: Loadbalancer}} | at '/service/type': value must be one of 'LoadBalancer'",
+        "{beacon: {replicas: 11}} | beacon.replicas is 11, but a group has at most 10",
         "{service: {port: 0}} | at '/service/port': minimum: got 0, want 1",
         "{beacon: {ingress: {tls: {issuer: a}}}} | beacon.ingress.host is missing",
         "{beacon: {ingress: {host: 'a:443'}}} | beacon.ingress.host is a:443: write the name alone",
@@ -158,7 +161,7 @@ final class RelayChartIT {
   @Test
   void aSingleRelayCanBeScaled() throws IOException {
     Manifests three = Chart.RELAY.render(Yaml.read("{beacon: {replicas: 3}}"));
-    for (String replicas : List.of("1", "null")) {
+    for (String replicas : List.of("1", "10", "null")) {
       Manifests one = Chart.RELAY.render(Yaml.read("{beacon: {replicas: %s}}".formatted(replicas)));
       assertThat(one.pod()).isEqualTo(three.pod());
       assertThat(one.the("NetworkPolicy")).isEqualTo(three.the("NetworkPolicy"));
@@ -218,5 +221,18 @@ final class RelayChartIT {
         JsonParser.parseString("{'sysctls': {'net.ipv4.tcp_wmem': '1 2 3'}}").getAsJsonObject();
     assertThat(Chart.RELAY.render(values).pod().toString())
         .contains("\"sysctls\":[{\"name\":\"net.ipv4.tcp_wmem\",\"value\":\"1 2 3\"}]");
+  }
+
+  @Test
+  void newKeysAreOfTheCurveThatPlansAssume() throws Exception {
+    List<JsonObject> secrets = Chart.RELAY.render(new JsonObject()).of("Secret");
+    assertThat(secrets).hasSize(2);
+    for (JsonObject secret : secrets) {
+      byte[] pem =
+          Base64.getDecoder().decode(Manifests.at(secret, "data").get("tls.crt").getAsString());
+      ECPublicKey key =
+          (ECPublicKey) read(Files.write(folder.resolve("tls.crt"), pem)).getPublicKey();
+      assertThat(key.getParams().toString()).startsWith("secp256r1");
+    }
   }
 }
