@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -20,5 +21,13 @@ final class ChartVersionTest {
     assertThat(Files.readString(Release.PROJECT.resolve("pom.xml")))
         .contains("<version>" + version + "</version>");
     assertThat(chart.get("appVersion").getAsString()).isEqualTo(version);
+  }
+
+  @Test
+  void theExampleForComposeHasTheSameImage() throws IOException {
+    JsonObject chart = Yaml.read(Files.readString(Chart.RELAY.folder().resolve("Chart.yaml")));
+    assertThat(Release.PROJECT.resolve("deploy/compose.yaml"))
+        .content()
+        .contains("image: localhost/beacon:" + chart.get("appVersion").getAsString());
   }
 }

@@ -9,6 +9,7 @@ import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -118,5 +119,38 @@ final class SystemIT {
   @Tag("containers")
   void theGuideWorksInKubernetes() throws Exception {
     check("cluster/run", Release.make().image(), "join");
+  }
+
+  /// `helm upgrade` from the last release fails no request, and keeps the relay's key.
+  @Test
+  @Timeout(2 * Release.TIMEOUT_S + 600) // the script bounds itself
+  @Needs(
+      value = {"containerd", "podman", "kubelet", "helm", "git", "mvn"},
+      root = true)
+  @Tag("system")
+  @Tag("containers")
+  void chartsUpgradeFromTheLastRelease(@TempDir Path released) throws Exception {
+    String script =
+        """
+        git clone --quiet . "$0"
+        git -C "$0" checkout --quiet "$(tail -n 1 .ci/releases | cut -d' ' -f1)"
+        "$0/deploy/build" "$(uname -m)"
+        RELEASED=$0 relay/integration-tests/src/test/cluster/run "$1"
+        """;
+    String image = Release.make().image().toString();
+    Run run = Run.of(Release.PROJECT, "sh", "-ec", script, released.toString(), image);
+    assertThat(run.exitCode()).as(run.output()).isZero();
+  }
+
+  /// Also its health checks, and the message about a volume of another user.
+  @Test
+  @Timeout(Release.TIMEOUT_S + 600) // the script bounds itself
+  @Needs(
+      value = {"podman", "runc", "iptables", "docker-compose"},
+      root = true)
+  @Tag("system")
+  @Tag("containers")
+  void theExampleForComposeWorks() throws Exception {
+    check("compose/run", Release.make().image());
   }
 }

@@ -1,0 +1,57 @@
+# Relay, bridge and broker on one host: see docs/install.md. In production, each runs on its own host. Publish the port
+# of the relay there, and put its public name into BEACON_RELAY.
+name: beacon
+
+x-beacon: &beacon
+  image: localhost/beacon:0.6.0
+  restart: unless-stopped
+  read_only: true
+  cap_drop: [ALL]
+  security_opt: [no-new-privileges]
+  mem_limit: 512m
+  stop_grace_period: 40s # more than --drain-timeout
+  healthcheck:
+    test: [CMD, beacon, check]
+
+# Options are variables, so that `beacon check` and `beacon invite` find them too.
+x-options: &options
+  BEACON_IDENTITY: /var/lib/beacon/identity
+  BEACON_ADMIN: 127.0.0.1:9443
+
+services:
+  relay:
+    <<: *beacon
+    command: [relay]
+    environment:
+      <<: *options
+      BEACON_LISTEN: 0.0.0.0:8443
+    volumes: [relay:/var/lib/beacon]
+    healthcheck:
+      test: [CMD, beacon, status] # a relay has no path to check
+
+  bridge:
+    <<: *beacon
+    command: [bridge]
+    environment:
+      <<: *options
+      BEACON_RELAY: relay:8443
+      BEACON_RELAY_PIN: ${RELAY_PIN:-}
+      BEACON_SERVICE: ${SERVICE:-}
+    volumes: [bridge:/var/lib/beacon] # has the bridge CA: back it up
+    depends_on: [relay]
+
+  broker:
+    <<: *beacon
+    command: [broker]
+    environment:
+      <<: *options
+      BEACON_INVITE: ${INVITATION:-}
+      BEACON_LISTEN: 0.0.0.0:8200
+    volumes: [broker:/var/lib/beacon]
+    ports: ["127.0.0.1:8200:8200"] # anyone who can reach this port can reach the service
+    depends_on: [relay]
+
+volumes:
+  relay:
+  bridge:
+  broker:
