@@ -117,3 +117,10 @@
 {{- fail (printf "securityContext is that of the container: move %s to podSecurityContext" .) }}
 {{- end }}
 {{- end }}
+{{- /* Helm would change Service and NetworkPolicy before it fails on the Deployment. They would then select no pod. */}}
+{{- if .Release.IsUpgrade }}
+{{- $installed := lookup "apps/v1" "Deployment" .Release.Namespace (include "endpoint.name" .) | dig "spec" "selector" "matchLabels" "app.kubernetes.io/name" "" }}
+{{- if and $installed (ne $installed (include "endpoint.application" .)) }}
+{{- fail (printf "the Deployment selects its pods by the name %s, and Kubernetes cannot change that: restore nameOverride" $installed) }}
+{{- end }}
+{{- end }}

@@ -32,3 +32,10 @@
 {{- fail (printf "securityContext is that of the container: move %s to podSecurityContext" .) }}
 {{- end }}
 {{- end }}
+{{- /* Helm would change Service and NetworkPolicy before it fails on the Deployment. They would then select no pod. */}}
+{{- if and .Values.beacon.enabled .Release.IsUpgrade }}
+{{- $installed := lookup "apps/v1" "Deployment" .Release.Namespace (include "relay.name" .) | dig "spec" "selector" "matchLabels" "app.kubernetes.io/name" "" }}
+{{- if and $installed (ne $installed (include "relay.application" .)) }}
+{{- fail (printf "the Deployment selects its pods by the name %s, and Kubernetes cannot change that: restore nameOverride" $installed) }}
+{{- end }}
+{{- end }}

@@ -75,7 +75,7 @@ final class StoredList {
   private static final long HEAD_INTERVAL_NS = 1_000_000_000;
 
   /// Another bridge may have renewed a certificate, which changes no stamp. So a page is read again
-  /// this long before one of its certificates seems to expire. Within [#LAST_LOOKS] of that time,
+  /// this long before one of its certificates seems to expire. Within [#LAST_LOOKS] of the expiry,
   /// each refresh reads it.
   private static final Duration EARLY_LOOK = Duration.ofMinutes(5);
 

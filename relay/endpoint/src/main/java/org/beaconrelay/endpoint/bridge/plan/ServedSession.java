@@ -23,7 +23,7 @@ import org.beaconrelay.endpoint.tunnel.shared.TunnelGroup;
 /// | state | leads to | when |
 /// |---|---|---|
 /// | IN_USE | NEEDS_TUNNEL | it has connections, and its last active tunnel ends or retires |
-/// | NEEDS_TUNNEL | IN_USE | a tunnel joins, or no connection is left in a retiring one |
+/// | NEEDS_TUNNEL | IN_USE | a tunnel joins, or it has a tunnel but no connection left |
 /// | NEEDS_TUNNEL | IN_USE | the broker has not replaced a retiring tunnel in time |
 /// | IN_USE, NEEDS_TUNNEL | UNUSED | it has neither tunnels nor connections |
 /// | UNUSED | IN_USE | a tunnel joins |

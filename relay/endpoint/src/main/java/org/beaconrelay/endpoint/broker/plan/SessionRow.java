@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 /// | OPEN | STOPPING | the bridge sends STOP |
 /// | OPEN, STOPPING | ENDED | the bridge or the broker ends the session |
 ///
-/// What runs every second uses loops. Java interprets such code for minutes, and streams then add 3
-/// % to the CPU time of a broker with single requests.
+/// Code that runs every second uses loops, because Java interprets it for minutes. Streams would
+/// add 3 % to the CPU time of a broker with single requests.
 ///
 /// **Thread:** the loop of the session.
 final class SessionRow {
