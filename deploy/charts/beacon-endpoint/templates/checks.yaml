@@ -121,6 +121,6 @@
 {{- if .Release.IsUpgrade }}
 {{- $installed := lookup "apps/v1" "Deployment" .Release.Namespace (include "endpoint.name" .) | dig "spec" "selector" "matchLabels" "app.kubernetes.io/name" "" }}
 {{- if and $installed (ne $installed (include "endpoint.application" .)) }}
-{{- fail (printf "the Deployment selects its pods by the name %s, and Kubernetes cannot change that: restore nameOverride" $installed) }}
+{{- fail (printf "the Deployment selects its pods by the name %s, and Kubernetes cannot change that: undo the change of nameOverride" $installed) }}
 {{- end }}
 {{- end }}

@@ -1,6 +1,6 @@
 {{- if and (include "endpoint.hasVolume" .) (not .Values.bridge.identity.existingClaim) }}
 {{- with include "endpoint.formerName" . }}
-{{- fail (printf "a new name would give the bridge an empty volume, and cut off every broker. Restore nameOverride and fullnameOverride, or set bridge.identity.existingClaim=%s-identity" .) }}
+{{- fail (printf "a new name would give the bridge an empty volume, and cut off every broker. Undo the change of nameOverride or fullnameOverride, or set bridge.identity.existingClaim=%s-identity" .) }}
 {{- end }}
 apiVersion: v1
 kind: PersistentVolumeClaim

@@ -44,7 +44,7 @@ data:
   {{- else }}
   {{- with include "relay.formerName" . }}
   {{- if lookup "v1" "Secret" $.Release.Namespace (printf "%s-self-signed" .) }}
-  {{- fail (printf "a new name would replace the key that endpoints pin. Restore nameOverride and fullnameOverride, or copy the secret %s-self-signed and set beacon.ingress.tls.secret" .) }}
+  {{- fail (printf "a new name would replace the key that endpoints pin. Undo the change of nameOverride or fullnameOverride, or copy the secret %s-self-signed and set beacon.ingress.tls.secret" .) }}
   {{- end }}
   {{- end }}
   {{- $name := $host | default (include "relay.name" .) }}

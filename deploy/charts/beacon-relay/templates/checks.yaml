@@ -36,6 +36,6 @@
 {{- if and .Values.beacon.enabled .Release.IsUpgrade }}
 {{- $installed := lookup "apps/v1" "Deployment" .Release.Namespace (include "relay.name" .) | dig "spec" "selector" "matchLabels" "app.kubernetes.io/name" "" }}
 {{- if and $installed (ne $installed (include "relay.application" .)) }}
-{{- fail (printf "the Deployment selects its pods by the name %s, and Kubernetes cannot change that: restore nameOverride" $installed) }}
+{{- fail (printf "the Deployment selects its pods by the name %s, and Kubernetes cannot change that: undo the change of nameOverride" $installed) }}
 {{- end }}
 {{- end }}
