@@ -98,7 +98,7 @@ final class UnsentLimit {
         && !account.isPoolAbove(POOL_DIVISOR)
         && account.freeBytes() >= COUNTED_BYTES) {
       state = State.LONG;
-      account.hold(COUNTED_BYTES);
+      account.holdUnsent(COUNTED_BYTES);
       kernel.setLimit(LONG_BYTES);
       socket.schedule(FAST, this::onTime);
     } else if (kernel.unsentBytes() >= SHORT_BYTES) {
@@ -147,7 +147,7 @@ final class UnsentLimit {
   void release() {
     if (state != State.SHORT) {
       state = State.SHORT;
-      account.hold(-COUNTED_BYTES);
+      account.holdUnsent(-COUNTED_BYTES);
     }
   }
 }

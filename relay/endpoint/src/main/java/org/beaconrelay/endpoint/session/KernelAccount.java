@@ -20,6 +20,12 @@ public final class KernelAccount {
     process.kernelBytes.addAndGet(changeBytes);
   }
 
+  /// The same for a long send queue.
+  public void holdUnsent(long changeBytes) {
+    hold(changeBytes);
+    process.unsentBytes.addAndGet(changeBytes);
+  }
+
   /// By how much they may still grow.
   public long freeBytes() {
     return Math.min(process.freeBytes(process.kernelBytes.get()), peerBytes() - bytes.get());

@@ -24,6 +24,9 @@ public final class MemoryBudget {
   /// By how much the kernel's receive buffers and send queues exceed their first size.
   final AtomicLong kernelBytes = new AtomicLong();
 
+  /// The part of that in send queues.
+  final AtomicLong unsentBytes = new AtomicLong();
+
   final CreditWaits creditWaits = new CreditWaits();
   final LongAdder drops = new LongAdder();
   final AtomicInteger connections = new AtomicInteger();

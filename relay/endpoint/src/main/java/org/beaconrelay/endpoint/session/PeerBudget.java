@@ -116,6 +116,8 @@ public final class PeerBudget {
   ///
   /// @param isMuch whether it has fallen far behind. Such readers leave a reserve to the others.
   boolean hasSpareMemory(boolean isMuch) {
-    return !(isMuch ? isHalfUsed() : isTight()) && process.unusedBytes() > 0;
+    long spareBytes = isMuch ? process.limitBytes / 2 : process.limitBytes / 3 * 2;
+    // Long send queues hold the data of such readers too.
+    return !isAbove(spareBytes - process.unsentBytes.get()) && process.unusedBytes() > 0;
   }
 }

@@ -34,4 +34,16 @@ final class PeerBudgetTest {
     assertThat(peer.isExhausted()).isTrue();
     assertThat(peer.allowsConnection()).isFalse();
   }
+
+  @Test
+  void longSendQueuesUseTheSpareMemoryOfFastReaders() {
+    MemoryBudget process = new MemoryBudget(128 << 20);
+    PeerBudget peer = new PeerBudget(process, 1);
+    peer.countConnections(1);
+    peer.hold(63 << 20);
+    process.kernelAccount().holdUnsent(2 << 20);
+    assertThat(peer.hasSpareMemory(true)).isFalse();
+    process.kernelAccount().holdUnsent(-(2 << 20));
+    assertThat(peer.hasSpareMemory(true)).isTrue();
+  }
 }
