@@ -158,7 +158,7 @@ extraVolumes: []
 extraVolumeMounts: []
 
 # The security contexts of pod and container. Your fields are merged into the defaults below. null
-# removes a field, and `enabled: false` removes all.
+# removes a field, but not in the values.yaml of a parent chart. `enabled: false` removes all.
 # podSecurityContext:
 #   runAsNonRoot: true
 #   fsGroup: 65532    # lets Beacon read its key; not on OpenShift, which sets its own

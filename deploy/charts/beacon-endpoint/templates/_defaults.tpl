@@ -27,7 +27,14 @@
 
 {{- define "endpoint.securityContext" -}}
 {{- $default := dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL")) -}}
-{{- include "endpoint.context" (list $default .Values.securityContext) -}}
+{{- $context := include "endpoint.context" (list $default .Values.securityContext) | fromYaml -}}
+{{- /* A list replaces the default, so dropping one capability would bring back all the others. */ -}}
+{{- with $context.capabilities -}}
+{{- if .drop -}}
+{{- $_ := set . "drop" (prepend .drop "ALL" | uniq) -}}
+{{- end -}}
+{{- end -}}
+{{- toYaml $context -}}
 {{- end }}
 
 {{- define "endpoint.topologySpreadConstraints" -}}

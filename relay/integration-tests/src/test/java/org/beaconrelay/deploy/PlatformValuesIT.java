@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.beaconrelay.deploy.Manifests.at;
 
+import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.IOException;
@@ -120,6 +121,22 @@ final class PlatformValuesIT {
                 {allowPrivilegeEscalation: false, readOnlyRootFilesystem: false,
                  capabilities: {drop: [ALL], add: [KILL]}}\
                 """));
+  }
+
+  @Test
+  void droppingOneCapabilityStillDropsAll() throws IOException {
+    Manifests manifests = render("securityContext: {capabilities: {drop: [NET_RAW]}}");
+    assertThat(at(manifests.container(), "securityContext", "capabilities"))
+        .isEqualTo(Yaml.read("drop: [ALL, NET_RAW]"));
+  }
+
+  @Test
+  void emptySecurityContextsKeepTheDefaults() throws IOException {
+    JsonObject values = ofRole.deepCopy();
+    values.add("podSecurityContext", JsonNull.INSTANCE);
+    values.add("securityContext", JsonNull.INSTANCE);
+    assertThat(at(chart.render(values).pod(), "spec"))
+        .isEqualTo(at(chart.render(ofRole).pod(), "spec"));
   }
 
   @Test
