@@ -1,5 +1,5 @@
 # Relay, bridge and broker on one host: see docs/install.md. In production, each runs on its own host. Publish the port
-# of the relay there, and put its public name into BEACON_RELAY.
+# of the relay there, put its public name into BEACON_RELAY, and remove depends_on.
 name: beacon
 
 x-beacon: &beacon
@@ -12,6 +12,7 @@ x-beacon: &beacon
   stop_grace_period: 40s # more than --drain-timeout
   healthcheck:
     test: [CMD, beacon, check]
+    start_period: 1m
 
 # Options are variables, so that `beacon check` and `beacon invite` find them too.
 x-options: &options
@@ -28,6 +29,7 @@ services:
     volumes: [relay:/var/lib/beacon]
     healthcheck:
       test: [CMD, beacon, status] # a relay has no path to check
+      start_period: 1m
 
   bridge:
     <<: *beacon
