@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.LongAdder;
 public final class MemoryBudget {
   final long limitBytes;
 
-  /// The size of each of the three pools: for sending, for receiving, and for the kernel's receive
+  /// The size of each of the three pools: for sending, for receiving, and for the kernel's
   /// buffers. Together they are larger than the budget: see [#freeBytes].
   final long poolBytes;
 
@@ -65,7 +65,7 @@ public final class MemoryBudget {
     return bufferBytes.get();
   }
 
-  /// The same, and what is set aside for the kernel's receive buffers.
+  /// The same, and what is set aside for the kernel's receive buffers and send queues.
   public long heldBytes() {
     return bufferBytes.get() + kernelBytes.get();
   }
