@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.LongAdder;
 public final class MemoryBudget {
   final long limitBytes;
 
-  /// The size of each of the three pools: for sending, for receiving, and for the kernel's
-  /// buffers. Together they are larger than the budget: see [#freeBytes].
+  /// The size of each of the three pools: for sending, for receiving, and for the kernel's buffers.
+  /// Together they are larger than the budget: see [#freeBytes].
   final long poolBytes;
 
   final Pool sending = new Pool();
