@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
+import org.beaconrelay.watch.LateTasks;
 
 /// The threads that move the bytes of an endpoint.
 ///
@@ -65,6 +66,7 @@ public final class IoLoops {
     Waits.uninterruptibly(running.onEach(IoLoop::execute), STOP_TIMEOUT);
     // Sockets that were between two loops are closed when they arrive.
     Waits.uninterruptibly(running.onEach(IoLoop::execute), STOP_TIMEOUT);
+    LateTasks.dropSilently();
     Waits.uninterruptibly(running.onEach(IoLoop::shutDown), STOP_TIMEOUT);
   }
 }

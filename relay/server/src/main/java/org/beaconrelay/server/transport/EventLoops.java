@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.beaconrelay.watch.LateTasks;
 
 /// The event loops of a relay. Each has its own thread, named `beacon-shard-0` and so on.
 public final class EventLoops implements AutoCloseable {
@@ -39,6 +40,7 @@ public final class EventLoops implements AutoCloseable {
   /// Stops the loops after they have run the actions submitted so far.
   @Override
   public void close() {
+    LateTasks.dropSilently();
     group.shutdownGracefully(0, 10, TimeUnit.SECONDS).syncUninterruptibly();
   }
 }
