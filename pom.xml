@@ -67,6 +67,9 @@
     <!-- The tests of a module may take this long; 0 = no limit. -->
     <unit.timeoutS>1200</unit.timeoutS>
     <it.timeoutS>2400</it.timeoutS>
+    <!-- One test may take this long, unless it has a timeout of its own. -->
+    <unit.testTimeout>2 m</unit.testTimeout>
+    <it.testTimeout>5 m</it.testTimeout>
     <!-- Most of these JVMs end before the optimizing compiler pays off. -->
     <unit.compiler>-XX:TieredStopAtLevel=1</unit.compiler>
     <it.compiler>-XX:TieredStopAtLevel=1</it.compiler>
@@ -374,7 +377,7 @@
               <jdk.httpclient.allowRestrictedHeaders>host</jdk.httpclient.allowRestrictedHeaders>
               <!-- Each answer of a stand-in would otherwise wait 40 ms for an ACK. -->
               <sun.net.httpserver.nodelay>true</sun.net.httpserver.nodelay>
-              <junit.jupiter.execution.timeout.default>2 m</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.execution.timeout.default>${unit.testTimeout}</junit.jupiter.execution.timeout.default>
             </systemPropertyVariables>
           </configuration>
         </plugin>
@@ -400,7 +403,7 @@
               <beacon.compiler>${it.compiler}</beacon.compiler>
               <jdk.httpclient.allowRestrictedHeaders>host</jdk.httpclient.allowRestrictedHeaders>
               <sun.net.httpserver.nodelay>true</sun.net.httpserver.nodelay>
-              <junit.jupiter.execution.timeout.default>5 m</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.execution.timeout.default>${it.testTimeout}</junit.jupiter.execution.timeout.default>
             </systemPropertyVariables>
           </configuration>
           <executions>
@@ -650,6 +653,9 @@
         <!-- A module takes longer than that limit. Each test has its own. -->
         <it.timeoutS>0</it.timeoutS>
         <unit.timeoutS>0</unit.timeoutS>
+        <!-- Some tests of this tier compute for minutes on a busy host. -->
+        <unit.testTimeout>20 m</unit.testTimeout>
+        <it.testTimeout>20 m</it.testTimeout>
         <unit.compiler/>
         <test.casesPercent>100</test.casesPercent>
       </properties>
@@ -688,6 +694,7 @@
         <test.isBrief>false</test.isBrief>
         <skipITs>true</skipITs>
         <unit.timeoutS>0</unit.timeoutS>
+        <unit.testTimeout>20 m</unit.testTimeout>
         <unit.compiler/>
         <test.casesPercent>100</test.casesPercent>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
@@ -705,6 +712,7 @@
         <cyclonedx.skip>false</cyclonedx.skip>
         <test.isBrief>false</test.isBrief>
         <skipITs>false</skipITs>
+        <it.testTimeout>20 m</it.testTimeout>
         <it.compiler/>
         <test.casesPercent>100</test.casesPercent>
         <test>none</test>
