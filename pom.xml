@@ -70,6 +70,8 @@
     <!-- One test may take this long, unless it has a timeout of its own. -->
     <unit.testTimeout>2 m</unit.testTimeout>
     <it.testTimeout>5 m</it.testTimeout>
+    <!-- For the third tier, and for a named test, which may be of that tier: some compute for minutes. -->
+    <test.longTimeout>20 m</test.longTimeout>
     <!-- Most of these JVMs end before the optimizing compiler pays off. -->
     <unit.compiler>-XX:TieredStopAtLevel=1</unit.compiler>
     <it.compiler>-XX:TieredStopAtLevel=1</it.compiler>
@@ -653,9 +655,8 @@
         <!-- A module takes longer than that limit. Each test has its own. -->
         <it.timeoutS>0</it.timeoutS>
         <unit.timeoutS>0</unit.timeoutS>
-        <!-- Some tests of this tier compute for minutes on a busy host. -->
-        <unit.testTimeout>20 m</unit.testTimeout>
-        <it.testTimeout>20 m</it.testTimeout>
+        <unit.testTimeout>${test.longTimeout}</unit.testTimeout>
+        <it.testTimeout>${test.longTimeout}</it.testTimeout>
         <unit.compiler/>
         <test.casesPercent>100</test.casesPercent>
       </properties>
@@ -694,7 +695,7 @@
         <test.isBrief>false</test.isBrief>
         <skipITs>true</skipITs>
         <unit.timeoutS>0</unit.timeoutS>
-        <unit.testTimeout>20 m</unit.testTimeout>
+        <unit.testTimeout>${test.longTimeout}</unit.testTimeout>
         <unit.compiler/>
         <test.casesPercent>100</test.casesPercent>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
@@ -712,7 +713,7 @@
         <cyclonedx.skip>false</cyclonedx.skip>
         <test.isBrief>false</test.isBrief>
         <skipITs>false</skipITs>
-        <it.testTimeout>20 m</it.testTimeout>
+        <it.testTimeout>${test.longTimeout}</it.testTimeout>
         <it.compiler/>
         <test.casesPercent>100</test.casesPercent>
         <test>none</test>

@@ -11,13 +11,13 @@ import java.util.logging.Logger;
 public final class LateTasks {
   private static final String WARNING = "An event executor terminated with non-empty task queue";
 
-  /// The JDK forgets a logger, with its filter, that nobody refers to.
+  /// The JDK holds loggers weakly. This field keeps the logger alive, and so its filter.
   private static final Logger NETTY = Logger.getLogger(SingleThreadEventExecutor.class.getName());
 
   private LateTasks() {}
 
   /// Call it before loops stop.
-  public static void dropSilently() {
+  public static void hideWarning() {
     NETTY.setFilter(line -> !String.valueOf(line.getMessage()).startsWith(WARNING));
   }
 }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.concurrent.TimeoutException;
-import org.beaconrelay.app.fixtures.CapturedLog;
 import org.beaconrelay.server.Census;
 import org.beaconrelay.server.ShardStatus;
+import org.beaconrelay.testing.CapturedLog;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;

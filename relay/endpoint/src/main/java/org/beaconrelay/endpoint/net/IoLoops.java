@@ -66,7 +66,7 @@ public final class IoLoops {
     Waits.uninterruptibly(running.onEach(IoLoop::execute), STOP_TIMEOUT);
     // Sockets that were between two loops are closed when they arrive.
     Waits.uninterruptibly(running.onEach(IoLoop::execute), STOP_TIMEOUT);
-    LateTasks.dropSilently();
+    LateTasks.hideWarning();
     Waits.uninterruptibly(running.onEach(IoLoop::shutDown), STOP_TIMEOUT);
   }
 }

@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.beaconrelay.app.fixtures.CapturedLog;
+import org.beaconrelay.testing.CapturedLog;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.Seeded;
 import org.junit.jupiter.api.AfterEach;

@@ -40,7 +40,7 @@ public final class EventLoops implements AutoCloseable {
   /// Stops the loops after they have run the actions submitted so far.
   @Override
   public void close() {
-    LateTasks.dropSilently();
+    LateTasks.hideWarning();
     group.shutdownGracefully(0, 10, TimeUnit.SECONDS).syncUninterruptibly();
   }
 }
