@@ -8,6 +8,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.Socket;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.file.Files;
@@ -33,6 +34,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class DashboardIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  /// Neither NaN nor infinity.
+  private static final String NUMBER = "\\d[^,]*";
 
   @TempDir private Path folder;
   private final String prometheus = newAddress();
@@ -122,30 +126,39 @@ final class DashboardIT {
     Process server = startPrometheus(atRelay, atBridge, atBroker);
     try (Processes processes = new Processes(folder);
         LoopbackServer service = LoopbackServer.start(LoopbackServer.READING);
-        RelayJar relay = RelayJar.readyWithTls(folder, "--admin", atRelay)) {
+        RelayJar relay = RelayJar.readyWithTls(folder, "--admin", atRelay);
+        Socket caller = new Socket()) {
+      // A rate counts only the pairings after the first scrape.
+      awaitPanel("Relays ready", "1");
       BeaconProcess bridge =
           processes
               .command("bridge")
               .with(files.options("bridge"))
               .through(relay)
               .startReady("--admin=" + atBridge, "--service=" + service.address());
-      processes
-          .command("broker")
-          .with(files.options("broker"))
-          .through(relay)
-          .startReady("--admin=" + atBroker, "--listen=127.0.0.1:0");
+      BeaconProcess broker =
+          processes
+              .command("broker")
+              .with(files.options("broker"))
+              .through(relay)
+              .startReady("--admin=" + atBroker, "--listen=127.0.0.1:0");
+      caller.connect(broker.readyLine().address());
+      caller.getOutputStream().write(1);
 
       assertThat(queries(".*")).hasSizeGreaterThan(50);
       for (String query : queries(".*")) {
-        await(
-            query.replaceFirst(" > 0$", ""), ".+"); // it hides the failures that have not happened
+        // One relay has no pairings across replicas, and so no quantile of their time.
+        String value = query.contains("beacon_hop_seconds") ? "NaN" : NUMBER;
+        // This filter hides the failures that have not happened.
+        await(query.replaceFirst(" > 0$", ""), "%1$s(, %1$s)*".formatted(value));
       }
-      for (String role : List.of("Brokers", "Bridges", "Relays")) {
+      for (String role : List.of("Brokers", "Bridges")) {
         awaitPanel(role + " ready", "1");
       }
       awaitPanel("Processes down", "0");
-      awaitPanel("CPU of each bridge", "[^,]+");
-      awaitPanel("Use of each limit", "([^,]+,){9}[^,]+");
+      awaitPanel("Connections", "1, 1");
+      awaitPanel("CPU of each bridge", NUMBER);
+      awaitPanel("Use of each limit", "(%1$s, ){9}%1$s".formatted(NUMBER));
 
       bridge.kill();
       awaitPanel("Processes down", "1");
