@@ -166,7 +166,7 @@ extraVolumeMounts: []
 # securityContext:
 #   allowPrivilegeEscalation: false
 #   readOnlyRootFilesystem: true
-#   capabilities: {drop: [ALL]}
+#   capabilities: {drop: [ALL]}    # a list of your own keeps ALL
 
 podDisruptionBudget:
   enabled: true

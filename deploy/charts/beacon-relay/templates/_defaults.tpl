@@ -30,7 +30,7 @@
 {{- $context := include "relay.context" (list $default .Values.securityContext) | fromYaml -}}
 {{- /* A list replaces the default, so dropping one capability would bring back all the others. */ -}}
 {{- with $context.capabilities -}}
-{{- if .drop -}}
+{{- if kindIs "slice" .drop -}}
 {{- $_ := set . "drop" (prepend .drop "ALL" | uniq) -}}
 {{- end -}}
 {{- end -}}

@@ -131,6 +131,13 @@ final class PlatformValuesIT {
   }
 
   @Test
+  void droppingNoCapabilityStillDropsAll() throws IOException {
+    Manifests manifests = render("securityContext: {capabilities: {drop: []}}");
+    assertThat(at(manifests.container(), "securityContext", "capabilities"))
+        .isEqualTo(Yaml.read("drop: [ALL]"));
+  }
+
+  @Test
   void emptySecurityContextsKeepTheDefaults() throws IOException {
     JsonObject values = ofRole.deepCopy();
     values.add("podSecurityContext", JsonNull.INSTANCE);
@@ -198,6 +205,7 @@ final class PlatformValuesIT {
       value = {
         "podDisruptionBudget: {minAvailable: 1, maxUnavailable: 1} | remove one of them",
         "securityContext: {fsGroup: 1} | move fsGroup to podSecurityContext",
+        "securityContext: {capabilities: {drop: ALL}} | got string, want null or array",
         "fullnameOverride: My_Name | at '/fullnameOverride'",
         "image: {pullPolicy: always} | value must be one of",
         "extraVolumeMounts: [{name: log}] | mountPath"
