@@ -298,8 +298,9 @@ final class FleetTest {
     long bytes = thread.getCurrentThreadAllocatedBytes();
     FleetTest fleet = new FleetTest();
     fleet.world.settings.revokes = true;
-    fleet.relay.processor.handshakeUs = 250;
-    fleet.addBridge(350);
+    // A longer queue would add the work that each broker does while it waits.
+    fleet.relay.processor.handshakeUs = 250_000 / LARGE_FLEET;
+    fleet.addBridge(350_000 / LARGE_FLEET);
     fleet.addBrokers(brokers);
     fleet.world.time.run(LARGE_START_MS);
     List<Exchange> open = fleet.hold(LARGE_START_MS - 5_000);
