@@ -4,7 +4,7 @@ import io.netty.util.concurrent.SingleThreadEventExecutor;
 import java.util.logging.Logger;
 
 /// Tasks that another thread submits while a loop ends. Netty refuses most of them. One that has
-/// just passed its check stays in the queue, and Netty warns of it. Nobody waits for such a task,
+/// just passed its check stays in the queue, and Netty warns of it. No stop waits for such a task,
 /// so the warning would only make a clean stop look like a failure.
 ///
 /// **Thread:** any.
