@@ -12,6 +12,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.beaconrelay.server.metrics.Counter;
 import org.beaconrelay.server.transport.TlsServer;
+import org.beaconrelay.testing.CapturedLog;
 import org.beaconrelay.testing.Seeded;
 import org.beaconrelay.testing.TestProver;
 import org.junit.jupiter.api.BeforeAll;
@@ -88,7 +89,7 @@ final class HostileTlsIT {
     for (int i = 0; requireProof && i < CONCURRENT_LINKS; i++) {
       provers.add(TestProver.create());
     }
-    try (EscapedExceptions exceptions = new EscapedExceptions();
+    try (CapturedLog netty = new CapturedLog("io.netty");
         TestRelay relay = start(eventLoops, requireProof);
         ExecutorService threads = Executors.newCachedThreadPool();
         AutoCloseable _ = threads::shutdownNow) {
@@ -99,7 +100,7 @@ final class HostileTlsIT {
       }
       assertThat(honest.stop()).as("messages of honest pairs").allMatch(count -> count > 0);
       assertThat(relay.relay().count(Counter.BUGS)).as("bugs").isZero();
-      assertThat(exceptions.escaped()).as("exceptions on event loops").isEmpty();
+      assertThat(netty.exceptions()).as("exceptions on event loops").isEmpty();
     }
   }
 

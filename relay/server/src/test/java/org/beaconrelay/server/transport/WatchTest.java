@@ -14,9 +14,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.beaconrelay.server.EscapedExceptions;
 import org.beaconrelay.server.linux.Loopback;
 import org.beaconrelay.server.linux.Syscalls;
+import org.beaconrelay.testing.CapturedLog;
 import org.beaconrelay.watch.EpollTable;
 import org.beaconrelay.watch.Readiness;
 import org.beaconrelay.watch.ReadyListener;
@@ -285,7 +285,7 @@ final class WatchTest {
             throw new IllegalStateException("a second defect, on purpose");
           }
         };
-    try (EscapedExceptions exceptions = new EscapedExceptions()) {
+    try (CapturedLog netty = new CapturedLog("io.netty")) {
       Watch watch =
           CompletableFuture.supplyAsync(
                   () -> {
@@ -302,7 +302,7 @@ final class WatchTest {
       on(loop, watch::release);
       releaseAll(loop, List.of(other));
 
-      assertThat(exceptions.escaped())
+      assertThat(netty.exceptions())
           .extracting(Throwable::getMessage)
           .containsOnly("a second defect, on purpose");
     }
