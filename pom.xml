@@ -70,7 +70,7 @@
     <!-- One test may take this long, unless it has a timeout of its own. -->
     <unit.testTimeout>2 m</unit.testTimeout>
     <it.testTimeout>5 m</it.testTimeout>
-    <!-- For the third tier, and for a named test, which may be of that tier: some compute for minutes. -->
+    <!-- Some tests of the third tier compute for minutes. A test that you run by name gets this timeout too. -->
     <test.longTimeout>20 m</test.longTimeout>
     <!-- Most of these JVMs end before the optimizing compiler pays off. -->
     <unit.compiler>-XX:TieredStopAtLevel=1</unit.compiler>

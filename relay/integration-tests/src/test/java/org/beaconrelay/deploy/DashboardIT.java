@@ -149,7 +149,7 @@ final class DashboardIT {
       for (String query : queries(".*")) {
         // One relay has no pairings across replicas, and so no quantile of their time.
         String value = query.contains("beacon_hop_seconds") ? "NaN" : NUMBER;
-        // This filter hides the failures that have not happened.
+        // Nothing has failed, so a query that ends in "> 0" has no result. Remove that filter.
         await(query.replaceFirst(" > 0$", ""), "%1$s(, %1$s)*".formatted(value));
       }
       for (String role : List.of("Brokers", "Bridges")) {

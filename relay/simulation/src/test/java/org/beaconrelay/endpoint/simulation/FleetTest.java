@@ -298,7 +298,7 @@ final class FleetTest {
     long bytes = thread.getCurrentThreadAllocatedBytes();
     FleetTest fleet = new FleetTest();
     fleet.world.settings.revokes = true;
-    // A longer queue would add the work that each broker does while it waits.
+    // The larger fleet waits equally long for its handshakes, whatever `beacon.brokers` says.
     fleet.relay.processor.handshakeUs = 250_000 / LARGE_FLEET;
     fleet.addBridge(350_000 / LARGE_FLEET);
     fleet.addBrokers(brokers);
