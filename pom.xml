@@ -713,6 +713,7 @@
         <cyclonedx.skip>false</cyclonedx.skip>
         <test.isBrief>false</test.isBrief>
         <skipITs>false</skipITs>
+        <it.timeoutS>0</it.timeoutS>
         <it.testTimeout>${test.longTimeout}</it.testTimeout>
         <it.compiler/>
         <test.casesPercent>100</test.casesPercent>

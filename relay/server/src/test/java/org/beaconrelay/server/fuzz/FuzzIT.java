@@ -12,8 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
 
 /// Fuzzes each target for a few seconds: parsers in the second tier, proofs and state machines in
-/// the third. `-Dbeacon.fuzz.seconds=450 -Dit.timeoutS=0` runs for an hour. See
-/// docs/decisions/0020.
+/// the third. `-Dbeacon.fuzz.seconds=450` runs for an hour. See docs/decisions/0020.
 @Timeout(value = 1, unit = TimeUnit.DAYS) // a run bounds itself
 @Tag("slow")
 final class FuzzIT {
