@@ -295,7 +295,8 @@
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.9.0</version>
         </plugin>
-        <!-- The list of libraries for the packages, completed by deploy/sbom. -->
+        <!-- The list of libraries for the packages, completed by deploy/sbom.
+          The plugin warns of two keywords in its own schema, so .mvn/jvm.config turns that warning off. -->
         <plugin>
           <groupId>org.cyclonedx</groupId>
           <artifactId>cyclonedx-maven-plugin</artifactId>
