@@ -14,6 +14,7 @@ import json
 import os
 import pathlib
 import re
+import shutil
 import signal
 import socket
 import subprocess
@@ -213,6 +214,8 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=Paragraphs)
     parser.add_argument("commits", nargs="*", metavar="COMMIT", help="default: those of .ci/releases")
     commits = parser.parse_args().commits or releases
+    if missing := [program for program in ("git", "openssl", "vault") if not shutil.which(program)]:
+        parser.error(f"cannot find {', '.join(missing)} on the PATH")
     # Builds this checkout: the releases need its libraries.
     subprocess.run([LAUNCHER, "plan", "--help"], check=True, stdout=subprocess.DEVNULL)
     # These processes end before the optimizing compiler pays off.

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -36,5 +37,15 @@ final class WithEarlierReleasesIT {
     Run run = Run.of(Release.PROJECT, "perf/compatibility", commit);
     assertThat(run.exitCode()).as(run.output()).isZero();
     assertThat(run.output()).contains("| relay, bridge, broker, load generator");
+  }
+
+  @Test
+  void namesMissingProgramsBeforeItBuilds() throws Exception {
+    String python =
+        Run.of(Release.PROJECT, "python3", "-c", "import sys; print(sys.executable)").output();
+    Run run =
+        Run.of(Release.PROJECT, "env", "PATH=/nonexistent", python.strip(), "perf/compatibility");
+    assertThat(run.exitCode()).as(run.output()).isEqualTo(2);
+    assertThat(run.output()).contains("cannot find git, openssl, vault");
   }
 }
