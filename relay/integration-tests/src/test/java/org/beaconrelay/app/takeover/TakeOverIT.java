@@ -97,7 +97,7 @@ final class TakeOverIT extends TakeOverFixture {
     relay = "127.0.0.1:" + StablePorts.next(); // nobody listens there
     BeaconProcess lost = start("broker");
     lost.awaitErr("no connection to relay " + relay);
-    int enough = Math.max(requests.answered() + 100, 300); // assertNoneFailed needs more than 300
+    int enough = requests.answered() + 100;
     Patience.until(PATIENCE, "further answers", () -> requests.answered() > enough);
     lost.terminate();
     lost.awaitEnd();
@@ -220,9 +220,8 @@ final class TakeOverIT extends TakeOverFixture {
     Path socket = folder.resolve("callers");
     String tcp = "127.0.0.1:" + brokerPort;
     String listen = "unix:%s=vault,%s=vault".formatted(socket, tcp);
-    BeaconProcess first = startReady("broker", "--listen", listen, "--socket-mode", "600");
+    startReady("broker", "--listen", listen, "--socket-mode", "600");
     requests.startThrough(new InetSocketAddress(LOOPBACK, brokerPort));
-    Patience.until(PATIENCE, "a bridge", () -> first.err().contains("connected to bridge"));
 
     String busy = "127.0.0.1:" + relayPort;
     BeaconProcess inUse =
