@@ -32,6 +32,8 @@ final class RandomWorld {
   /// The time for messages between threads.
   private static final long SLACK_MS = 100;
 
+  private static final int SLOWEST_BYTES_PER_S = 250_000;
+
   private static final Predicate<SimProcess> BRIDGES = SimBridge.class::isInstance;
   private static final Predicate<SimProcess> BROKERS = SimBroker.class::isInstance;
   private static final Predicate<SimProcess> ALL = BRIDGES.or(BROKERS);
@@ -104,10 +106,18 @@ final class RandomWorld {
       // nearer relay comes later, for each bridge and relay.
       time.run(3 * spreadMs(settings.unseenBrokers));
       int sessions = settings.unseenBrokers + (isCrowded ? 2 * brokers : 0);
-      world.checkQuiet(world.relays.size() > 1 ? 20 * spreadMs(sessions) : 0);
+      long lateMs = Math.max(20 * spreadMs(sessions), lastMoveMs() - time.nowMs());
+      world.checkQuiet(world.relays.size() > 1 ? lateMs : 0);
     }
     world.brokers.stream().filter(SimBroker::listens).forEach(this::checkServes);
     world.brokers.stream().filter(SimBroker::listens).limit(1).forEach(this::checkEnrols);
+  }
+
+  /// A broker that looks for a nearer relay pauses ever longer while that is down. So it can move
+  /// there a minute after an outage, and then retires its former tunnel.
+  private long lastMoveMs() {
+    long backMs = usableMs.values().stream().max(Long::compare).orElse(0L);
+    return backMs + Timeouts.BRIDGE_BACKOFF_MS + RECONNECT_MS + Timeouts.SURPLUS_MS;
   }
 
   /// Invariant 8.
@@ -150,7 +160,7 @@ final class RandomWorld {
     settings.processors = time.pick(1, 2, 2, 4, 96);
     settings.lateUs = time.pick(0, 200, 20_000);
     settings.delayUs = time.pick(25, 500, 10_000, 40_000);
-    settings.bytesPerS = time.pick(250_000, 12_500_000, 125_000_000);
+    settings.bytesPerS = time.pick(SLOWEST_BYTES_PER_S, 12_500_000, 125_000_000);
     settings.socketBytes = time.pick(1 << 14, 1 << 16, 1 << 20);
     settings.linkBytes = time.pick(1 << 15, 4 << 20);
     settings.tunesBuffers = !time.oneIn(3);
@@ -233,10 +243,14 @@ final class RandomWorld {
 
   private boolean canMissItsPeer(SimProcess process) {
     return world.bridges.size() > 1
-        && (world.relays.stream().anyMatch(relay -> !relay.knowsTags)
-            || Stream.concat(world.bridges.stream(), world.brokers.stream())
-                .filter(BRIDGES.or(withPeers(process)))
-                .anyMatch(each -> each.newest != TunnelVersion.NEWEST));
+        && (world.relays.stream().anyMatch(relay -> !relay.knowsTags) || lacksTags(process));
+  }
+
+  /// Whether the process can have tunnels of an earlier version, which do not name their bridge.
+  private boolean lacksTags(SimProcess process) {
+    return Stream.concat(world.bridges.stream(), world.brokers.stream())
+        .filter(BRIDGES.or(withPeers(process)))
+        .anyMatch(each -> each.newest != TunnelVersion.NEWEST);
   }
 
   /// These processes may have no working tunnel until this time.
@@ -265,6 +279,12 @@ final class RandomWorld {
     }
     if (hasShortTunnels() || hasFewNumbers) {
       tunnelsChange(withPeers(broker), exchange::releasedMs);
+    }
+    if (hasShortTunnels() && hasFewNumbers && settings.bytesPerS == SLOWEST_BYTES_PER_S) {
+      // A long transfer uses up tunnels as fast as they are dialled, and an older session gets
+      // none.
+      // The protocol's 64 GiB for each tunnel rule that out.
+      excuseLoss(withPeers(broker), exchange::releasedMs);
     }
     if (lacksMemory) {
       // A bridge refuses connections then, and a peer that holds too much loses tunnels.
@@ -582,6 +602,8 @@ final class RandomWorld {
           .add(concerned, endMs, lossMs())
           .allow(ResetReason.DENIED, ResetReason.PEER_ENDED)
           .allowEndOfTunnel("has expired");
+      // Without a tag, a broker cannot tell that its own bridge has ended the session. It waits.
+      excuses.add(concerned.and(this::lacksTags), endMs, lossMs()).allow(ResetReason.NO_TUNNEL);
     }
   }
 

@@ -2,6 +2,7 @@ package org.beaconrelay.endpoint.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Arrays;
 import java.util.Queue;
@@ -16,6 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Random worlds. `-Dbeacon.worlds=100000` runs more, and `-Dbeacon.world=SEED` replays one.
 @ExtendWith(Seeded.class)
@@ -71,6 +74,26 @@ final class RandomWorldsTest {
   @Test
   void aPlannedCloseDoesNotCountAsAKilledBridge() {
     assertThatNoException().isThrownBy(() -> PausedWorld.run(-485726774968219433L));
+  }
+
+  /// Rare worlds that need an excuse or time of their own: a session that ends during an outage
+  /// without a tag, two sessions that compete for short tunnels, and a late move to a nearer relay.
+  @ParameterizedTest
+  @ValueSource(longs = {-8633857437967689947L, 480091746258367028L, 6312164577499407711L})
+  void rareWorldsKeepTheInvariants(long seed) {
+    assertThatNoException().isThrownBy(() -> RandomWorld.run(seed));
+  }
+
+  @Test
+  void findsALivelock() {
+    Timeline time = new Timeline(0);
+    repeatForEver(time);
+
+    assertThatThrownBy(() -> time.run(1)).hasMessageContaining("does not come to rest");
+  }
+
+  private static void repeatForEver(Timeline time) {
+    time.afterUs(0, () -> repeatForEver(time));
   }
 
   @Test
