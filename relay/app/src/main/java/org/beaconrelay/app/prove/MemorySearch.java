@@ -9,8 +9,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.beaconrelay.protocol.InfoHash;
 
 /// Searches the whole memory of another process for byte strings, through `/proc/PID/mem`
@@ -18,8 +20,17 @@ import org.beaconrelay.protocol.InfoHash;
 ///
 /// The caller needs permission to trace the process. Its parent and root usually have that.
 public final class MemorySearch {
+  /// The lines of `/proc/PID/maps`.
+  interface Mappings {
+    List<String> read() throws IOException;
+  }
+
   private static final int CHUNK_BYTES = 1 << 20;
   private static final int PAGE_BYTES = 4096;
+
+  /// The process keeps running, and can replace its buffers during a slow search. So a second,
+  /// short pass reads the mappings that are new or have grown.
+  private static final int PASSES = 2;
 
   private final ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
 
@@ -60,11 +71,19 @@ public final class MemorySearch {
   /// @throws IOException if its memory cannot be read
   public static MemorySearch of(long pid, byte[]... patterns) throws IOException {
     Path directory = Path.of("/proc", Long.toString(pid));
+    return of(
+        directory.resolve("mem"), () -> Files.readAllLines(directory.resolve("maps")), patterns);
+  }
+
+  static MemorySearch of(Path mem, Mappings mappings, byte[]... patterns) throws IOException {
     MemorySearch search = new MemorySearch(patterns);
-    try (FileChannel memory = FileChannel.open(directory.resolve("mem"))) {
-      for (String mapping : Files.readAllLines(directory.resolve("maps"))) {
-        if (isReadable(mapping)) {
-          search.search(memory, mapping);
+    Set<String> searched = new HashSet<>();
+    try (FileChannel memory = FileChannel.open(mem)) {
+      for (int pass = 0; pass < PASSES; pass++) {
+        for (String mapping : mappings.read()) {
+          if (isReadable(mapping) && searched.add(mapping)) {
+            search.search(memory, mapping);
+          }
         }
       }
     }
