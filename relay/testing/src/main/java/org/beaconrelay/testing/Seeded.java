@@ -11,13 +11,16 @@ import org.opentest4j.TestAbortedException;
 
 /// Provides the [Random] of a property test. If the test fails, the message contains the seed that
 /// repeats it.
+///
+/// The first two tiers run a part of the cases, and always the same ones: they must fail only
+/// because of a change. A run of all cases draws new ones.
 public final class Seeded implements ParameterResolver, TestExecutionExceptionHandler {
   private static final String PROPERTY = "beacon.seed";
+  private static final int PERCENT = Integer.getInteger("beacon.cases.percent", 100);
 
   /// How many random cases a test runs: fewer in the first tier, which must be quick.
   public static int cases(int all) {
-    return Math.toIntExact(
-        Math.ceilDiv((long) all * Integer.getInteger("beacon.cases.percent", 100), 100));
+    return Math.toIntExact(Math.ceilDiv((long) all * PERCENT, 100));
   }
 
   @Override
@@ -27,7 +30,12 @@ public final class Seeded implements ParameterResolver, TestExecutionExceptionHa
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    long seed = Long.getLong(PROPERTY, ThreadLocalRandom.current().nextLong());
+    long seed =
+        Long.getLong(
+            PROPERTY,
+            PERCENT < 100
+                ? context.getUniqueId().hashCode()
+                : ThreadLocalRandom.current().nextLong());
     store(context).put(PROPERTY, seed);
     return new Random(seed);
   }

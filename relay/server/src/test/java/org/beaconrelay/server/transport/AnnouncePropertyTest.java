@@ -6,7 +6,6 @@ import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import org.beaconrelay.protocol.Announce;
 import org.beaconrelay.protocol.AnnounceCheck;
 import org.beaconrelay.protocol.AnnounceCheck.Complete;
@@ -16,32 +15,28 @@ import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.RejectReason;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.AnnounceModel;
+import org.beaconrelay.testing.Seeded;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
+@ExtendWith(Seeded.class)
 class AnnouncePropertyTest {
   private static final int ROUNDS = 100_000;
 
-  private final long seed = Long.getLong("beacon.seed", ThreadLocalRandom.current().nextLong());
-  private final Random random = new Random(seed);
-
   @Test
-  void everyAnnounceComesBackFromItsBytes() {
+  void everyAnnounceComesBackFromItsBytes(Random random) {
     for (int round = 0; round < ROUNDS; round++) {
-      Announce announce = randomAnnounce();
+      Announce announce = randomAnnounce(random);
       byte[] bytes = announce.toBytes();
 
-      assertThat(bytes).as("-Dbeacon.seed=%d", seed).hasSize(48);
-      assertThat(AnnounceCheck.of(bytes, 48))
-          .as("-Dbeacon.seed=%d", seed)
-          .isEqualTo(new Complete(announce));
-      assertThat(AnnounceCheck.of(bytes, random.nextInt(48)))
-          .as("-Dbeacon.seed=%d", seed)
-          .isEqualTo(new Incomplete());
+      assertThat(bytes).hasSize(48);
+      assertThat(AnnounceCheck.of(bytes, 48)).isEqualTo(new Complete(announce));
+      assertThat(AnnounceCheck.of(bytes, random.nextInt(48))).isEqualTo(new Incomplete());
     }
   }
 
   @Test
-  void checksRandomBytesByTheTable() {
+  void checksRandomBytesByTheTable(Random random) {
     for (int round = 0; round < ROUNDS; round++) {
       byte[] bytes = new byte[48 + random.nextInt(16)];
       random.nextBytes(bytes);
@@ -51,11 +46,11 @@ class AnnouncePropertyTest {
 
   /// Random bytes rarely pass the magic, but a valid announce with a few wrong bytes does.
   @Test
-  void checksDamagedAnnouncesByTheTable() {
+  void checksDamagedAnnouncesByTheTable(Random random) {
     Set<RejectReason> seen = EnumSet.noneOf(RejectReason.class);
     int complete = 0;
     for (int round = 0; round < ROUNDS; round++) {
-      byte[] bytes = randomAnnounce().toBytes();
+      byte[] bytes = randomAnnounce(random).toBytes();
       for (int damage = random.nextInt(4); damage > 0; damage--) {
         // Half of the errors are in the header, which most rules are about.
         int offset = random.nextBoolean() ? random.nextInt(8) : random.nextInt(48);
@@ -83,12 +78,12 @@ class AnnouncePropertyTest {
   private AnnounceCheck assertJudgedAsTheTableSays(byte[] bytes, int length) {
     AnnounceCheck check = AnnounceCheck.of(bytes, length);
     assertThat(check)
-        .as("-Dbeacon.seed=%d: %s", seed, HexFormat.of().formatHex(bytes, 0, length))
+        .as(HexFormat.of().formatHex(bytes, 0, length))
         .isEqualTo(AnnounceModel.judge(bytes, length));
     return check;
   }
 
-  private Announce randomAnnounce() {
+  private static Announce randomAnnounce(Random random) {
     return new Announce(
         random.nextBoolean() ? Role.BRIDGE : Role.BROKER,
         random.nextBoolean(),
