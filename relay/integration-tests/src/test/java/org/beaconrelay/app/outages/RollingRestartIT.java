@@ -72,23 +72,23 @@ final class RollingRestartIT {
       BeaconProcess firstBroker = startEnd("broker", relays, "--listen", "127.0.0.1:0");
       started.add(firstBroker);
       requests.startThrough(firstBroker.readyLine().address());
-      Thread.sleep(2_000);
+      requests.awaitAnswers(200);
 
       for (int i = 0; i < relays.size(); i++) {
         int port = relays.get(i).readyLine().address().getPort();
         stop(relays.get(i));
         relays.set(i, startRelay(port));
         started.add(relays.get(i));
-        Thread.sleep(2_000); // a rolling restart waits until a replica is in use
+        requests.awaitAnswers(200);
       }
       started.add(startEnd("bridge", relays, "--service", serviceAddress));
       stop(bridge);
       BeaconProcess secondBroker = startEnd("broker", relays, "--listen", "127.0.0.1:0");
       started.add(secondBroker);
       requests.continueThrough(secondBroker.readyLine().address());
-      Thread.sleep(200); // for callers that still have the old address
+      requests.awaitAnswers(100); // meanwhile, the first broker accepts its last callers
       stop(firstBroker);
-      Thread.sleep(1_000);
+      requests.awaitAnswers(100);
 
       requests.assertNoneFailed();
     } finally {

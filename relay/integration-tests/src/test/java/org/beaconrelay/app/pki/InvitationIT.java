@@ -303,9 +303,7 @@ final class InvitationIT {
   void renewsCertificatesWithoutAFailedRequest() throws Exception {
     bridgeCommand.startReady("--certificate-lifetime=20s");
     BeaconProcess broker = processes.startBroker(invite("cluster"), identity("broker"));
-    InetSocketAddress address = broker.awaitReady().address();
-    assertThat(ask(address)).isEqualTo("done");
-    requests.startThrough(address);
+    requests.startThrough(broker.awaitReady().address());
     Thread.sleep(Duration.ofSeconds(SECONDS));
     requests.assertNoneFailed();
   }

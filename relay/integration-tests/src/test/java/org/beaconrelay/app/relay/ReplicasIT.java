@@ -285,13 +285,13 @@ final class ReplicasIT {
       bridge.awaitReady();
       broker.awaitReady();
       requests.startThrough(broker.readyLine().address());
-      Thread.sleep(1_000);
+      requests.awaitAnswers(100);
       for (int i = 0; i < replicas.count(); i++) {
         replicas.get(i).terminate();
         assertThat(replicas.get(i).awaitEnd().exitCode()).isEqualTo(ExitCode.OK);
         replicas.restart(i);
         replicas.awaitJoined();
-        Thread.sleep(1_000); // a rolling restart waits until a replica is in use
+        requests.awaitAnswers(100);
       }
       requests.assertNoneFailed(bridge, broker);
     }
