@@ -9,10 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.beaconrelay.protocol.InfoHash;
 
 /// Searches the whole memory of another process for byte strings, through `/proc/PID/mem`
@@ -27,10 +25,6 @@ public final class MemorySearch {
 
   private static final int CHUNK_BYTES = 1 << 20;
   private static final int PAGE_BYTES = 4096;
-
-  /// The process keeps running, and can replace its buffers during a slow search. So a second,
-  /// short pass reads the mappings that are new or have grown.
-  private static final int PASSES = 2;
 
   private final ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
 
@@ -77,13 +71,15 @@ public final class MemorySearch {
 
   static MemorySearch of(Path mem, Mappings mappings, byte[]... patterns) throws IOException {
     MemorySearch search = new MemorySearch(patterns);
-    Set<String> searched = new HashSet<>();
     try (FileChannel memory = FileChannel.open(mem)) {
-      for (int pass = 0; pass < PASSES; pass++) {
-        for (String mapping : mappings.read()) {
-          if (isReadable(mapping) && searched.add(mapping)) {
-            search.search(memory, mapping);
-          }
+      List<String> atStart = mappings.read();
+      for (String mapping : atStart) {
+        search.searchedBytes += search.search(memory, mapping);
+      }
+      // The process keeps running, and can replace its buffers during a slow search.
+      for (String mapping : mappings.read()) {
+        if (!atStart.contains(mapping)) {
+          search.search(memory, mapping);
         }
       }
     }
@@ -98,7 +94,12 @@ public final class MemorySearch {
         && !mapping.endsWith("[vsyscall]");
   }
 
-  private void search(FileChannel memory, String mapping) {
+  /// @return the number of bytes read
+  private long search(FileChannel memory, String mapping) {
+    if (!isReadable(mapping)) {
+      return 0;
+    }
+    long readBytes = 0;
     int dash = mapping.indexOf('-');
     long position = Long.parseUnsignedLong(mapping, 0, dash, 16);
     long end = Long.parseUnsignedLong(mapping, dash + 1, mapping.indexOf(' '), 16);
@@ -115,7 +116,7 @@ public final class MemorySearch {
         continue;
       }
       position += count;
-      searchedBytes += count;
+      readBytes += count;
       chunk.flip();
       searchChunk(mapping);
       // A pattern may lie across the border of two chunks.
@@ -123,6 +124,7 @@ public final class MemorySearch {
       chunk.position(chunk.limit() - kept);
       chunk.compact();
     }
+    return readBytes;
   }
 
   private int read(FileChannel memory, long position) {
@@ -144,7 +146,7 @@ public final class MemorySearch {
         });
   }
 
-  /// Number of bytes that were searched.
+  /// Number of bytes that were searched in the mappings that existed at the start.
   public long searchedBytes() {
     return searchedBytes;
   }

@@ -32,6 +32,7 @@ class MemorySearchTest {
     MemorySearch search = search(List.of(FIRST_PAGE), List.of(BOTH_PAGES));
 
     assertThat(search.places(CANARY)).containsExactly(BOTH_PAGES);
+    assertThat(search.searchedBytes()).isEqualTo(0x1000);
   }
 
   @Test

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// The virtual time of a world, and its only source of randomness. Time jumps from event to event.
 final class Timeline {
   /// Detects a livelock: events that take no virtual time can trigger each other for ever.
-  private static final int MAX_EVENTS_PER_S = 20_000_000;
+  private static final int MAX_EVENTS = 20_000_000;
 
   /// Something that happens later.
   static final class Event implements Loop.Scheduled, Comparable<Event> {
@@ -54,8 +54,6 @@ final class Timeline {
 
   private long nowUs;
   private long scheduled;
-  private long secondEndUs;
-  private long scheduledBeforeThisSecond;
   private long digest;
 
   Timeline(long seed) {
@@ -114,21 +112,11 @@ final class Timeline {
       if (next.action != null) {
         nowUs = next.atUs;
         digest = 31 * digest + next.atUs + next.number;
-        requireProgress();
+        require(scheduled < MAX_EVENTS, "the world does not come to rest");
         next.action.run();
       }
     }
     return true;
-  }
-
-  private void requireProgress() {
-    if (nowUs >= secondEndUs) {
-      secondEndUs = nowUs + 1_000_000;
-      scheduledBeforeThisSecond = scheduled;
-    }
-    require(
-        scheduled - scheduledBeforeThisSecond < MAX_EVENTS_PER_S,
-        "the world does not come to rest");
   }
 
   private Queue<Event> queueOfNext() {
