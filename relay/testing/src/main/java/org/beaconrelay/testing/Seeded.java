@@ -12,8 +12,8 @@ import org.opentest4j.TestAbortedException;
 /// Provides the [Random] of a property test. If the test fails, the message contains the seed that
 /// repeats it.
 ///
-/// The first two tiers run a part of the cases, and always the same ones: they must fail only
-/// because of a change. A run of all cases draws new ones.
+/// A test with the tag `long` gets the same cases in each run of the first two tiers, so that a
+/// rare case cannot fail an unrelated change. It gets new cases in the third tier.
 public final class Seeded implements ParameterResolver, TestExecutionExceptionHandler {
   private static final String PROPERTY = "beacon.seed";
   private static final int PERCENT = Integer.getInteger("beacon.cases.percent", 100);
@@ -30,12 +30,10 @@ public final class Seeded implements ParameterResolver, TestExecutionExceptionHa
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    long seed =
-        Long.getLong(
-            PROPERTY,
-            PERCENT < 100
-                ? context.getUniqueId().hashCode()
-                : ThreadLocalRandom.current().nextLong());
+    boolean isFixed = PERCENT < 100 && context.getTags().contains("long");
+    long drawn =
+        isFixed ? context.getUniqueId().hashCode() : ThreadLocalRandom.current().nextLong();
+    long seed = Long.getLong(PROPERTY, drawn);
     store(context).put(PROPERTY, seed);
     return new Random(seed);
   }
