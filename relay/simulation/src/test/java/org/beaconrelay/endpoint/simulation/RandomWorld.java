@@ -113,8 +113,8 @@ final class RandomWorld {
     world.brokers.stream().filter(SimBroker::listens).limit(1).forEach(this::checkEnrols);
   }
 
-  /// A broker that looks for a nearer relay pauses ever longer while that is down. So it can move
-  /// there a minute after an outage, and then retires its former tunnel.
+  /// While a nearer relay is down, the pauses between dials of it grow to a minute. So a broker can
+  /// move there that long after the outage. Then it retires its former tunnel.
   private long lastMoveMs() {
     long backMs = usableMs.values().stream().max(Long::compare).orElse(0L);
     return backMs + Timeouts.BRIDGE_BACKOFF_MS + RECONNECT_MS + Timeouts.SURPLUS_MS;
@@ -281,9 +281,8 @@ final class RandomWorld {
       tunnelsChange(withPeers(broker), exchange::releasedMs);
     }
     if (hasShortTunnels() && hasFewNumbers && settings.bytesPerS == SLOWEST_BYTES_PER_S) {
-      // A long transfer uses up tunnels as fast as they are dialled, and an older session gets
-      // none.
-      // The protocol's 64 GiB for each tunnel rule that out.
+      // A long transfer can then take every new tunnel, so that an older session gets none.
+      // Real tunnels carry 64 GiB, and last far longer than a dial takes.
       excuseLoss(withPeers(broker), exchange::releasedMs);
     }
     if (lacksMemory) {
@@ -603,7 +602,9 @@ final class RandomWorld {
           .allow(ResetReason.DENIED, ResetReason.PEER_ENDED)
           .allowEndOfTunnel("has expired");
       // Without a tag, a broker cannot tell that its own bridge has ended the session. It waits.
-      excuses.add(concerned.and(this::lacksTags), endMs, lossMs()).allow(ResetReason.NO_TUNNEL);
+      excuses
+          .add(concerned.and(BROKERS).and(this::lacksTags), endMs, lossMs())
+          .allow(ResetReason.NO_TUNNEL);
     }
   }
 

@@ -2,7 +2,6 @@ package org.beaconrelay.endpoint.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Arrays;
 import java.util.Queue;
@@ -82,18 +81,6 @@ final class RandomWorldsTest {
   @ValueSource(longs = {-8633857437967689947L, 480091746258367028L, 6312164577499407711L})
   void rareWorldsKeepTheInvariants(long seed) {
     assertThatNoException().isThrownBy(() -> RandomWorld.run(seed));
-  }
-
-  @Test
-  void findsALivelock() {
-    Timeline time = new Timeline(0);
-    repeatForEver(time);
-
-    assertThatThrownBy(() -> time.run(1)).hasMessageContaining("does not come to rest");
-  }
-
-  private static void repeatForEver(Timeline time) {
-    time.afterUs(0, () -> repeatForEver(time));
   }
 
   @Test

@@ -14,8 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The virtual time of a world, and its only source of randomness. Time jumps from event to event.
 final class Timeline {
-  /// Detects a livelock: events that take no virtual time can trigger each other for ever.
-  private static final int MAX_EVENTS = 20_000_000;
+  /// Detects a livelock: events that take no virtual time can trigger each other for ever. A
+  /// healthy world can need 30 million. [TcpEnd] never joins segments, so those of a long transfer
+  /// through a full buffer shrink to a few bytes.
+  private static final int MAX_EVENTS = 200_000_000;
 
   /// Something that happens later.
   static final class Event implements Loop.Scheduled, Comparable<Event> {
