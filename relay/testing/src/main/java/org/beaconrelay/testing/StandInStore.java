@@ -227,6 +227,8 @@ public final class StandInStore implements AutoCloseable {
     }
     Map<InetSocketAddress, Node> connections = new HashMap<>();
     server.createContext("/", exchange -> serve(exchange, connections, nodes));
+    // With one thread, a client that is frozen in the middle of a request would hold up all others.
+    server.setExecutor(Thread::startVirtualThread);
     server.bind(new InetSocketAddress(address, port), 0);
     server.start();
     servers.add(server);
@@ -234,8 +236,11 @@ public final class StandInStore implements AutoCloseable {
 
   private void serve(HttpExchange exchange, Map<InetSocketAddress, Node> connections, Node[] nodes)
       throws IOException {
-    connections.putIfAbsent(exchange.getRemoteAddress(), nodes[connections.size() % nodes.length]);
-    Node node = connections.getOrDefault(exchange.getRemoteAddress(), nodes[0]);
+    Node node;
+    synchronized (connections) {
+      Node next = nodes[connections.size() % nodes.length];
+      node = connections.computeIfAbsent(exchange.getRemoteAddress(), _ -> next);
+    }
     if (node.role == Role.SILENT) {
       return;
     }
