@@ -9,6 +9,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.beaconrelay.app.fixtures.BeaconProcess;
 import org.beaconrelay.app.fixtures.CountingService;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class RestoreIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final String REGISTER = "/v1/beacon/data/identity/bridges";
 
   @TempDir private Path folder;
   @AutoClose private final StandInStore store = new StandInStore(null);
@@ -85,9 +87,20 @@ final class RestoreIT {
     store.audit.clear();
     assertDoesNotThrow(cause);
     Patience.until(
+        PATIENCE, "the bridge registers", () -> store.audit.contains("POST " + REGISTER));
+  }
+
+  /// After it has registered, a bridge reads the list and then looks for its report, once. With a
+  /// restore between these two reads, it would report a version that the store no longer has. The
+  /// trust model states that limit.
+  private void awaitCheckOfReport() {
+    Patience.until(
         PATIENCE,
-        "the bridge registers",
-        () -> store.audit.contains("POST /v1/beacon/data/identity/bridges"));
+        "the bridge looks for its report",
+        () -> {
+          List<String> requests = List.copyOf(store.audit);
+          return requests.lastIndexOf("GET " + REGISTER) > requests.indexOf("POST " + REGISTER);
+        });
   }
 
   private boolean isServed() {
@@ -100,6 +113,7 @@ final class RestoreIT {
 
   @Test
   void aBridgeThatReachesTheStoreRegistersAgain() throws Exception {
+    awaitCheckOfReport();
     awaitRegistration(restore::run);
     bridge.signal("STOP");
 
