@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.InetAddress;
 import java.net.Socket;
 import org.beaconrelay.testing.StandInStore;
 import org.junit.jupiter.api.AutoClose;
@@ -20,8 +21,8 @@ final class StandInStoreTest {
   @Test
   void aClientThatFreezesBeforeItsBodyHoldsUpNoOther() throws IOException {
     store.start("127.0.0.1", StandInStore.Role.ACTIVE);
-    try (Socket frozen = new Socket("127.0.0.1", store.port);
-        Socket other = new Socket("127.0.0.1", store.port)) {
+    try (Socket frozen = new Socket(InetAddress.getLoopbackAddress(), store.port);
+        Socket other = new Socket(InetAddress.getLoopbackAddress(), store.port)) {
       String write = "POST /v1/m/data/p HTTP/1.1\r\nContent-Length: 2\r\nExpect: 100-continue";
 
       assertThat(statusLine(frozen, write)).isEqualTo("HTTP/1.1 100 Continue");
