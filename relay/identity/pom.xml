@@ -13,6 +13,7 @@
   <name>Beacon Relay: who may connect</name>
 
   <properties>
+    <unit.forks>2</unit.forks>
     <!-- For NativeEcdsa. -->
     <test.moduleArgs>-Djunit.jupiter.extensions.autodetection.enabled=true</test.moduleArgs>
   </properties>
