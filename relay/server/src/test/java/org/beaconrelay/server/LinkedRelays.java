@@ -79,8 +79,7 @@ record LinkedRelays(TestRelay one, TestRelay other) implements AutoCloseable {
   public void close() {
     one.awaitNoLinks();
     other.awaitNoLinks();
-    one.releaseDeadlines(); // its idle pipes would look like a leak of the other
-    other.close();
-    one.close();
+    other.auditAndStop();
+    one.close(); // it started first, so it counts the descriptors of both
   }
 }

@@ -140,6 +140,15 @@ final class TestRelay implements AutoCloseable {
 
   @Override
   public void close() {
+    auditAndStop();
+    Patience.until(
+        PATIENCE,
+        "descriptors are back at " + socketsBefore,
+        () -> PROCESS.openKernelObjects() <= socketsBefore);
+  }
+
+  /// Like [#close], without the count of descriptors, which covers the whole process.
+  void auditAndStop() {
     try {
       awaitNoLinks();
       if (!stopped) {
@@ -161,9 +170,5 @@ final class TestRelay implements AutoCloseable {
     } finally {
       relay.close();
     }
-    Patience.until(
-        PATIENCE,
-        "descriptors are back at " + socketsBefore,
-        () -> PROCESS.openKernelObjects() <= socketsBefore);
   }
 }
