@@ -373,6 +373,8 @@
             <statelessTestsetInfoReporter>
               <disable>${test.isBrief}</disable>
             </statelessTestsetInfoReporter>
+            <!-- The default is the order of the file system, which differs between hosts. -->
+            <runOrder>alphabetical</runOrder>
             <forkedProcessTimeoutInSeconds>${unit.timeoutS}</forkedProcessTimeoutInSeconds>
             <systemPropertyVariables>
               <beacon.cases.percent>${test.casesPercent}</beacon.cases.percent>
