@@ -47,7 +47,7 @@ record Evidence(MeasuredRuns own, MeasuredRuns published) {
     List<String> warnings = new ArrayList<>();
     if (own.runs().isEmpty() || used(plan).stream().anyMatch(Cost::isPublished)) {
       warnings.add(
-          "%s from the published measurements, not from your host. Cores can differ by a factor of two. To measure yours, add --calibrate%s."
+          "%s from the published measurements, not from your host. A slower core can need three times the CPU time. To measure yours, add --calibrate%s."
               .formatted(
                   own.runs().isEmpty() ? "The costs are" : "Some costs are",
                   own.runs().isEmpty() ? "" : " instead of the files"));
