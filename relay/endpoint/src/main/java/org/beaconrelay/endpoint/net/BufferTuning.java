@@ -80,6 +80,9 @@ public final class BufferTuning {
   private KernelAccount account;
   private long countedBytes;
 
+  /// The same if the sender has turned out to be near, else 0.
+  private long countedNearBytes;
+
   /// The size that the buffer may have.
   private int bytes;
 
@@ -200,7 +203,9 @@ public final class BufferTuning {
   }
 
   private boolean isWorthIt() {
-    return !account.isPoolAbove(NEAR_DIVISOR) || transferBytes >= LONG_TRANSFER_BYTES || !isNear();
+    return !isNear()
+        || (bytes <= account.freeNearBytes()
+            && (!account.isPoolAbove(NEAR_DIVISOR) || transferBytes >= LONG_TRANSFER_BYTES));
   }
 
   /// A sender that was near once counts as near from then on. That saves a system call.
@@ -230,6 +235,11 @@ public final class BufferTuning {
     if (newBytes != countedBytes) {
       account.hold(newBytes - countedBytes);
       countedBytes = newBytes;
+    }
+    long nearBytes = isNear ? newBytes : 0;
+    if (nearBytes != countedNearBytes) {
+      account.countNear(nearBytes - countedNearBytes);
+      countedNearBytes = nearBytes;
     }
   }
 

@@ -10,6 +10,9 @@ public final class KernelAccount {
   private final MemoryBudget process;
   private final AtomicLong bytes = new AtomicLong();
 
+  /// The part of that in receive buffers whose senders are near.
+  private final AtomicLong nearBytes = new AtomicLong();
+
   KernelAccount(MemoryBudget process) {
     this.process = process;
   }
@@ -26,7 +29,18 @@ public final class KernelAccount {
     process.unsentBytes.addAndGet(changeBytes);
   }
 
-  /// By how much they may still grow.
+  /// Says how much of what it holds is for near senders.
+  public void countNear(long changeBytes) {
+    nearBytes.addAndGet(changeBytes);
+  }
+
+  /// By how much the buffers of near senders may still grow. They get half of the pool, because far
+  /// senders lose much more by a small buffer.
+  public long freeNearBytes() {
+    return poolBytes() / 2 - nearBytes.get();
+  }
+
+  /// By how much all buffers may still grow.
   public long freeBytes() {
     return Math.min(process.freeBytes(process.kernelBytes.get()), peerBytes() - bytes.get());
   }

@@ -3,6 +3,7 @@ package org.beaconrelay.endpoint.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.beaconrelay.endpoint.session.KernelAccount;
@@ -27,9 +28,9 @@ final class BufferTuningTest {
   /// A socket whose kernel doubles a buffer that is not locked whenever it has been read once.
   private final class Sender implements BufferTuning.Kernel {
     final MemorySocket socket = new MemorySocket();
-    final long roundTripUs;
     final boolean canUnlock;
     final BufferTuning tuning;
+    long roundTripUs;
     int bufferBytes;
     int creditBytes = MIB;
     boolean isLocked;
@@ -140,16 +141,66 @@ final class BufferTuningTest {
     assertThat(sender.send(3 * MIB).bufferBytes).isEqualTo(BufferTuning.FIRST_BYTES);
   }
 
-  @ParameterizedTest
-  @ValueSource(longs = {NEAR_US, FAR_US})
-  void readersThatPauseOneAfterAnotherStayWithinThePool(long roundTripUs) {
-    long totalBytes = 0;
+  /// 1,000 transfers, one after another, whose readers pause after 4 MiB.
+  private List<Sender> pausedTransfers(long roundTripUs) {
+    List<Sender> all = new ArrayList<>();
     for (int i = 0; i < 1_000; i++) {
       Sender sender = new Sender(roundTripUs).send(4 * MIB);
       sender.setReading(false);
-      totalBytes += sender.pass(10).bufferBytes - BufferTuning.FIRST_BYTES;
+      all.add(sender.pass(10));
     }
-    assertThat(totalBytes).isEqualTo(memory.heldBytes()).isBetween(30L * MIB, PEER_BYTES);
+    return all;
+  }
+
+  private static long grownBytes(List<Sender> all) {
+    return all.stream().mapToLong(each -> each.bufferBytes - BufferTuning.FIRST_BYTES).sum();
+  }
+
+  @Test
+  void readersThatPauseOneAfterAnotherStayWithinThePool() {
+    assertThat(grownBytes(pausedTransfers(FAR_US)))
+        .isEqualTo(memory.heldBytes())
+        .isBetween(30L * MIB, PEER_BYTES);
+  }
+
+  @Test
+  void nearSendersTakeHalfOfThePoolAndLeaveRoomForAFarOne() {
+    assertThat(grownBytes(pausedTransfers(NEAR_US)))
+        .isEqualTo(memory.heldBytes())
+        .isBetween(23L * MIB, POOL_BYTES / 2L);
+    assertThat(new Sender(FAR_US).send(10 * MIB).bufferBytes).isGreaterThanOrEqualTo(MIB);
+  }
+
+  @Test
+  void nearSendersThatCloseLeaveTheirPartToTheNext() {
+    for (Sender each : pausedTransfers(NEAR_US)) {
+      each.socket.close();
+      each.socket.loop().runTasks();
+    }
+    assertThat(new Sender(NEAR_US).send(MIB).bufferBytes).isEqualTo(256 * KIB);
+  }
+
+  @Test
+  void aSenderThatTurnsOutToBeNearCountsAsSuch() {
+    Sender sender = new Sender(FAR_US).send(28 * KIB);
+    long grownBytes = memory.heldBytes();
+    assertThat(account.freeNearBytes()).isEqualTo(POOL_BYTES / 2);
+
+    sender.roundTripUs = NEAR_US;
+    sender.send(MIB);
+
+    assertThat(grownBytes).isPositive();
+    assertThat(account.freeNearBytes()).isEqualTo(POOL_BYTES / 2 - memory.heldBytes());
+  }
+
+  @Test
+  void farSendersDoNotUseUpThePartOfNearOnes() {
+    Sender far = new Sender(FAR_US).send(200 * KIB);
+    far.bufferBytes = 30 * MIB;
+    far.setReading(false);
+
+    assertThat(memory.heldBytes()).isGreaterThan(POOL_BYTES / 2);
+    assertThat(new Sender(NEAR_US).send(2 * MIB).bufferBytes).isEqualTo(256 * KIB);
   }
 
   @Test
@@ -160,8 +211,7 @@ final class BufferTuningTest {
     all.stream().filter(each -> !each.isLocked).forEach(each -> each.bufferBytes *= 4);
 
     assertThat(all).anyMatch(each -> !each.isLocked);
-    assertThat(all.stream().mapToLong(each -> each.bufferBytes - BufferTuning.FIRST_BYTES).sum())
-        .isLessThanOrEqualTo(PEER_BYTES);
+    assertThat(grownBytes(all)).isLessThanOrEqualTo(PEER_BYTES);
   }
 
   @Test
@@ -185,8 +235,7 @@ final class BufferTuningTest {
     }
 
     assertThat(all).allMatch(each -> each.bufferBytes >= MIB, "keeps what it has reserved");
-    assertThat(all.stream().mapToLong(each -> each.bufferBytes - BufferTuning.FIRST_BYTES).sum())
-        .isLessThanOrEqualTo(memory.heldBytes());
+    assertThat(grownBytes(all)).isLessThanOrEqualTo(memory.heldBytes());
     assertThat(memory.heldBytes()).isLessThan(PEER_BYTES);
     assertThat(new Sender(FAR_US).send(MIB).bufferBytes).isGreaterThanOrEqualTo(256 * KIB);
   }
