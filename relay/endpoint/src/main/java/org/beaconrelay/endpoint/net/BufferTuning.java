@@ -80,7 +80,7 @@ public final class BufferTuning {
   private KernelAccount account;
   private long countedBytes;
 
-  /// The same if the sender has turned out to be near, else 0.
+  /// Equals [#countedBytes] if the sender has turned out to be near, else 0.
   private long countedNearBytes;
 
   /// The size that the buffer may have.

@@ -348,6 +348,19 @@ final class BufferTuningTest {
   }
 
   @Test
+  void aNearSenderGetsItsBufferBackBeyondTheHalf() {
+    Sender sender = new Sender(NEAR_US).send(MIB);
+    pausedTransfers(NEAR_US);
+    assertThat(sender.pass(5).bufferBytes).isEqualTo(BufferTuning.FIRST_BYTES);
+    pausedTransfers(NEAR_US);
+
+    sender.tuning.onWrite();
+
+    assertThat(sender.bufferBytes).isEqualTo(256 * KIB);
+    assertThat(account.freeNearBytes()).isNegative();
+  }
+
+  @Test
   void withoutMemoryAnOldWindowStaysLockedUntilItIsUsedUp() {
     Sender sender = quietSender();
     account.hold(16 * MIB);

@@ -25,6 +25,16 @@ final class PeerBudgetTest {
   }
 
   @Test
+  void eachPeerHasItsOwnPartForNearSenders() {
+    PeerBudget other = new PeerBudget(peer.process, 10);
+
+    peer.kernel.countNear(24 << 20);
+
+    assertThat(peer.kernel.freeNearBytes()).isZero();
+    assertThat(other.kernel.freeNearBytes()).isEqualTo(24 << 20);
+  }
+
+  @Test
   void bytesThatAreHeldExhaustTheBudget() {
     peer.hold(LIMIT_BYTES);
     assertThat(peer.isTight()).isTrue();
