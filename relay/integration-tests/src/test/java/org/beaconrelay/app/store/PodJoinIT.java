@@ -307,6 +307,8 @@ final class PodJoinIT {
     // Without the module perf, whose libraries Maven copies only after this module.
     String build = root + "/.ci/build-release";
     Programs.run(folder, build, LAST_RELEASE_WITHOUT_LOGINS, "earlier", "relay");
+    // The first start makes the class archive, which takes longer than a server may on a busy host.
+    Programs.run(folder, "earlier/beacon", "--version");
     int admin = StablePorts.next();
     Process earlier =
         Programs.startServer(
