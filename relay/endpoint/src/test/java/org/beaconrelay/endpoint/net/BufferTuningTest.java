@@ -183,13 +183,18 @@ final class BufferTuningTest {
   @Test
   void aSenderThatTurnsOutToBeNearCountsAsSuch() {
     Sender sender = new Sender(FAR_US).send(28 * KIB);
-    long grownBytes = memory.heldBytes();
+    long heldBytes = memory.heldBytes();
+    assertThat(heldBytes).isPositive();
     assertThat(account.freeNearBytes()).isEqualTo(POOL_BYTES / 2);
 
     sender.roundTripUs = NEAR_US;
-    sender.send(MIB);
+    account.hold(20 * MIB); // so that a short transfer does not enlarge the buffer
+    sender.send(200 * KIB);
+    account.hold(-20 * MIB);
+    assertThat(memory.heldBytes()).isEqualTo(heldBytes);
+    assertThat(account.freeNearBytes()).isEqualTo(POOL_BYTES / 2 - heldBytes);
 
-    assertThat(grownBytes).isPositive();
+    sender.send(MIB);
     assertThat(account.freeNearBytes()).isEqualTo(POOL_BYTES / 2 - memory.heldBytes());
   }
 

@@ -307,7 +307,7 @@ final class PodJoinIT {
     // Without the module perf, whose libraries Maven copies only after this module.
     String build = root + "/.ci/build-release";
     Programs.run(folder, build, LAST_RELEASE_WITHOUT_LOGINS, "earlier", "relay");
-    // The first start makes the class archive, which takes longer than a server may on a busy host.
+    // Makes the class archive now. On a busy host, the bridge would otherwise listen too late.
     Programs.run(folder, "earlier/beacon", "--version");
     int admin = StablePorts.next();
     Process earlier =
