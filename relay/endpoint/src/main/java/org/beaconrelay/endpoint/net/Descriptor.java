@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,6 +24,7 @@ public class Descriptor extends io.netty.channel.unix.Socket {
 
   private static final int SO_MEMINFO = 55;
   private static final int TCP_INFO = 11;
+  private static final int TCP_CONGESTION = 13;
 
   // Offsets in the values of SO_MEMINFO: sock_diag(7).
   private static final int WMEM_ALLOC = 8;
@@ -89,6 +91,20 @@ public class Descriptor extends io.netty.channel.unix.Socket {
       return true;
     } catch (IOException | ChannelException _) {
       return false;
+    }
+  }
+
+  /// BBR paces with a timer for each packet, although loopback has no queue to protect. Reno does
+  /// not pace, and Linux allows it to each user by default (tcp(7)).
+  final void useRenoOnLoopback() {
+    InetSocketAddress peer = remoteAddress(); // null after a reset
+    if (peer == null || !peer.getAddress().isLoopbackAddress()) {
+      return;
+    }
+    try {
+      setRawOpt(IPPROTO_TCP, TCP_CONGESTION, StandardCharsets.US_ASCII.encode("reno"));
+    } catch (IOException | ChannelException _) {
+      // The socket keeps the host's congestion control, which costs only processor time.
     }
   }
 

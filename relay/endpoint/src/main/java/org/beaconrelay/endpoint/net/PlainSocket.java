@@ -237,6 +237,11 @@ public final class PlainSocket extends StreamSocket {
     }
 
     @Override
+    public void stopPacingOnLoopback() {
+      descriptor.useRenoOnLoopback();
+    }
+
+    @Override
     public void awaitRoom() {
       waitForRoom();
     }

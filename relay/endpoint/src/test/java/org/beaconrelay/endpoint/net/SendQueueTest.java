@@ -9,6 +9,8 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.Test;
 final class SendQueueTest {
   private static final int WRITE_BYTES = 4 << 10;
   private static final byte[] BLOCK = new byte[800 << 10];
+  private static final int TCP_CONGESTION = 13;
   private static final int TCP_NOTSENT_LOWAT = 25;
 
   private final IoLoops loops = IoLoops.start("test", 2);
@@ -145,6 +148,15 @@ final class SendQueueTest {
     readBlock();
 
     assertThat(leftBytes.get()).as("at most one packet").isLessThan(128 << 10);
+  }
+
+  @Test
+  void aLongQueueOnLoopbackUsesReno() throws Exception {
+    stallAfterFastReading(() -> {});
+
+    ByteBuffer name = ByteBuffer.allocate(16);
+    socket.descriptor.getRawOpt(Descriptor.IPPROTO_TCP, TCP_CONGESTION, name);
+    assertThat(new String(name.array(), StandardCharsets.US_ASCII)).startsWith("reno\0");
   }
 
   @Test

@@ -23,6 +23,7 @@ final class UnsentLimitTest {
     long takenBytes;
     int limitBytes;
     boolean awaitsRoom;
+    boolean paces = true;
     final UnsentLimit limit = new UnsentLimit(this, socket, memory.kernelAccount());
 
     Caller read(int mib, int msPerMib) {
@@ -58,6 +59,11 @@ final class UnsentLimitTest {
     }
 
     @Override
+    public void stopPacingOnLoopback() {
+      paces = false;
+    }
+
+    @Override
     public void awaitRoom() {
       awaitsRoom = true;
     }
@@ -74,6 +80,13 @@ final class UnsentLimitTest {
     caller.limit.release();
     caller.limit.release();
     assertThat(memory.heldBytes()).isZero();
+  }
+
+  @Test
+  void onlyALongQueueStopsPacing() {
+    assertThat(new Caller().read(10, FAST_MS).paces).isFalse();
+    assertThat(new Caller().read(3, 0).paces).isTrue();
+    assertThat(new Caller().read(50, SLOW_MS).paces).isTrue();
   }
 
   @Test
