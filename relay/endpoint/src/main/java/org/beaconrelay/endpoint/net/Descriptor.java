@@ -94,8 +94,8 @@ public class Descriptor extends io.netty.channel.unix.Socket {
     }
   }
 
-  /// BBR paces with a timer for each packet, although loopback has no queue to protect. Reno does
-  /// not pace, and Linux allows it to each user by default (tcp(7)).
+  /// BBR paces with a timer for each packet, although loopback has no queue to protect. With Reno,
+  /// the socket needs few timers or none. Linux allows Reno to each user by default (tcp(7)).
   final void useRenoOnLoopback() {
     InetSocketAddress peer = remoteAddress(); // null after a reset
     if (peer == null || !peer.getAddress().isLoopbackAddress()) {

@@ -237,7 +237,7 @@ public final class PlainSocket extends StreamSocket {
     }
 
     @Override
-    public void stopPacingOnLoopback() {
+    public void useRenoOnLoopback() {
       descriptor.useRenoOnLoopback();
     }
 

@@ -26,8 +26,8 @@ final class UnsentLimit {
     /// TCP_NOTSENT_LOWAT (tcp(7)).
     void setLimit(int bytes);
 
-    /// Lets a long queue leave without the timers of pacing, if no network has to carry it.
-    void stopPacingOnLoopback();
+    /// Lets a long queue leave with fewer timers of pacing, if no network has to carry it.
+    void useRenoOnLoopback();
 
     /// Sends nothing until the kernel reports room. [UnsentLimit#onRoom] follows.
     void awaitRoom();
@@ -102,7 +102,7 @@ final class UnsentLimit {
         && account.freeBytes() >= COUNTED_BYTES) {
       state = State.LONG;
       account.holdUnsent(COUNTED_BYTES);
-      kernel.stopPacingOnLoopback();
+      kernel.useRenoOnLoopback();
       kernel.setLimit(LONG_BYTES);
       socket.schedule(FAST, this::onTime);
     } else if (kernel.unsentBytes() >= SHORT_BYTES) {

@@ -23,7 +23,7 @@ final class UnsentLimitTest {
     long takenBytes;
     int limitBytes;
     boolean awaitsRoom;
-    boolean paces = true;
+    boolean usesReno;
     final UnsentLimit limit = new UnsentLimit(this, socket, memory.kernelAccount());
 
     Caller read(int mib, int msPerMib) {
@@ -59,8 +59,8 @@ final class UnsentLimitTest {
     }
 
     @Override
-    public void stopPacingOnLoopback() {
-      paces = false;
+    public void useRenoOnLoopback() {
+      usesReno = true;
     }
 
     @Override
@@ -83,10 +83,10 @@ final class UnsentLimitTest {
   }
 
   @Test
-  void onlyALongQueueStopsPacing() {
-    assertThat(new Caller().read(10, FAST_MS).paces).isFalse();
-    assertThat(new Caller().read(3, 0).paces).isTrue();
-    assertThat(new Caller().read(50, SLOW_MS).paces).isTrue();
+  void onlyALongQueueChangesToReno() {
+    assertThat(new Caller().read(10, FAST_MS).usesReno).isTrue();
+    assertThat(new Caller().read(3, 0).usesReno).isFalse();
+    assertThat(new Caller().read(50, SLOW_MS).usesReno).isFalse();
   }
 
   @Test
