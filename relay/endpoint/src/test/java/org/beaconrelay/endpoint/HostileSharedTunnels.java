@@ -1,7 +1,6 @@
 package org.beaconrelay.endpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.beaconrelay.endpoint.EndpointFixture.IDENTITIES;
 import static org.beaconrelay.endpoint.RawPeer.CONFIRM;
 import static org.beaconrelay.endpoint.RawPeer.DATA;
@@ -17,7 +16,6 @@ import static org.beaconrelay.endpoint.RawPeer.frame;
 import static org.beaconrelay.endpoint.RawPeer.join;
 import static org.beaconrelay.endpoint.RawPeer.open;
 
-import java.io.IOException;
 import java.net.Socket;
 import java.util.Collections;
 import java.util.function.Consumer;
@@ -32,7 +30,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// The cases of [HostileTunnelIT] for `beacon-tunnel/2`.
 abstract class HostileSharedTunnels {
-  /// More than the buffers of kernel and relay hold.
+  /// More than any limit of an endpoint. All of it can be written while a link lingers, so only a
+  /// read is sure to find the end of the tunnel.
   private static final int FLOOD_BYTES = 48 << 20;
 
   private static Arguments wrong(String message, byte[]... frames) {
@@ -127,13 +126,13 @@ abstract class HostileSharedTunnels {
     byte[] pings = join(Collections.nCopies(2_000, frame(PING, 0)).toArray(byte[][]::new));
     try (RawRig rig = new RawRig()) {
       RawPeer peer = connected(rig, role, TestServer::readAll);
-      assertThatThrownBy(
-              () -> {
-                for (int sent = 0; sent < FLOOD_BYTES; sent += pings.length) {
-                  peer.send(pings);
-                }
-              })
-          .isInstanceOf(IOException.class);
+      RawPeer.assertIsCutOff(
+          () -> {
+            for (int sent = 0; sent < FLOOD_BYTES; sent += pings.length) {
+              peer.send(pings);
+            }
+            peer.await();
+          });
       rig.said.awaitProblem("the peer does not read the answers to its frames");
     }
   }
@@ -160,13 +159,13 @@ abstract class HostileSharedTunnels {
   void aPeerThatIgnoresTheLimitIsCutOff() throws Exception {
     try (RawRig rig = new RawRig()) {
       RawPeer bridge = connected(rig, Role.BRIDGE, _ -> {});
-      assertThatThrownBy(
-              () -> {
-                for (int sent = 0; sent < FLOOD_BYTES; sent += 1 << 16) {
-                  bridge.send(frame(DATA, 1, sent, 0, new byte[1 << 16]));
-                }
-              })
-          .isInstanceOf(IOException.class);
+      RawPeer.assertIsCutOff(
+          () -> {
+            for (int sent = 0; sent < FLOOD_BYTES; sent += 1 << 16) {
+              bridge.send(frame(DATA, 1, sent, 0, new byte[1 << 16]));
+            }
+            bridge.await();
+          });
       rig.said.awaitProblem("the peer sent more than it was allowed to");
     }
   }
