@@ -78,7 +78,8 @@
     <!-- Native access as in the manifest of the packaged relay; assertions as everywhere in tests; and
       the list of virtual threads opened, of which none may outlive its test. SLF4J comes with a library
       of the tests, and needs no provider. -->
-    <test.jvmArgs>-ea -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED -Dcom.sun.net.ssl.requireCloseNotify=true --add-opens=java.base/jdk.internal.vm=ALL-UNNAMED -Dslf4j.internal.verbosity=ERROR</test.jvmArgs>
+    <!-- As in native-config/jvm.options: once inlined, Libc.splice can allocate. -->
+    <test.jvmArgs>-ea -XX:+UseSerialGC -XX:CompileCommand=quiet -XX:CompileCommand=dontinline,org.beaconrelay.server.linux.Libc::splice --enable-native-access=ALL-UNNAMED -Dcom.sun.net.ssl.requireCloseNotify=true --add-opens=java.base/jdk.internal.vm=ALL-UNNAMED -Dslf4j.internal.verbosity=ERROR</test.jvmArgs>
     <test.moduleArgs/>
     <!-- JaCoCo sets it during a build with the profile coverage, so argLine reads it late. -->
     <coverage.agent/>
