@@ -77,8 +77,8 @@
     <it.compiler>-XX:TieredStopAtLevel=1</it.compiler>
     <!-- Native access as in the manifest of the packaged relay; assertions as everywhere in tests; and
       the list of virtual threads opened, of which none may outlive its test. SLF4J comes with a library
-      of the tests, and needs no provider. -->
-    <!-- As in native-config/jvm.options: once inlined, Libc.splice can allocate. -->
+      of the tests, and needs no provider. Libc.splice can allocate once it is inlined, so that is
+      forbidden, as in native-config/jvm.options. -->
     <test.jvmArgs>-ea -XX:+UseSerialGC -XX:CompileCommand=quiet -XX:CompileCommand=dontinline,org.beaconrelay.server.linux.Libc::splice --enable-native-access=ALL-UNNAMED -Dcom.sun.net.ssl.requireCloseNotify=true --add-opens=java.base/jdk.internal.vm=ALL-UNNAMED -Dslf4j.internal.verbosity=ERROR</test.jvmArgs>
     <test.moduleArgs/>
     <!-- JaCoCo sets it during a build with the profile coverage, so argLine reads it late. -->

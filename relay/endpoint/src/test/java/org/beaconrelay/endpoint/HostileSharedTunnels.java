@@ -30,8 +30,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// The cases of [HostileTunnelIT] for `beacon-tunnel/2`.
 abstract class HostileSharedTunnels {
-  /// More than any limit of an endpoint. All of it can be written while a link lingers, so only a
-  /// read is sure to find the end of the tunnel.
+  /// More than any limit of an endpoint. Buffers may take all of it, so only a read is sure to find
+  /// the end of the tunnel.
   private static final int FLOOD_BYTES = 48 << 20;
 
   private static Arguments wrong(String message, byte[]... frames) {

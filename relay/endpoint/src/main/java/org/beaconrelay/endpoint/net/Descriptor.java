@@ -25,6 +25,7 @@ public class Descriptor extends io.netty.channel.unix.Socket {
   private static final int SO_MEMINFO = 55;
   private static final int TCP_INFO = 11;
   private static final int TCP_CONGESTION = 13;
+  private static final int TCP_CA_NAME_MAX = 16;
 
   // Offsets in the values of SO_MEMINFO: sock_diag(7).
   private static final int WMEM_ALLOC = 8;
@@ -94,18 +95,25 @@ public class Descriptor extends io.netty.channel.unix.Socket {
     }
   }
 
-  /// BBR paces with a timer for each packet, although loopback has no queue to protect. With Reno,
-  /// the socket needs few timers or none. Linux allows Reno to each user by default (tcp(7)).
-  final void useRenoOnLoopback() {
-    InetSocketAddress peer = remoteAddress(); // null after a reset
-    if (peer == null || !peer.getAddress().isLoopbackAddress()) {
-      return;
-    }
+  /// The algorithm's name, such as "cubic". It is empty if the kernel does not tell.
+  final String congestionControl() {
+    byte[] name = getStruct(IPPROTO_TCP, TCP_CONGESTION, TCP_CA_NAME_MAX).array();
+    return new String(name, StandardCharsets.US_ASCII).replace("\0", "");
+  }
+
+  /// @return false if the kernel lacks that algorithm, or does not allow it to this user
+  final boolean trySetCongestionControl(String name) {
     try {
-      setRawOpt(IPPROTO_TCP, TCP_CONGESTION, StandardCharsets.US_ASCII.encode("reno"));
+      setRawOpt(IPPROTO_TCP, TCP_CONGESTION, StandardCharsets.US_ASCII.encode(name));
+      return true;
     } catch (IOException | ChannelException _) {
-      // The socket keeps the host's congestion control, which costs only processor time.
+      return false;
     }
+  }
+
+  final boolean isPeerOnLoopback() {
+    InetSocketAddress peer = remoteAddress(); // null after a reset
+    return peer != null && peer.getAddress().isLoopbackAddress();
   }
 
   /// Throws if that is refused: a FIN would pass a broken stream off as complete.

@@ -237,8 +237,18 @@ public final class PlainSocket extends StreamSocket {
     }
 
     @Override
-    public void useRenoOnLoopback() {
-      descriptor.useRenoOnLoopback();
+    public String congestionControl() {
+      return descriptor.congestionControl();
+    }
+
+    @Override
+    public boolean trySetCongestionControl(String name) {
+      return descriptor.trySetCongestionControl(name);
+    }
+
+    @Override
+    public boolean isReaderOnLoopback() {
+      return descriptor.isPeerOnLoopback();
     }
 
     @Override

@@ -10,7 +10,7 @@ import org.beaconrelay.endpoint.session.KernelAccount;
 ///
 /// | state | leads to | when |
 /// |---|---|---|
-/// | SHORT | LONG | the reader is fast, and the pool is almost empty |
+/// | SHORT | LONG | the reader is fast, the pool is almost empty, and BBR can be avoided |
 /// | LONG | DRAINING | the reader has slowed down, or the stream ends |
 /// | DRAINING | SHORT | the kernel reports room |
 ///
@@ -26,8 +26,12 @@ final class UnsentLimit {
     /// TCP_NOTSENT_LOWAT (tcp(7)).
     void setLimit(int bytes);
 
-    /// Lets a long queue leave with fewer timers of pacing, if no network has to carry it.
-    void useRenoOnLoopback();
+    /// TCP_CONGESTION (tcp(7)).
+    String congestionControl();
+
+    boolean trySetCongestionControl(String name);
+
+    boolean isReaderOnLoopback();
 
     /// Sends nothing until the kernel reports room. [UnsentLimit#onRoom] follows.
     void awaitRoom();
@@ -99,10 +103,10 @@ final class UnsentLimit {
     checkedBytes = kernel.takenBytes();
     if (hasProvedFast()
         && !account.isPoolAbove(POOL_DIVISOR)
-        && account.freeBytes() >= COUNTED_BYTES) {
+        && account.freeBytes() >= COUNTED_BYTES
+        && tryAvoidingBbr()) {
       state = State.LONG;
       account.holdUnsent(COUNTED_BYTES);
-      kernel.useRenoOnLoopback();
       kernel.setLimit(LONG_BYTES);
       socket.schedule(FAST, this::onTime);
     } else if (kernel.unsentBytes() >= SHORT_BYTES) {
@@ -117,6 +121,13 @@ final class UnsentLimit {
     boolean isFast = socket.loop().nowMs() - timedMs <= FAST.toMillis();
     beginTiming();
     return isFast;
+  }
+
+  /// BBR sets a timer for each packet of a long queue, which can cost more than the copy. Loopback
+  /// has no congestion, so Reno can replace BBR there. On a network, the host's choice stays.
+  private boolean tryAvoidingBbr() {
+    return !kernel.congestionControl().startsWith("bbr")
+        || (kernel.isReaderOnLoopback() && kernel.trySetCongestionControl("reno"));
   }
 
   private void onTime() {

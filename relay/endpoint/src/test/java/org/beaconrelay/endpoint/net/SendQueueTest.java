@@ -9,8 +9,6 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +25,6 @@ import org.junit.jupiter.api.Test;
 final class SendQueueTest {
   private static final int WRITE_BYTES = 4 << 10;
   private static final byte[] BLOCK = new byte[800 << 10];
-  private static final int TCP_CONGESTION = 13;
   private static final int TCP_NOTSENT_LOWAT = 25;
 
   private final IoLoops loops = IoLoops.start("test", 2);
@@ -151,12 +148,11 @@ final class SendQueueTest {
   }
 
   @Test
-  void aLongQueueOnLoopbackUsesReno() throws Exception {
-    stallAfterFastReading(() -> {});
-
-    ByteBuffer name = ByteBuffer.allocate(16);
-    socket.descriptor.getRawOpt(Descriptor.IPPROTO_TCP, TCP_CONGESTION, name);
-    assertThat(new String(name.array(), StandardCharsets.US_ASCII)).startsWith("reno\0");
+  void theCongestionControlChangesOnlyToOneThatTheKernelHas() {
+    assertThat(socket.descriptor.isPeerOnLoopback()).isTrue();
+    assertThat(socket.descriptor.trySetCongestionControl("reno")).isTrue();
+    assertThat(socket.descriptor.trySetCongestionControl("unknown")).isFalse();
+    assertThat(socket.descriptor.congestionControl()).isEqualTo("reno");
   }
 
   @Test

@@ -23,7 +23,9 @@ final class UnsentLimitTest {
     long takenBytes;
     int limitBytes;
     boolean awaitsRoom;
-    boolean usesReno;
+    String algorithm = "cubic";
+    boolean isOnLoopback = true;
+    boolean allowsReno = true;
     final UnsentLimit limit = new UnsentLimit(this, socket, memory.kernelAccount());
 
     Caller read(int mib, int msPerMib) {
@@ -59,8 +61,21 @@ final class UnsentLimitTest {
     }
 
     @Override
-    public void useRenoOnLoopback() {
-      usesReno = true;
+    public String congestionControl() {
+      return algorithm;
+    }
+
+    @Override
+    public boolean trySetCongestionControl(String name) {
+      if (allowsReno) {
+        algorithm = name;
+      }
+      return allowsReno;
+    }
+
+    @Override
+    public boolean isReaderOnLoopback() {
+      return isOnLoopback;
     }
 
     @Override
@@ -82,11 +97,50 @@ final class UnsentLimitTest {
     assertThat(memory.heldBytes()).isZero();
   }
 
+  private Caller withBbr() {
+    Caller caller = new Caller();
+    caller.algorithm = "bbr";
+    return caller;
+  }
+
   @Test
-  void onlyALongQueueChangesToReno() {
-    assertThat(new Caller().read(10, FAST_MS).usesReno).isTrue();
-    assertThat(new Caller().read(3, 0).usesReno).isFalse();
-    assertThat(new Caller().read(50, SLOW_MS).usesReno).isFalse();
+  void onLoopbackRenoReplacesBbrForALongQueueOnly() {
+    Caller fast = withBbr().read(10, FAST_MS);
+    assertThat(fast.limitBytes).isEqualTo(LONG_BYTES);
+    assertThat(fast.algorithm).isEqualTo("reno");
+
+    assertThat(withBbr().read(3, 0).algorithm).isEqualTo("bbr");
+    assertThat(withBbr().read(50, SLOW_MS).algorithm).isEqualTo("bbr");
+  }
+
+  @Test
+  void onANetworkBbrStaysAndTheQueueIsShort() {
+    Caller caller = withBbr();
+    caller.isOnLoopback = false;
+
+    assertThat(caller.read(10, FAST_MS).limitBytes).isEqualTo(SHORT_BYTES);
+    assertThat(caller.algorithm).isEqualTo("bbr");
+    assertThat(memory.heldBytes()).isZero();
+  }
+
+  @Test
+  void ifRenoIsRefusedTheQueueIsShort() {
+    Caller caller = withBbr();
+    caller.allowsReno = false;
+
+    assertThat(caller.read(10, FAST_MS).limitBytes).isEqualTo(SHORT_BYTES);
+    assertThat(memory.heldBytes()).isZero();
+  }
+
+  @Test
+  void anotherAlgorithmStaysWithALongQueue() {
+    for (boolean isOnLoopback : new boolean[] {true, false}) {
+      Caller caller = new Caller();
+      caller.isOnLoopback = isOnLoopback;
+
+      assertThat(caller.read(10, FAST_MS).limitBytes).isEqualTo(LONG_BYTES);
+      assertThat(caller.algorithm).isEqualTo("cubic");
+    }
   }
 
   @Test
