@@ -2,8 +2,12 @@ package org.beaconrelay.endpoint.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.logging.Logger;
@@ -26,6 +30,31 @@ final class DescriptorTest {
     }
 
     assertThat(warnings).singleElement().asString().contains("option 9999 of level 6");
+  }
+
+  @Test
+  void onlyAConnectedLoopbackAddressCountsAsLoopback() throws Exception {
+    for (NetworkInterface device : NetworkInterface.networkInterfaces().toList()) {
+      for (InetAddress own : device.inetAddresses().toList()) {
+        if (device.isUp() && own instanceof Inet4Address) {
+          assertThat(isPeerOnLoopback(own)).as("%s", own).isEqualTo(own.getAddress()[0] == 127);
+        }
+      }
+    }
+  }
+
+  private static boolean isPeerOnLoopback(InetAddress own) throws Exception {
+    Descriptor socket = Descriptor.openFor(new InetSocketAddress(own, 0));
+    try (ServerSocket service = new ServerSocket(0, 1, own)) {
+      assertThat(socket.isPeerOnLoopback()).as("without a peer").isFalse();
+      service.setSoTimeout(30_000);
+      socket.connect(service.getLocalSocketAddress());
+      try (Socket _ = service.accept()) {
+        return socket.isPeerOnLoopback();
+      }
+    } finally {
+      socket.close();
+    }
   }
 
   /// A broker of 0.1.0 that takes the socket over would cut off the end of answers.

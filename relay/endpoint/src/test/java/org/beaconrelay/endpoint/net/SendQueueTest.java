@@ -148,8 +148,14 @@ final class SendQueueTest {
   }
 
   @Test
+  void aLongQueueHasNoBbrEvenIfTheHostHas() throws Exception {
+    stallAfterFastReading(() -> {});
+
+    assertThat(socket.descriptor.congestionControl()).isNotEmpty().doesNotStartWith("bbr");
+  }
+
+  @Test
   void theCongestionControlChangesOnlyToOneThatTheKernelHas() {
-    assertThat(socket.descriptor.isPeerOnLoopback()).isTrue();
     assertThat(socket.descriptor.trySetCongestionControl("reno")).isTrue();
     assertThat(socket.descriptor.trySetCongestionControl("unknown")).isFalse();
     assertThat(socket.descriptor.congestionControl()).isEqualTo("reno");
