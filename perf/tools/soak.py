@@ -98,9 +98,10 @@ class Soak:
         self.problems: list[str] = []
         # The periods in which the manual allows resets of a broker's connections: broker, start, end.
         self.excused: list[tuple[str, float, float]] = []
-        # The start and end of each pause, and what is still to pause in this round.
+        # The start and end of each pause.
         self.pauses: list[tuple[float, float]] = []
-        self.unpaused: list[str] = []
+        # It is the same in each round, so that TCP can recover before a path pauses again.
+        self.pause_order: list[str] = []
         self.pools: dict[str, tuple[Load, float]] = {}
         self.path = (0.0, 0.0, 0.0)
         # Where distant callers reach the near service through each broker.
@@ -180,8 +181,8 @@ class Soak:
             "the path to the relays": self.network.cut,
             "the path to callers and services": lambda seconds: self.network.cut(seconds, is_distant=True),
         }
-        self.unpaused = self.unpaused or self.chance.sample(list(ways), len(ways))
-        what = self.unpaused.pop()
+        self.pause_order = self.pause_order or self.chance.sample(list(ways), len(ways))
+        what = self.pause_order[len(self.pauses) % len(ways)]
         most_s = MAX_PAUSE_OF_ONE_BRIDGE_S if len(site.bridges) == 1 else MAX_PAUSE_S
         seconds = choose((most_s, most_s, self.chance.uniform(5, most_s)))
         begun_s = time.monotonic()

@@ -18,8 +18,9 @@ from lib.callers import BACKLOG, PERIOD, PIECE, TEXT
 
 HEADER = struct.Struct("!Q")
 SIZES = (1, 100, 3_000, 3_000, 50_000, 50_000, 300_000, 3_000_000)
-# Longer than any pause that the manual allows.
-STALL_S = 120
+# After a pause of 45 s in a path, the sender's next retransmission can take as long again. Linux can then count all
+# that as a round trip, and wait up to 120 s before it repeats the last segment.
+STALL_S = 240
 # TCP sends a reset only once. If a cut path drops it, a side that only reads learns of it from the answer to a probe.
 KEEPALIVE_S = 20
 DRIP_S = 0.5
