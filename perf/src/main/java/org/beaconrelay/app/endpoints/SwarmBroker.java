@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import org.beaconrelay.app.options.BrokerOptions;
@@ -25,7 +26,10 @@ public final class SwarmBroker {
   /// @param options of `beacon broker`, with `--invite` or `--identity`
   /// @throws IllegalArgumentException if the command would refuse them
   public SwarmBroker(Map<Option<?>, String> options) {
-    OptionValues values = new OptionValues(BrokerOptions.ALL, options, Map.of());
+    // As variables, because a flag takes no reusable invitation.
+    Map<String, String> variables = new HashMap<>();
+    options.forEach((option, value) -> variables.put(option.variable(), value));
+    OptionValues values = new OptionValues(BrokerOptions.ALL, Map.of(), variables);
     BrokerConfig read = BrokerConfig.read(values);
     if (read == null || !values.problems().isEmpty()) {
       throw new IllegalArgumentException(String.join("; ", values.problems().lines()));

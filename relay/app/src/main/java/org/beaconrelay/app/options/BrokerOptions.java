@@ -44,10 +44,10 @@ public final class BrokerOptions {
   public static final Option<String> INVITE =
       ALL.add(IDENTITY, "invite", ValueType.of("TEXT", text -> text, _ -> "(hidden)").secret())
           .help(
-              "Invitation from `beacon invite`, or `@FILE` with one, which other users of the host"
-                  + " cannot read in the process list. It says where the relay is, and gets this"
-                  + " broker its certificate. Without `--identity`, the certificate is only in"
-                  + " memory, and a restart needs a reusable invitation.");
+              "Invitation from `beacon invite`, or `@FILE` with one. The text of a reusable one is"
+                  + " refused on the command line, which other users can read. It says where the"
+                  + " relay is, and gets this broker its certificate. Without `--identity`, the"
+                  + " certificate is only in memory, and a restart needs a reusable invitation.");
 
   public static final Option<Path> TOKEN_FILE =
       ALL.add(IDENTITY, "token-file", StoreOptions.SECRET_FILE)

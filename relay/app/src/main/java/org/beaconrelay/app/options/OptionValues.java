@@ -86,6 +86,12 @@ public final class OptionValues {
     return settings.containsKey(option);
   }
 
+  /// Whether the value is from the command line, which every user of the host can read.
+  public boolean isFlag(Option<?> option) {
+    Setting setting = settings.get(option);
+    return setting != null && setting.origin().equals("flag");
+  }
+
   /// The value that was given, or the fixed default.
   public <T> T get(Option<T> option) {
     T value = find(option);

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import org.beaconrelay.app.terminal.ExitCode;
+import org.beaconrelay.app.terminal.PrivateOutput;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.app.values.Durations;
@@ -32,7 +33,10 @@ import picocli.CommandLine.ParseResult;
     description = {
       "The line belongs to the first broker that uses it. It contains a key, so send it",
       "as you would send a password. With several names, each line begins with its",
-      "name, and the order can differ."
+      "name, and the order can differ.",
+      "",
+      "A file on standard output gets mode 600. Behind a pipe, ssh or kubectl exec,",
+      "this command cannot reach the file: set umask 077 first."
     },
     exitCodeList = {
       "0:printed",
@@ -124,7 +128,7 @@ public final class InviteCommand extends IdentityCommand {
             "--again keeps the %s of the invitation: leave out --%1$s".formatted(kept));
       }
     }
-    return super.run(arguments, terminal);
+    return PrivateOutput.ensure(terminal) ? super.run(arguments, terminal) : ExitCode.FAILURE;
   }
 
   @Override

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.beaconrelay.app.fixtures.BeaconProcess;
+import org.beaconrelay.app.fixtures.InvitationFile;
 import org.beaconrelay.app.fixtures.Replicas;
 import org.beaconrelay.app.fixtures.Stalls;
 import org.beaconrelay.app.terminal.ExitCode;
@@ -170,7 +171,7 @@ final class TakeOverIT extends TakeOverFixture {
     BeaconProcess invite =
         BeaconProcess.start(
             List.of(), folder, List.of("invite", "pods", "--reusable", identity[0], identity[1]));
-    String[] invitation = {"--invite", invite.awaitEnd().out().strip()};
+    String[] invitation = {"--invite", InvitationFile.of(folder, invite.awaitEnd().out())};
     BeaconProcess dead = startReady("broker", invitation);
     try (Socket open = new Socket(LOOPBACK, brokerPort)) {
       open.getOutputStream().write('1');

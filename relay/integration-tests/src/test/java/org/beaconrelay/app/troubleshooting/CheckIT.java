@@ -34,6 +34,7 @@ import javax.net.ssl.SSLSocket;
 import org.beaconrelay.app.fixtures.BeaconProcess;
 import org.beaconrelay.app.fixtures.CheckResult;
 import org.beaconrelay.app.fixtures.EndpointFiles;
+import org.beaconrelay.app.fixtures.InvitationFile;
 import org.beaconrelay.app.fixtures.LoopbackServer;
 import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.app.fixtures.RelayJar;
@@ -134,7 +135,7 @@ final class CheckIT {
                 + " offer service service-tls");
     assertThat(result.roots("service")).containsExactly(Sha256.hex(vaultCertificate.der()));
     assertThat(result.roots("bridge-ca"))
-        .containsExactly(Sha256.hex(Invitation.parse(invitation).bridgeCa().getEncoded()));
+        .containsExactly(Sha256.hex(Invitation.parse(textOf(invitation)).bridgeCa().getEncoded()));
     assertThat(result.roots("relay")).containsExactly(relay.readyLine().certificateSha256());
     assertThat(result.roots("broker")).hasSize(1);
     assertThat(result.roots("program")).hasSize(1);
@@ -149,7 +150,7 @@ final class CheckIT {
     Outcome outcome =
         hidingSecrets(
             Outcome.of(
-                Map.of("BEACON_INVITE", invitation.substring("--invite=".length())),
+                Map.of("BEACON_INVITE", textOf(invitation)),
                 new byte[0],
                 "check",
                 "--config=" + file,
@@ -176,11 +177,11 @@ final class CheckIT {
   @Test
   void configuration() throws Exception {
     check(invitation, "--relay-tls=maybe").assertFails(CONFIGURATION, "configuration", "relay-tls");
-    check(invitation, invitation.replace("--invite", "--relay"))
+    check(invitation, "--relay=" + textOf(invitation))
         .assertFails(CONFIGURATION, "configuration", "beacon1_***");
     check(invitation, "--service=" + plain.address())
         .assertFails(CONFIGURATION, "configuration", "--as broker");
-    Outcome misplaced = Outcome.of("check", invitation.substring(40));
+    Outcome misplaced = Outcome.of("check", textOf(invitation).substring(31));
     assertThat(hidingSecrets(misplaced).exitCode()).isEqualTo(USAGE);
   }
 
@@ -452,9 +453,9 @@ final class CheckIT {
     List<String> both = List.of("bridge", relayOption(), pinOption(), identity("two"));
     run(join(both, "--service=a=" + vault.address())).awaitReady();
     run(join(both, "--service=%s,b=%s".formatted(plain.address(), plain.address()))).awaitReady();
-    String pods = "--invite=" + Outcome.of("invite", identity("two"), "pods", "--reusable").out();
+    String pods = inviteAt("two", "pods", "--reusable");
 
-    CheckResult result = check(pods.strip(), "--listen=127.0.0.1:0=a,127.0.0.1:0=b").assertPasses();
+    CheckResult result = check(pods, "--listen=127.0.0.1:0=a,127.0.0.1:0=b").assertPasses();
 
     assertThat(result.hops("ok")).containsOnlyOnce("proof", "enrolment");
     assertThat(result.objects())
@@ -469,8 +470,8 @@ final class CheckIT {
     List<String> both = List.of("bridge", relayOption(), pinOption(), identity("mixed"));
     run(join(both, "--service=a=" + vault.address())).awaitReady();
     run(join(both, "--service=a=" + plain.address())).awaitReady();
-    String pods = Outcome.of("invite", identity("mixed"), "pods", "--reusable").out().strip();
-    assertThat(check("--invite=" + pods, "--tls-name=vault.test", storeCa()).conclusion())
+    String pods = inviteAt("mixed", "pods", "--reusable");
+    assertThat(check(pods, "--tls-name=vault.test", storeCa()).conclusion())
         .startsWith("Some callers may not be served")
         .endsWith("(service-tls a).");
   }
@@ -540,7 +541,7 @@ final class CheckIT {
   @Test
   void doesNotRenewAnExpiredCertificate() throws Exception {
     Path directory = folder.resolve("expired");
-    Invitation once = Invitation.parse(invite("expired"));
+    Invitation once = Invitation.parse(textOf(invite("expired")));
     InstantSource past = InstantSource.offset(InstantSource.system(), Duration.ofMinutes(-10));
     InvitedBrokers issuer =
         new InvitedBrokers(
@@ -681,7 +682,7 @@ final class CheckIT {
               identity("bridge"),
               "--service=" + plain.address())
           .assertFails(UNAVAILABLE, "proof", "leads to a relay");
-      InfoHash hash = InfoHash.of(Invitation.parse(invitation).bridgeCa());
+      InfoHash hash = InfoHash.of(Invitation.parse(textOf(invitation)).bridgeCa());
       assertThat(received)
           .containsExactly(new Announce(Role.BROKER, true, hash, 0).toBytes(BridgeTag.LIST));
     }
@@ -714,10 +715,18 @@ final class CheckIT {
 
   /// @return the option `--invite`
   private static String invite(String... arguments) {
-    Outcome outcome = Outcome.of(join(List.of("invite", identity("bridge")), arguments));
+    return inviteAt("bridge", arguments);
+  }
+
+  private static String inviteAt(String bridge, String... arguments) {
+    Outcome outcome = Outcome.of(join(List.of("invite", identity(bridge)), arguments));
     assertThat(outcome.exitCode()).as(outcome.err()).isZero();
     SECRETS.add(outcome.out().strip());
-    return "--invite=" + outcome.out().strip();
+    return "--invite=" + InvitationFile.of(folder, outcome.out());
+  }
+
+  private static String textOf(String option) throws IOException {
+    return Files.readString(Path.of(option.substring("--invite=@".length()))).strip();
   }
 
   private static String brokers() {
