@@ -174,16 +174,28 @@ public final class StandInStore implements AutoCloseable {
     }
 
     private Reply read(String path, @Nullable String query) {
+      Map<String, String> parameters = new HashMap<>();
+      for (String parameter : query == null ? new String[0] : query.split("&", -1)) {
+        String[] parts = parameter.split("=", 2);
+        parameters.put(parts[0], parts[1]);
+      }
       List<Write> versions = versionsOf(path, copy());
-      int version = query == null ? versions.size() : Integer.parseInt(query.split("=", 2)[1]);
-      return version == 0 || version > versions.size()
-          ? Reply.error(404)
-          : data(
+      String wanted = parameters.remove("version");
+      int version = wanted == null ? versions.size() : Integer.parseInt(wanted);
+      if (version == 0 || version > versions.size()) {
+        return Reply.error(404);
+      }
+      return new Reply(
+          200,
+          Map.of(
+              "data",
               Map.of(
                   "data",
                   versions.get(version - 1).fields(),
                   "metadata",
-                  Map.of("version", version)));
+                  Map.of("version", version)),
+              "warnings",
+              List.of("unknown parameters: " + parameters.keySet())));
     }
 
     private Reply write(String path, JsonNode body, boolean canForward) {

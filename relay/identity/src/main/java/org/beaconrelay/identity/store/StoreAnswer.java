@@ -45,8 +45,9 @@ final class StoreAnswer {
   /// Whether the active node has answered this read. False if that is not known.
   final boolean isLatest;
 
-  /// @param secret the token or JWT of the request, which no message may repeat
-  StoreAnswer(int status, HttpHeaders headers, byte[] body, String secret) {
+  final Nonce.Echo echo;
+
+  StoreAnswer(int status, HttpHeaders headers, byte[] body, StoreConnection.Request request) {
     this.status = status;
     this.values = parse(body);
     boolean wantsTls = status == BAD_REQUEST && new String(body, US_ASCII).startsWith(PLAIN_AT_TLS);
@@ -55,8 +56,9 @@ final class StoreAnswer {
         wantsTls
             ? "it speaks TLS: write https://"
             : isForeign ? ForeignAnswer.describe(headers, body) : text("/errors/0");
-    String text = said.replace(secret, "(hidden)").replaceAll("\\s+", " ").strip();
+    String text = said.replace(request.secret(), "(hidden)").replaceAll("\\s+", " ").strip();
     this.error = Quoted.plain(text.substring(0, Math.min(text.length(), MAX_ERROR_CHARS)));
+    this.echo = request.nonce().echoIn(fields("/warnings").values());
     this.isLatest = false;
   }
 
@@ -65,6 +67,7 @@ final class StoreAnswer {
     this.values = other.values;
     this.error = other.error;
     this.isForeign = other.isForeign;
+    this.echo = other.echo;
     this.isLatest = true;
   }
 
@@ -79,9 +82,9 @@ final class StoreAnswer {
     return values.keySet().stream().anyMatch(key -> Stream.of(prefixes).anyMatch(key::startsWith));
   }
 
-  /// See [#isLatest].
+  /// See [#isLatest]. An entry without the nonce of its request can still be from a cache.
   StoreAnswer asLatest() {
-    return new StoreAnswer(this);
+    return status == OK && echo != Nonce.Echo.OWN ? this : new StoreAnswer(this);
   }
 
   /// A proxy may answer with HTML. The message of the parser is dropped, because it can quote a

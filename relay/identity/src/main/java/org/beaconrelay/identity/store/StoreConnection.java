@@ -4,15 +4,11 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.URI;
-import java.net.http.HttpHeaders;
 import java.net.http.HttpResponse;
 import java.security.GeneralSecurityException;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.beaconrelay.endpoint.text.Quoted;
@@ -22,17 +18,16 @@ import org.jspecify.annotations.Nullable;
 
 /// Turns the requests and answers of a secret store into those of an [HttpConnection].
 ///
-/// It accepts no answer from a cache, which could hide a revocation or repeat an expired login.
-/// Vault Proxy and Vault Agent find a login or a renewal in their cache by all its headers, so a
-/// random one always leads to the store. Vault Proxy finds an entry of a KV engine by its path
-/// alone, but marks the answer.
+/// It accepts no answer from a cache, which could hide a revocation or repeat an expired login. See
+/// [Nonce].
 ///
 /// **Thread:** confined to one at a time. **Owns:** that connection, until [#close].
 final class StoreConnection {
   /// @param path can end with a query
   /// @param body null to read
   /// @param secret the token or JWT in it, which no message may repeat
-  record Request(String path, Map<String, String> headers, @Nullable String body, String secret) {
+  record Request(
+      String path, Map<String, String> headers, @Nullable String body, String secret, Nonce nonce) {
     @Override
     public String toString() {
       return "Request[hidden]";
@@ -40,11 +35,6 @@ final class StoreConnection {
   }
 
   private static final int MAX_ANSWER_BYTES = 2 << 20;
-  private static final Pattern CACHE_HIT = Pattern.compile("(?i)(^|, *|_)HIT\\b");
-
-  /// Some proxies give each answer an `Age`: the seconds that it was on its way. A negative one is
-  /// from a cache whose clock is behind that of the store.
-  private static final Pattern AGE_OF_NEW_ANSWER = Pattern.compile("[0-3]");
 
   final InetAddress node;
   private final HttpConnection http;
@@ -59,11 +49,9 @@ final class StoreConnection {
 
   /// @return never fails, and has no time limit
   CompletableFuture<Result> send(Request request) {
-    Map<String, String> headers = new HashMap<>(request.headers());
-    headers.put("X-Beacon-Nonce", UUID.randomUUID().toString());
     return http.send(
-            request.path(),
-            headers,
+            request.nonce().addTo(request.path()),
+            request.headers(),
             request.body(),
             HttpResponse.BodyHandlers.limiting(
                 HttpResponse.BodyHandlers.ofByteArray(), MAX_ANSWER_BYTES))
@@ -75,24 +63,16 @@ final class StoreConnection {
   }
 
   private Result resultOf(Request request, HttpResponse<byte[]> response) {
-    if (isFromCache(response.headers())) {
+    StoreAnswer answer =
+        new StoreAnswer(response.statusCode(), response.headers(), response.body(), request);
+    if (answer.echo == Nonce.Echo.OTHER) {
       return new Failed(
           new IOException(
-              "the answer comes from a cache in front of the store, as its header X-Cache or Age"
-                  + " shows. Give the store's own address, or turn the cache off. In Vault Proxy,"
+              "the answer comes from a cache in front of the store: it belongs to an earlier"
+                  + " request. Give the store's own address, or turn the cache off. In Vault Proxy,"
                   + " set cache_static_secrets = false"));
     }
-    return new Answered(
-        this,
-        new StoreAnswer(
-            response.statusCode(), response.headers(), response.body(), request.secret()),
-        response.connectionLabel().orElse(null));
-  }
-
-  /// A second Vault Proxy in front of the cache replaces `X-Cache`, but passes `Age` on.
-  private static boolean isFromCache(HttpHeaders headers) {
-    return headers.allValues("X-Cache").stream().anyMatch(CACHE_HIT.asPredicate())
-        || !headers.allValues("Age").stream().allMatch(AGE_OF_NEW_ANSWER.asMatchPredicate());
+    return new Answered(this, answer, response.connectionLabel().orElse(null));
   }
 
   sealed interface Result {}

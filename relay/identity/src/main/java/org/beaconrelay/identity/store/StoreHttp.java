@@ -30,14 +30,6 @@ final class StoreHttp {
 
   private static final int MAX_PAUSE_MS = 250;
 
-  /// Needs no token, is not audited, and exists only in the root namespace.
-  private static final Request HEALTH =
-      new Request(
-          "/v1/sys/health?standbyok=true&perfstandbyok=true",
-          Map.of("X-Vault-Request", "true"),
-          null,
-          "(none)");
-
   /// For the question whether a store still works while its login hangs.
   private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(1);
 
@@ -118,9 +110,9 @@ final class StoreHttp {
   private StoreAnswer findActiveNode() throws IOException {
     long nowNs = System.nanoTime();
     if (standbyConnection == nodes.connectionNumber() && nowNs - searchedNs < SEARCH_PAUSE_NS) {
-      return nodes.send(HEALTH, readHeadStart);
+      return nodes.send(healthRequest(), readHeadStart);
     }
-    StoreAnswer health = nodes.seek(HEALTH, readHeadStart, StoreAnswer::isOfActiveNode);
+    StoreAnswer health = nodes.seek(healthRequest(), readHeadStart, StoreAnswer::isOfActiveNode);
     standbyConnection = health.isOfActiveNode() ? -1 : nodes.connectionNumber();
     searchedNs = nowNs;
     return health;
@@ -150,7 +142,7 @@ final class StoreHttp {
               "auth/%s/login".formatted(mount), Map.of(), Map.of("role", role, "jwt", jwt), jwt));
     } catch (StoreOutageException e) {
       if (!(e.getCause() instanceof SocketTimeoutException)
-          || !nodes.answers(HEALTH, healthTimeout)) {
+          || !nodes.answers(healthRequest(), healthTimeout)) {
         throw e;
       }
       throw new StoreOutageException(
@@ -160,6 +152,16 @@ final class StoreHttp {
     }
   }
 
+  /// Needs no token, is not audited, and exists only in the root namespace.
+  private static Request healthRequest() {
+    return new Request(
+        "/v1/sys/health?standbyok=true&perfstandbyok=true",
+        Map.of("X-Vault-Request", "true"),
+        null,
+        "(none)",
+        Nonce.random());
+  }
+
   private Request request(
       String path, Map<String, String> own, @Nullable Map<String, ?> body, String secret) {
     Map<String, String> headers = new HashMap<>(own);
@@ -167,8 +169,17 @@ final class StoreHttp {
     if (namespace != null) {
       headers.put("X-Vault-Namespace", namespace);
     }
-    return new Request(
-        "/v1/" + path, headers, body == null ? null : JsonText.compact(body), secret);
+    Nonce nonce = Nonce.random();
+    String json = null;
+    if (body != null) {
+      Map<String, Object> parameters = new HashMap<>(body);
+      // The store ignores the query of a POST. A write needs no nonce: it has check-and-set.
+      if (path.startsWith("auth/")) {
+        parameters.put(nonce.name(), "1");
+      }
+      json = JsonText.compact(parameters);
+    }
+    return new Request("/v1/" + path, headers, json, secret, nonce);
   }
 
   private StoreAnswer exchange(Request request) throws IOException {
