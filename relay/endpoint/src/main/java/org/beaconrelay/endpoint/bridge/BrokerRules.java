@@ -17,7 +17,8 @@ public interface BrokerRules {
   /// A broker that is served.
   ///
   /// @param name what its operator calls it; empty if it has no name
-  /// @param services names of those that it may use; empty for all
+  /// @param services those that it may use; empty for all. Each is a name, or a
+  ///   [org.beaconrelay.endpoint.tunnel.ServiceOffer#listedDefault].
   record Guest(String name, Set<String> services) {}
 
   /// A certificate that a broker gets.
@@ -38,8 +39,8 @@ public interface BrokerRules {
     return false;
   }
 
-  /// A number that changes when [#admit] may deny a broker that it has admitted, for another reason
-  /// than the end of its certificate.
+  /// A number that changes when [#admit] may give a broker other services, or deny one that it has
+  /// admitted for another reason than the end of its certificate.
   ///
   /// @throws IOException if that is not known
   default long revision() throws IOException {

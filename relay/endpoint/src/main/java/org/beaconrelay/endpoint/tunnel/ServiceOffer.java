@@ -26,6 +26,7 @@ public record ServiceOffer(SortedSet<String> names, String defaultName) {
   public static final ServiceOffer NONE = new ServiceOffer(List.of());
 
   private static final Pattern PORT = Pattern.compile("[0-9]{1,5}|unix");
+  private static final String DEFAULT = "default:";
   private static final String NEW_KEY = "new-key";
   private static final String TOKEN = "token";
 
@@ -68,11 +69,38 @@ public record ServiceOffer(SortedSet<String> names, String defaultName) {
     return names.contains(TOKEN);
   }
 
+  /// What the list of a broker's services calls a default service, such as `default:8200`. No
+  /// service can have that name, so none takes the place of the default one by its name.
+  public static String listedDefault(String port) {
+    return DEFAULT + port;
+  }
+
+  /// Whether this entry of a broker's list is a [#listedDefault].
+  public static boolean isListedDefault(String entry) {
+    return entry.startsWith(DEFAULT) && isPort(nameOfListed(entry));
+  }
+
+  /// The name by which brokers ask for this entry of their list.
+  public static String nameOfListed(String entry) {
+    return entry.startsWith(DEFAULT) ? entry.substring(DEFAULT.length()) : entry;
+  }
+
+  /// What the list of a broker's services calls this service of the offer.
+  public String listed(String name) {
+    return !name.isEmpty() && name.equals(defaultName) ? listedDefault(name) : name;
+  }
+
   /// The services of this offer that a broker may use.
   ///
-  /// @param allowed empty for all
+  /// @param allowed names, or a [#listedDefault]; empty for all
   public ServiceOffer limitedTo(Set<String> allowed) {
-    ServiceOffer limited = allowed.isEmpty() ? this : only(allowed);
+    ServiceOffer limited =
+        allowed.isEmpty()
+            ? this
+            : only(
+                names.stream()
+                    .filter(name -> allowed.contains(name) || allowed.contains(listed(name)))
+                    .collect(Collectors.toSet()));
     // An only service needs no mark, and the status of an earlier broker would count two.
     return limited.names.size() == 1 ? new ServiceOffer(limited.names) : limited;
   }

@@ -31,6 +31,16 @@ final class ServiceOfferTest {
   }
 
   @Test
+  void aListedDefaultIsOnlyTheDefaultServiceOnThatPort() {
+    Set<String> list = Set.of(OFFER.listed("8"), OFFER.listed("d"));
+
+    assertThat(list).containsExactlyInAnyOrder("default:8", "d");
+    assertThat(OFFER.limitedTo(list)).hasToString("8 (default), d");
+    assertThat(new ServiceOffer(OFFER.names(), "").limitedTo(list)).hasToString("d");
+    assertThat(new ServiceOffer(OFFER.names(), "1").limitedTo(list)).hasToString("d");
+  }
+
+  @Test
   void aNoticeNamesTheDefaultAsEarlierBrokersKnowIt() {
     assertThat(OFFER.only(Set.of("8")).toBytes()).containsExactly(1, '8', 0);
     assertThat(OFFER.only(Set.of("d")).toBytes()).containsExactly(1, 'd');

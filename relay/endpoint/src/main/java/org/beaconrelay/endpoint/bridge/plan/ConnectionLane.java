@@ -4,6 +4,7 @@ import static java.util.Comparator.comparingInt;
 
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,9 @@ final class ConnectionLane {
     /// The connection that has displaced this one, and starts when this one is closed.
     @Nullable Entry successor;
 
+    /// Whether its broker has lost the service since the connection got room.
+    boolean isForbidden;
+
     Entry(Guest.Request request, ConnectionLane lane) {
       this.request = request;
       this.lane = lane;
@@ -75,6 +79,9 @@ final class ConnectionLane {
 
   /// Whether the loop of a waiting connection is being asked if its caller is still there.
   boolean isAsking;
+
+  /// Has the service of each connection, so that most checks of access need not look at them.
+  final Set<String> services = new HashSet<>();
 
   private final Map<Object, Mark> marks = new HashMap<>();
 
@@ -189,6 +196,11 @@ final class ConnectionLane {
 
   Entry oldestWaiting() {
     return waiting.getFirst();
+  }
+
+  /// A copy, the oldest first.
+  List<Entry> waiting() {
+    return List.copyOf(waiting);
   }
 
   /// A copy, the oldest first.

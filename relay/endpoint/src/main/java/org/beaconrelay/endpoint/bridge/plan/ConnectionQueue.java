@@ -107,6 +107,7 @@ final class ConnectionQueue {
     BrokerQuota broker = request.guest().quota();
     ConnectionLane lane = lanes.computeIfAbsent(broker, _ -> new ConnectionLane());
     Entry entry = new Entry(request, lane);
+    lane.services.add(request.service());
     if (hasRoomFor(broker)) {
       enter(entry);
       connect(entry);
@@ -317,6 +318,35 @@ final class ConnectionQueue {
     }
   }
 
+  /// Ends the connections of a guest's broker to the services that it may no longer use, in
+  /// whichever tunnel they have begun.
+  void endForbidden(Guest guest) {
+    ConnectionLane lane = lanes.get(guest.quota());
+    Set<String> allowed = guest.access.allowedNow().names();
+    if (lane == null || !lane.services.retainAll(allowed)) {
+      return;
+    }
+    events.onProblem(
+        "%s has lost a service, and with it the connections to that service".formatted(guest));
+    for (Entry waiter : lane.waiting()) {
+      if (!allowed.contains(waiter.request.service())) {
+        calls.refuse(take(waiter).request, Refusal.NOT_ALLOWED);
+      }
+    }
+    for (Entry entry : lane.open().toList()) {
+      entry.isForbidden |= !allowed.contains(entry.request.service());
+      resetIfForbidden(entry);
+    }
+  }
+
+  private static void resetIfForbidden(Entry entry) {
+    LocalSocket socket = entry.socket;
+    if (entry.isForbidden && socket != null) {
+      entry.socket = null;
+      socket.socket().execute(() -> socket.reset(ResetReason.DENIED));
+    }
+  }
+
   /// Drops the queued connections, so that none of them starts when the open ones are closed.
   void close() {
     isClosed = true;
@@ -358,7 +388,18 @@ final class ConnectionQueue {
   }
 
   private void connect(Entry entry) {
-    calls.connect(entry.request, socket -> entry.socket = socket, () -> leave(entry));
+    if (entry.isForbidden) {
+      calls.refuse(entry.request, Refusal.NOT_ALLOWED);
+      leave(entry);
+      return;
+    }
+    calls.connect(
+        entry.request,
+        socket -> {
+          entry.socket = socket;
+          resetIfForbidden(entry);
+        },
+        () -> leave(entry));
   }
 
   private void leave(Entry entry) {
