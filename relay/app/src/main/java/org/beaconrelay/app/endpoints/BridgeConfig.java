@@ -133,7 +133,10 @@ record BridgeConfig(
                       : directory != null ? open(directory) : null;
               return own == null
                   ? new EndpointProcess.Running(
-                      () -> ready, start(settings, observer, accessLog), null)
+                      () -> ready,
+                      start(settings, observer, accessLog),
+                      null,
+                      () -> EndpointGrants.ofBridge(endpoint, settings.services(), null))
                   : start(own, observer, takeOver, accessLog, ready, terminal);
             });
   }
@@ -180,7 +183,10 @@ record BridgeConfig(
     // The earlier bridge hands out what is saved, and goes on if this one fails.
     takeOver.afterCommit(() -> publisher.follow(bridge, observer::onReady));
     return new EndpointProcess.Running(
-        () -> ready, bridge, new InvitingBridge(bridge, own, watch, lifetime, identity));
+        () -> ready,
+        bridge,
+        new InvitingBridge(bridge, own, watch, lifetime, identity),
+        () -> EndpointGrants.ofBridge(endpoint, settings.services(), own.infoHash()));
   }
 
   /// What messages call the identity.

@@ -21,6 +21,7 @@ import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.endpoint.broker.SocketAccess;
 import org.beaconrelay.endpoint.broker.SocketGroupException;
 import org.beaconrelay.endpoint.pki.PkiException;
+import org.beaconrelay.endpoint.pki.Sha256;
 import org.beaconrelay.endpoint.status.EndpointObserver;
 import org.beaconrelay.endpoint.text.IoProblems;
 import org.beaconrelay.identity.invitation.BrokerMembership;
@@ -174,7 +175,13 @@ record BrokerConfig(
                           .add("listen", BrokerOptions.LISTEN.type().format(broker.listeners()))
                           .add("relay", endpoint.relayText()),
                   broker,
-                  enrolled);
+                  enrolled,
+                  () ->
+                      EndpointGrants.ofBroker(
+                          endpoint,
+                          settings.listen(),
+                          Sha256.of(settings.identity().bridgeCa()),
+                          broker.status().bridges()));
             });
   }
 

@@ -17,6 +17,7 @@ import org.beaconrelay.app.supervisor.FullCollections;
 import org.beaconrelay.app.supervisor.Notifier;
 import org.beaconrelay.app.supervisor.Reloader;
 import org.beaconrelay.app.supervisor.Signals;
+import org.beaconrelay.app.takeover.Grants;
 import org.beaconrelay.app.takeover.Predecessor;
 import org.beaconrelay.app.takeover.TakeOver;
 import org.beaconrelay.app.takeover.TakeOverListener;
@@ -45,7 +46,10 @@ final class EndpointProcess implements EndpointObserver {
   /// @param readyLine printed when it can be used
   /// @param identity null if it has certificate files
   record Running(
-      Supplier<KeyValueLine> readyLine, Endpoint endpoint, @Nullable KeptIdentity identity) {}
+      Supplier<KeyValueLine> readyLine,
+      Endpoint endpoint,
+      @Nullable KeptIdentity identity,
+      Supplier<Grants> grants) {}
 
   /// Starts a bridge or a broker. The message of its exception is shown to the user.
   interface Starter {
@@ -132,7 +136,7 @@ final class EndpointProcess implements EndpointObserver {
       if (earlier != null) {
         WorkingParts.await(endpoint, earlier, config.admin());
       }
-      takeCallers(endpoint, keeper, takeOver);
+      takeCallers(started, keeper, takeOver);
     } catch (IOException e) {
       if (Signals.isStopping()) {
         return ExitCode.OK;
@@ -149,7 +153,7 @@ final class EndpointProcess implements EndpointObserver {
     reloader.takeCharge();
     serve(started, keeper == null ? () -> IdentityStatus.NONE : keeper::status, build);
     if (takeOverListener != null) {
-      takeOverListener.start(adminPort);
+      takeOverListener.start(adminPort, WorkingParts.withLostService(endpoint, takeOver.earlier()));
     }
     FullCollections.start(() -> 0);
     ExpiryWarnings.warnUntilExit(
@@ -161,9 +165,10 @@ final class EndpointProcess implements EndpointObserver {
     return ExitCode.OK;
   }
 
-  private void takeCallers(Endpoint endpoint, @Nullable IdentityKeeper keeper, TakeOver takeOver)
+  private void takeCallers(Running started, @Nullable IdentityKeeper keeper, TakeOver takeOver)
       throws IOException {
-    takeOverListener = TakeOverListener.of(role, new Replaceable(endpoint, keeper), terminal);
+    Endpoint endpoint = started.endpoint();
+    takeOverListener = TakeOverListener.of(role, new Replaceable(started, keeper), terminal);
     takeOver.prepare(takeOverListener);
     Predecessor earlier = takeOver.earlier();
     synchronized (this) { // a stop must not close the sockets half-way through
@@ -191,10 +196,12 @@ final class EndpointProcess implements EndpointObserver {
   private final class Replaceable implements TakeOverListener.Service {
     private final Endpoint endpoint;
     private final @Nullable IdentityKeeper keeper;
+    private final Supplier<Grants> grants;
     private long untilNs;
 
-    Replaceable(Endpoint endpoint, @Nullable IdentityKeeper keeper) {
-      this.endpoint = endpoint;
+    Replaceable(Running started, @Nullable IdentityKeeper keeper) {
+      this.endpoint = started.endpoint();
+      this.grants = started.grants();
       this.keeper = keeper;
     }
 
@@ -211,6 +218,11 @@ final class EndpointProcess implements EndpointObserver {
     @Override
     public Map<String, Boolean> parts() throws InterruptedException {
       return WorkingParts.parts(endpoint);
+    }
+
+    @Override
+    public Grants grants() {
+      return grants.get();
     }
 
     @Override
@@ -244,7 +256,8 @@ final class EndpointProcess implements EndpointObserver {
       if (keeper != null
           && keeper.identity().missesRevocations()) { // no metric shows that of a replaced process
         terminal.warn(
-            "the store refuses this replaced process, so it would miss revocations. It stops");
+            "this replaced process would miss revocations: the store refuses it, or its directory"
+                + " was imported. It stops");
         return true;
       }
       return endpoint.openConnections() == 0 || System.nanoTime() - untilNs > 0;

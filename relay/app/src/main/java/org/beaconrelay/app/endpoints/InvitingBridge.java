@@ -11,6 +11,7 @@ import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.identity.BridgeIdentity;
 import org.beaconrelay.identity.BrokerListWatch;
 import org.beaconrelay.identity.IdentityStatus;
+import org.beaconrelay.identity.directory.BridgeFolder;
 
 /// The certificate of a bridge that has its own CA. Its key is only in memory.
 final class InvitingBridge implements KeptIdentity {
@@ -61,7 +62,7 @@ final class InvitingBridge implements KeptIdentity {
 
   @Override
   public boolean missesRevocations() {
-    return watch.isRefused();
+    return watch.isRefused() || (issuer instanceof BridgeFolder folder && folder.isImported());
   }
 
   @Override

@@ -2,14 +2,17 @@ package org.beaconrelay.app.takeover;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntSupplier;
 import org.beaconrelay.app.supervisor.ServiceState.Earlier;
@@ -17,15 +20,16 @@ import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.endpoint.text.IoProblems;
 import org.beaconrelay.endpoint.threads.Failures;
 
-/// The processes of a service that were replaced, and finish their connections. Each has a file in
-/// the runtime directory, with the number of its connections.
+/// The processes of a service that were replaced, and finish their connections. Each has two files
+/// in the runtime directory: with the number of its connections, and with its [Grants].
 ///
 /// **Thread:** any.
 final class EarlierProcesses {
-  /// Each takes the memory of a whole process, and grants access by its own configuration.
+  /// Each takes the memory of a whole process.
   static final int LIMIT = 3;
 
   private static final String PREFIX = "finishing.";
+  private static final String GRANTS = "grants.";
 
   /// Counted in checks, so that a pause of the whole host ends no process.
   private static final int RELAY_HUNG_AFTER_CHECKS = 15;
@@ -51,7 +55,7 @@ final class EarlierProcesses {
   /// Lists a process that is about to be replaced.
   void add(long pid, Terminal terminal) {
     try {
-      write(pid, "");
+      write(PREFIX + pid, "");
     } catch (IOException e) {
       warn(terminal, e);
     }
@@ -77,7 +81,7 @@ final class EarlierProcesses {
   private void report(IntSupplier connections, Terminal terminal) {
     long pid = ProcessHandle.current().pid();
     try {
-      write(pid, String.valueOf(connections.getAsInt()));
+      write(PREFIX + pid, String.valueOf(connections.getAsInt()));
     } catch (IOException e) {
       // Without its file, it is not taken for one that hangs.
       if (directory.resolve(PREFIX + pid).toFile().delete()) {
@@ -86,10 +90,10 @@ final class EarlierProcesses {
     }
   }
 
-  private void write(long pid, String text) throws IOException {
-    Path first = directory.resolve("." + PREFIX + pid);
+  private void write(String name, String text) throws IOException {
+    Path first = directory.resolve("." + name);
     Files.writeString(first, text);
-    Files.move(first, directory.resolve(PREFIX + pid), StandardCopyOption.ATOMIC_MOVE);
+    Files.move(first, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
   }
 
   private static void warn(Terminal terminal, IOException problem) {
@@ -146,14 +150,69 @@ final class EarlierProcesses {
     }
   }
 
-  /// Stops the oldest processes beyond the limit, as SIGTERM does.
-  void endSurplus(Terminal terminal) {
-    List<Earlier> all = list();
-    for (Earlier oldest : all.subList(0, Math.max(0, all.size() - LIMIT))) {
+  /// Records the access that a process gives, for all that come after it.
+  synchronized void record(long pid, Grants grants, Terminal terminal) {
+    try {
+      write(GRANTS + pid, grants.text());
+    } catch (IOException e) {
+      terminal.warn(
+          "a restart may not end the access that process %d gives: %s. Use systemctl stop and start"
+              .formatted(pid, IoProblems.text(e)));
+    }
+  }
+
+  /// Stops the processes that give access which this one does not, and the oldest beyond the limit.
+  /// Each gets one SIGTERM, because a second would end its drain.
+  ///
+  /// @param withLostService processes whose offer has named a service that this one lacks
+  void endUnwanted(Grants own, Set<Long> withLostService, Terminal terminal) {
+    List<Long> kept = new ArrayList<>();
+    for (Earlier process : list()) {
+      long pid = process.pid();
+      String options = String.join(" and ", grantsOf(pid, own, terminal).withdrawnBy(own));
+      if (!options.isEmpty() || withLostService.contains(pid)) {
+        terminal.inform(
+            "stopping the earlier process %d, because the change of %s withdraws access"
+                .formatted(pid, options.isEmpty() ? "the services" : options));
+        stop(pid, terminal);
+      } else {
+        kept.add(pid);
+      }
+    }
+    for (long oldest : kept.subList(0, Math.max(0, kept.size() - LIMIT))) {
       terminal.warn(
           "stopping the earlier process %d, because at most %d may finish their connections"
-              .formatted(oldest.pid(), LIMIT));
-      ProcessHandle.of(oldest.pid()).ifPresent(ProcessHandle::destroy);
+              .formatted(oldest, LIMIT));
+      stop(oldest, terminal);
+    }
+    TakeOverListener.filesOf(directory, GRANTS)
+        .forEach(
+            (pid, file) -> {
+              if (ProcessHandle.of(pid).isEmpty() && !file.toFile().delete()) {
+                terminal.debug("cannot delete " + file);
+              }
+            });
+  }
+
+  /// A process of version 0.6.0 records none. An upgrade must cut no connection, so it gets those
+  /// of the process that replaces it.
+  private Grants grantsOf(long pid, Grants own, Terminal terminal) {
+    try {
+      return Grants.parse(Files.readString(directory.resolve(GRANTS + pid)));
+    } catch (NoSuchFileException _) {
+      record(pid, own, terminal);
+    } catch (IOException e) {
+      terminal.warn(
+          "cannot tell which access the earlier process %d gives: %s. If you have withdrawn any, kill it"
+              .formatted(pid, IoProblems.text(e)));
+    }
+    return own;
+  }
+
+  private static void stop(long pid, Terminal terminal) {
+    ProcessHandle process = ProcessHandle.of(pid).orElse(null);
+    if (process != null && !process.destroy() && process.isAlive()) {
+      terminal.warn("cannot stop the earlier process %d: run kill %1$d as root".formatted(pid));
     }
   }
 }

@@ -57,6 +57,11 @@ public final class TakeOverListener {
     /// if it is no worse.
     Map<String, Boolean> parts() throws InterruptedException;
 
+    /// The access that it gives at the moment. None for a relay, which drains when it is replaced.
+    default Grants grants() {
+      return new Grants();
+    }
+
     int openConnections();
 
     /// Closes the listening sockets. The next process accepts connections already.
@@ -199,9 +204,14 @@ public final class TakeOverListener {
   ///
   /// @param adminPort null for none
   public void start(@Nullable AdminPort adminPort) {
+    start(adminPort, Set.of());
+  }
+
+  /// @param withLostService see [WorkingParts#withLostService]
+  public void start(@Nullable AdminPort adminPort, Set<Long> withLostService) {
     admin = adminPort;
     endSharing();
-    earlier.endSurplus(terminal);
+    earlier.endUnwanted(service.grants(), withLostService, terminal);
     Thread.ofPlatform().daemon().name("beacon-successor").start(Failures.retrying(this::run));
   }
 
@@ -315,6 +325,7 @@ public final class TakeOverListener {
         admin.share(true);
       }
       service.parts().forEach((part, works) -> lines.add((works ? WORKS : FAILS) + part));
+      earlier.record(ProcessHandle.current().pid(), service.grants(), terminal);
       successor.send(String.join("\n", lines), descriptors);
       if (successor.receive(FOREVER).text().equals(READY)) {
         release();
