@@ -283,6 +283,14 @@ public final class Cluster implements Offers.Listener, AutoCloseable {
     }
   }
 
+  /// Disconnects the members whose certificates [ClusterSettings#tls] has not accepted for `delay`,
+  /// as after the removal of their CA. Pairs continue. Call it regularly, on one thread.
+  public void endDistrusted(Duration delay) {
+    for (ReplicaSession session : listeners) {
+      session.closeIfDistrusted(settings.tls().get(), delay, System.nanoTime());
+    }
+  }
+
   @Override
   public void onOffered(Offer offer) {
     for (ReplicaSession session : listeners) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -18,6 +19,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 
 /// Mutual TLS 1.3 between members.
 ///
@@ -99,6 +101,19 @@ public final class ClusterTls {
             .filter(name -> name.getFirst().equals(DNS_NAME))
             .map(name -> ((String) name.get(1)).toLowerCase(Locale.ROOT))
             .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /// Whether a member that has shown these certificates would be accepted now.
+  boolean accepts(List<X509Certificate> chain) {
+    X509Certificate other = chain.getFirst();
+    try {
+      ((X509TrustManager) trust[0])
+          .checkClientTrusted(
+              chain.toArray(X509Certificate[]::new), other.getPublicKey().getAlgorithm());
+      return dnsNames(other).stream().anyMatch(names::contains);
+    } catch (CertificateException _) {
+      return false; // its next handshake reports the reason
+    }
   }
 
   /// Secures a connection, and checks the other side's certificate.

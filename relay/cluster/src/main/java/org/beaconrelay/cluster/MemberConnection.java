@@ -8,6 +8,8 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.security.cert.X509Certificate;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 import org.beaconrelay.server.Addresses;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 record MemberConnection(
     Socket socket,
     boolean dialled,
+    MemberTrust trust,
     Hello hello,
     boolean knowsTags,
     @Nullable String ownAddress,
@@ -63,6 +66,11 @@ record MemberConnection(
     return new MemberConnection(
         socket,
         dialled,
+        new MemberTrust(
+            tls,
+            Stream.of(secured.getSession().getPeerCertificates())
+                .map(X509Certificate.class::cast)
+                .toList()),
         other,
         hasAddress || ClusterTls.WITH_TAGS.equals(secured.getApplicationProtocol()),
         ownAddress,

@@ -56,6 +56,7 @@ final class ReplicaSession implements Replica {
   private volatile long heardNs = System.nanoTime();
   private volatile long pausedUntilNs = System.nanoTime();
   private volatile boolean behind;
+  private volatile boolean isDistrusted;
   private volatile int knownCount;
 
   private record Change(Offer offer, boolean withdrawn) {}
@@ -80,7 +81,9 @@ final class ReplicaSession implements Replica {
     } catch (SocketTimeoutException _) {
       return "no message for %d s".formatted(MemberConnection.SILENCE_MS / 1_000);
     } catch (IOException e) {
-      return String.valueOf(e.getMessage());
+      return isDistrusted
+          ? "its certificate is no longer accepted"
+          : String.valueOf(e.getMessage());
     } finally {
       close();
       links.remove(known.values());
@@ -176,6 +179,14 @@ final class ReplicaSession implements Replica {
             (int) Math.min(waitedMs, 0xFFFF_FFFFL),
             connection.knowsTags() ? offer.place().tag() : BridgeTag.UNTAGGED)
         .write(connection.out());
+  }
+
+  /// See [Cluster#endDistrusted].
+  void closeIfDistrusted(ClusterTls tls, Duration delay, long nowNs) {
+    if (connection.trust().hasEnded(tls, delay, nowNs)) {
+      isDistrusted = true;
+      close();
+    }
   }
 
   /// Ends the connection. Idempotent.

@@ -219,6 +219,30 @@ final class MemberConnectionTest {
     assertThat(problem(tls("replicas"), tls(foreign, ca, "replicas"), HELLO)).contains("PKIX path");
   }
 
+  @Test
+  void trustEndsOnlyWhenTheAuthorityHasBeenAbsentForTheDelay() throws Exception {
+    ClusterTls renewed = tls("replicas");
+    ClusterTls without = tls(ca, TestCertificates.ca(_ -> {}), "replicas");
+    Duration delay = Duration.ofNanos(30);
+    try (ServerSocket server = new PatientServer();
+        Socket dialled = dial(server);
+        Socket accepted = server.accept()) {
+      FutureTask<MemberConnection> other =
+          new FutureTask<>(() -> MemberConnection.open(dialled, true, renewed, HELLO));
+      Thread.ofVirtual().start(other);
+      MemberConnection own = MemberConnection.open(accepted, false, tls("replicas"), HELLO);
+      for (MemberTrust trust : List.of(own.trust(), other.get().trust())) {
+        assertThat(trust.hasEnded(renewed, delay, 0)).isFalse();
+        assertThat(trust.hasEnded(renewed, delay, 100)).isFalse();
+        assertThat(trust.hasEnded(without, delay, 200)).isFalse();
+        assertThat(trust.hasEnded(renewed, delay, 229)).as("it was half written").isFalse();
+        assertThat(trust.hasEnded(without, delay, 300)).isFalse();
+        assertThat(trust.hasEnded(without, delay, 329)).isFalse();
+        assertThat(trust.hasEnded(without, delay, 330)).isTrue();
+      }
+    }
+  }
+
   /// The JDK resumes sessions with the same address, and would not look at the certificate then.
   @Test
   @Tag("slow")

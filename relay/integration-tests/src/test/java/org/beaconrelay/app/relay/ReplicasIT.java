@@ -25,6 +25,7 @@ import org.beaconrelay.app.fixtures.ReplicaSpy;
 import org.beaconrelay.app.fixtures.Replicas;
 import org.beaconrelay.app.fixtures.Stalls;
 import org.beaconrelay.app.fixtures.SteadyRequests;
+import org.beaconrelay.app.fixtures.TestPki;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.Role;
@@ -234,6 +235,27 @@ final class ReplicasIT {
             assertThat(spy.hasHeard(source.getHostAddress().getBytes(US_ASCII))).isFalse();
           }
         }
+      }
+    }
+  }
+
+  /// The replicas share one file of CAs, so each loses the others.
+  @Test
+  void disconnectsReplicasWhoseCaIsRemoved() throws Exception {
+    Path authorities = folder.resolve("ca.pem");
+    String before = Files.readString(authorities);
+    Path other = TestPki.create(Files.createDirectory(folder.resolve("other"))).directory();
+    try (TestPair pair = pair(0, 1)) {
+      Files.writeString(authorities, Files.readString(other.resolve("ca.pem")));
+      for (int i = 0; i < replicas.count(); i++) {
+        replicas.get(i).hangUp();
+      }
+      Replicas.awaitMembers(replicas.get(0), 1);
+      pair.exchange();
+    } finally {
+      Files.writeString(authorities, before);
+      for (int i = 0; i < replicas.count(); i++) {
+        replicas.get(i).hangUp();
       }
     }
   }
