@@ -16,14 +16,11 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.logging.LogManager;
 import java.util.stream.Collectors;
-import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.server.link.CloseReason;
 import org.beaconrelay.server.link.LinkObserver;
 import org.beaconrelay.server.link.LinkRecord;
@@ -37,6 +34,7 @@ import org.beaconrelay.server.metrics.Histogram;
 import org.beaconrelay.server.metrics.Timing;
 import org.beaconrelay.server.metrics.Timings;
 import org.beaconrelay.server.replicas.Offers;
+import org.beaconrelay.server.settings.AllowedHashes;
 import org.beaconrelay.server.settings.EngineSettings;
 import org.beaconrelay.server.settings.RelaySettings;
 import org.beaconrelay.server.transport.Acceptor;
@@ -370,21 +368,6 @@ public final class Relay implements AutoCloseable {
     }
   }
 
-  /// The number of waiting and paired links whose info_hash matches. See [#forEachLink].
-  public int countLinks(Duration atMost, Predicate<InfoHash> filter)
-      throws TimeoutException, InterruptedException {
-    AtomicInteger count = new AtomicInteger();
-    forEachLink(
-        atMost,
-        link -> {
-          InfoHash infoHash = link.infoHash();
-          if (infoHash != null && filter.test(infoHash)) {
-            count.incrementAndGet();
-          }
-        });
-    return count.get();
-  }
-
   private static void walk(
       Shard shard, Surveys.Survey survey, Duration atMost, Consumer<LinkRecord> consumer)
       throws TimeoutException, InterruptedException {
@@ -400,6 +383,16 @@ public final class Relay implements AutoCloseable {
       }
     } finally {
       end(shard, walk);
+    }
+  }
+
+  /// Lets the shards end the links whose info_hash [may not stay][AllowedHashes#mayStay]. Call it
+  /// after that has changed. It does not wait for them.
+  public void endRemovedLinks() {
+    try {
+      shards.forEach(shard -> shard.execute(shard::endRemovedLinks));
+    } catch (RejectedExecutionException _) {
+      // The relay has stopped, and has closed all links.
     }
   }
 

@@ -287,6 +287,9 @@ final class Shard implements Acceptor.Handler, LinkOwner {
       link.reset(CloseReason.STOPPED);
       return;
     }
+    if (access.endIfRemoved(link)) { // since its announce
+      return;
+    }
     if (arriving.hasTooMuchEarlyData()) {
       link.reject(RejectReason.MALFORMED);
       return;
@@ -420,6 +423,9 @@ final class Shard implements Acceptor.Handler, LinkOwner {
         pair.end(CloseReason.STOPPED);
         return;
       }
+      if (access.endIfRemoved(pair)) {
+        return;
+      }
       pair.start();
       if (endsToBridges) {
         pair.endToBridge();
@@ -460,6 +466,15 @@ final class Shard implements Acceptor.Handler, LinkOwner {
   public void onBug(Throwable bug) {
     counters.increment(Counter.BUGS);
     LOGGER.log(Level.ERROR, "a link was closed because of a defect of the relay", bug);
+  }
+
+  // ---- an info_hash is removed
+
+  /// Ends the links of info_hashes that may not stay. Links in a handshake or on their way to a
+  /// shard are checked when they arrive.
+  void endRemovedLinks() {
+    assert isOwnThread();
+    LinkSteps.begin(io, links, access::endIfRemoved, () -> {});
   }
 
   // ---- the relay stops

@@ -46,7 +46,7 @@ final class ClusterIdentity implements Supplier<ClusterTls> {
     return inUse.certificate();
   }
 
-  /// Reloads the certificates when their files change. Open connections continue.
+  /// Reloads the certificates when their files change. See [Removals] for open connections.
   FileWatch watch(Terminal terminal) {
     return new FileWatch(
         List.of(files.chain(), files.key(), authoritiesFile),

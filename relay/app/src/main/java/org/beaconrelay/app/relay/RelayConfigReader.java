@@ -2,6 +2,7 @@ package org.beaconrelay.app.relay;
 
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.beaconrelay.app.doctor.Host;
@@ -49,16 +50,19 @@ final class RelayConfigReader {
     int eventLoops =
         values.get(RelayOptions.EVENT_LOOPS, Math.min(host.cores(), RelayOptions.MAX_EVENT_LOOPS));
     DescriptorPlan plan = descriptorPlan(eventLoops);
-    HashList hashes = hashes();
+    EngineSettings engine = engine(choice.transport(), eventLoops, plan);
+    LimitSettings limits = limits(plan, eventLoops);
+    TimeoutSettings timeouts = timeouts();
+    HashList hashes = hashes(Removals.delay(timeouts));
     boolean requireProof = values.get(RelayOptions.REQUIRE_PROOF);
     ClusterConfig cluster = ClusterConfig.read(values, requireProof);
     return new RelayConfig(
         new RelaySettings(
             new ListenSettings(addresses, tls.identity(), requireProof),
             access(hashes),
-            engine(choice.transport(), eventLoops, plan),
-            limits(plan, eventLoops),
-            timeouts(),
+            engine,
+            limits,
+            timeouts,
             cluster == null ? null : cluster.hops()),
         tls,
         hashes,
@@ -86,12 +90,13 @@ final class RelayConfigReader {
     return access;
   }
 
-  private @Nullable HashList hashes() {
+  private @Nullable HashList hashes(Duration removalDelay) {
     Path file = values.get(RelayOptions.ALLOW_HASH_FILE).orElse(null);
     if (file == null) {
       return null;
     }
-    HashList hashes = values.read(RelayOptions.ALLOW_HASH_FILE, _ -> new HashList(file));
+    HashList hashes =
+        values.read(RelayOptions.ALLOW_HASH_FILE, _ -> new HashList(file, removalDelay));
     if (hashes != null && hashes.size() == 0) {
       values.warn("allow-hash-file %s is empty: every announce is rejected".formatted(file));
     }

@@ -93,6 +93,9 @@ public final class RelayProcess {
     Relay relay;
     try {
       checkDataPath();
+      if (config.hashes() != null) {
+        Removals.awaitWholeList(config.hashes(), terminal);
+      }
       takeOver = TakeOver.begin("relay", config.admin(), terminal);
       relay = start(takeOver);
     } catch (IOException | RelayStartException e) {
@@ -275,19 +278,18 @@ public final class RelayProcess {
       admin = new RelayAdmin(relay, facts());
       admin.start(adminPort, () -> TakeOverListener.stateOf(takeOverListener, reloader));
     }
-    reloader.start(files(relay));
+    reloader.start(files());
+    Removals.start(config, relay, cluster, terminal);
   }
 
-  private List<FileWatch> files(Relay relay) {
+  private List<FileWatch> files() {
     List<FileWatch> watches = new ArrayList<>();
     if (config.tls() instanceof RelayTls.FromFiles(RelayIdentity own, CertificateFiles files)) {
       watches.add(own.watch(files, terminal));
     }
     HashList hashes = config.hashes();
     if (hashes != null) {
-      watches.add(
-          hashes.watch(
-              terminal, () -> ForbiddenLinks.report(relay::countLinks, hashes, terminal::warn)));
+      watches.add(hashes.watch(terminal));
     }
     if (config.cluster() != null) {
       watches.add(config.cluster().identity().watch(terminal));

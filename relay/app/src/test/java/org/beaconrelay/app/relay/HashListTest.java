@@ -12,6 +12,9 @@ import java.io.PrintStream;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,6 +23,7 @@ import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.app.values.Pins;
 import org.beaconrelay.protocol.InfoHash;
+import org.beaconrelay.server.settings.TimeoutSettings;
 import org.beaconrelay.testing.InfoHashes;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,16 +31,26 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The test decides when the file is checked. A change is reloaded at the second check.
+/// The test decides when the file is checked, and how much time passes.
 final class HashListTest {
+  private static final Duration DELAY = Duration.ofSeconds(20);
+
   private final InfoHash first = InfoHashes.random();
   private final InfoHash second = InfoHashes.random();
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+  private final Terminal terminal =
+      new Terminal(
+          Map.of(),
+          InputStream.nullInputStream(),
+          new PrintStream(new ByteArrayOutputStream()),
+          new PrintStream(err, true, UTF_8),
+          false);
 
   @TempDir private Path folder;
 
   private Path path;
   private int removals;
+  private long nowNs;
 
   @BeforeEach
   void name() {
@@ -48,18 +62,23 @@ final class HashListTest {
   }
 
   private HashList read() throws BadValueException {
-    return new HashList(path);
+    return new HashList(path, DELAY);
   }
 
   private FileWatch watch(HashList list) {
-    return list.watch(
-        new Terminal(
-            Map.of(),
-            InputStream.nullInputStream(),
-            new PrintStream(new ByteArrayOutputStream()),
-            new PrintStream(err, true, UTF_8),
-            false),
-        () -> removals++);
+    return list.watch(terminal);
+  }
+
+  private void pass(HashList list, Duration time) {
+    for (long looks = time.dividedBy(Removals.INTERVAL); looks > 0; looks--) {
+      nowNs += Removals.INTERVAL.toNanos();
+      list.look(nowNs, terminal, () -> removals++);
+    }
+  }
+
+  private void assertAllowed(HashList list, InfoHash infoHash) {
+    assertThat(list.contains(infoHash)).as("new links").isTrue();
+    assertThat(list.mayStay(infoHash)).as("open links").isTrue();
   }
 
   private static void lookTwice(FileWatch watch) {
@@ -128,7 +147,7 @@ final class HashListTest {
   @Test
   void reportsAMissingOrTooLargeFile() throws IOException {
     assertThatThrownBy(this::read).hasMessage("cannot be read: no such file");
-    Files.write(path, new byte[HashList.MAX_BYTES + 1]);
+    Files.write(path, new byte[HashFile.MAX_BYTES + 1]);
     assertThatThrownBy(this::read).hasMessage("is too large: 16MiB at most");
   }
 
@@ -145,8 +164,10 @@ final class HashListTest {
     assertThat(list.contains(second)).as("before it has settled").isFalse();
     watch.look();
     assertThat(list.contains(second)).isTrue();
-    assertThat(list.contains(first)).isFalse();
-    assertThat(said()).isEqualTo("beacon: allow-hash-file: the list has changed: info_hashes=1\n");
+    assertThat(said())
+        .isEqualTo(
+            "beacon: allow-hash-file: the list has changed: info_hashes=1 removed=1. Their links"
+                + " end within 20s\n");
 
     write("# only the words have changed", second.toHex());
     lookTwice(watch);
@@ -154,15 +175,135 @@ final class HashListTest {
   }
 
   @Test
-  void reportsARemovalButNoAddition() throws Exception {
-    write(first.toHex());
-    FileWatch watch = watch(read());
+  void removesAnInfoHashThatHasBeenAbsentForTheDelay() throws Exception {
     write(first.toHex(), second.toHex());
-    watch.read();
+    HashList list = read();
+    write(second.toHex());
+    pass(list, DELAY);
+    assertAllowed(list, first);
     assertThat(removals).isZero();
-    write(second.toHex(), InfoHashes.random().toHex());
-    watch.read();
+
+    pass(list, Removals.INTERVAL);
+    assertThat(list.contains(first)).isFalse();
+    assertThat(list.mayStay(first)).isFalse();
+    assertAllowed(list, second);
+    pass(list, DELAY);
     assertThat(removals).isOne();
+    assertThat(said()).contains("ending the links of removed info_hashes: removed=1\n");
+
+    write(first.toHex(), second.toHex());
+    pass(list, Removals.INTERVAL);
+    assertAllowed(list, first);
+  }
+
+  @Test
+  void refusesNewLinksBeforeALongDelayEnds() throws Exception {
+    write(first.toHex());
+    HashList list = new HashList(path, Duration.ofHours(1));
+    write();
+    pass(list, HashList.MAX_ADMISSION.plusSeconds(1));
+    assertThat(list.contains(first)).isFalse();
+    assertThat(list.mayStay(first)).isTrue();
+  }
+
+  @Test
+  void hasADelayAlsoWithoutADrainTimeout() {
+    assertThat(Removals.delay(draining(Duration.ofSeconds(7)))).hasSeconds(7);
+    assertThat(Removals.delay(draining(Duration.ZERO))).hasSeconds(30);
+  }
+
+  private static TimeoutSettings draining(Duration drain) {
+    Duration off = Duration.ZERO;
+    return new TimeoutSettings(off, off, off, off, TimeoutSettings.DEFAULT.keepalive(), off, drain);
+  }
+
+  /// The file is whole only for a tenth of each second, and never the same in two checks of a
+  /// [FileWatch].
+  @Test
+  void aFileThatIsRewrittenEachSecondEndsOnlyWhatItNeverHas() throws Exception {
+    InfoHash removed = InfoHashes.random();
+    write(first.toHex(), second.toHex(), removed.toHex());
+    HashList list = read();
+    String whole = first.toHex() + "\n" + second.toHex() + "\n";
+    for (int round = 0; round < 120; round++) {
+      for (int length : new int[] {0, 0, 0, 0, 20, 65, 65, 65, 100, 130}) {
+        Files.writeString(path, whole.substring(0, length));
+        pass(list, Removals.INTERVAL);
+        assertAllowed(list, first);
+        assertAllowed(list, second);
+      }
+    }
+    assertThat(list.mayStay(removed)).isFalse();
+    assertThat(removals).isOne();
+    assertThat(said()).hasLineCount(1);
+  }
+
+  @Test
+  void absencesDoNotAddUp() throws Exception {
+    write(first.toHex());
+    HashList list = read();
+    for (int round = 0; round < 3; round++) {
+      write();
+      pass(list, DELAY.minusSeconds(1));
+      assertAllowed(list, first);
+      write(first.toHex());
+      pass(list, Removals.INTERVAL);
+    }
+    assertThat(removals).isZero();
+  }
+
+  @Test
+  void aJobThatWritesAWrongLineEndsNothing() throws Exception {
+    write(first.toHex());
+    HashList list = read();
+    write();
+    pass(list, Duration.ofSeconds(6));
+    write(first.toHex(), "wrong");
+    pass(list, Duration.ofMinutes(2));
+    write(); // the next run
+    pass(list, Duration.ofSeconds(6));
+    assertAllowed(list, first);
+    assertThat(removals).isZero();
+  }
+
+  @Test
+  void warnsOfAWrongFileThatNeverStopsChanging() throws Exception {
+    write(first.toHex());
+    HashList list = read();
+    for (int round = 1; round <= 30; round++) {
+      write("q".repeat(round));
+      pass(list, Duration.ofSeconds(1));
+    }
+    assertThat(said()).hasLineCount(1).contains("the old list stays in use", "line 1 is not");
+  }
+
+  @Test
+  void aPauseOfTheProcessIsNoAbsence() throws Exception {
+    write(first.toHex());
+    HashList list = read();
+    write();
+    pass(list, Removals.INTERVAL);
+    nowNs += Duration.ofHours(1).toNanos();
+    pass(list, Removals.INTERVAL);
+    assertAllowed(list, first);
+  }
+
+  @Test
+  void aStartWaitsOnlyForAFileThatHasJustChanged() throws Exception {
+    write();
+    Files.setLastModifiedTime(path, FileTime.from(Instant.now().plusSeconds(3_600)));
+    HashList list = read();
+    assertThat(list.mayBeUnfinished(Duration.ofSeconds(9))).isTrue();
+    assertThat(list.mayBeUnfinished(Duration.ofSeconds(10))).isFalse();
+
+    write(first.toHex());
+    Files.setLastModifiedTime(path, FileTime.from(Instant.now().plusSeconds(3_600)));
+    pass(list, Removals.INTERVAL);
+    assertThat(list.mayBeUnfinished(Duration.ofSeconds(1))).isTrue();
+    assertThat(list.mayBeUnfinished(Duration.ofSeconds(2))).isFalse();
+
+    Files.setLastModifiedTime(path, FileTime.from(Instant.now().minusSeconds(3)));
+    assertThat(list.mayBeUnfinished(Duration.ZERO)).isFalse();
   }
 
   @Test

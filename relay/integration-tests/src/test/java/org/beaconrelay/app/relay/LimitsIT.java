@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.List;
 import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.app.fixtures.RelayJar;
 import org.beaconrelay.protocol.Announce;
@@ -19,6 +21,7 @@ import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.SourceAddresses;
 import org.beaconrelay.testing.TestLink;
+import org.beaconrelay.testing.TestPair;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -83,7 +86,7 @@ final class LimitsIT {
         bridge.awaitWaiting();
         allowed.awaitWaiting();
         Files.writeString(list, unlisted.toHex() + "\n");
-        relay.awaitErr("links of removed info_hashes stay open: links=1. ");
+        relay.awaitErr("info_hashes=1 removed=1. Their links end within 30s");
       }
       relay.terminate();
       assertThat(relay.awaitEnd().err())
@@ -91,6 +94,48 @@ final class LimitsIT {
           .doesNotContain(unlisted.toHex())
           .doesNotContain("no info_hash\n");
     }
+  }
+
+  /// The job starts with the relay, and never lets the file settle.
+  @Test
+  void endsOnlyRemovedLinksWhileTheListIsRewrittenEachSecond() throws Exception {
+    InfoHash staying = InfoHashes.random();
+    InfoHash leaving = InfoHashes.random();
+    Path list = Files.writeString(folder.resolve("hashes"), "");
+    Path inventory =
+        Files.write(folder.resolve("inventory"), List.of(leaving.toHex(), staying.toHex()));
+    String script = "while :; do { sleep 0.5; cat inventory; } >hashes; sleep 0.5; done";
+    Process job = new ProcessBuilder("sh", "-c", script).directory(folder.toFile()).start();
+    try (RelayJar relay =
+            RelayJar.ready(folder, "--allow-hash-file=" + list, "--drain-timeout=5s");
+        TestPair kept = pair(relay, staying);
+        TestPair ended = pair(relay, leaving)) {
+      Path next = Files.writeString(folder.resolve("next"), staying.toHex() + "\n");
+      Files.move(next, inventory, StandardCopyOption.ATOMIC_MOVE);
+      Patience.until(
+          PATIENCE,
+          "the info_hash is removed",
+          () -> {
+            assertThat(mayAnnounce(relay, staying)).isTrue();
+            return !mayAnnounce(relay, leaving);
+          });
+      assertThat(ended.bridge().isReset()).isTrue();
+      assertThat(ended.broker().isReset()).isTrue();
+      kept.exchange();
+      relay.awaitErr("ending the links of removed info_hashes: removed=1");
+    } finally {
+      List<ProcessHandle> steps = job.descendants().toList();
+      job.destroyForcibly().waitFor();
+      steps.forEach(ProcessHandle::destroyForcibly);
+    }
+  }
+
+  private static TestPair pair(RelayJar relay, InfoHash infoHash) throws IOException {
+    TestLink bridge = TestLink.announce(relay.address(), Role.BRIDGE, infoHash);
+    bridge.awaitWaiting();
+    TestLink broker = TestLink.announce(relay.address(), Role.BROKER, infoHash);
+    bridge.awaitPaired();
+    return new TestPair(bridge, broker, infoHash, broker.awaitPaired());
   }
 
   private static boolean mayAnnounce(RelayJar relay, InfoHash infoHash) {

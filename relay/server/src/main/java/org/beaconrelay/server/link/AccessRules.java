@@ -114,6 +114,32 @@ public final class AccessRules {
     return count(allowed == null || allowed.contains(infoHash) ? null : Refusal.ALLOW_HASH_FILE);
   }
 
+  /// Whether the open links of an info_hash have to end.
+  private boolean isRemoved(InfoHash infoHash) {
+    AllowedHashes allowed = access.allowedHashes();
+    return allowed != null && !allowed.mayStay(infoHash);
+  }
+
+  /// Rejects a waiting link, or resets the pair of a paired one, if its info_hash may not stay.
+  ///
+  /// @return whether it has done so
+  public boolean endIfRemoved(Link link) {
+    if (link.phase() instanceof Waiting waiting && isRemoved(waiting.infoHash())) {
+      link.reject(Refusal.ALLOW_HASH_FILE.countedBy(counters));
+      return true;
+    }
+    return link.phase() instanceof Paired paired && endIfRemoved(paired.pair());
+  }
+
+  /// The same for a pair. The reset of a hop ends the link at the other replica too.
+  public boolean endIfRemoved(Pair pair) {
+    boolean isRemoved = isRemoved(pair.infoHash());
+    if (isRemoved) {
+      pair.end(CloseReason.NOT_ALLOWED);
+    }
+    return isRemoved;
+  }
+
   private @Nullable RejectReason count(@Nullable Refusal refusal) {
     return refusal == null ? null : refusal.countedBy(counters);
   }

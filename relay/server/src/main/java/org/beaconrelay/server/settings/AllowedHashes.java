@@ -8,4 +8,10 @@ import org.beaconrelay.protocol.InfoHash;
 public interface AllowedHashes {
   /// Whether links may announce this info_hash now.
   boolean contains(InfoHash infoHash);
+
+  /// Whether links that have announced this info_hash may stay open. True at least while
+  /// [#contains] is.
+  default boolean mayStay(InfoHash infoHash) {
+    return contains(infoHash);
+  }
 }
