@@ -2,6 +2,8 @@
 from __future__ import annotations
 
 import json
+import os
+import shutil
 import sys
 import time
 from pathlib import Path
@@ -319,12 +321,31 @@ def follow_all(site: Deployment) -> None:
     assert not unused, f"no test runs these blocks: {unused}"
 
 
+def upgrade_and_roll_back(site: Deployment, new: Path, released: Path) -> None:
+    """One host after the other, in the order of the page on upgrades."""
+    reach_production(site)
+    invite_pod(site)
+    for title, package in ("upgrade", new), ("roll back", released):
+        with site.under_load(title):
+            for host in *site.bridges, site.app, *site.relays:
+                shutil.copy(package, host.root / "root/next.deb")
+                host.run("dpkg --install next.deb")  # apt would skip a package of the same version
+                site.await_ready(host)
+        site.app.run("beacon check")
+
+
 def main() -> None:
-    site = Deployment(boot(Path(sys.argv[1]), Path(sys.argv[2])))
+    deb = Path(sys.argv[2])
+    checkout = os.environ.get("RELEASED")
+    released = next(Path(checkout).glob("target/release/*.deb")) if checkout else None
+    site = Deployment(boot(Path(sys.argv[1]), released or deb))
     surroundings.start_store(site.workstation, site.bridges)
     surroundings.start_public_ca(site.workstation, site.servers())
     try:
-        follow_all(site)
+        if released:
+            upgrade_and_roll_back(site, deb, released)
+        else:
+            follow_all(site)
     except AssertionError:
         site.print_journals()
         raise

@@ -2,11 +2,12 @@
 from __future__ import annotations
 
 import dataclasses
+import os
 import re
 import textwrap
 from pathlib import Path
 
-DOCS = Path(__file__).resolve().parents[5] / "docs"
+DOCS = Path(os.environ.get("RELEASED") or Path(__file__).resolve().parents[5]) / "docs"
 
 
 @dataclasses.dataclass

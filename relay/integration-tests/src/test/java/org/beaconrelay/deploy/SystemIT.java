@@ -3,8 +3,10 @@ package org.beaconrelay.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
+import java.util.ArrayList;
+import java.util.List;
 import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,10 +19,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class SystemIT {
   private static void check(String script, Path artifact, String... more)
       throws IOException, InterruptedException {
-    Stream<String> command =
-        Stream.of("relay/integration-tests/src/test/" + script, artifact.toString());
-    Run run =
-        Run.of(Release.PROJECT, Stream.concat(command, Stream.of(more)).toArray(String[]::new));
+    check(List.of(), script, artifact, more);
+  }
+
+  /// @param variables as `NAME=VALUE`
+  private static void check(List<String> variables, String script, Path artifact, String... more)
+      throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(List.of("env"));
+    command.addAll(variables);
+    command.addAll(List.of("relay/integration-tests/src/test/" + script, artifact.toString()));
+    command.addAll(List.of(more));
+    Run run = Run.of(Release.PROJECT, command.toArray(String[]::new));
     assertThat(run.exitCode()).as(run.output()).isZero();
   }
 
@@ -57,7 +66,7 @@ final class SystemIT {
             "env",
             "SUITE=" + suite,
             "STEPS=100",
-            "RELEASED=1964f711",
+            "RELEASED=" + lastRelease(),
             "relay/integration-tests/src/test/boot/run",
             deb);
     assertThat(run.exitCode()).as(run.output()).isZero();
@@ -74,6 +83,18 @@ final class SystemIT {
   @Tag("guide")
   void theGuideAndTheProceduresWorkInDebian() throws Exception {
     check("guide/run", Release.make().debianPackage());
+  }
+
+  /// The hosts of the last release's guide are upgraded and rolled back, and no connection fails.
+  @Test
+  @Timeout(2 * Release.TIMEOUT_S + 3_300) // the script bounds itself
+  @Needs(
+      value = {"mmdebstrap", "systemd-nspawn", "ip", "nsenter", "openssl", "vault", "git", "mvn"},
+      root = true)
+  @Tag("system")
+  @Tag("guide")
+  void hostsUpgradeFromTheLastRelease(@TempDir Path released) throws Exception {
+    checkUpgrade("guide/run", Release.make().debianPackage(), released);
   }
 
   /// The archive needs no other program, and can be installed twice.
@@ -130,16 +151,37 @@ final class SystemIT {
   @Tag("system")
   @Tag("containers")
   void chartsUpgradeFromTheLastRelease(@TempDir Path released) throws Exception {
-    String script =
+    checkUpgrade("cluster/run", Release.make().image(), released);
+  }
+
+  /// The same with the chart values of the last release's guide: a store, and pods that log in.
+  @Test
+  @Timeout(2 * Release.TIMEOUT_S + 600) // the script bounds itself
+  @Needs(
+      value = {"containerd", "podman", "kubelet", "helm", "vault", "jq", "git", "mvn"},
+      root = true)
+  @Tag("system")
+  @Tag("containers")
+  void theGuideUpgradesFromTheLastReleaseInKubernetes(@TempDir Path released) throws Exception {
+    checkUpgrade("cluster/run", Release.make().image(), released, "join");
+  }
+
+  /// Runs a script with a checkout of the last release, whose packages are built.
+  private static void checkUpgrade(String script, Path artifact, Path checkout, String... more)
+      throws Exception {
+    String build =
         """
         git clone --quiet . "$0"
-        git -C "$0" checkout --quiet "$(tail -n 1 .ci/releases | cut -d' ' -f1)"
+        git -C "$0" checkout --quiet "$1"
         "$0/deploy/build" "$(uname -m)"
-        RELEASED=$0 relay/integration-tests/src/test/cluster/run "$1"
         """;
-    String image = Release.make().image().toString();
-    Run run = Run.of(Release.PROJECT, "sh", "-ec", script, released.toString(), image);
-    assertThat(run.exitCode()).as(run.output()).isZero();
+    Run built = Run.of(Release.PROJECT, "sh", "-ec", build, checkout.toString(), lastRelease());
+    assertThat(built.exitCode()).as(built.output()).isZero();
+    check(List.of("RELEASED=" + checkout), script, artifact, more);
+  }
+
+  private static String lastRelease() throws IOException {
+    return Files.readAllLines(Release.PROJECT.resolve(".ci/releases")).getLast().split(" ", 2)[0];
   }
 
   /// Also its health checks, and the message about a volume of another user.
