@@ -19,7 +19,6 @@ import java.util.concurrent.locks.LockSupport;
 import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.dial.Relays;
-import org.beaconrelay.endpoint.dial.Replica;
 import org.beaconrelay.endpoint.net.HostPort;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.Role;
@@ -239,29 +238,6 @@ final class RecoveryIT {
   }
 
   @Test
-  void keepsWaitingWhileANameCannotBeResolved() throws Exception {
-    boolean[] known = {true};
-    RecordingObserver said = new RecordingObserver();
-    Relays relays =
-        new Relays(
-            said,
-            name -> {
-              if (!known[0]) {
-                throw new UnknownHostException(name);
-              }
-              return List.of(InetAddress.getLoopbackAddress());
-            });
-    relays.use(List.of(new HostPort("relay.example", 443)), Map.of());
-    List<Replica> before = relays.lookUp();
-    assertThat(said.problems()).isEmpty();
-    known[0] = false;
-    assertThat(relays.lookUp()).isEqualTo(before).hasSize(1);
-    known[0] = true;
-    assertThat(relays.lookUp()).isEqualTo(before);
-    assertThat(said.problems()).containsExactly("relay relay.example:443: no such host");
-  }
-
-  @Test
   void reportsAnUnknownNameNextToAKnownOne() throws Exception {
     HostPort misspelt = new HostPort("realy.example", 443);
     RecordingObserver said = new RecordingObserver();
@@ -276,7 +252,8 @@ final class RecoveryIT {
             });
     relays.use(List.of(misspelt, new HostPort("relay.example", 443)), Map.of());
     assertThat(relays.lookUp()).hasSize(1);
-    assertThat(said.problems()).containsExactly("relay realy.example:443: no such host");
+    assertThat(said.problems())
+        .containsExactly("relay realy.example:443: no such host, or DNS fails");
   }
 
   /// Closes both at a random time. LeakCheck verifies that no socket or thread is left.

@@ -204,6 +204,6 @@ final class StatusIT {
         .extracting(PeerStatus::fault)
         .containsExactly(
             "no connection to relay 127.0.0.1:1 yet",
-            "no connection to relay gone:1: no such host");
+            "no connection to relay gone:1: no such host, or DNS fails");
   }
 }

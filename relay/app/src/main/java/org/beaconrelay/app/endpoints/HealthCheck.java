@@ -13,8 +13,8 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -58,6 +58,7 @@ final class HealthCheck implements Supplier<String> {
   private final Duration timeout;
   private final LongSupplier clockNs;
   private final ClientCertificate own;
+  private final Callable<List<InetAddress>> resolver;
   private final Function<InetAddress, HttpConnection> connections;
   private @Nullable Connection kept;
   private String problem = "";
@@ -71,6 +72,7 @@ final class HealthCheck implements Supplier<String> {
         timeout,
         own,
         System::nanoTime,
+        () -> HostNames.resolve(Urls.server(url).host()),
         node -> new HttpConnection(url, node, AnyCertificate.context(own)));
   }
 
@@ -79,8 +81,10 @@ final class HealthCheck implements Supplier<String> {
       Duration timeout,
       ClientCertificate own,
       LongSupplier clockNs,
+      Callable<List<InetAddress>> resolver,
       Function<InetAddress, HttpConnection> connections) {
     this.own = own;
+    this.resolver = resolver;
     this.connections = connections;
     this.url = url;
     this.timeout = timeout;
@@ -108,9 +112,8 @@ final class HealthCheck implements Supplier<String> {
   }
 
   private String ask() {
-    long endNs = System.nanoTime() + timeout.toNanos();
     try {
-      int status = status(endNs);
+      int status = status();
       return status / 100 == 2 ? "" : "answers with status " + status;
     } catch (TimeoutException _) {
       return NO_ANSWER;
@@ -134,14 +137,14 @@ final class HealthCheck implements Supplier<String> {
   }
 
   /// Goes on to the next address after a refusal, as the connection of a caller does.
-  private int status(long endNs) throws ExecutionException, InterruptedException, TimeoutException {
+  private int status() throws ExecutionException, InterruptedException, TimeoutException {
     if (kept != null) {
-      return status(kept, endNs);
+      return status(kept, System.nanoTime() + timeout.toNanos());
     }
-    FutureTask<List<InetAddress>> lookup =
-        new FutureTask<>(() -> HostNames.resolve(Urls.server(url).host()));
+    FutureTask<List<InetAddress>> lookup = new FutureTask<>(resolver);
     Thread.ofVirtual().name("beacon-health-lookup").start(lookup);
-    Iterator<InetAddress> addresses = await(lookup, endNs).iterator();
+    Iterator<InetAddress> addresses = lookup.get().iterator();
+    long endNs = System.nanoTime() + timeout.toNanos(); // slow DNS makes no node unhealthy
     while (true) {
       kept = new Connection(connections.apply(addresses.next()), clockNs.getAsLong());
       try {
@@ -158,21 +161,11 @@ final class HealthCheck implements Supplier<String> {
   private int status(Connection connection, long endNs)
       throws ExecutionException, InterruptedException, TimeoutException {
     String target = url.getRawPath() + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery());
-    return await(
-            connection
-                .http()
-                .send(
-                    target,
-                    Map.of("User-Agent", "beacon"),
-                    null,
-                    HttpResponse.BodyHandlers.discarding()),
-            endNs)
+    return connection
+        .http()
+        .send(target, Map.of("User-Agent", "beacon"), null, HttpResponse.BodyHandlers.discarding())
+        .get(endNs - System.nanoTime(), TimeUnit.NANOSECONDS)
         .statusCode();
-  }
-
-  private static <T> T await(Future<T> result, long endNs)
-      throws ExecutionException, InterruptedException, TimeoutException {
-    return result.get(endNs - System.nanoTime(), TimeUnit.NANOSECONDS);
   }
 
   private void disconnect() {

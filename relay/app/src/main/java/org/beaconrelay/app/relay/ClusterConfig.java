@@ -46,7 +46,7 @@ record ClusterConfig(ClusterSettings settings, ClusterIdentity identity) {
     return members == null || identity == null
         ? null
         : new ClusterConfig(
-            new ClusterSettings(listen, members, HostNames::lookUp, identity, requireProof),
+            new ClusterSettings(listen, members, HostNames::lookUpOrLast, identity, requireProof),
             identity);
   }
 

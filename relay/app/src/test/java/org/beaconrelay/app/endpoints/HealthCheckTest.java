@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.beaconrelay.identity.store.ClientCertificate;
 import org.beaconrelay.identity.store.HttpConnection;
+import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.StablePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -131,12 +132,30 @@ final class HealthCheckTest {
             PATIENCE,
             ClientCertificate.NONE,
             nowNs::get,
+            () -> List.of(service.getInetAddress()),
             node -> new HttpConnection(url, node, null));
     for (int second = 0; second < 45; second++) {
       nowNs.set(TimeUnit.SECONDS.toNanos(second));
       assertThat(timed.get()).isEmpty();
     }
     assertThat(connections).hasValue(2);
+  }
+
+  @Test
+  void aSlowLookupDoesNotUseUpTheTimeOfTheNode() {
+    Duration timeout = Duration.ofMillis(100);
+    HealthCheck behindSlowDns =
+        new HealthCheck(
+            url,
+            timeout,
+            ClientCertificate.NONE,
+            System::nanoTime,
+            () -> {
+              Thread.sleep(timeout.multipliedBy(2));
+              return List.of(service.getInetAddress());
+            },
+            node -> new HttpConnection(url, node, null));
+    Patience.until(PATIENCE, "a check passes", () -> behindSlowDns.get().isEmpty());
   }
 
   @Test
@@ -148,6 +167,7 @@ final class HealthCheckTest {
             PATIENCE,
             ClientCertificate.NONE,
             System::nanoTime,
+            () -> List.of(service.getInetAddress()),
             node -> {
               if (clients.incrementAndGet() == 1) {
                 throw new UncheckedIOException(new IOException("Too many open files"));

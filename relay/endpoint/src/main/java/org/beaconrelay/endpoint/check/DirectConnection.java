@@ -17,6 +17,7 @@ import org.beaconrelay.endpoint.machine.Socket;
 import org.beaconrelay.endpoint.net.ByteStream;
 import org.beaconrelay.endpoint.net.Descriptor;
 import org.beaconrelay.endpoint.net.ErrorText;
+import org.beaconrelay.endpoint.net.HostNames;
 import org.beaconrelay.endpoint.net.HostPort;
 import org.beaconrelay.endpoint.net.IoLoop;
 import org.beaconrelay.endpoint.net.IoLoops;
@@ -43,7 +44,7 @@ record DirectConnection(Socket socket, ReceivedBytes received) implements ByteSt
 
   private static DirectConnection connectToAny(IoLoops loops, HostPort target) throws IOException {
     IOException first = null;
-    for (InetAddress address : NameLookup.resolve(target.host())) {
+    for (InetAddress address : HostNames.resolve(target.host(), EachAddress.LOOKUP_TIMEOUT)) {
       try {
         return connect(loops, new InetSocketAddress(address, target.port()));
       } catch (IOException e) {

@@ -4,6 +4,7 @@ import io.netty.util.NetUtil;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,6 +15,7 @@ import org.beaconrelay.endpoint.check.Line.Status;
 import org.beaconrelay.endpoint.check.Report.Section;
 import org.beaconrelay.endpoint.dial.HttpProxy;
 import org.beaconrelay.endpoint.dial.Replica;
+import org.beaconrelay.endpoint.net.HostNames;
 import org.beaconrelay.endpoint.net.HostPort;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param hops those that `walk` tests behind TCP
 record EachAddress(RelayRoute route, List<Hop> hops, Walk walk) {
+  static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(15);
+
   /// Tests the hops behind the name.
   interface Walk {
     void through(Replica replica, Lines lines) throws BrokenHop;
@@ -42,7 +46,7 @@ record EachAddress(RelayRoute route, List<Hop> hops, Walk walk) {
           BrokenHop.unless(
               Hop.NAME,
               "Check %s in %s, and the DNS of this host".formatted(target.host(), option),
-              () -> NameLookup.resolve(target.host()));
+              () -> HostNames.resolve(target.host(), LOOKUP_TIMEOUT));
     } catch (BrokenHop e) {
       lines.fail(e);
       lines.skipRest(planned(proxy), "");

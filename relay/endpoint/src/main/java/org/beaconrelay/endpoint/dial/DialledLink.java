@@ -1,6 +1,7 @@
 package org.beaconrelay.endpoint.dial;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.security.cert.CertificateEncodingException;
 import java.time.Duration;
@@ -44,16 +45,17 @@ public final class DialledLink implements AutoCloseable {
   private volatile boolean isChallenged;
 
   /// On the loop.
-  private DialledLink(LinkDialler dialler, Replica replica, IoLoop loop) throws IOException {
+  private DialledLink(LinkDialler dialler, Replica replica, InetSocketAddress address, IoLoop loop)
+      throws IOException {
     this.dialler = dialler;
     this.replica = replica;
-    Descriptor created = Descriptor.openFor(replica.address());
+    Descriptor created = Descriptor.openFor(address);
     this.handshake =
         new RelayHandshake(
             loop,
             dialler.role() == Role.BRIDGE ? DescriptorReserve.FOR_LINKS.check(created) : created,
             () -> dialler.newEngine(replica.relay()));
-    socket().connect(replica.address(), CONNECT_TIMEOUT, this::onConnected);
+    socket().connect(address, CONNECT_TIMEOUT, this::onConnected);
   }
 
   private void onConnected(@Nullable IOException problem) {
@@ -74,8 +76,9 @@ public final class DialledLink implements AutoCloseable {
   /// @param loop of the socket
   public static DialledLink connect(LinkDialler dialler, IoLoop loop, Replica replica)
       throws IOException {
+    InetSocketAddress address = dialler.addressOf(replica);
     CompletableFuture<DialledLink> opened =
-        loop.submit(() -> new DialledLink(dialler, replica, loop));
+        loop.submit(() -> new DialledLink(dialler, replica, address, loop));
     try {
       Waits.await(opened.thenCompose(link -> link.connecting), ANSWER_TIMEOUT);
       return opened.resultNow();

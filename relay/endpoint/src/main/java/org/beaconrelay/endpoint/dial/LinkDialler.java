@@ -2,6 +2,8 @@ package org.beaconrelay.endpoint.dial;
 
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Objects;
 import javax.net.ssl.SNIServerName;
@@ -9,8 +11,10 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import org.beaconrelay.client.RelayLink;
 import org.beaconrelay.endpoint.net.Buffers;
+import org.beaconrelay.endpoint.net.HostNames;
 import org.beaconrelay.endpoint.net.HostPort;
 import org.beaconrelay.endpoint.net.IoLoops;
+import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tls.RelayTrust;
 import org.beaconrelay.endpoint.tls.TlsContexts;
@@ -51,6 +55,24 @@ public final class LinkDialler {
 
   EndpointIdentity identity() {
     return Objects.requireNonNull(identity, "an announce needs an identity");
+  }
+
+  /// Where a new link to a replica goes. Blocks.
+  ///
+  /// The replica's address can be from before its name was removed or moved. That does no harm if
+  /// TLS comes first. But a stranger must not get the info_hash in a plain announce, or the
+  /// password for a proxy.
+  InetSocketAddress addressOf(Replica replica) throws IOException {
+    InetSocketAddress last = replica.address();
+    HttpProxy proxy = replica.proxy();
+    if (outerTls != null && (proxy == null || proxy.credentials().isEmpty())) {
+      return last;
+    }
+    List<InetAddress> current = HostNames.resolve(last.getHostString(), Waits.FOREVER);
+    // Some name servers give another part of the addresses each time.
+    return current.contains(last.getAddress())
+        ? last
+        : new InetSocketAddress(current.getFirst(), last.getPort());
   }
 
   /// Opens a link that can announce.

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** any.
 public final class Relays {
-  /// Resolves host names.
+  /// Resolves host names. After a failure it returns the last answer, because the links of an
+  /// address are closed when it goes. [LinkDialler#addressOf] decides where a new link may go.
   public interface Resolver {
     List<InetAddress> resolve(String host) throws UnknownHostException;
   }
@@ -33,18 +34,14 @@ public final class Relays {
   /// The relays as configured.
   ///
   /// @param proxies for the relays that are behind one
-  /// @param known the last addresses of each
   /// @param unknown those that were not resolved yet
   private record Names(
-      List<HostPort> relays,
-      Map<HostPort, HttpProxy> proxies,
-      Map<HostPort, List<Replica>> known,
-      Map<HostPort, PeerStatus> unknown) {}
+      List<HostPort> relays, Map<HostPort, HttpProxy> proxies, Map<HostPort, PeerStatus> unknown) {}
 
   private final EndpointObserver observer;
   private final Resolver resolver;
   private final Map<Replica, Reachability> replicas = new ConcurrentHashMap<>();
-  private volatile Names names = new Names(List.of(), Map.of(), Map.of(), Map.of());
+  private volatile Names names = new Names(List.of(), Map.of(), Map.of());
 
   public Relays(EndpointObserver observer, Resolver resolver) {
     this.observer = observer;
@@ -60,7 +57,7 @@ public final class Relays {
     Map<HostPort, PeerStatus> unknown = new ConcurrentHashMap<>();
     relays.forEach(
         relay -> unknown.put(relay, withoutAddress(relay, PeerStatus.State.UNTRIED, "")));
-    names = new Names(relays, proxies, new ConcurrentHashMap<>(), unknown);
+    names = new Names(relays, proxies, unknown);
   }
 
   private static PeerStatus withoutAddress(HostPort relay, PeerStatus.State state, String problem) {
@@ -68,8 +65,7 @@ public final class Relays {
         new Peer("relay", relay.toString(), ""), state, Instant.now(), 0, problem);
   }
 
-  /// Resolves all relays, and reports every unknown name to the observer. A relay whose name is
-  /// gone keeps its addresses, because their links would be closed otherwise. Blocks.
+  /// Resolves all relays, and reports every unknown name to the observer. Blocks.
   ///
   /// @return an empty list if no relay has ever had an address
   public List<Replica> lookUp() {
@@ -78,7 +74,7 @@ public final class Relays {
     for (HostPort relay : current.relays()) {
       HttpProxy proxy = current.proxies().get(relay);
       try {
-        current.known().put(relay, lookUp(relay, proxy));
+        found.addAll(lookUp(relay, proxy));
         current.unknown().remove(relay);
       } catch (UnknownHostException e) {
         String place = proxy == null ? relay.toString() : relay + ": proxy " + proxy.address();
@@ -93,7 +89,6 @@ public final class Relays {
                         ? before
                         : withoutAddress(relay, PeerStatus.State.LOST, why));
       }
-      found.addAll(current.known().getOrDefault(relay, List.of()));
     }
     replicas.keySet().retainAll(found);
     found.forEach(this::at);

@@ -34,8 +34,7 @@ public final class ErrorText {
     }
     String message = problem.getMessage();
     return switch (problem) {
-      case DnsFailureException _ -> "no such host, or DNS fails";
-      case UnknownHostException _ -> "no such host";
+      case UnknownHostException _ -> "no such host, or DNS fails";
       case SocketTimeoutException _ -> "no answer in time";
       // Netty gives these two no message, or only the address.
       case NoRouteToHostException _ -> "no route to the host";

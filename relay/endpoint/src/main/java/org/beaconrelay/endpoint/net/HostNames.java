@@ -1,16 +1,21 @@
 package org.beaconrelay.endpoint.net;
 
 import io.netty.util.NetUtil;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.Security;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.beaconrelay.endpoint.text.Messages;
 import org.beaconrelay.endpoint.threads.Failures;
 
 /// Resolves the host names of a process, all through one [NameCache].
+///
+/// The methods with `OrLast` are only for a peer that proves who it is by TLS before it gets
+/// anything of worth, because another program can have its last address by now.
 ///
 /// **Thread:** any; blocks.
 public final class HostNames {
@@ -38,7 +43,7 @@ public final class HostNames {
     CACHE.reportTo(log);
   }
 
-  /// Which lookups fail; empty if none does.
+  /// Which lookups fail or are slow; empty if none is.
   public static String problem() {
     return CACHE.problem();
   }
@@ -60,15 +65,38 @@ public final class HostNames {
     return host.equalsIgnoreCase("localhost") ? LOOPBACK : lookUp(host);
   }
 
+  /// Like [#resolve], but a time limit or an interrupt ends the wait.
+  ///
+  /// @throws IOException see [Waits#await]
+  public static List<InetAddress> resolve(String host, Duration atMost) throws IOException {
+    if (isKnown(host)) {
+      return resolve(host);
+    }
+    FutureTask<List<InetAddress>> result = new FutureTask<>(() -> resolve(host));
+    Thread.ofVirtual().name("beacon-lookup-wait").start(result);
+    return Waits.await(result, atMost);
+  }
+
+  /// Like [#resolve], but the last answer serves while lookups are slow or fail.
+  public static List<InetAddress> resolveOrLast(String host) throws UnknownHostException {
+    return host.equalsIgnoreCase("localhost") ? LOOPBACK : lookUpOrLast(host);
+  }
+
   /// Like [#resolve], but `localhost` is a name like any other.
   public static List<InetAddress> lookUp(String host) throws UnknownHostException {
-    if (isAddress(host)) {
-      return List.of(InetAddress.getAllByName(host));
-    }
+    return isAddress(host) ? List.of(InetAddress.getAllByName(host)) : cache().resolve(host);
+  }
+
+  /// Like [#resolveOrLast], but `localhost` is a name like any other.
+  public static List<InetAddress> lookUpOrLast(String host) throws UnknownHostException {
+    return isAddress(host) ? lookUp(host) : cache().resolveOrLast(host);
+  }
+
+  private static NameCache cache() {
     if (!IS_REFRESHING.getAndSet(true)) {
       Thread.ofVirtual().name("beacon-names").start(Failures.retrying(HostNames::refreshRegularly));
     }
-    return CACHE.resolve(host);
+    return CACHE;
   }
 
   private static void refreshRegularly() {

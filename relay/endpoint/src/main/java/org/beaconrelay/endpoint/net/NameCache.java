@@ -15,20 +15,24 @@ import org.beaconrelay.endpoint.text.Messages;
 import org.beaconrelay.endpoint.threads.Failures;
 import org.jspecify.annotations.Nullable;
 
-/// Looks up names, and lets the last answer serve while DNS is slow or fails (decision 49).
+/// Looks up names, and remembers the last answer for each (decision 49). All failures count alike:
+/// getaddrinfo(3) cannot tell a removed name from an outage of DNS.
 ///
-/// | a lookup | those that ask get |
-/// |---|---|
-/// | has ended less than a second ago | its result; no other lookup begins |
-/// | answers in time | its addresses |
-/// | says in time that the name is unknown | an exception; the last answer is forgotten |
-/// | fails, or takes longer | the last answer. Without one, they wait for the lookup |
+/// | | [#resolve] | [#resolveOrLast] |
+/// |---|---|---|
+/// | waits for the lookup | until it ends | a second, if the name has had an answer |
+/// | does not wait if the last one was slow | and has succeeded within 30 s | and the name has had an answer |
+/// | after a failure | throws | returns the last answer |
 ///
 /// **Thread:** any. **Owns:** at most one thread for each name, while its lookup runs.
 final class NameCache {
+  /// For so long after a lookup, its result serves, and no other begins.
   static final Duration FRESH_TIME = Duration.ofSeconds(1);
-  static final Duration MAX_WAIT = Duration.ofSeconds(1);
-  static final Duration MAX_AGE = Duration.ofDays(1);
+
+  static final Duration SLOW_TIME = Duration.ofSeconds(1);
+
+  /// For so long, the answer of a slow lookup serves while the next one runs.
+  static final Duration SLOW_ANSWER_TIME = Duration.ofSeconds(30);
 
   /// A name that nothing asks for is looked up this often, so that an outage finds a recent answer.
   static final Duration REFRESH_INTERVAL = Duration.ofMinutes(10);
@@ -36,33 +40,22 @@ final class NameCache {
   /// DNS has to work for so long before the log says so. That limits the lines if packets get lost.
   static final Duration RECOVERY_TIME = Duration.ofSeconds(30);
 
-  /// The JDK passes on only the text of gai_strerror(3). These are EAI_NONAME and EAI_NODATA in the
-  /// locale that the launchers set, and the JDK's own words for `jdk.net.hosts.file`.
-  private static final List<String> UNKNOWN_NAME =
-      List.of(
-          "Name or service not known", "No address associated with hostname", " in hosts file ");
-
   /// Asks the resolver of the host. Blocks, and cannot be interrupted.
   interface Lookup {
     InetAddress[] of(String host) throws UnknownHostException;
   }
 
-  /// How a lookup goes.
-  private enum Health {
-    GOOD,
-    SLOW,
-    FAILING
-  }
-
   private static final class Name {
     final String host;
-    List<InetAddress> addresses = List.of();
-    Health health = Health.GOOD;
+    List<InetAddress> lastAnswer = List.of();
+
+    /// Why the last lookup has failed; null if it has not.
+    @Nullable String error;
+
+    boolean wasSlow;
     @Nullable CountDownLatch running;
-    String error = "";
     long begunNs;
     long endedNs;
-    long answeredNs;
     long askedNs;
 
     Name(String host) {
@@ -91,6 +84,15 @@ final class NameCache {
 
   /// @return at least one address
   List<InetAddress> resolve(String host) throws UnknownHostException {
+    return ask(host, false);
+  }
+
+  /// @return at least one address, which may be a stranger's by now
+  List<InetAddress> resolveOrLast(String host) throws UnknownHostException {
+    return ask(host, true);
+  }
+
+  private List<InetAddress> ask(String host, boolean acceptsLast) throws UnknownHostException {
     Name name;
     CountDownLatch running;
     Duration wait;
@@ -102,34 +104,27 @@ final class NameCache {
         begin(name);
       }
       running = name.running;
-      wait = waitFor(name);
+      wait = waitFor(name, acceptsLast);
     }
     if (running != null) {
       Waits.uninterruptibly(running, wait);
     }
-    return resultOf(name);
-  }
-
-  /// After a slow lookup, the next one is probably slow too.
-  private Duration waitFor(Name name) {
-    if (!hasAnswer(name)) {
-      return Waits.FOREVER; // the resolver has timeouts
+    synchronized (this) {
+      if (name.lastAnswer.isEmpty() || (name.error != null && !acceptsLast)) {
+        throw new UnknownHostException(host + ": " + name.error);
+      }
+      return name.lastAnswer;
     }
-    return name.health == Health.SLOW ? Duration.ZERO : MAX_WAIT.minus(since(name.begunNs));
   }
 
-  private synchronized List<InetAddress> resultOf(Name name) throws UnknownHostException {
-    noteIfOverdue(name);
-    if (hasAnswer(name)) {
-      return name.addresses;
+  /// After a slow lookup, the next one is probably slow too. The resolver has its own timeouts.
+  private Duration waitFor(Name name, boolean acceptsLast) {
+    if (acceptsLast && !name.lastAnswer.isEmpty()) {
+      return name.wasSlow ? Duration.ZERO : SLOW_TIME.minus(since(name.begunNs));
     }
-    throw name.health == Health.GOOD
-        ? new UnknownHostException(name.host)
-        : new DnsFailureException(describe(name));
-  }
-
-  private boolean hasAnswer(Name name) {
-    return !name.addresses.isEmpty() && !hasPassed(MAX_AGE, name.answeredNs);
+    return name.wasSlow && name.error == null && !hasPassed(SLOW_ANSWER_TIME, name.endedNs)
+        ? Duration.ZERO
+        : Waits.FOREVER;
   }
 
   // ---- lookups
@@ -141,106 +136,86 @@ final class NameCache {
       try {
         threads.execute(() -> run(name));
       } catch (OutOfMemoryError noThread) {
-        end(name, null, "no thread can be started");
+        end(name, List.of(), "no thread can be started");
         Failures.report(noThread);
       }
     }
   }
 
   private void run(Name name) {
-    List<InetAddress> answer = null;
+    List<InetAddress> answer = List.of();
     String error = "a defect";
     try {
       answer = List.of(lookup.of(name.host));
+      error = null;
     } catch (UnknownHostException e) {
       error = String.valueOf(e.getMessage()).replace(name.host + ": ", "");
-      if (UNKNOWN_NAME.stream().anyMatch(error::contains)) {
-        answer = List.of();
-      }
     } finally {
       end(name, answer, error);
     }
   }
 
-  /// @param answer empty if the name is unknown; null if the lookup has failed
-  /// @param error why it has failed
-  private synchronized void end(Name name, @Nullable List<InetAddress> answer, String error) {
+  private synchronized void end(Name name, List<InetAddress> answer, @Nullable String error) {
     requireNonNull(name.running).countDown();
     name.running = null;
     name.error = error;
     name.endedNs = clockNs.getAsLong();
-    boolean isSlow = hasPassed(MAX_WAIT, name.begunNs);
-    // After a timeout, the next name server or source of nsswitch.conf(5) may not know the name.
-    if (answer != null && !(isSlow && answer.isEmpty())) {
-      name.addresses = answer;
-      name.answeredNs = name.endedNs;
+    name.wasSlow = hasPassed(SLOW_TIME, name.begunNs);
+    if (error == null) {
+      name.lastAnswer = answer;
     }
-    if (isSlow || answer == null) {
-      onTrouble(name, isSlow ? Health.SLOW : Health.FAILING);
-    } else {
-      name.health = Health.GOOD;
-    }
+    report();
   }
 
   /// Looks up the names that are old or in trouble. Call it every few seconds; it does not block.
   synchronized void refresh() {
-    names
-        .values()
-        .removeIf(
-            name ->
-                name.running == null
-                    && !hasAnswer(name)
-                    && hasPassed(REFRESH_INTERVAL, name.askedNs));
     for (Name name : names.values()) {
-      noteIfOverdue(name);
-      if (name.health != Health.GOOD || hasPassed(REFRESH_INTERVAL, name.endedNs)) {
+      if (isInTrouble(name) || hasPassed(REFRESH_INTERVAL, name.endedNs)) {
         begin(name);
       }
     }
-    if (isReported && problem().isEmpty() && hasPassed(RECOVERY_TIME, failedNs)) {
-      isReported = false;
-      requireNonNull(messages).inform("DNS works again");
-    }
+    report();
   }
 
   // ---- reports
 
-  private void noteIfOverdue(Name name) {
-    if (name.running != null && hasPassed(MAX_WAIT, name.begunNs)) {
-      onTrouble(name, Health.SLOW);
+  /// A name that has never had an answer is more likely mistyped, and its user reports that. One
+  /// that nothing asks for may have left the configuration.
+  private boolean isInTrouble(Name name) {
+    return !hasPassed(REFRESH_INTERVAL, name.askedNs)
+        && (name.wasSlow
+            || (name.running != null && hasPassed(SLOW_TIME, name.begunNs))
+            || (name.error != null && !name.lastAnswer.isEmpty()));
+  }
+
+  private void report() {
+    if (messages == null) {
+      return;
+    }
+    String problem = problem();
+    if (!problem.isEmpty()) {
+      failedNs = clockNs.getAsLong();
+      if (!isReported) {
+        isReported = true;
+        messages.warn(problem);
+      }
+    } else if (isReported && hasPassed(RECOVERY_TIME, failedNs)) {
+      isReported = false;
+      messages.inform("DNS works again");
     }
   }
 
-  private void onTrouble(Name name, Health health) {
-    name.health = health;
-    failedNs = clockNs.getAsLong();
-    if (!isReported && messages != null) {
-      isReported = true;
-      messages.warn(problem());
-    }
-  }
-
-  /// Which lookups fail; empty if none does.
+  /// Which lookups fail or are slow; empty if none is.
   synchronized String problem() {
     List<String> failing =
-        names.values().stream()
-            .filter(name -> name.health != Health.GOOD)
-            .map(this::describe)
-            .toList();
+        names.values().stream().filter(this::isInTrouble).map(NameCache::describe).toList();
     return failing.isEmpty() ? "" : "DNS fails: " + String.join("; ", failing);
   }
 
-  private String describe(Name name) {
-    return "the lookup of %s %s%s"
-        .formatted(
-            name.host,
-            name.health == Health.SLOW
-                ? "gets no answer in time"
-                : "has failed (%s)".formatted(name.error),
-            hasAnswer(name)
-                ? ", so its answer of %d s ago stays in use"
-                    .formatted(since(name.answeredNs).toSeconds())
-                : "");
+  private static String describe(Name name) {
+    return name.error == null
+        ? "the lookup of %s takes more than a second".formatted(name.host)
+        : "the lookup of %s has failed (%s)".formatted(name.host, name.error);
   }
 
   private Duration since(long startNs) {

@@ -74,7 +74,7 @@ final class ErrorTextTest {
   @Test
   void isNeverNull() {
     assertThat(ErrorText.of(new ClosedChannelException())).isEqualTo("the connection was closed");
-    assertThat(ErrorText.of(new UnknownHostException())).isEqualTo("no such host");
+    assertThat(ErrorText.of(new UnknownHostException())).isEqualTo("no such host, or DNS fails");
     assertThat(ErrorText.of(new CancellationException())).isEqualTo("CancellationException");
   }
 }

@@ -13,18 +13,16 @@ import org.beaconrelay.endpoint.text.Messages;
 import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class NameCacheTest {
   private static final InetAddress OLD = InetAddress.ofLiteral("192.0.2.1");
   private static final InetAddress NEW = InetAddress.ofLiteral("192.0.2.2");
-  private static final NameCache.Lookup FAILING =
-      host -> {
-        throw new UnknownHostException(host + ": Temporary failure in name resolution");
-      };
-
-  /// The C library's own words. A label this long fits into no query, and a new one is in no cache.
-  private static final NameCache.Lookup UNKNOWN =
-      _ -> InetAddress.getAllByName("a".repeat(64) + System.nanoTime() + ".invalid");
+  private static final NameCache.Lookup FAILING = failing("Temporary failure in name resolution");
+  private static final Duration DEAD_SERVER_TIME = Duration.ofSeconds(5);
 
   private final List<String> log = new ArrayList<>();
   private final List<Runnable> hanging = new ArrayList<>();
@@ -36,6 +34,19 @@ final class NameCacheTest {
 
   private static NameCache.Lookup answering(InetAddress address) {
     return _ -> new InetAddress[] {address};
+  }
+
+  private static NameCache.Lookup failing(String error) {
+    return host -> {
+      throw new UnknownHostException(host + ": " + error);
+    };
+  }
+
+  private NameCache.Lookup slow(NameCache.Lookup result) {
+    return host -> {
+      nowNs += DEAD_SERVER_TIME.toNanos();
+      return result.of(host);
+    };
   }
 
   @BeforeEach
@@ -70,11 +81,36 @@ final class NameCacheTest {
     cache.refresh();
   }
 
+  private List<InetAddress> orLastAfter(Duration time) throws UnknownHostException {
+    nowNs += time.toNanos();
+    return cache.resolveOrLast("db");
+  }
+
   private void hang() {
     threads =
         lookup -> {
           hanging.add(lookup);
-          nowNs += NameCache.MAX_WAIT.toNanos();
+          nowNs += NameCache.SLOW_TIME.toNanos();
+        };
+  }
+
+  /// Lets each lookup end only when this thread waits for it.
+  ///
+  /// @param age of the lookup when the thread begins to wait
+  private void answerWhoWaits(Duration age) {
+    Thread caller = Thread.currentThread();
+    threads =
+        lookup -> {
+          nowNs += age.toNanos();
+          Thread.ofVirtual()
+              .start(
+                  () -> {
+                    Patience.until(
+                        Duration.ofMinutes(1),
+                        "the caller waits",
+                        () -> caller.getState() == Thread.State.TIMED_WAITING);
+                    lookup.run();
+                  });
         };
   }
 
@@ -86,84 +122,113 @@ final class NameCacheTest {
     assertThat(log).isEmpty();
   }
 
-  @Test
-  void theFirstCallerAfterAnIdleHourWaitsForTheNewAddress() throws UnknownHostException {
-    dns = answering(NEW);
-    Thread caller = Thread.currentThread();
-    threads =
-        lookup -> {
-          nowNs -= Duration.ofMinutes(1).toNanos(); // so that the wait outlasts a busy host
-          Thread.ofVirtual()
-              .start(
-                  () -> {
-                    Patience.until(
-                        Duration.ofMinutes(1),
-                        "the caller waits",
-                        () -> caller.getState() == Thread.State.TIMED_WAITING);
-                    lookup.run();
-                  });
-        };
-    assertThat(after(Duration.ofHours(1))).containsExactly(NEW);
+  @ParameterizedTest
+  @ValueSource(strings = {"Name or service not known", "Temporary failure in name resolution"})
+  void afterAnyFailureOnlyAPeerWithTlsKeepsItsAddress(String error) throws UnknownHostException {
+    for (NameCache.Lookup failure : List.of(failing(error), slow(failing(error)))) {
+      dns = failure;
+      assertThatThrownBy(() -> after(NameCache.FRESH_TIME))
+          .isInstanceOf(UnknownHostException.class);
+      assertThat(orLastAfter(Duration.ofDays(7))).containsExactly(OLD);
+      assertThat(cache.problem())
+          .isEqualTo("DNS fails: the lookup of db has failed (%s)".formatted(error));
+    }
   }
 
   @Test
-  void callersShareOneSlowLookupAndThenGetItsAnswer() throws UnknownHostException {
+  void aLookupWithoutAThreadFailsLikeAnyOther() throws UnknownHostException {
+    List<Throwable> reported = new ArrayList<>();
+    Thread.currentThread().setUncaughtExceptionHandler((_, failure) -> reported.add(failure));
+    threads =
+        _ -> {
+          throw new OutOfMemoryError("unable to create native thread");
+        };
+    assertThatThrownBy(() -> after(NameCache.FRESH_TIME)).isInstanceOf(UnknownHostException.class);
+    assertThat(cache.resolveOrLast("db")).containsExactly(OLD);
+    assertThat(reported).hasSize(1);
+
+    threads = Runnable::run;
+    dns = answering(NEW);
+    assertThat(after(NameCache.FRESH_TIME)).containsExactly(NEW);
+  }
+
+  @Test
+  void aCallerWaitsForALookupHoweverLongItTakes() throws UnknownHostException {
+    dns = answering(NEW);
+    answerWhoWaits(Duration.ofMinutes(1));
+    assertThat(after(NameCache.FRESH_TIME)).containsExactly(NEW);
+  }
+
+  @Test
+  void aCallerWaitsIfTheSlowAnswerIsOld() throws UnknownHostException {
+    dns = slow(answering(OLD));
+    after(NameCache.FRESH_TIME);
+    dns = answering(NEW);
+    answerWhoWaits(DEAD_SERVER_TIME);
+    assertThat(after(NameCache.SLOW_ANSWER_TIME)).containsExactly(NEW);
+  }
+
+  @Test
+  void aCallerWaitsAfterASlowFailure() throws UnknownHostException {
+    dns = slow(FAILING);
+    orLastAfter(NameCache.FRESH_TIME);
+    dns = answering(NEW);
+    answerWhoWaits(DEAD_SERVER_TIME);
+    assertThat(after(NameCache.FRESH_TIME)).containsExactly(NEW);
+  }
+
+  @Test
+  void slowButWorkingDnsDelaysOnlyTheFirstCaller() throws UnknownHostException {
+    dns = slow(answering(OLD));
+    assertThat(after(NameCache.FRESH_TIME)).containsExactly(OLD);
+    threads = hanging::add; // a caller that waited would never return
+    for (int lookups = 1; lookups <= 600; lookups++) {
+      refreshAfter(Duration.ofSeconds(5));
+      if (lookups % 20 == 0) {
+        assertThat(after(Duration.ZERO)).containsExactly(OLD);
+        assertThat(after(NameCache.FRESH_TIME)).containsExactly(OLD);
+      }
+      assertThat(hanging).hasSize(1);
+      hanging.removeFirst().run();
+    }
+    assertThat(log).containsExactly("DNS fails: the lookup of db takes more than a second");
+  }
+
+  @Test
+  void aPeerWithTlsWaitsBrieflyForItsNewAddress() throws UnknownHostException {
+    dns = answering(NEW);
+    answerWhoWaits(Duration.ofMinutes(-1)); // so that the wait outlasts a busy host
+    assertThat(orLastAfter(Duration.ofHours(1))).containsExactly(NEW);
+  }
+
+  @Test
+  void peersWithTlsShareOneSlowLookupAndThenGetItsAnswer() throws UnknownHostException {
     dns = answering(NEW);
     hang();
     for (int i = 0; i < 5; i++) {
-      assertThat(after(NameCache.FRESH_TIME)).containsExactly(OLD);
+      assertThat(orLastAfter(NameCache.FRESH_TIME)).containsExactly(OLD);
     }
+    cache.refresh();
     assertThat(hanging).hasSize(1);
-    assertThat(log).singleElement().asString().startsWith("DNS fails: the lookup of db gets no");
+    assertThat(log).containsExactly("DNS fails: the lookup of db takes more than a second");
 
     hanging.getFirst().run();
-    assertThat(cache.resolve("db")).containsExactly(NEW);
-  }
-
-  @Test
-  void anAnswerServesForADayOfFailures() throws UnknownHostException {
-    dns = FAILING;
-    assertThat(after(NameCache.MAX_AGE.minusSeconds(1))).containsExactly(OLD);
-    assertThat(cache.problem())
-        .contains("Temporary failure", "its answer of 86399 s ago stays in use");
-    assertThatThrownBy(() -> after(Duration.ofSeconds(1))).isInstanceOf(DnsFailureException.class);
-  }
-
-  @Test
-  void aNameThatWasRemovedLeadsNowhereEvenIfDnsFailsLater() {
-    dns = UNKNOWN;
-    assertThatThrownBy(() -> after(NameCache.FRESH_TIME))
-        .isExactlyInstanceOf(UnknownHostException.class);
-    assertThat(log).isEmpty();
-
-    dns = FAILING;
-    assertThatThrownBy(() -> after(NameCache.FRESH_TIME)).isInstanceOf(DnsFailureException.class);
-  }
-
-  @Test
-  void aNameThatIsUnknownOnlyAfterATimeoutKeepsItsAnswer() throws UnknownHostException {
-    dns = UNKNOWN;
-    hang();
-    after(NameCache.FRESH_TIME);
-    hanging.getFirst().run();
-    assertThat(cache.resolve("db")).containsExactly(OLD);
+    assertThat(cache.resolveOrLast("db")).containsExactly(NEW);
   }
 
   @Test
   void anUnusedNameHasARecentAnswerWhenDnsFails() throws UnknownHostException {
     dns = answering(NEW);
-    for (int hours = 0; hours < 48; hours++) {
-      refreshAfter(Duration.ofHours(1));
-    }
+    refreshAfter(NameCache.REFRESH_INTERVAL);
     dns = FAILING;
-    assertThat(after(Duration.ofHours(1))).containsExactly(NEW);
+    assertThat(orLastAfter(Duration.ofHours(1))).containsExactly(NEW);
   }
 
   @Test
   void reportsOneOutageWhileDnsComesAndGoes() throws UnknownHostException {
     for (int i = 0; i < 10; i++) {
       dns = FAILING;
-      after(NameCache.FRESH_TIME);
+      orLastAfter(NameCache.FRESH_TIME);
       dns = answering(OLD);
       refreshAfter(Duration.ofSeconds(5));
       assertThat(cache.problem()).isEmpty();
@@ -173,9 +238,11 @@ final class NameCacheTest {
   }
 
   @Test
-  void forgetsANameThatHasNoAddressAndNoUse() {
+  void aNameThatNeverHadAnAddressOrHasNoUseIsNoOutage() {
     dns = FAILING;
-    refreshAfter(NameCache.MAX_AGE);
+    assertThatThrownBy(() -> cache.resolveOrLast("typo")).isInstanceOf(UnknownHostException.class);
+    refreshAfter(NameCache.REFRESH_INTERVAL);
     assertThat(cache.problem()).isEmpty();
+    assertThat(log).isEmpty();
   }
 }

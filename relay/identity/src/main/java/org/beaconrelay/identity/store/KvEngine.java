@@ -61,7 +61,9 @@ public final class KvEngine implements VersionedEntries {
     StoreNodes nodes =
         new StoreNodes(
             settings.address(),
-            HostNames::lookUp,
+            settings.address().getScheme().equals("https")
+                ? HostNames::lookUpOrLast
+                : HostNames::lookUp,
             tls,
             settings.timeout(),
             new StoreNodes.Advice(own, settings.unusedProxy()));

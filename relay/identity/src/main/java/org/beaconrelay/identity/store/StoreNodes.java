@@ -16,7 +16,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import org.beaconrelay.endpoint.net.DnsFailureException;
 import org.beaconrelay.endpoint.net.Urls;
 import org.beaconrelay.identity.list.StoreOutageException;
 import org.beaconrelay.identity.store.StoreConnection.Answered;
@@ -280,10 +279,8 @@ final class StoreNodes {
     List<InetAddress> all;
     try {
       all = new ArrayList<>(resolver.resolve(Urls.server(store).host()));
-    } catch (DnsFailureException e) {
-      throw new StoreOutageException("the store's name is unknown, or DNS fails", e);
     } catch (UnknownHostException e) {
-      throw new StoreOutageException("the store's name is unknown", e);
+      throw new StoreOutageException("the store's name is unknown, or DNS fails", e);
     }
     if (isPlain()) { // any user could listen at the other address of localhost, and get the token
       return List.of(all.getFirst());
