@@ -362,15 +362,17 @@ final class ArchitectureTest {
                     + "|nio\\.channels|io\\.|lang\\.Thread).*"));
   }
 
-  /// The server has one place for them, and the endpoints, which do not use the server, another.
+  /// The server has one place for them, and the endpoints, which do not use the server, two others.
   @Test
-  void callsNativeFunctionsInTwoPlaces() {
+  void callsNativeFunctionsInThreePlaces() {
     check(
         noClasses()
             .that()
             .resideOutsideOfPackage(LINUX)
             .and()
             .doNotHaveFullyQualifiedName(PKI + ".SystemCalls")
+            .and()
+            .doNotHaveFullyQualifiedName(NET + ".Libc")
             .should()
             .dependOnClassesThat()
             .haveNameMatching("java\\.lang\\.foreign\\.(Linker|SymbolLookup).*"));

@@ -92,6 +92,9 @@ final class LoopBuffers {
 
   final Scratch innerSealed = new Scratch(2 * RECORD_BYTES);
 
+  /// For bytes that [UnreadByte] has passed on already.
+  final Scratch discarded = new Scratch(2 * RECORD_BYTES);
+
   /// For writev(2).
   final ByteBuffer[] parts = new ByteBuffer[MAX_PARTS];
 
@@ -158,6 +161,7 @@ final class LoopBuffers {
     for (int i = 0; i < KEPT_READS; i++) {
       replaceOldestRead(null);
     }
-    List.of(received, plain, staged, sealed, innerReceived, innerSealed).forEach(Scratch::free);
+    List.of(received, plain, staged, sealed, innerReceived, innerSealed, discarded)
+        .forEach(Scratch::free);
   }
 }

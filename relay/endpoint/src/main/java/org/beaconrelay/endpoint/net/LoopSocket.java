@@ -66,6 +66,9 @@ public abstract class LoopSocket implements Socket {
   /// Frees what the socket holds.
   abstract void onClose();
 
+  /// A Unix socket has no option for [#setResetOnClose].
+  void setUnixResetOnClose(boolean resets) {}
+
   // ---- events
 
   private final class Callbacks implements ReadyListener, Runnable, IoLoop.Member {
@@ -262,8 +265,12 @@ public abstract class LoopSocket implements Socket {
 
   @Override
   public final void setResetOnClose(boolean resets) {
-    if (isOpen && descriptor.isTcp() && resets != resetsOnClose) {
-      descriptor.setResetOnClose(resets);
+    if (isOpen && resets != resetsOnClose) {
+      if (descriptor.isTcp()) {
+        descriptor.setResetOnClose(resets);
+      } else {
+        setUnixResetOnClose(resets);
+      }
       resetsOnClose = resets;
     }
   }

@@ -48,6 +48,12 @@ public final class PlainSocket extends StreamSocket {
   /// The same.
   private @Nullable UnsentLimit unsent;
 
+  /// Null unless it is a Unix socket whose close has to be a reset.
+  private @Nullable UnreadByte unread;
+
+  /// Whether the last read has found nothing behind the [#unread] byte.
+  private boolean awaitsNewInput;
+
   private int bufferBytes = FIRST_BUFFER_BYTES;
   private boolean hasInputEnded;
 
@@ -99,11 +105,19 @@ public final class PlainSocket extends StreamSocket {
 
   @Override
   int wantedInput() {
-    return mayRead() ? Readiness.READABLE : 0;
+    if (!mayRead()) {
+      return 0;
+    }
+    // The unread byte keeps the socket readable, so only a change is news.
+    return awaitsNewInput ? Readiness.READABLE | Readiness.EDGE_TRIGGERED : Readiness.READABLE;
   }
 
   @Override
   void onInput(int readiness) {
+    if (unread != null) {
+      awaitsNewInput = false; // this event does not come again
+      settleSoon();
+    }
     if (mayRead()) {
       int reads = 1;
       while (read() && reads < READS_PER_TURN && mayRead()) {
@@ -145,16 +159,37 @@ public final class PlainSocket extends StreamSocket {
       tuning.onRead(length, creditBytes);
     }
     local.onData(data.setIndex(FrameHeader.HEADROOM_BYTES, FrameHeader.HEADROOM_BYTES + length));
-    return length == room;
+    return length == room || unread != null;
   }
 
   /// @return 0 if nothing is there, and -1 at the end
   private int receive(ByteBuffer into) {
     try {
-      return descriptor.recv(into, into.position(), into.limit());
+      if (unread == null) {
+        return descriptor.recv(into, into.position(), into.limit());
+      }
+      int length = unread.receive(into, loop().buffers.discarded.bytes());
+      awaitsNewInput = length == 0;
+      return length;
     } catch (IOException e) {
       onFailure(e);
       return -1;
+    }
+  }
+
+  @Override
+  void setUnixResetOnClose(boolean resets) {
+    if (resets) {
+      unread = UnreadByte.at(descriptor);
+    } else if (unread != null) {
+      try {
+        unread.release(loop().buffers.discarded.bytes());
+      } catch (IOException e) {
+        failOutput(e);
+      }
+      unread = null;
+      awaitsNewInput = false;
+      settleSoon();
     }
   }
 

@@ -675,7 +675,7 @@ public abstract class SocketContract {
     return remote.end();
   }
 
-  /// A Unix socket without unread data cannot send a reset.
+  /// A Unix socket cannot reset a peer that has sent nothing.
   private void assertRemoteIsReset() {
     assertThat(remoteEnd()).isEqualTo(fixture.isTcp() ? End.RESET : End.FIN);
   }
