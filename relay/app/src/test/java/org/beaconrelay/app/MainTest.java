@@ -87,13 +87,13 @@ final class MainTest {
             "--listen=127.0.0.1:1",
             "--listen",
             "[::1]:2",
-            "--admin=0.0.0.0:9443");
+            "--proxy-protocol-from=0.0.0.0/0");
 
     assertThat(outcome.out())
         .startsWith("config listen=127.0.0.1:1,[")
         .contains("]:2(flag) tls=off(env) ")
         .hasLineCount(1);
-    assertThat(outcome.err()).startsWith("beacon: warning: admin 0.0.0.0:9443").hasLineCount(1);
+    assertThat(outcome.err()).startsWith("beacon: warning: proxy-protocol-from ").hasLineCount(1);
     assertThat(outcome.exitCode()).isEqualTo(ExitCode.OK);
   }
 

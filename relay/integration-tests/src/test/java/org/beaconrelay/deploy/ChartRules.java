@@ -28,11 +28,7 @@ final class ChartRules {
     if (!manifests.all().isEmpty()) {
       checkPod(manifests);
       ConfigCheck config = ConfigCheck.run(manifests, folder.resolve("etc"));
-      // It warns that others can reach the admin port: the network policy prevents that.
-      assertThat(config.lines())
-          .filteredOn(line -> !line.contains("beacon: warning: admin "))
-          .singleElement(STRING)
-          .startsWith("config ");
+      assertThat(config.lines()).singleElement(STRING).startsWith("config ");
       assertThat(config.exitCode()).isZero();
     }
   }

@@ -73,13 +73,15 @@ final class AdminConnection {
 
   private void serve(InputStream in, OutputStream out) throws IOException {
     try {
-      String head = readHead(in);
+      Head head = readHead(in);
       isReading = false;
-      if (head.isEmpty()) {
+      if (head.text().isEmpty()) {
         return; // a port check
       }
-      Request request = Request.parse(head);
-      try (Response response = answer(request)) {
+      Request request = Request.parse(head.text());
+      Peer peer =
+          Peer.of(socket.getInetAddress(), head.hasProxyHeader(), head.text(), request.host());
+      try (Response response = answer(request, peer)) {
         response.send(request, out);
       }
     } catch (BadRequestException e) {
@@ -90,11 +92,26 @@ final class AdminConnection {
     }
   }
 
-  private Response answer(Request request) {
+  private Response answer(Request request, Peer peer) {
     if (isLoopback && !request.isForLoopback()) {
       return Response.text(
           421, "this port is on loopback: use localhost or a loopback address as the host name");
     }
+    if (!peer.mayRead(request.path())) {
+      return Response.text(
+          403,
+          "only a client on loopback gets more than /livez, /readyz and /metrics. Ask on that host"
+              + " or in that pod, or at localhost through ssh -L or kubectl port-forward");
+    }
+    Response response = page(request);
+    if (peer == Peer.LOCAL || response.status() == 200) {
+      return response;
+    }
+    response.close(); // its reason can name a relay, a service or a store
+    return Response.text(response.status(), "not ok. Ask on loopback for the reason");
+  }
+
+  private Response page(Request request) {
     try {
       return pages.apply(request);
     } catch (UncheckedIOException e) { // such as a lack of descriptors
@@ -105,25 +122,27 @@ final class AdminConnection {
     }
   }
 
-  /// @return the request line and header fields; empty if the client sent nothing
-  private static String readHead(InputStream in) throws IOException, BadRequestException {
+  /// @param text the request line and header fields; empty if the client sent nothing
+  private record Head(String text, boolean hasProxyHeader) {}
+
+  private static Head readHead(InputStream in) throws IOException, BadRequestException {
     byte[] head = new byte[MAX_HEAD_BYTES];
     int length = 0;
     while (true) {
-      // A load balancer can send a PROXY header with its health checks too. Its addresses are of no
-      // use here.
+      // A load balancer can send a PROXY header with its health checks too. Anyone can
+      // write one, so its addresses count for nothing.
       ProxyHeader proxy = ProxyHeader.of(head, length);
       int start = proxy instanceof ProxyHeader.Complete complete ? complete.length() : 0;
       int end = proxy instanceof ProxyHeader.Incomplete ? -1 : endOf(head, start, length);
       if (end >= 0) {
-        return new String(head, start, end - start, ISO_8859_1);
+        return new Head(new String(head, start, end - start, ISO_8859_1), start > 0);
       }
       if (length == head.length) {
         throw new BadRequestException(431, "request header too large: at most 8 KiB");
       }
       int count = in.read(head, length, head.length - length);
       if (count < 0 && length == start) {
-        return "";
+        return new Head("", start > 0);
       }
       if (count < 0) {
         throw new BadRequestException(400, "incomplete request header");

@@ -4,7 +4,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import org.beaconrelay.app.doctor.Host;
 import org.beaconrelay.app.options.LogOptions;
 import org.beaconrelay.app.options.Option;
@@ -12,7 +11,6 @@ import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.RelayOptions;
 import org.beaconrelay.app.values.ListenAddresses;
 import org.beaconrelay.app.values.Sizes;
-import org.beaconrelay.server.Addresses;
 import org.beaconrelay.server.DescriptorPlan;
 import org.beaconrelay.server.HeapNeeds;
 import org.beaconrelay.server.settings.AccessSettings;
@@ -66,7 +64,7 @@ final class RelayConfigReader {
             cluster == null ? null : cluster.hops()),
         tls,
         hashes,
-        admin(),
+        values.get(RelayOptions.ADMIN),
         LogOptions.ofRelay(values),
         cluster,
         choice.reason(),
@@ -101,16 +99,6 @@ final class RelayConfigReader {
       values.warn("allow-hash-file %s is empty: every announce is rejected".formatted(file));
     }
     return hashes;
-  }
-
-  private Optional<InetSocketAddress> admin() {
-    Optional<InetSocketAddress> admin = values.get(RelayOptions.ADMIN);
-    if (admin.isPresent() && !admin.get().getAddress().isLoopbackAddress()) {
-      values.warn(
-          "admin %s can be reached from other hosts, and shows who is connected. Use a loopback address or a firewall"
-              .formatted(Addresses.format(admin.get())));
-    }
-    return admin;
   }
 
   private TimeoutSettings timeouts() {

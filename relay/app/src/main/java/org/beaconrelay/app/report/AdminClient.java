@@ -4,16 +4,26 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.URI;
+import java.net.UnknownHostException;
+import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.Terminal;
@@ -22,6 +32,7 @@ import org.beaconrelay.app.values.HostPorts;
 import org.beaconrelay.endpoint.net.HostPort;
 import org.beaconrelay.endpoint.text.IoProblems;
 import org.beaconrelay.endpoint.text.Quoted;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 
 /// An HTTP client for the admin port of a relay, a bridge or a broker.
@@ -101,10 +112,7 @@ public final class AdminClient {
   }
 
   private static InputStream get(InetSocketAddress listening, String path) throws IOException {
-    InetAddress address = listening.getAddress();
-    String host =
-        (address.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : address).getHostAddress();
-    return get(new HostPort(host, listening.getPort()), path);
+    return get(new HostPort(listening.getAddress().getHostAddress(), listening.getPort()), path);
   }
 
   /// Requests a page. Reading the stream fails if the response is cut off.
@@ -112,16 +120,72 @@ public final class AdminClient {
   /// @throws ConnectException if the port cannot be reached; its message is for users
   /// @throws IOException if the response is an error
   private static InputStream get(HostPort admin, String path) throws IOException {
-    HttpURLConnection connection =
-        (HttpURLConnection)
-            URI.create("http://" + admin + path).toURL().openConnection(Proxy.NO_PROXY);
+    InetAddress address = resolve(admin);
+    if (address.isAnyLocalAddress()) {
+      return get(pageAt(InetAddress.getLoopbackAddress(), admin.port(), path));
+    }
+    URI page = pageAt(address, admin.port(), path);
+    return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) == null
+        ? get(page)
+        : getFromLoopback(page, address instanceof Inet4Address ? "127.0.0.1" : "::1");
+  }
+
+  private static InetAddress resolve(HostPort admin) throws ConnectException {
+    try {
+      return InetAddress.getByName(admin.host());
+    } catch (UnknownHostException e) {
+      throw unreachable(IoProblems.text(e), e);
+    }
+  }
+
+  /// Without a name, because the admin port takes one for DNS rebinding.
+  private static URI pageAt(InetAddress address, int port, String path) {
+    return URI.create("http://" + new HostPort(address.getHostAddress(), port) + path);
+  }
+
+  /// For a port at another address of this host. Linux would make that address the source too, and
+  /// the port would refuse the page. [HttpURLConnection] starts faster, but cannot choose a source.
+  private static InputStream getFromLoopback(URI page, String source) throws IOException {
+    HttpClient client =
+        HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .proxy(HttpClient.Builder.NO_PROXY)
+            .localAddress(InetAddress.ofLiteral(source))
+            .connectTimeout(CONNECT_TIME)
+            .build();
+    // Its own timeout ends with the header of the response.
+    CompletableFuture.delayedExecutor(2 * ANSWER_TIME.toSeconds(), TimeUnit.SECONDS)
+        .execute(client::shutdownNow);
+    try {
+      HttpResponse<InputStream> response =
+          client.send(
+              HttpRequest.newBuilder(page).timeout(ANSWER_TIME).build(),
+              HttpResponse.BodyHandlers.ofInputStream());
+      if (response.statusCode() != HttpURLConnection.HTTP_OK) {
+        throw refusal(response.statusCode(), response.body());
+      }
+      return response.body();
+    } catch (ConnectException e) { // has no message
+      throw unreachable("connection refused", e);
+    } catch (HttpConnectTimeoutException e) {
+      throw unreachable("no answer in time", e);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted");
+    } finally {
+      client.shutdown(); // after the body
+    }
+  }
+
+  private static InputStream get(URI page) throws IOException {
+    HttpURLConnection connection = (HttpURLConnection) page.toURL().openConnection(Proxy.NO_PROXY);
     connection.setConnectTimeout((int) CONNECT_TIME.toMillis());
     connection.setReadTimeout((int) ANSWER_TIME.toMillis());
     connection.setInstanceFollowRedirects(false);
     connect(connection);
     int status = connection.getResponseCode();
     if (status != HttpURLConnection.HTTP_OK) {
-      throw new IOException("answered %d %s".formatted(status, reason(connection)));
+      throw refusal(status, connection.getErrorStream());
     }
     return connection.getInputStream();
   }
@@ -131,17 +195,23 @@ public final class AdminClient {
     try {
       connection.connect();
     } catch (IOException e) {
-      ConnectException unreachable = new ConnectException(IoProblems.text(e));
-      unreachable.initCause(e);
-      throw unreachable;
+      throw unreachable(IoProblems.text(e), e);
     }
   }
 
-  private static String reason(HttpURLConnection connection) throws IOException {
-    try (InputStream in = connection.getErrorStream()) {
-      return in == null
-          ? "without a message"
-          : Quoted.of(new String(in.readNBytes(MAX_REASON_BYTES), UTF_8).strip());
+  private static ConnectException unreachable(String reason, IOException cause) {
+    ConnectException unreachable = new ConnectException(reason);
+    unreachable.initCause(cause);
+    return unreachable;
+  }
+
+  private static IOException refusal(int status, @Nullable InputStream body) throws IOException {
+    try (body) {
+      String reason =
+          body == null
+              ? "without a message"
+              : Quoted.of(new String(body.readNBytes(MAX_REASON_BYTES), UTF_8).strip());
+      return new IOException("answered %d %s".formatted(status, reason));
     }
   }
 }

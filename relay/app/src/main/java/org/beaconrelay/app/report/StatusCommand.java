@@ -21,7 +21,7 @@ import picocli.CommandLine.ParseResult;
       "0:printed",
       "64:wrong command line",
       "69:the admin port cannot be reached",
-      "1:the answer is not valid, or the output cannot be written"
+      "1:the process is on another host or sent no valid answer, or the output cannot be written"
     },
     footer = {"  beacon status", "  beacon status --admin 127.0.0.1:9444 --json"})
 public final class StatusCommand implements Subcommand {

@@ -82,6 +82,21 @@ final class ServiceAdminTest {
   }
 
   @Test
+  void aProxyOnThisHostGetsOnlyProbesAndMetricsWithoutReasons() throws IOException {
+    try (AdminPort port = start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
+      String proxied = "localhost\r\nX-Forwarded-For: 192.0.2.1";
+      service.drain();
+      assertThat(get(port, "/readyz", "localhost")).contains("draining");
+      assertThat(get(port, "/readyz", proxied))
+          .startsWith("HTTP/1.1 503 ")
+          .doesNotContain("draining");
+      assertThat(get(port, "/metrics", proxied)).startsWith("HTTP/1.1 200 ");
+      assertThat(get(port, "/status", "localhost")).startsWith("HTTP/1.1 200 ");
+      assertThat(get(port, "/status", proxied)).startsWith("HTTP/1.1 403 ");
+    }
+  }
+
+  @Test
   void acceptsForeignHostsUnlessItIsOnLoopback() throws IOException {
     try (AdminPort open = start(new InetSocketAddress(0));
         AdminPort local = start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {

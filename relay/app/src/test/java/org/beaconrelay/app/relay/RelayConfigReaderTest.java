@@ -81,14 +81,6 @@ final class RelayConfigReaderTest {
   }
 
   @Test
-  void warnsOfAnAdminPortThatOthersReach() {
-    assertThat(parse("--admin", "0.0.0.0:9443").values().warnings())
-        .singleElement()
-        .asString()
-        .startsWith("admin 0.0.0.0:9443 can be reached from other hosts, ");
-  }
-
-  @Test
   void refusesAnInvalidAdminAddress() {
     assertThat(problemsOf("--admin", "9443"))
         .containsExactly(

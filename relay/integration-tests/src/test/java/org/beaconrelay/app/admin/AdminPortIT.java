@@ -65,7 +65,7 @@ final class AdminPortIT {
 
   private Response answer(Request request) {
     return switch (request.path()) {
-      case "/small" -> Response.text(200, "small").with("X-Other", "1");
+      case "/small", "/readyz" -> Response.text(200, "small").with("X-Other", "1");
       case "/large" -> stream(AdminPortIT::writeLarge);
       case "/half" ->
           stream(
@@ -119,7 +119,8 @@ final class AdminPortIT {
   void answersBehindAProxyHeader() throws Exception {
     String version2 = "\r\n\r\n\0\r\nQUIT\n \0\0\0";
     for (String header : List.of("PROXY TCP4 192.0.2.1 192.0.2.2 1 2\r\n", version2)) {
-      assertThat(exchange(header + "GET /small HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 200 ");
+      assertThat(exchange(header + "GET /readyz HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 200 ");
+      assertThat(exchange(header + "GET /small HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 403 ");
       assertThat(exchange(header + header + "GET /small HTTP/1.0\r\n\r\n"))
           .startsWith("HTTP/1.1 400 ");
     }
