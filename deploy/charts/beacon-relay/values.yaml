@@ -57,7 +57,7 @@ service:
   annotations: {}
 
 monitoring:
-  # Only pods of this namespace can reach the admin port, which shows who is connected.
+  # Only pods of this namespace can reach the admin port.
   namespace: monitoring
   # Create a PodMonitor, alert rules and a Grafana dashboard. Needs the Prometheus operator.
   enabled: false

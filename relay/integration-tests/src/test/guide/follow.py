@@ -254,7 +254,7 @@ def replace_the_ca(site: Deployment, place: str, has_leaked: bool = False) -> No
                 bridge.run("systemctl kill --signal=KILL beacon-bridge; systemctl stop beacon-bridge")
             site.app.run("systemctl kill --signal=KILL beacon-broker; systemctl stop beacon-broker")
             site.follow(note, *forbid_old)
-            assert "NOT_ALLOWED" in site.app.attempt("beacon check").stdout
+            site.app.wait_for("(beacon check || true) | grep NOT_ALLOWED")
             if place == "store":
                 site.follow(*PROCEDURES.under("Replace the bridges' tokens"))
             move_brokers()
