@@ -72,7 +72,7 @@ operator:
       ca: ""
     # Ports of the Kubernetes Service, and the service of the bridge behind each:
     #   - port: 8200
-    #     service: vault    # leave it out for the bridge's only or unnamed service
+    #     service: vault    # leave it out for the bridge's unnamed service
     listeners: []
     # Who can connect, as the peers of a NetworkPolicy. Default: all pods of this namespace.
     clients:

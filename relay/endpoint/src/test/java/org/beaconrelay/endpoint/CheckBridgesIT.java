@@ -205,8 +205,17 @@ final class CheckBridgesIT {
     assertThat(faults(check(""))).containsExactly("WARN service 0");
 
     bridge(tcp("db", up));
-    assertThat(faults(check("")))
-        .containsExactlyInAnyOrder("WARN service 0", "FAIL offer", "FAIL offer");
+    assertThat(faults(check(""))).containsExactly("WARN service 0");
+  }
+
+  @Test
+  void withCertificateFilesAListenerHasToNameANamedService() throws Exception {
+    bridge(tcp("db", up));
+
+    assertThat(check("").lines(Status.FAIL))
+        .singleElement()
+        .satisfies(line -> assertThat(line.advice()).endsWith("--listen ADDRESS=db"));
+    assertThat(faults(check("db"))).isEmpty();
   }
 
   @Test

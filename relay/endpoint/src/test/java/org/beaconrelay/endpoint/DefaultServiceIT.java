@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -25,6 +26,7 @@ import org.beaconrelay.endpoint.bridge.NamedService;
 import org.beaconrelay.endpoint.bridge.ServiceAddress;
 import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.broker.Listener;
+import org.beaconrelay.endpoint.broker.SocketAccess;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.Patience;
@@ -48,6 +50,9 @@ final class DefaultServiceIT {
   private final RecordingObserver bridgeSaid = new RecordingObserver();
   private final RecordingObserver brokerSaid = new RecordingObserver();
   private final Queue<AccessEvent.What> log = new ConcurrentLinkedQueue<>();
+
+  private Set<String> earlier = Set.of();
+  private boolean isInvited = true;
 
   DefaultServiceIT() throws Exception {}
 
@@ -91,7 +96,9 @@ final class DefaultServiceIT {
                 null,
                 2,
                 maxConnections)
-            .with(IDENTITIES.bridgeIdentity(), _ -> new BrokerRules.Guest("a", Set.of(allowed)));
+            .with(
+                IDENTITIES.bridgeIdentity(),
+                _ -> new BrokerRules.Guest("a", Set.of(allowed), earlier));
     Bridge bridge = keep(Bridge.prepare(settings, bridgeSaid, event -> log.add(event.what())));
     bridge.startListening();
     bridgeSaid.awaitReady();
@@ -106,14 +113,18 @@ final class DefaultServiceIT {
       throws IOException {
     InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     Broker.Settings settings =
-        EndpointFixture.brokerSettings(
+        new Broker.Settings(
             List.of(relay.address()),
+            Map.of(),
             relay.trust(),
             IDENTITIES.brokerIdentity(),
+            isInvited,
             Stream.of(services).map(name -> new Listener(anyPort, name)).toList(),
+            SocketAccess.DEFAULT,
             wait,
             1,
-            10);
+            10,
+            false);
     return keep(Broker.start(settings, brokerSaid, version, new HashMap<>()));
   }
 
@@ -246,8 +257,69 @@ final class DefaultServiceIT {
       Patience.until(
           WAIT,
           "the status names the cause",
-          () -> broker.status().serviceFault("").contains("has the default service any more"));
+          () -> broker.status().serviceFault("").contains("no bridge has the default service"));
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource(TunnelVersion.class)
+  void aNewBrokerDoesNotGetTheServiceThatIsLeft(TunnelVersion version) throws Exception {
+    earlier = Set.of(port, "db");
+    startBridge(List.of(tcp("db", db)), 10);
+    Broker broker = broker(version, Duration.ofSeconds(2), "", "db");
+    awaitAnswer(broker, 1, DB);
+    int accepted = db.accepted();
+
+    assertThatThrownBy(() -> call(broker, 0)).isInstanceOf(SocketException.class);
+    assertThat(db.accepted()).isEqualTo(accepted);
+    brokerSaid.awaitProblem("If it is meant for that, write --listen ADDRESS=db");
+    bridgeSaid.awaitProblem("If it is meant for that, write --listen ADDRESS=db");
+    assertThat(broker.status().fault()).as("the callers of db need this broker").isEmpty();
+  }
+
+  @Test
+  void aBrokerGetsTheNamedServiceThatItHasAlwaysHad() throws Exception {
+    earlier = Set.of("db");
+    startBridge(List.of(tcp("db", db)), 10);
+
+    assertThat(call(broker(TunnelVersion.NEWEST, ""), 0)).isEqualTo(DB);
+    assertThat(brokerSaid.problems()).isEmpty();
+  }
+
+  @Test
+  void aBrokerThatHasHadOthersGetsTheDefault() throws Exception {
+    earlier = Set.of("8200", "db");
+    startBridge(List.of(tcp("", first)), 10);
+
+    assertThat(call(broker(TunnelVersion.NEWEST, ""), 0)).isEqualTo(FIRST);
+  }
+
+  @Test
+  void aBrokerWithCertificateFilesGetsNoNamedServiceAndIsNotReady() throws Exception {
+    isInvited = false;
+    startBridge(List.of(tcp("db", db)), 10);
+    Broker broker = broker(TunnelVersion.NEWEST, Duration.ofSeconds(2), "", "db");
+    awaitAnswer(broker, 1, DB);
+    int accepted = db.accepted();
+
+    assertThatThrownBy(() -> call(broker, 0)).isInstanceOf(SocketException.class);
+    assertThat(db.accepted()).isEqualTo(accepted);
+    Patience.until(
+        WAIT, "it is not ready", () -> broker.status().fault().contains("--listen ADDRESS=db"));
+
+    startBridge(List.of(tcp("", first)), 10);
+    awaitAnswer(broker, 0, FIRST);
+    assertThat(broker.status().fault()).isEmpty();
+  }
+
+  @Test
+  void aBrokerWithCertificateFilesIsReadyIfItNamesTheService() throws Exception {
+    isInvited = false;
+    startBridge(List.of(tcp("db", db)), 10);
+    Broker broker = broker(TunnelVersion.NEWEST, "db");
+
+    assertThat(call(broker, 0)).isEqualTo(DB);
+    assertThat(broker.status().fault()).isEmpty();
   }
 
   @Test

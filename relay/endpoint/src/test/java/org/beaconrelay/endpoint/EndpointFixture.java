@@ -126,6 +126,7 @@ public final class EndpointFixture implements AutoCloseable {
         Map.of(),
         trust,
         identity,
+        /* isInvited= */ true,
         listen,
         SocketAccess.DEFAULT,
         waitTimeout,

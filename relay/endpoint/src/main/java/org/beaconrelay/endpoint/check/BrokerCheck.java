@@ -140,7 +140,9 @@ public final class BrokerCheck {
 
   /// The [Verdict] decides later whether the offer is enough.
   private ServiceOffer checkServices(Accepted bridge, Lines lines) {
-    ServiceOffer offer = bridge.offer();
+    // Without a list of brokers, nobody knows which service a listener has had.
+    boolean needsName = settings.invited() == null && bridge.offer().fallsBackOnName();
+    ServiceOffer offer = needsName ? bridge.offer().byNameOnly() : bridge.offer();
     lines.ok(Hop.OFFER, offer.names().isEmpty() ? "no service" : offer.toString());
     String connected = "the bridge has connected, through " + bridge.version().alpn();
     for (String service : offer.names()) {

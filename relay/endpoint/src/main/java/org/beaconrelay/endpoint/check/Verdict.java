@@ -102,6 +102,12 @@ record Verdict(List<Visit> visits, Set<String> used, List<String> withTlsName, b
         wanted()
             .filter(name -> !offer.has(name) && !hasStandIn(visit, other -> other.offers(name)))
             .toList();
+    if (missing.contains("") && offer.needsName()) {
+      return line.with(
+          Status.FAIL,
+          "--listen names no service, and may be meant for another one than " + offer,
+          "If it is meant for that, write --listen ADDRESS=" + offer);
+    }
     if (missing.contains("")) {
       return line.with(
           Status.FAIL,

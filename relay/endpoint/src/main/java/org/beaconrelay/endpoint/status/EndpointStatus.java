@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param targets what is behind the relays: the services of a bridge, or the bridge of a broker
 /// @param bridges at a broker: the bridge processes with which it shares tunnels
 /// @param wantedServices at a broker: the services of its listeners
+/// @param listenerFault at a broker: why its listeners make it unfit for callers; else empty
 /// @param brokerCount see [#brokers]
 /// @param tunnels authenticated tunnels, in use or not
 /// @param defersDials at a broker: whether it lets other brokers dial first, until it has a caller
@@ -36,6 +37,7 @@ public record EndpointStatus(
     List<PeerStatus> targets,
     List<BridgeStatus> bridges,
     List<String> wantedServices,
+    String listenerFault,
     Supplier<SortedMap<String, Integer>> brokerCount,
     int tunnels,
     boolean defersDials,
@@ -129,7 +131,8 @@ public record EndpointStatus(
     boolean isOffered = bridges.stream().anyMatch(bridge -> bridge.offers(service));
     if (service.isEmpty()) {
       if (!isOffered && bridges.stream().anyMatch(bridge -> bridge.services().size() == 1)) {
-        return "--listen names no service, and no bridge has the default service any more";
+        return "--listen names no service, and no bridge has the default service. For another one,"
+            + " write --listen ADDRESS=NAME";
       }
       return isOffered
           ? "its service is down or unhealthy at every bridge"
@@ -161,6 +164,6 @@ public record EndpointStatus(
         .orElse(
             role == Role.BROKER && tunnels == 0 && !defersDials
                 ? "no tunnel to the bridge is open"
-                : "");
+                : listenerFault);
   }
 }

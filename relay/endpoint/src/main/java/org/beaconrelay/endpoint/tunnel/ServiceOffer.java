@@ -15,11 +15,13 @@ import org.beaconrelay.endpoint.session.ProtocolException;
 
 /// The names of the services that a bridge offers: the payload of SERVICES. On the wire, each is
 /// its length (1 byte) and the name. An empty name follows that of the default service. Earlier
-/// brokers take it for one more service, and so ask for it, too.
+/// brokers take it for one more service, and so ask for it, too. An only service comes twice if it
+/// has to be asked for by its name.
 ///
 /// @param defaultName the one of `names` that a broker gets if it names none; empty if there is no
 ///   such service
-public record ServiceOffer(SortedSet<String> names, String defaultName) {
+/// @param needsName whether an only service is closed to a broker that names none
+public record ServiceOffer(SortedSet<String> names, String defaultName, boolean needsName) {
   /// The number of names that always fit into the frame.
   public static final int MAX_SERVICES = 60;
 
@@ -35,6 +37,10 @@ public record ServiceOffer(SortedSet<String> names, String defaultName) {
   /// offered.
   public static final ServiceOffer ENROLMENT = new ServiceOffer(List.of(NEW_KEY, TOKEN));
 
+  public ServiceOffer(SortedSet<String> names, String defaultName) {
+    this(names, defaultName, false);
+  }
+
   public ServiceOffer(Collection<String> names) {
     this(new TreeSet<>(names), "");
   }
@@ -43,7 +49,7 @@ public record ServiceOffer(SortedSet<String> names, String defaultName) {
   /// or else the only one.
   public boolean has(String name) {
     return names.contains(name)
-        || (name.isEmpty() && (!defaultName.isEmpty() || names.size() == 1));
+        || (name.isEmpty() && (!defaultName.isEmpty() || (names.size() == 1 && !needsName)));
   }
 
   /// The service that a broker gets if it asks for `name`, which this offer must have.
@@ -105,6 +111,16 @@ public record ServiceOffer(SortedSet<String> names, String defaultName) {
     return limited.names.size() == 1 ? new ServiceOffer(limited.names) : limited;
   }
 
+  /// This offer, in which an empty name does not mean an only service.
+  public ServiceOffer byNameOnly() {
+    return new ServiceOffer(names, defaultName, defaultName.isEmpty() && names.size() == 1);
+  }
+
+  /// Whether an empty name means an only service that has a name of its own.
+  public boolean fallsBackOnName() {
+    return defaultName.isEmpty() && has("") && !resolve("").isEmpty() && !isPort(resolve(""));
+  }
+
   /// The services of this offer that are among `kept`.
   public ServiceOffer only(Set<String> kept) {
     SortedSet<String> left = new TreeSet<>(names);
@@ -125,6 +141,9 @@ public record ServiceOffer(SortedSet<String> names, String defaultName) {
         out.writeByte(0);
       }
     }
+    if (needsName) {
+      out.writeBytes(ByteBufUtil.getBytes(out));
+    }
     return ByteBufUtil.getBytes(out);
   }
 
@@ -133,6 +152,7 @@ public record ServiceOffer(SortedSet<String> names, String defaultName) {
     SortedSet<String> names = new TreeSet<>();
     String previous = "";
     String defaultName = "";
+    boolean isRepeated = false;
     while (in.isReadable()) {
       int length = in.readUnsignedByte();
       if (in.readableBytes() < length) {
@@ -145,11 +165,12 @@ public record ServiceOffer(SortedSet<String> names, String defaultName) {
       if (name.isEmpty() && !previous.isEmpty()) {
         defaultName = previous;
       } else {
-        names.add(name);
+        isRepeated |= !names.add(name);
       }
       previous = name;
     }
-    return new ServiceOffer(names, defaultName);
+    ServiceOffer offer = new ServiceOffer(names, defaultName);
+    return isRepeated ? offer.byNameOnly() : offer;
   }
 
   /// The names for a message, such as `8200 (default), db`.

@@ -25,6 +25,7 @@ final class EndpointStatusTest {
             peer("bridge", bridge),
             List.of(),
             List.of(),
+            "",
             TreeMap::new,
             0,
             defersDials,

@@ -47,6 +47,17 @@ final class ServiceOfferTest {
   }
 
   @Test
+  void anOnlyServiceThatNeedsItsNameComesTwice() throws ProtocolException {
+    ServiceOffer offer = new ServiceOffer(List.of("d")).byNameOnly();
+
+    assertThat(offer.toBytes()).containsExactly(1, 'd', 1, 'd');
+    assertThat(read(offer.toBytes())).isEqualTo(offer).hasToString("d");
+    assertThat(offer.has("")).isFalse();
+    assertThat(offer.has("d")).isTrue();
+    assertThat(OFFER.byNameOnly()).isEqualTo(OFFER);
+  }
+
+  @Test
   void anEmptyNameAtTheStartMarksNoOther() throws ProtocolException {
     assertThat(read(new byte[] {0, 1, 'd'})).isEqualTo(new ServiceOffer(List.of("", "d")));
   }

@@ -90,7 +90,7 @@ final class EndpointAdminIT {
         ServerSocket service = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         BeaconProcess bridge =
             start(relay, "bridge", "--service", "web=127.0.0.1:" + service.getLocalPort());
-        BeaconProcess broker = start(relay, "broker", "--listen", "127.0.0.1:0")) {
+        BeaconProcess broker = start(relay, "broker", "--listen", "127.0.0.1:0=web")) {
       String relayAddress = "127.0.0.1:" + relay.address().getPort();
       awaitReadiness(bridge, "ok");
       awaitReadiness(broker, "ok");

@@ -51,6 +51,7 @@ final class SimBroker extends SimProcess implements BrokerCommands {
             settings.maxCallers,
             MAX_HANDSHAKES,
             newest == TunnelVersion.NEWEST,
+            /* isInvited= */ true,
             settings.counters);
     this.plan = new BrokerPlan(loops, limits, this, this, memory, time.random.split());
     plan.onAccess();

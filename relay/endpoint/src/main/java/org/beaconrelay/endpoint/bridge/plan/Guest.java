@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class Guest {
   /// Gets the events of guests on the loop of the plan, except where a method says otherwise.
   interface Owner {
-    void onAllowed(Guest guest, String name, Set<String> services);
+    void onAllowed(Guest guest, String name, Set<String> services, Set<String> earlier);
 
     void onDenied(Guest guest, DeniedException denial);
 
@@ -181,8 +181,9 @@ public final class Guest {
   ///
   /// @param brokerName empty if it has no name
   /// @param allowed the services that it may use; empty for all
-  public void onAllowed(String brokerName, Set<String> allowed) {
-    planLoop.execute(() -> owner.onAllowed(this, brokerName, allowed));
+  /// @param earlier all that it could use at some time
+  public void onAllowed(String brokerName, Set<String> allowed, Set<String> earlier) {
+    planLoop.execute(() -> owner.onAllowed(this, brokerName, allowed, earlier));
   }
 
   public void onDenied(DeniedException denial) {

@@ -10,9 +10,10 @@ import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 
 /// What a broker knows about the service of its listeners without a name.
 ///
-/// A bridge answers an empty name with its only service, whichever that is. Once any bridge has
-/// marked a default service, these listeners get only services without a name. The port may differ,
-/// because the operator can move the service.
+/// A bridge answers an empty name with its only service, unless its list of brokers says that this
+/// broker has had another one. So these listeners get only services without a name if the broker is
+/// in no such list, or once any bridge has marked a default service. The port may differ, because
+/// the operator can move the service.
 ///
 /// **Thread:** any.
 public final class DefaultService {
@@ -27,15 +28,32 @@ public final class DefaultService {
     }
   }
 
+  /// The name of a default service whose port is not known.
+  private static final String NO_PORT = "0";
+
   private final AtomicReference<Known> known = new AtomicReference<>(new Known("", Set.of()));
 
-  DefaultService() {}
+  private final boolean isInvited;
+  private volatile boolean hasMetOne;
+
+  /// @param isInvited whether the bridges remember the services of this broker
+  DefaultService(boolean isInvited) {
+    this.isInvited = isInvited;
+  }
 
   /// Call it before a caller can use the tunnel that has brought this offer.
   public void learn(ServiceOffer offer) {
     if (!offer.defaultName().isEmpty()) {
       known.updateAndGet(before -> before.with(offer));
     }
+    if (leadsTo("", offer)) {
+      hasMetOne = true;
+    }
+  }
+
+  /// Whether any bridge has had a service for these listeners.
+  public boolean hasMetOne() {
+    return hasMetOne;
   }
 
   private Known known() {
@@ -44,11 +62,10 @@ public final class DefaultService {
 
   /// Whether this bridge would answer an empty name with another service than the default one.
   public boolean isMistakenBy(ServiceOffer offer) {
-    if (known().name.isEmpty() || !offer.defaultName().isEmpty() || !offer.has("")) {
+    if ((isInvited && known().name.isEmpty()) || !offer.defaultName().isEmpty() || !offer.has("")) {
       return false;
     }
-    String only = offer.resolve("");
-    return !only.isEmpty() && (!ServiceOffer.isPort(only) || known().namedLikePorts.contains(only));
+    return offer.fallsBackOnName() || known().namedLikePorts.contains(offer.resolve(""));
   }
 
   /// Like [ServiceOffer#has], but false if the caller would get the wrong service.
@@ -56,19 +73,26 @@ public final class DefaultService {
     return offer.has(service) && !(service.isEmpty() && isMistakenBy(offer));
   }
 
-  /// The request to send to a bridge. One that would mistake it gets the name of the default
-  /// service, so that it refuses the caller and logs why.
+  /// The request to send to a bridge. One that would mistake it gets a name that it does not offer,
+  /// so that it refuses the caller and logs why.
   public OpenRequest requestFor(OpenRequest request, ServiceOffer offer) {
-    return request.service().isEmpty() && isMistakenBy(offer)
-        ? new OpenRequest(known().name, request.caller())
-        : request;
+    if (!request.service().isEmpty() || !isMistakenBy(offer)) {
+      return request;
+    }
+    String name = known().name;
+    return new OpenRequest(name.isEmpty() ? NO_PORT : name, request.caller());
   }
 
-  /// The message for an offer for which [#isMistakenBy] is true.
+  /// The message for an offer for which [#isMistakenBy] or [ServiceOffer#needsName] is true.
   public String explain(ServiceOffer offer) {
+    if (known().name.isEmpty()) {
+      return ("--listen names no service, and may be meant for another one than %1$s, which is all"
+              + " that a bridge offers. If it is meant for that, write --listen ADDRESS=%1$s")
+          .formatted(offer);
+    }
     return ("a --listen without a name means the default service %s, but a bridge offers only %s,"
             + " and gets none of its callers. Give that bridge a --service without a name, or write"
-            + " --listen ADDRESS=NAME. If it is the same service, restart this broker")
+            + " --listen ADDRESS=NAME")
         .formatted(known().name, offer);
   }
 }
