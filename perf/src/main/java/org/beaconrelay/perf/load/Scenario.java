@@ -190,7 +190,7 @@ public record Scenario(String name, Kind load, Map<String, String> settings) {
     String value = text(key);
     try {
       // Unlike options of the relay, it may have a fraction, or several units.
-      return value.matches("(?i)[0-9][0-9.,hm]*[hms]") && !value.endsWith("ms")
+      return value.matches("[0-9][0-9.,hHm]*[hHmsS]") && !value.endsWith("ms")
           ? Duration.parse("PT" + value)
           : Durations.parse(value, Duration.ZERO, Durations.MAX);
     } catch (DateTimeException | BadValueException e) {

@@ -80,5 +80,7 @@ final class ScenarioTest {
         .hasMessage("size=7: write a number from 8 to 100");
     assertThatThrownBy(() -> Scenario.read(messages, Map.of("duration", "20")).duration("duration"))
         .hasMessage("duration=20: write a duration such as 20s or 10m");
+    assertThatThrownBy(() -> Scenario.read(messages, Map.of("duration", "6M")).duration("duration"))
+        .hasMessage("duration=6M: write a duration such as 20s or 10m");
   }
 }

@@ -36,6 +36,11 @@ public final class Durations {
       throw new BadValueException(
           text.matches("[0-9]+") ? "a duration needs a unit: " + EXAMPLES : EXAMPLES);
     }
+    if (matcher.group(2).equals("M")) {
+      throw new BadValueException(
+          "M can mean minutes or months: write %sm for minutes, or days as in 180d"
+              .formatted(matcher.group(1)));
+    }
     Unit unit = Unit.valueOf(matcher.group(2).toUpperCase(Locale.ROOT));
     Duration duration = of(Long.parseLong(matcher.group(1)), unit);
     if (duration.compareTo(min) < 0) {

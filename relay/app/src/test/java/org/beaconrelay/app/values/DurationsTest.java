@@ -19,7 +19,6 @@ final class DurationsTest {
     "10s, PT10S",
     "10S, PT10S",
     "10 s, PT10S",
-    "5M, PT5M",
     "10MS, PT0.01S",
     "5m, PT5M",
     "1h, PT1H",
@@ -45,6 +44,14 @@ final class DurationsTest {
     assertThatExceptionOfType(BadValueException.class)
         .isThrownBy(() -> TIME.parse(text))
         .withMessage("too long: at most 3650d");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"6M", "6 M"})
+  void refusesWhatCanMeanMonths(String text) {
+    assertThatExceptionOfType(BadValueException.class)
+        .isThrownBy(() -> TIME.parse(text))
+        .withMessage("M can mean minutes or months: write 6m for minutes, or days as in 180d");
   }
 
   @Test
