@@ -191,6 +191,14 @@ final class RelayTlsTest {
   }
 
   @Test
+  void asksForPemInPlaceOfOtherBinaryFormats() throws Exception {
+    make("relay");
+    openssl("crl2pkcs7 -nocrl -certfile relay.pem -outform DER -out relay.p7b");
+    parseFiles("relay.p7b", "relay.p7b");
+    assertThat(problems).hasSize(2).allMatch(line -> line.endsWith("Export it as PEM"));
+  }
+
+  @Test
   void refusesAKeyOfAnotherCertificate() throws Exception {
     make("relay");
     make("other");

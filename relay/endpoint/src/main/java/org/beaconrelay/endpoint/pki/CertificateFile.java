@@ -120,8 +120,9 @@ public final class CertificateFile {
     List<PemBlock> blocks = PemBlock.all(file);
     if (blocks.isEmpty()) {
       throw new PkiException(
-          "is not PEM: there is no -----BEGIN CERTIFICATE----- in it; if it is DER:"
-              + " openssl x509 -inform DER -in OLD -out NEW");
+          isDer(file)
+              ? "is DER, not PEM; openssl x509 -inform DER -in OLD -out NEW makes it PEM"
+              : "is not PEM: there is no -----BEGIN CERTIFICATE----- in it. Export it as PEM");
     }
     List<PemBlock> certificates = certificatesOf(blocks);
     if (certificates.size() > MAX_CHAIN) {
@@ -134,6 +135,16 @@ public final class CertificateFile {
     checkOnceEach(chain);
     checkOrder(chain);
     return chain;
+  }
+
+  /// PKCS#7 begins with the same byte, but needs another command.
+  private static boolean isDer(byte[] file) {
+    try {
+      parseDer(file);
+      return true;
+    } catch (PkiException _) {
+      return false;
+    }
   }
 
   /// Must run before the check of the order, which a repeated self-signed certificate would pass.

@@ -10,8 +10,10 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.List;
 import java.util.Set;
 import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.ASN1Integer;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.ASN1Primitive;
+import org.bouncycastle.asn1.ASN1Sequence;
 import org.bouncycastle.asn1.DERNull;
 import org.bouncycastle.asn1.edec.EdECObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
@@ -27,7 +29,6 @@ import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 /// No error message contains any part of the key, not even a parser's message.
 public final class PrivateKeyFile {
   private static final int MAX_BYTES = 1 << 16;
-  private static final int DER_SEQUENCE = 0x30;
   private static final int MIN_RSA_BITS = 2048;
 
   private static final String PKCS8 = "PRIVATE KEY";
@@ -58,9 +59,9 @@ public final class PrivateKeyFile {
     List<PemBlock> blocks = PemBlock.all(file);
     if (blocks.isEmpty()) {
       throw new PkiException(
-          file[0] == DER_SEQUENCE
+          isDer(file)
               ? "is DER, not PEM; openssl pkey -inform DER -in OLD.key -out NEW.key makes it PEM"
-              : "is not PEM: there is no -----BEGIN PRIVATE KEY----- in it");
+              : "is not PEM: there is no -----BEGIN PRIVATE KEY----- in it. Export it as PEM");
     }
     PemBlock key = theOnly(blocks);
     if (key.isEncrypted()) {
@@ -69,6 +70,15 @@ public final class PrivateKeyFile {
               + " openssl pkey -in OLD.key -out NEW.key");
     }
     return toKey(key);
+  }
+
+  /// Each format of a key begins with its version. Certificates and PKCS#7 do not.
+  private static boolean isDer(byte[] file) {
+    try {
+      return ASN1Sequence.getInstance(file).getObjectAt(0) instanceof ASN1Integer;
+    } catch (RuntimeException _) {
+      return false; // BouncyCastle throws several kinds for another structure
+    }
   }
 
   private static PemBlock theOnly(List<PemBlock> blocks) throws PkiException {

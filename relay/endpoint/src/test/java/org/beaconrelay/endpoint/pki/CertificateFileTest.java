@@ -123,7 +123,7 @@ final class CertificateFileTest {
   @Test
   void refusesInvalidChains() {
     assertThat(problemOf("")).isEqualTo("is empty");
-    assertThat(problemOf("hello")).startsWith("is not PEM: ").contains("openssl x509 -inform DER");
+    assertThat(problemOf("hello")).startsWith("is not PEM: ").endsWith("Export it as PEM");
     assertThat(problemOf(bridge.keyPem())).isEqualTo("has no certificate, but PRIVATE KEY");
     assertThat(problemOf(ca.certificatePem().repeat(11)))
         .startsWith("has 11 certificates, but a chain has at most 10. Give the certificate");

@@ -156,7 +156,7 @@ final class PrivateKeyFileTest {
     KeyedCertificate ca = CertificateAuthority.create("CA", InstantSource.system()).own();
     assertThat(problemOf("")).isEqualTo("is empty");
     assertThat(problemOf("hello"))
-        .isEqualTo("is not PEM: there is no -----BEGIN PRIVATE KEY----- in it");
+        .isEqualTo("is not PEM: there is no -----BEGIN PRIVATE KEY----- in it. Export it as PEM");
     assertThat(problemOf("x".repeat(70_000))).isEqualTo("is too long for a private key");
     assertThat(problemOf(ca.certificatePem()))
         .isEqualTo("has no private key, but CERTIFICATE; give the file with the key");
