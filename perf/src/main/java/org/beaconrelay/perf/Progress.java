@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.beaconrelay.endpoint.text.Quoted;
+import org.beaconrelay.endpoint.text.SecretText;
 
 /// Says on standard error what a tool is doing. A terminal gets one line that changes. A pipe gets
 /// plain lines: one for each step, and one every ten seconds in between.
@@ -46,7 +47,7 @@ public final class Progress {
 
   private static void show(String text) {
     shownNs = System.nanoTime();
-    String line = Quoted.line(text);
+    String line = Quoted.line(SecretText.hide(text));
     if (IS_TERMINAL) {
       System.err.print(ERASE_LINE + line.substring(0, Math.min(line.length(), TERMINAL_COLUMNS)));
     } else {
@@ -57,7 +58,7 @@ public final class Progress {
   /// Prints a line that stays.
   public static synchronized void say(String text) {
     end();
-    System.err.println(Quoted.line(text));
+    System.err.println(Quoted.line(SecretText.hide(text)));
   }
 
   /// Makes room for the result.

@@ -9,9 +9,12 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.beaconrelay.endpoint.text.IoProblems;
+import org.beaconrelay.endpoint.text.SecretText;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
+import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
 
 /// A command of this module. It returns its exit code.
 public abstract class ToolCommand implements Callable<Integer> {
@@ -66,13 +69,23 @@ public abstract class ToolCommand implements Callable<Integer> {
                 .build());
     String name = commandLine.getCommandName();
     tool.commandLine = name + " " + String.join(" ", arguments);
+    IParameterExceptionHandler usual = commandLine.getParameterExceptionHandler();
+    commandLine.setParameterExceptionHandler(
+        (wrong, all) -> {
+          String text = String.valueOf(wrong.getMessage());
+          return usual.handleParseException(
+              SecretText.isIn(text)
+                  ? new ParameterException(wrong.getCommandLine(), SecretText.hide(text))
+                  : wrong,
+              all);
+        });
     commandLine.setExecutionExceptionHandler(
         (failure, _, _) -> {
           String text =
               failure instanceof FileSystemException problem
                   ? problem.getFile() + ": " + IoProblems.text(problem)
                   : String.valueOf(failure.getMessage());
-          (name + ": " + text).lines().forEach(Progress::say);
+          SecretText.hide(name + ": " + text).lines().forEach(Progress::say);
           return failure instanceof IllegalArgumentException ? EXIT_USAGE : 1;
         });
     return commandLine.execute(arguments);

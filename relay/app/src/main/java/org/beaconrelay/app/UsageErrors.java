@@ -27,7 +27,9 @@ final class UsageErrors {
       case MissingParameterException e when !e.getMissing().isEmpty() -> missing(e.getMissing());
       case OverwrittenOptionException e -> name(e.getOverwritten()) + " is given more than once";
       case ParameterException e when e.getCause() instanceof BadValueException cause ->
-          "%s %s: %s".formatted(name(e.getArgSpec()), Quoted.of(e.getValue()), cause.advice());
+          "%s %s: %s"
+              .formatted(
+                  name(e.getArgSpec()), Quoted.withoutPassword(e.getValue()), cause.advice());
       default -> String.valueOf(problem.getMessage());
     };
   }

@@ -10,6 +10,7 @@ import java.util.List;
 import org.beaconrelay.app.values.MemberNames;
 import org.beaconrelay.cluster.ClusterSettings.MemberName;
 import org.beaconrelay.endpoint.text.IoProblems;
+import org.beaconrelay.endpoint.text.SecretText;
 import org.beaconrelay.server.Addresses;
 
 /// Checks whether the names of replicas resolve, and whether both ports of each address accept
@@ -31,7 +32,9 @@ final class ReplicaCheck {
       } catch (UnknownHostException _) {
         findings.add(
             Finding.warn(
-                "replica", name.host(), "unknown host. Check --cluster-peers or --cluster-dns"));
+                "replica",
+                SecretText.hide(name.host()),
+                "unknown host. Check --cluster-peers or --cluster-dns"));
       }
     }
     return findings;

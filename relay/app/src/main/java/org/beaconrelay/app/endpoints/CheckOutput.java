@@ -12,6 +12,7 @@ import org.beaconrelay.endpoint.check.Report.Section;
 import org.beaconrelay.endpoint.check.Report.TrustRoot;
 import org.beaconrelay.endpoint.text.JsonText;
 import org.beaconrelay.endpoint.text.Quoted;
+import org.beaconrelay.endpoint.text.SecretText;
 import picocli.CommandLine.Help.Ansi;
 
 /// Prints the result of `beacon check`. Every text passes [#safe].
@@ -23,9 +24,9 @@ final class CheckOutput {
 
   private CheckOutput() {}
 
-  /// Texts quote options, which can hold a misplaced invitation, and what peers have sent.
+  /// Texts quote options, which can hold a misplaced secret, and what peers have sent.
   private static String safe(String text) {
-    return Quoted.plain(Quoted.withoutInvitations(text));
+    return Quoted.plain(SecretText.hide(text));
   }
 
   private static String nameOf(Enum<?> value) {

@@ -13,6 +13,7 @@ import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.endpoint.pki.TextEncoding;
 import org.beaconrelay.endpoint.text.IoProblems;
 import org.beaconrelay.endpoint.text.Quoted;
+import org.beaconrelay.endpoint.text.SecretText;
 import org.beaconrelay.endpoint.text.TypedText;
 
 /// Reads options from the file of `--config`.
@@ -45,7 +46,10 @@ final class PropertiesFile {
     try {
       Path path = OptionSet.CONFIG.type().parse(config.text());
       PropertiesFile file = new PropertiesFile(options, path, problems, warnings);
-      PropertiesText.read(file.text()).forEach(file::add);
+      List<PropertiesText.Entry> entries = PropertiesText.read(file.text());
+      // Each line of a pasted key is a name here, and the last one can be too short to recognise.
+      boolean showsNames = entries.stream().noneMatch(entry -> SecretText.isIn(entry.key()));
+      entries.forEach(entry -> file.add(entry, showsNames));
       return file.settings;
     } catch (BadValueException e) {
       problems.add(config.label(OptionSet.CONFIG), e.advice());
@@ -71,12 +75,12 @@ final class PropertiesFile {
     return "";
   }
 
-  private void add(PropertiesText.Entry entry) {
+  private void add(PropertiesText.Entry entry, boolean showsUnknownName) {
     String key = key(entry.key());
     Option<?> option = options.find(Option::key, key);
+    String unknown = showsUnknownName ? Quoted.of(entry.key()) : "(not shown: it may be a secret)";
     String place =
-        "file %s line %d key %s"
-            .formatted(path, entry.line(), option == null ? Quoted.of(entry.key()) : key);
+        "file %s line %d key %s".formatted(path, entry.line(), option == null ? unknown : key);
     if (option == null) {
       List<String> keys = options.own().stream().<String>map(Option::key).toList();
       problems.add(

@@ -15,11 +15,13 @@ import java.util.Optional;
 import java.util.function.LongFunction;
 import org.beaconrelay.endpoint.text.Messages;
 import org.beaconrelay.endpoint.text.Quoted;
+import org.beaconrelay.endpoint.text.SecretText;
 
 /// The environment, input and output of a command.
 ///
 /// Text that is not from this program, such as names in certificates, is printed with the methods
-/// below. They escape control characters, which could change the terminal or forge a line.
+/// below. They escape control characters, which could change the terminal or forge a line. Messages
+/// also hide what looks like a secret.
 ///
 /// @param environment the environment variables
 /// @param colour whether `out` is a terminal that shows colours
@@ -122,7 +124,7 @@ public record Terminal(
 
   /// Prints a line about the state of a service to standard output, where programs read it.
   public void announce(Object line) {
-    print(line + outStamp.lastField());
+    print(SecretText.hide(line.toString()) + outStamp.lastField());
     out.flush();
   }
 
@@ -147,7 +149,7 @@ public record Terminal(
 
   private void log(LogLevel level, String text) {
     if (level.compareTo(logLevel) <= 0) {
-      String safe = Quoted.withoutInvitations(Quoted.line(text));
+      String safe = Quoted.line(SecretText.hide(text));
       err.println(errStamp.before(level) + "beacon: " + level.prefix + safe);
     }
   }

@@ -53,6 +53,7 @@ final class SecretsTest {
         "broker beacon1_hunter2",
         "broker hunter2",
         "info-hash beacon1_hunter2",
+        "status --admin http://user:hunter2@host:x",
         "beacon1_hunter2"
       })
   void onTheCommandLine(String arguments) {
@@ -82,6 +83,17 @@ final class SecretsTest {
   void inAFile(String line) throws Exception {
     Path file = Files.writeString(folder.resolve("broker.properties"), line);
     assertHidden(Outcome.of("broker", "--config", file.toString()));
+  }
+
+  @Test
+  void theTextOfAKeyGetsAdviceAndAMistypedFileItsName() {
+    String key = "-----BEGIN PRIVATE KEY-----\nhunter2hunter2hunter2\n-----END PRIVATE KEY-----";
+    Map<String, String> variables = Map.of("BEACON_KEY", key, "BEACON_CERT", "/etc/brigde.pem");
+    Outcome outcome = Outcome.of(variables, new byte[0], "bridge", "--check-config");
+    assertHidden(outcome);
+    assertThat(outcome.err())
+        .containsPattern("BEACON_KEY .*Give the name of a file")
+        .contains("BEACON_CERT \"/etc/brigde.pem\": ");
   }
 
   @ParameterizedTest

@@ -1,21 +1,18 @@
 package org.beaconrelay.endpoint.text;
 
-import java.util.regex.Pattern;
-
 /// Makes untrusted text safe for a terminal and for a log: one line without control characters.
 /// Letters of all languages stay as they are.
 public final class Quoted {
   private static final int MAX_LENGTH = 200;
   private static final int MAX_MESSAGE_LENGTH = 1000;
 
-  /// An invitation behind its prefix. People paste it in the wrong place, and messages quote wrong
-  /// arguments.
-  private static final Pattern INVITATION = Pattern.compile("(?<=beacon1_|beaconjoin1_)[\\w-]+");
-
   private Quoted() {}
 
-  /// A value in quotation marks, shortened.
+  /// A value in quotation marks, shortened. Of one with a secret, no part is shown.
   public static String of(String text) {
+    if (SecretText.isIn(text)) {
+      return "(not shown: it looks like a secret)";
+    }
     StringBuilder quoted = new StringBuilder("\"");
     text.codePoints().limit(MAX_LENGTH).forEach(codePoint -> append(quoted, codePoint));
     return quoted.append(text.length() > MAX_LENGTH ? "…\"" : "\"").toString();
@@ -24,11 +21,6 @@ public final class Quoted {
   /// A value that may be the URL of a proxy, without the user and password in front of the `@`.
   public static String withoutPassword(String text) {
     return of(text.replaceFirst("(?s).+@", "***@"));
-  }
-
-  /// A text in which invitations are hidden.
-  public static String withoutInvitations(String text) {
-    return INVITATION.matcher(text).replaceAll("***");
   }
 
   /// A message that contains untrusted text, shortened.

@@ -178,7 +178,7 @@ final class CheckIT {
   void configuration() throws Exception {
     check(invitation, "--relay-tls=maybe").assertFails(CONFIGURATION, "configuration", "relay-tls");
     check(invitation, "--relay=" + textOf(invitation))
-        .assertFails(CONFIGURATION, "configuration", "beacon1_***");
+        .assertFails(CONFIGURATION, "configuration", "looks like a secret");
     check(invitation, "--service=" + plain.address())
         .assertFails(CONFIGURATION, "configuration", "--as broker");
     Outcome misplaced = Outcome.of("check", textOf(invitation).substring(31));
