@@ -7,7 +7,11 @@ import java.net.UnknownHostException;
 import java.security.Security;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.beaconrelay.endpoint.text.Messages;
 import org.beaconrelay.endpoint.threads.Failures;
@@ -24,12 +28,19 @@ public final class HostNames {
 
   private static final Duration REFRESH_PAUSE = Duration.ofSeconds(5);
 
-  /// getaddrinfo(3) would block the carrier of a virtual thread, and a small host has only one.
+  /// getaddrinfo(3) would block the carrier of a virtual thread, and a small host has only one. One
+  /// thread stays, so that callers are still served when the process may start no more.
+  private static final Executor THREADS =
+      new ThreadPoolExecutor(
+          1,
+          Integer.MAX_VALUE,
+          1,
+          TimeUnit.MINUTES,
+          new SynchronousQueue<>(),
+          Thread.ofPlatform().daemon().name("beacon-lookup").factory());
+
   private static final NameCache CACHE =
-      new NameCache(
-          InetAddress::getAllByName,
-          lookup -> Thread.ofPlatform().daemon().name("beacon-lookup").start(lookup),
-          System::nanoTime);
+      new NameCache(InetAddress::getAllByName, THREADS, System::nanoTime);
 
   private static final AtomicBoolean IS_REFRESHING = new AtomicBoolean();
 
