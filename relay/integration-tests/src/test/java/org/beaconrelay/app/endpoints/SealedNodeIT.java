@@ -111,14 +111,14 @@ final class SealedNodeIT {
     BeaconProcess ofSealed = bridgeBeside(4).startReady();
     int admin = StablePorts.next();
     BeaconProcess broker =
-        brokerCommand.startReady("--listen=127.0.0.1:0", "--admin=127.0.0.1:" + admin);
+        brokerCommand.startReady("--listen=127.0.0.1:0=vault", "--admin=127.0.0.1:" + admin);
     awaitAtBroker(admin, 2);
 
     seal(4);
     Patience.until(PATIENCE, "the bridge says why", () -> ofSealed.err().contains("status 503"));
     awaitAtBroker(admin, 1);
     assertThat(call(broker)).containsOnly("200");
-    assertThat(call(brokerCommand.startReady("--listen=127.0.0.1:0")))
+    assertThat(call(brokerCommand.startReady("--listen=127.0.0.1:0=vault")))
         .as("a new broker")
         .containsOnly("200");
 
