@@ -119,16 +119,20 @@ public final class StoreSetup {
       store.write(BROKERS, list.toFields(), 0);
       return;
     }
-    // Pages without a head are left by an earlier attempt, and can lack later revocations.
-    List<VersionedEntries.@Nullable Entry> before = StoreUpgrade.readPages(store);
-    if (store.read(BROKERS) == null) {
-      if (!StoreUpgrade.writePages(store, before, pages)) {
-        throw new IOException(
-            "another command is writing the pages, or one was deleted. Try again");
+    // Several commands can do this at once. Each round that fails leaves one page less to write.
+    for (int round = 0; round <= ListPage.COUNT; round++) {
+      // Pages without a head are left by an earlier attempt, and can lack later revocations.
+      List<VersionedEntries.@Nullable Entry> before = StoreUpgrade.readPages(store);
+      if (store.read(BROKERS) != null) {
+        return;
       }
-      StoreUpgrade.addRegister(store);
-      store.write(BROKERS, new ListHead(list.without(_ -> true)).withPages(pages).toFields(), 0);
+      if (StoreUpgrade.writePages(store, before, pages)) {
+        StoreUpgrade.addRegister(store);
+        store.write(BROKERS, new ListHead(list.without(_ -> true)).withPages(pages).toFields(), 0);
+        return;
+      }
     }
+    throw new IOException("another command is writing the pages, or one was deleted. Try again");
   }
 
   /// @throws IOException if it was finished, but has lost an entry. A new one would cut off all
