@@ -100,7 +100,16 @@ groups:
           severity: critical
         annotations:
           summary: Revocations do not reach the bridge {{ $labels.instance }}
-          description: It cannot read its list of brokers, so it may serve revoked ones. beacon status shows the reason.
+          description: It cannot read its list of brokers, so it may serve revoked ones. After --store-max-age, it serves none. beacon status shows the reason.
+
+      - alert: BeaconBridgeStopsServing
+        # A quarter of --store-max-age has passed. The value is the time that is left.
+        expr: clamp_min(beacon_bridge_broker_list_max_age_seconds - beacon_bridge_broker_list_age_seconds, 0) < 0.75 * beacon_bridge_broker_list_max_age_seconds and beacon_bridge_broker_list_age_seconds > 10
+        labels:
+          severity: critical
+        annotations:
+          summary: The bridge {{ $labels.instance }} stops serving all brokers in {{ $value | humanizeDuration }}
+          description: Its list of brokers reaches --store-max-age then. Unseal the store, or replace the bridge's token.
 
       - alert: BeaconBridgeCaExpires
         expr: beacon_bridge_ca_expiry_timestamp_seconds - time() < 90 * 86400

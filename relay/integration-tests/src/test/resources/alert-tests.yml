@@ -204,6 +204,8 @@ tests:
       - *relay
       - { series: 'beacon_bridge_broker_list_age_seconds{instance="cut-off"}', values: 0+60x30 }
       - { series: 'beacon_bridge_broker_list_age_seconds{instance="healthy"}', values: 4x30 }
+      - { series: 'beacon_bridge_broker_list_max_age_seconds{instance="cut-off"}', values: 3600x30 }
+      - { series: 'beacon_bridge_broker_list_max_age_seconds{instance="healthy"}', values: 10x30 }
       - { series: 'beacon_endpoint_invitation_expiry_timestamp_seconds{broker="ends"}', values: 500000x30 }
       - { series: 'beacon_endpoint_invitation_lifetime_seconds{broker="ends"}', values: 31536000x30 }
       - { series: 'beacon_endpoint_invitation_expiry_timestamp_seconds{broker="lasts"}', values: 700000x30 }
@@ -214,6 +216,7 @@ tests:
       - <<: *firing
         exp_samples:
           - { labels: '{alertname="BeaconBrokerListOld"}', value: 1 }
+          - { labels: '{alertname="BeaconBridgeStopsServing"}', value: 1 }
           - { labels: '{alertname="BeaconInvitationEnds"}', value: 1 }
 
   - name: certificates for a day have replaced longer ones, and are renewed in time

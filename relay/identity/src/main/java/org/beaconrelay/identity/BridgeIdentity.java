@@ -117,13 +117,14 @@ public abstract class BridgeIdentity {
   /// @throws IOException if that cannot be saved; the broker may still have access then
   public abstract boolean revoke(String name) throws IOException;
 
-  /// Call it after [#revoke]. It tells what the bridges do, and waits for them if they confirm.
+  /// Call it after [#revoke]. It waits for the bridges, and tells what they do.
   ///
-  /// @param atMost zero not to ask the bridges
-  /// @return false if a bridge has not confirmed it
+  /// @param atMost how long to wait for bridges that confirm; zero to ask only once
+  /// @return false if a bridge may still serve the broker
   public abstract boolean awaitRevocation(String name, Duration atMost, Messages messages);
 
-  /// Makes this process known as a bridge, if bridges confirm revocations here.
+  /// Makes this process known as a bridge, if bridges confirm revocations here. There, it
+  /// [#isTooOld] until a [#refresh] has succeeded.
   ///
   /// @param apply ends the access of brokers that are revoked by now; false if it is not done yet
   public void register(String hostAndProcess, BooleanSupplier apply) {}
@@ -165,6 +166,11 @@ public abstract class BridgeIdentity {
   /// The time since the list was read. Later revocations may be missing here.
   public Duration age() {
     return Duration.ofNanos(clock.nanoTime() - readNs);
+  }
+
+  /// The [#age] at which the list [#isTooOld]; zero for no limit.
+  public Duration maxAge() {
+    return Duration.ZERO;
   }
 
   /// Whether the list is so old that no broker is served.

@@ -68,6 +68,9 @@ public final class BrokerListWatch {
   public void start(Bridge bridge) {
     identity.register(
         hostName() + "/" + ProcessHandle.current().pid(), () -> bridge.applyRules(MAX_APPLY_TIME));
+    if (identity.isTooOld()) { // or the bridge would begin without its relays
+      refresh();
+    }
     // A virtual thread would queue behind all handshakes after each answer of the store.
     Thread.ofPlatform().daemon().name("beacon-broker-list").start(Failures.retrying(this::run));
   }
@@ -103,13 +106,24 @@ public final class BrokerListWatch {
     String text =
         age.compareTo(BridgeIdentity.REVOCATION_TIME) <= 0
             ? ""
-            : "the list of brokers is %d s old, so %s: %s"
+            : "the list of brokers is %d s old, so %s: %s%s"
                 .formatted(
                     age.toSeconds(),
                     identity.effectOfOldList(),
-                    why.isEmpty() ? "reading it takes too long" : why);
+                    why.isEmpty() ? "reading it takes too long" : why,
+                    isTooOld ? "" : noticeOfEnd(age));
     return new IdentityStatus(
-        new IdentityStatus.BrokerList(age, text, isTooOld), invitations, identity.caEnd());
+        new IdentityStatus.BrokerList(age, identity.maxAge(), text, isTooOld),
+        invitations,
+        identity.caEnd());
+  }
+
+  private String noticeOfEnd(Duration age) {
+    Duration maxAge = identity.maxAge();
+    return maxAge.isZero()
+        ? ""
+        : ". In %d s, this bridge stops serving all brokers (--store-max-age)"
+            .formatted(maxAge.minus(age).toSeconds());
   }
 
   /// Whether the store works, but no longer for this process. Then others can revoke brokers, and

@@ -27,9 +27,10 @@ public record IdentityStatus(
   private static final Duration CA_NOTICE = Duration.ofDays(90);
 
   /// @param age the time since it was read
+  /// @param maxAge from which no broker is served; zero for no limit
   /// @param problem why revocations do not arrive in time; empty if they do
   /// @param isTooOld whether no broker is served for that reason
-  public record BrokerList(Duration age, String problem, boolean isTooOld) {}
+  public record BrokerList(Duration age, Duration maxAge, String problem, boolean isTooOld) {}
 
   /// @param broker its name; empty at a broker, which does not know it
   /// @param lifetime from its creation to its end

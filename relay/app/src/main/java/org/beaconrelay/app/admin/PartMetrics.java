@@ -33,6 +33,14 @@ public record PartMetrics(Supplier<IdentityStatus> identity, @Nullable AccessLog
                   Stream.ofNullable(parts.identity.get().list())
                       .map(list -> new Sample(list.age().toMillis() / 1_000.0))),
           gauge(
+              "beacon_bridge_broker_list_max_age_seconds",
+              "",
+              "With --store-max-age: the age of that list from which the bridge serves no broker.",
+              parts ->
+                  Stream.ofNullable(parts.identity.get().list())
+                      .filter(list -> list.maxAge().isPositive())
+                      .map(list -> new Sample(list.maxAge().toSeconds()))),
+          gauge(
               "beacon_bridge_ca_expiry_timestamp_seconds",
               "",
               "With --identity or --identity-store: when the bridge CA expires, in seconds since"

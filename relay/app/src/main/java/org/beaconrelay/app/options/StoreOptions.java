@@ -81,11 +81,10 @@ public final class StoreOptions {
               STORE,
               "store-max-age",
               ValueType.time(Duration.ofSeconds(10), Duration.ofDays(365)).orOff(Duration.ZERO),
-              Duration.ZERO)
+              Duration.ofHours(1))
           .help(
               "Ends all connections, and serves no broker, while the list of brokers could not be"
-                  + " read for this long. Without it, a revocation waits until the list can be"
-                  + " read.");
+                  + " read for this long. So no revocation takes longer.");
 
   private StoreOptions() {}
 

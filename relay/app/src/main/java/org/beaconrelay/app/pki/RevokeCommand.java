@@ -23,11 +23,11 @@ import picocli.CommandLine.Parameters;
     header = "Lock a broker out.",
     description = {
       "Closes its connections, and no longer accepts its certificate. A new invitation",
-      "lets it in again. In a store of format 2, the command waits for the bridges,",
-      "and names those that have not confirmed."
+      "lets it in again. The command waits for the bridges. In a store, it names those",
+      "that have not confirmed. With format 1, it cannot know, and exits with 1."
     },
     exitCodeList = {
-      "0:the revocation is saved",
+      "0:no bridge serves the broker any more",
       "64:wrong command line",
       "1:there is no such broker, or it may still have access"
     },
@@ -42,13 +42,13 @@ public final class RevokeCommand extends IdentityCommand {
       defaultValue = "10s",
       converter = WaitTime.class,
       description =
-          "In a store of format 2: how long to wait for the bridges. `0s` does not ask them.")
+          "In a store: how long to wait for the bridges. The revocation is saved before that.")
   private Duration wait;
 
   static final class WaitTime implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) throws BadValueException {
-      return Durations.parse(text, Duration.ZERO, Duration.ofHours(1));
+      return Durations.parse(text, Duration.ZERO, Duration.ofDays(1));
     }
   }
 

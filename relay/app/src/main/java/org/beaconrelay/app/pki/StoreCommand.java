@@ -64,8 +64,8 @@ public final class StoreCommand implements Subcommand {
   @Option(
       names = "--format",
       paramLabel = "1|2",
-      defaultValue = "1",
-      description = "Format of a new list of brokers. Version 0.2.0 can use only format 1.")
+      defaultValue = "2",
+      description = "Format of a new list of brokers. In format 1, bridges confirm no revocation.")
   private String format;
 
   @Override

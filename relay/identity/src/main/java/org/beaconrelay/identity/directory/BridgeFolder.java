@@ -1,6 +1,7 @@
 package org.beaconrelay.identity.directory;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
@@ -45,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 /// **Thread:** any; blocks.
 public final class BridgeFolder extends BridgeIdentity {
   /// Until a running bridge has ended the connections of a revoked broker.
-  private static final int REVOCATION_S = 2;
+  private static final Duration APPLY_TIME = Duration.ofSeconds(2);
 
   private static final String IMPORTED = "imported";
   private static final String CA = "bridge-ca.pem";
@@ -190,9 +191,16 @@ public final class BridgeFolder extends BridgeIdentity {
 
   @Override
   public boolean awaitRevocation(String name, Duration atMost, Messages messages) {
+    try {
+      clock.pause(
+          APPLY_TIME); // these bridges confirm nothing, but look at the directory each second
+    } catch (InterruptedIOException _) {
+      messages.complain("interrupted before the bridges have ended its connections");
+      return false;
+    }
     messages.inform(
-        "broker %s is locked out. Bridges that use this directory end its connections within %d seconds"
-            .formatted(name, REVOCATION_S));
+        "broker %s is locked out. Bridges that use this directory have ended its connections"
+            .formatted(name));
     return true;
   }
 

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -15,6 +16,7 @@ import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.beaconrelay.identity.Timing;
 import org.beaconrelay.identity.list.VersionedEntries.Entry;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +24,9 @@ import org.jspecify.annotations.Nullable;
 /// confirms the revocations that it has applied, so that `beacon revoke` can name those that have
 /// not.
 ///
-/// A field stays until its process leaves. Time proves nothing: a bridge that is cut off goes on
-/// serving the certificates that other bridges renew.
+/// A field stays until its process leaves. Silence alone proves nothing: a bridge that is cut off
+/// goes on serving. So a field also has the maximum age of the bridge's list, and a bridge counts a
+/// read only while its report [#isInForce]. Together they give the [Bridge#end].
 ///
 /// A bridge that may not write this entry puts its field into the [ListHead], and confirms nothing.
 ///
@@ -32,10 +35,16 @@ final class BridgeRegister {
   /// @param name host and process
   /// @param reported when it has written its field last
   /// @param version of the [ListHead] that it had read then
-  record Bridge(String id, String name, Instant reported, long version) {
-    /// Whether it has missed its hourly report. It was killed, or is cut off from the store.
-    boolean isSilent(Instant now) {
-      return reported.plus(INTERVAL).plus(GRACE).isBefore(now);
+  /// @param maxAge of its list; zero if it has no limit, or has not told it
+  record Bridge(String id, String name, Instant reported, long version, Duration maxAge) {
+    /// From when it serves no broker, unless it reports again; null if it can serve for ever.
+    @Nullable Instant end() {
+      return maxAge.isZero() ? null : reported.plus(VALIDITY).plus(maxAge).plus(CLOCK_MARGIN);
+    }
+
+    private String text() {
+      return "%s %s %s %s"
+          .formatted(name, reported.truncatedTo(ChronoUnit.SECONDS), version, maxAge);
     }
   }
 
@@ -50,7 +59,12 @@ final class BridgeRegister {
   private static final String OVERFLOW_NAME = "further-bridges-whose-names-are-lost";
 
   private static final Duration INTERVAL = Duration.ofHours(1);
-  private static final Duration GRACE = Duration.ofMinutes(10);
+
+  /// How long a report is in force. Other processes rely on it, so no version may raise it.
+  private static final Duration VALIDITY = Duration.ofMinutes(70);
+
+  /// How far the clock of `beacon revoke` may be ahead of that of a bridge.
+  private static final Duration CLOCK_MARGIN = Duration.ofMinutes(5);
 
   /// Changes the [ListHead] without an effect on any broker.
   interface HeadMark {
@@ -65,7 +79,8 @@ final class BridgeRegister {
   }
 
   private final StoreTurns store;
-  private final InstantSource clock;
+  private final Timing clock;
+  private final Duration maxAge;
   private final String id = UUID.randomUUID().toString();
 
   /// Null unless this process is a bridge that serves.
@@ -75,14 +90,27 @@ final class BridgeRegister {
   private volatile @Nullable Report last;
   private volatile boolean isInHead;
 
+  /// When the last write of its field began that has succeeded; null if there is none.
+  private volatile @Nullable Long writtenNs;
+
   /// The fields of the head when this entry was last seen to have the report of this process.
   private volatile Map<String, String> checkedHead = Map.of();
 
   private volatile boolean isMarkDue = true;
 
-  BridgeRegister(StoreTurns store, InstantSource clock) {
+  /// @param maxAge see [Bridge#maxAge]
+  BridgeRegister(StoreTurns store, InstantSource clock, Duration maxAge) {
     this.store = store;
-    this.clock = clock;
+    this.clock = Timing.of(clock);
+    this.maxAge = maxAge;
+  }
+
+  /// Whether `beacon revoke` would wait for this process, or it is no bridge. Only then may it rely
+  /// on a read of the list: a revocation is either in that list, or its command finds the report.
+  boolean isInForce() {
+    Long thenNs = writtenNs;
+    return name == null
+        || (thenNs != null && (maxAge.isZero() || clock.nanoTime() - thenNs < VALIDITY.toNanos()));
   }
 
   /// Makes this process report as a bridge, from the next refresh on.
@@ -115,6 +143,7 @@ final class BridgeRegister {
         new Report(clock.instant(), head.entry().version(), head.content().revocations());
     if (!head.content().hasPages()) {
       last = null;
+      writtenNs = null;
     } else if (name != null && (isMarkDue || isDue(report) || isUndone(head))) {
       Report written = apply.getAsBoolean() ? report : report.unconfirmed();
       write(ENTRY, written.time(), written.version());
@@ -134,35 +163,39 @@ final class BridgeRegister {
   /// Call it if the store refuses what a [#report] needs. It writes if no report is in force.
   void reportInHead(StoredList.Head head) throws IOException {
     Instant now = clock.instant();
-    Report before = last;
     if (name != null
         && head.content().hasPages()
-        && (before == null || !isRecent(before.time(), now))
-        && parse(head.entry().fields()).stream()
-            .noneMatch(each -> each.id().equals(id) && isRecent(each.reported(), now))) {
+        && (!isInForce() || !isReportedLately(head, now))) {
       isInHead = true;
       write(StoreSetup.BROKERS, now, 0);
     }
   }
 
+  private boolean isReportedLately(StoredList.Head head, Instant now) {
+    Report before = last;
+    return (before != null && isRecent(before.time(), now))
+        || parse(head.entry().fields()).stream()
+            .anyMatch(each -> each.id().equals(id) && isRecent(each.reported(), now));
+  }
+
   private void write(String entry, Instant now, long version) throws IOException {
+    long begunNs = clock.nanoTime();
     change(
         entry,
         fields -> {
           String own = name;
           isMarkDue |= !fields.containsKey(id);
-          fields.compute(id, (_, _) -> own == null ? null : textOf(own, now, version));
+          fields.compute(
+              id, (_, _) -> own == null ? null : new Bridge(id, own, now, version, maxAge).text());
           limit(fields);
         });
-  }
-
-  private static String textOf(String name, Instant reported, long version) {
-    return name + " " + reported.truncatedTo(ChronoUnit.SECONDS) + " " + version;
+    writtenNs = begunNs;
   }
 
   private boolean isDue(Report report) {
     Report before = last;
     return before == null
+        || !isInForce()
         || report.revocations() != before.revocations()
         || report.version() < before.version() // a restore
         || !isRecent(before.time(), report.time());
@@ -195,28 +228,52 @@ final class BridgeRegister {
   private void limit(Map<String, String> fields) {
     List<Bridge> all = parse(fields);
     if (all.size() > MAX_BRIDGES) {
-      List<Bridge> oldest =
-          all.stream()
-              .filter(each -> !each.id().equals(id) && !each.id().equals(OVERFLOW_ID))
-              .skip(MAX_BRIDGES - 2)
+      List<Bridge> lost =
+          Stream.concat(
+                  all.stream().filter(each -> each.id().equals(OVERFLOW_ID)),
+                  all.stream()
+                      .filter(each -> !each.id().equals(id) && !each.id().equals(OVERFLOW_ID))
+                      .skip(MAX_BRIDGES - 2))
               .toList();
-      oldest.forEach(each -> fields.remove(each.id()));
-      fields.put(OVERFLOW_ID, textOf(OVERFLOW_NAME, oldest.getFirst().reported(), 0));
+      lost.forEach(each -> fields.remove(each.id()));
+      fields.put(OVERFLOW_ID, overflowOf(lost).text());
     }
+  }
+
+  /// It ends no earlier than any of them.
+  private static Bridge overflowOf(List<Bridge> lost) {
+    List<Duration> maxAges = lost.stream().map(Bridge::maxAge).toList();
+    return new Bridge(
+        OVERFLOW_ID,
+        OVERFLOW_NAME,
+        Collections.max(lost.stream().map(Bridge::reported).toList()),
+        0,
+        maxAges.contains(Duration.ZERO) ? Duration.ZERO : Collections.max(maxAges));
+  }
+
+  /// Like [#read], but no cache or standby can hide a bridge. It may write this entry, unchanged.
+  List<Bridge> readLatest() throws IOException {
+    return store.run(
+        _ -> {
+          Entry head = store.read(StoreSetup.BROKERS);
+          VersionedEntries.Copy copy = store.readLatest(ENTRY);
+          Entry entry = StoreTurns.require(ENTRY, copy.entry());
+          return copy.isLatest() || store.confirm(ENTRY, entry) ? merge(head, entry) : null;
+        });
   }
 
   /// The latest report comes first.
   List<Bridge> read() throws IOException {
-    return store.run(
-        _ -> {
-          // The head first, because a bridge leaves it after its report in the other entry.
-          List<Bridge> inHead = parse(store.read(StoreSetup.BROKERS).fields());
-          Map<String, Bridge> byId = new LinkedHashMap<>();
-          Stream.concat(parse(store.read(ENTRY).fields()).stream(), inHead.stream())
-              .sorted(Comparator.comparing(Bridge::reported).reversed())
-              .forEach(bridge -> byId.putIfAbsent(bridge.id(), bridge));
-          return List.copyOf(byId.values());
-        });
+    return store.run(_ -> merge(store.read(StoreSetup.BROKERS), store.read(ENTRY)));
+  }
+
+  /// @param head read first, because a bridge leaves it after its report in the other entry
+  private static List<Bridge> merge(Entry head, Entry entry) {
+    Map<String, Bridge> byId = new LinkedHashMap<>();
+    Stream.concat(parse(entry.fields()).stream(), parse(head.fields()).stream())
+        .sorted(Comparator.comparing(Bridge::reported).reversed())
+        .forEach(bridge -> byId.putIfAbsent(bridge.id(), bridge));
+    return List.copyOf(byId.values());
   }
 
   private static List<Bridge> parse(Map<String, String> fields) {
@@ -230,9 +287,10 @@ final class BridgeRegister {
   private static Bridge parse(String id, String text) {
     String[] words = text.split(" ", -1);
     try {
-      return new Bridge(id, words[0], Instant.parse(words[1]), Long.parseLong(words[2]));
+      Duration maxAge = words.length > 3 ? Duration.parse(words[3]).abs() : Duration.ZERO;
+      return new Bridge(id, words[0], Instant.parse(words[1]), Long.parseLong(words[2]), maxAge);
     } catch (DateTimeException | NumberFormatException | IndexOutOfBoundsException _) {
-      return new Bridge(id, id, Instant.EPOCH, 0); // it has confirmed nothing
+      return new Bridge(id, id, Instant.EPOCH, 0, Duration.ZERO); // it has confirmed nothing
     }
   }
 

@@ -3,10 +3,12 @@ package org.beaconrelay.identity.list;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.beaconrelay.endpoint.text.IoProblems;
 import org.beaconrelay.endpoint.text.Messages;
+import org.beaconrelay.identity.BridgeIdentity;
 import org.beaconrelay.identity.list.BridgeRegister.Bridge;
 import org.beaconrelay.identity.list.StoredIdentity.Confirmations;
 
@@ -16,11 +18,14 @@ import org.beaconrelay.identity.list.StoredIdentity.Confirmations;
 record RevocationWait(StoredIdentity identity, String broker, Messages messages) {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
-  /// @param atMost zero not to ask the bridges
+  /// The store audits each read, so a long wait asks only as often as a bridge does.
+  private static final Duration EAGER_TIME = Duration.ofSeconds(10);
+
+  /// @param atMost zero to ask only once
   /// @return false if a bridge may still serve the broker
   boolean run(Duration atMost) {
     messages.inform("broker %s is revoked in the store".formatted(broker));
-    boolean isDone = atMost.isZero() || await(atMost);
+    boolean isDone = await(atMost);
     try {
       identity.fileRevocations();
     } catch (IOException e) {
@@ -32,11 +37,16 @@ record RevocationWait(StoredIdentity identity, String broker, Messages messages)
   }
 
   private boolean await(Duration atMost) {
-    long endNs = identity.clock.nanoTime() + atMost.toNanos();
+    long begunNs = identity.clock.nanoTime();
     try {
       Confirmations bridges = identity.readConfirmations();
-      while (!bridges.awaited().isEmpty() && identity.clock.nanoTime() - endNs < 0) {
-        identity.clock.pause(POLL_INTERVAL);
+      while (!bridges.awaited().isEmpty()) {
+        long waitedNs = identity.clock.nanoTime() - begunNs;
+        if (waitedNs >= atMost.toNanos()) {
+          break;
+        }
+        identity.clock.pause(
+            waitedNs < EAGER_TIME.toNanos() ? POLL_INTERVAL : BridgeIdentity.REFRESH_INTERVAL);
         bridges = identity.readConfirmations();
       }
       return tell(bridges);
@@ -61,18 +71,32 @@ record RevocationWait(StoredIdentity identity, String broker, Messages messages)
           "no bridge has reported to the store in the last hour. If one runs, see `beacon status`"
               + " there");
     }
-    if (!bridges.silent().isEmpty()) {
+    if (!bridges.ended().isEmpty()) {
       messages.warn(
-          "these bridges were killed, or are cut off from the store and still serve the broker: %s. To forget one that has ended, see \"Revocations\" in the manual's page on the store"
-              .formatted(describe(bridges.silent())));
+          "these bridges were killed, or are cut off from the store. They serve no broker, because"
+              + " their --store-max-age has passed: "
+              + describe(bridges.ended()));
     }
     if (!bridges.awaited().isEmpty()) {
       messages.complain(
-          "these bridges have not confirmed it, and may still serve the broker: %s. See `beacon status` there, or stop them. If they have ended, the revocation is complete"
-              .formatted(describe(bridges.awaited())));
+          "these bridges have not confirmed it, and may still serve the broker: %s. See `beacon status` there, or stop them, and repeat this command. To forget one that has ended, see \"Revocations\" in the manual's page on the store"
+              .formatted(
+                  bridges.awaited().stream()
+                      .map(RevocationWait::describeAwaited)
+                      .collect(Collectors.joining(", "))));
       return false;
     }
     return true;
+  }
+
+  private static String describeAwaited(Bridge bridge) {
+    Instant end = bridge.end();
+    return "%s (last report %s, %s, ID %s)"
+        .formatted(
+            bridge.name(),
+            bridge.reported(),
+            end == null ? "no known --store-max-age" : "at most until " + end,
+            bridge.id());
   }
 
   private static String describe(List<Bridge> bridges) {

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// The identity of a bridge in a secret store: see [StoreSetup].
 ///
 /// It decides from the list of brokers that it has read last, so a store that is sealed or gone
-/// ends no connection, unless that list has a maximum age. Each change reads its entry again, and
+/// ends no connection before that list has its maximum age. Each change reads its entry again, and
 /// is written only if nobody else came first.
 ///
 /// **Thread:** any; blocks, but not to look up a broker that it has known before.
@@ -55,8 +55,13 @@ public final class StoredIdentity extends BridgeIdentity {
   private volatile long lookupNs;
   private volatile int upkeepPage;
 
+  /// From [#register] until a read that counts: `beacon revoke` may have missed this bridge.
+  private volatile boolean isJoining;
+
   /// The version of the head with the latest revocation by this process.
   private volatile long revokedVersion;
+
+  private volatile long revokedNs;
 
   private StoredIdentity(VersionedEntries entries, InstantSource clock, Duration maxAge)
       throws IOException, PkiException {
@@ -67,7 +72,7 @@ public final class StoredIdentity extends BridgeIdentity {
     this.list = new StoredList(store, infoHash(), revocations, clock, this::onRead);
     this.changes = new RecordChanges(list, clock);
     this.seen = new SeenTimes(list);
-    this.bridges = new BridgeRegister(store, clock);
+    this.bridges = new BridgeRegister(store, clock, maxAge);
   }
 
   /// Reads the identity. It never creates one: a wrong mount looks like an empty store.
@@ -160,6 +165,7 @@ public final class StoredIdentity extends BridgeIdentity {
   @Override
   public void register(String hostAndProcess, BooleanSupplier apply) {
     bridges.join(hostAndProcess, apply);
+    isJoining = hasPages();
   }
 
   @Override
@@ -175,12 +181,33 @@ public final class StoredIdentity extends BridgeIdentity {
   /// Also writes which brokers were seen, and the report of a bridge that has called [#register].
   @Override
   public Collection<InvitedBroker> refresh() throws IOException {
+    boolean wasInForce = bridges.isInForce();
+    refreshOnce();
+    if (!wasInForce && bridges.isInForce()) { // the read before the report has not counted
+      refreshOnce();
+    }
+    return list.known.all();
+  }
+
+  @Override
+  protected synchronized void onRead(long begunNs) {
+    if (!isUnreported()) {
+      super.onRead(begunNs);
+      isJoining = false;
+    }
+  }
+
+  private boolean isUnreported() {
+    return hasPages() && !bridges.isInForce();
+  }
+
+  private void refreshOnce() throws IOException {
     long begunNs = clock.nanoTime();
     if (!hasPages()) {
       seen.writeToHead(); // also reads the list, and writes back what it has lost
       if (!hasPages()) {
         report(list.head());
-        return list.known.all();
+        return;
       }
     }
     try {
@@ -189,7 +216,6 @@ public final class StoredIdentity extends BridgeIdentity {
       bridges.reportInHead(list.head());
       throw e;
     }
-    return list.known.all();
   }
 
   private void refreshPages(long begunNs) throws IOException {
@@ -226,8 +252,17 @@ public final class StoredIdentity extends BridgeIdentity {
   }
 
   @Override
+  public Duration maxAge() {
+    return maxAge;
+  }
+
+  @Override
   public boolean isTooOld() {
-    return hasLaterFormat() || (maxAge.isPositive() && age().compareTo(maxAge) > 0);
+    return hasLaterFormat() || isJoining || isOverMaxAge();
+  }
+
+  private boolean isOverMaxAge() {
+    return maxAge.isPositive() && age().compareTo(maxAge) > 0;
   }
 
   @Override
@@ -248,7 +283,7 @@ public final class StoredIdentity extends BridgeIdentity {
   @Override
   protected String effectOfOldList() {
     if (isTooOld()) {
-      return "no broker is served" + (hasLaterFormat() ? "" : " (--store-max-age)");
+      return "no broker is served" + (isOverMaxAge() ? " (--store-max-age)" : "");
     }
     return hasSuspendedPages()
         ? "the brokers of changed pages are not served"
@@ -260,14 +295,16 @@ public final class StoredIdentity extends BridgeIdentity {
     String start = why + ". This bridge learns of no revocation, and issues no certificates. ";
     if (isTooOld()) {
       return start
-          + (hasLaterFormat()
-              ? "It serves no broker"
-              : "Its list is older than --store-max-age, so it serves no broker");
+          + (isOverMaxAge()
+              ? "Its list is older than --store-max-age, so it serves no broker"
+              : "It serves no broker");
     }
     return hasSuspendedPages()
         ? why
             + ". This bridge may have missed a revocation, so it serves no broker of a changed page"
-        : start + "It goes on with the list of brokers that it has read last";
+        : start
+            + "It goes on with the list of brokers that it has read last"
+            + (maxAge.isPositive() ? ", until that is older than --store-max-age" : "");
   }
 
   @Override
@@ -391,6 +428,7 @@ public final class StoredIdentity extends BridgeIdentity {
                   : head.with(revoked);
             });
     revokedVersion = after.entry().version();
+    revokedNs = clock.nanoTime();
     return isFound.get();
   }
 
@@ -399,26 +437,38 @@ public final class StoredIdentity extends BridgeIdentity {
     if (hasPages()) {
       return new RevocationWait(this, name, messages).run(atMost);
     }
-    messages.inform(
-        ("broker %s is revoked in the store. Each bridge that can read the store ends its"
-                + " connections within %d seconds. This command cannot see whether they can:"
-                + " `beacon status` at each bridge tells")
-            .formatted(name, REVOCATION_TIME.toSeconds()));
-    return true;
+    messages.complain(
+        ("broker %s is revoked in the store, but a bridge that cannot read the store still serves"
+                + " it. In format 1, bridges confirm nothing: see `beacon status` at each. After"
+                + " `beacon store upgrade`, this command can tell")
+            .formatted(name));
+    return false;
   }
 
-  /// @param awaited have not confirmed yet
-  /// @param silent have not confirmed, and have missed their hourly report
-  record Confirmations(List<Bridge> confirmed, List<Bridge> awaited, List<Bridge> silent) {}
+  /// @param awaited have not confirmed, and may still serve the broker
+  /// @param ended have not confirmed, but no list from before the revocation counts there any more
+  record Confirmations(List<Bridge> confirmed, List<Bridge> awaited, List<Bridge> ended) {}
 
   /// For the second format: reads which bridges have confirmed the last [#revoke] of this object.
   Confirmations readConfirmations() throws IOException {
+    // The times first: a bridge that has ended can report again, but then reads the revocation.
+    Instant now = clock.instant();
+    Duration waited = Duration.ofNanos(clock.nanoTime() - revokedNs);
+    Confirmations seen = sort(bridges.read(), now, waited);
+    return seen.awaited().isEmpty() ? sort(bridges.readLatest(), now, waited) : seen;
+  }
+
+  private Confirmations sort(List<Bridge> register, Instant now, Duration waited) {
     Confirmations all = new Confirmations(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
-    for (Bridge bridge : bridges.read()) {
+    for (Bridge bridge : register) {
+      Instant end = bridge.end();
       if (bridge.version() >= revokedVersion) {
         all.confirmed().add(bridge);
+      } else if (end != null
+          && (now.isAfter(end) || waited.minus(REVOCATION_TIME).compareTo(bridge.maxAge()) > 0)) {
+        all.ended().add(bridge);
       } else {
-        (bridge.isSilent(clock.instant()) ? all.silent() : all.awaited()).add(bridge);
+        all.awaited().add(bridge);
       }
     }
     return all;

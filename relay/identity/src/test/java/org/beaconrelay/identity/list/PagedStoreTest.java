@@ -408,8 +408,7 @@ final class PagedStoreTest {
     quick.refresh();
     StoredIdentity.Confirmations bridges = command.readConfirmations();
     assertThat(bridges.confirmed()).extracting(Bridge::name).containsExactly("quick");
-    assertThat(bridges.awaited()).extracting(Bridge::name).containsExactly("slow");
-    assertThat(bridges.silent()).extracting(Bridge::name).containsExactly("killed");
+    assertThat(bridges.awaited()).extracting(Bridge::name).containsExactly("slow", "killed");
   }
 
   @Test
@@ -445,7 +444,7 @@ final class PagedStoreTest {
   void theRegisterIsBounded() throws Exception {
     for (int i = 0; i < BridgeRegister.MAX_BRIDGES + 5; i++) {
       BridgeRegister register =
-          new BridgeRegister(new StoreTurns(store, () -> site.now), () -> site.now);
+          new BridgeRegister(new StoreTurns(store, () -> site.now), () -> site.now, Duration.ZERO);
       VersionedEntries.Entry head = store.entry("brokers");
       register.join("crashes", () -> true);
       register.report(new StoredList.Head(head, ListHead.parse(head), false), () -> {});
@@ -464,9 +463,9 @@ final class PagedStoreTest {
     startBridge("other");
     StoredIdentity command = open();
     command.revoke(NAME);
-    assertThat(command.readConfirmations().silent())
+    assertThat(command.readConfirmations().awaited())
         .extracting(Bridge::name)
-        .containsExactly("cut-off");
+        .containsExactly("other", "cut-off");
   }
 
   @Test

@@ -34,6 +34,9 @@ final class History implements SimStore.Faults {
   private static final List<Duration> TIMES =
       List.of(Duration.ofMinutes(1), Duration.ofHours(2), Duration.ofDays(4), Duration.ofDays(40));
 
+  private static final List<Duration> MAX_AGES =
+      List.of(Duration.ZERO, Duration.ofSeconds(30), Duration.ofHours(1));
+
   /// The first two share a page.
   private static final List<String> NAMES = List.of("site-0", "site-13", "pods");
 
@@ -189,22 +192,20 @@ final class History implements SimStore.Faults {
     }
   }
 
-  private void passTime() {
+  private void passTime() throws IOException {
     Duration passed = any(TIMES);
     note("time passes: " + passed);
     time.pass(passed);
+    for (SimBridge bridge : bridges) {
+      bridge.tick();
+    }
   }
 
   private void startBridge() throws IOException, PkiException {
     if (bridges.size() >= MAX_BRIDGES && !bridges.getFirst().isBusy) {
       bridges.removeFirst().stop();
     }
-    SimBridge bridge =
-        new SimBridge(
-            start("bridge"),
-            time,
-            Duration.ofSeconds(random.nextBoolean() ? 30 : 0),
-            () -> happens(8));
+    SimBridge bridge = new SimBridge(start("bridge"), time, any(MAX_AGES), () -> happens(8));
     bridges.add(bridge);
     refresh(bridge);
   }
@@ -303,6 +304,7 @@ final class History implements SimStore.Faults {
     RecordedMessages report = new RecordedMessages();
     boolean hasSucceeded = command.awaitRevocation(name, Duration.ofMillis(400), report);
     note("revoked " + name);
+    named.forEach(broker -> Promises.ofFormat(broker, command.hasPages(), hasSucceeded));
     if (!report.problems.toString().contains("Repeat this command")) {
       checkReport(registered, named, report, hasSucceeded);
     }
@@ -315,10 +317,10 @@ final class History implements SimStore.Faults {
       boolean hasSucceeded)
       throws IOException {
     hasFaults = false;
-    for (SimBridge bridge : registered) {
-      if (bridges.contains(bridge) && !bridge.client.isKilled) {
+    for (SimBridge bridge : List.copyOf(bridges)) {
+      if ((registered.contains(bridge) || bridge.beganWithPages) && !bridge.client.isKilled) {
         for (SimBroker broker : revoked) {
-          Promises.ofReport(bridge, broker, report, hasSucceeded, time.instant());
+          Promises.ofReport(bridge, broker, report, hasSucceeded);
         }
       }
     }
@@ -326,7 +328,7 @@ final class History implements SimStore.Faults {
   }
 
   private List<SimBridge> registered() {
-    return bridges.stream().filter(bridge -> bridge.reported != null).toList();
+    return bridges.stream().filter(bridge -> bridge.hasReported).toList();
   }
 
   private void backUp() {
@@ -346,8 +348,9 @@ final class History implements SimStore.Faults {
     store.restore(backup.entries());
     for (SimBridge bridge : bridges) {
       bridge.mayLookSilent = true;
+      bridge.beganWithPages = false;
       if (!backup.registered().contains(bridge)) {
-        bridge.reported = null;
+        bridge.hasReported = false;
       }
     }
     for (SimBroker broker : brokers) {

@@ -2,7 +2,6 @@ package org.beaconrelay.identity.simulation;
 
 import java.io.IOException;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
 import org.beaconrelay.endpoint.bridge.BrokerRules.Guest;
 import org.beaconrelay.identity.RecordedMessages;
 
@@ -55,28 +54,23 @@ final class Promises {
     require(isFound || !broker.isListed, broker, "beacon revoke finds an invited broker");
   }
 
+  static void ofFormat(SimBroker broker, boolean hasPages, boolean hasSucceeded) {
+    require(hasPages || !hasSucceeded, broker, "beacon revoke fails where bridges confirm nothing");
+  }
+
   /// Call it at the end of `beacon revoke` in format 2.
   static void ofReport(
-      SimBridge bridge,
-      SimBroker broker,
-      RecordedMessages report,
-      boolean hasSucceeded,
-      Instant now)
+      SimBridge bridge, SimBroker broker, RecordedMessages report, boolean hasSucceeded)
       throws IOException {
     boolean isServed = bridge.hasConnectionOf(broker) || (!bridge.isBusy && bridge.connect(broker));
     require(
         !isServed || report.problems.toString().contains(bridge.client.name),
         broker,
         "beacon revoke names each bridge that has not confirmed the end of access");
-    // Its last report can be an hour older than its last read.
-    boolean isRecent =
-        !bridge.mayLookSilent
-            && bridge.reported != null
-            && bridge.reported.plusSeconds(500).isAfter(now);
     require(
-        !isServed || !isRecent || !hasSucceeded,
+        !isServed || !hasSucceeded || bridge.mayLookSilent,
         broker,
-        "beacon revoke fails if such a bridge has run lately");
+        "beacon revoke exits with 0 only if no bridge can still serve the broker");
   }
 
   /// Call it when all faults are over.

@@ -3,7 +3,6 @@ package org.beaconrelay.identity.simulation;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -29,8 +28,12 @@ final class SimBridge {
   /// The brokers whose end of access it must have read.
   final Set<SimBroker> knownAsRevoked = new LinkedHashSet<>();
 
-  /// When it has last read the list in format 2, unless a restore has gone back before that.
-  @Nullable Instant reported;
+  /// Whether it has read the list in format 2, unless a restore has gone back before that.
+  boolean hasReported;
+
+  /// Whether the store has had format 2 since its start, without a restore. It then serves no
+  /// broker before its first report.
+  boolean beganWithPages;
 
   /// Whether a restore may have brought back an old report of it.
   boolean mayLookSilent;
@@ -48,6 +51,7 @@ final class SimBridge {
       throws IOException {
     this.client = client;
     this.maxAge = maxAge;
+    this.beganWithPages = client.hasPages();
     this.identity = StoredIdentity.open(client, time, maxAge);
     this.rules = Enrolments.rulesOf(identity, SimBridge::logIn);
     identity.register(client.name, () -> !isSlow.getAsBoolean() && checkConnections());
@@ -63,7 +67,7 @@ final class SimBridge {
   void refresh() throws IOException {
     boolean hasPages = client.hasPages();
     identity.refresh();
-    reported = hasPages ? identity.clock.instant() : null;
+    hasReported = hasPages;
   }
 
   void stop() throws IOException {
@@ -104,7 +108,7 @@ final class SimBridge {
   }
 
   /// What a bridge does every second.
-  private void tick() throws IOException {
+  void tick() throws IOException {
     long latest = rules.revision();
     if (latest != revision) {
       revision = latest;

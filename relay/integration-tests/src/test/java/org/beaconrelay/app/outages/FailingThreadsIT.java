@@ -154,7 +154,7 @@ final class FailingThreadsIT {
         bridges.launchedBy(List.of("env", runtimeDirectory("bridge"))).startReady();
         bridge.awaitErr(FaultAgent.PASSED + FINISHING);
         assertThat(CountingService.answers(caller, 1)).isTrue();
-        assertThat(Outcome.of("revoke", "shop", address, token).exitCode()).isZero();
+        assertThat(Outcome.of("revoke", "shop", "--wait=1m", address, token).exitCode()).isZero();
         Patience.until(
             Duration.ofMinutes(1), "the revocation", () -> !CountingService.answers(caller, 1));
       }

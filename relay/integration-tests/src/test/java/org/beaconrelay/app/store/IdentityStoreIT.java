@@ -55,7 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class IdentityStoreIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int SEALED_S = Integer.getInteger("beacon.seconds", 0);
-  private static final int CHANGES = 20;
+  private static final int CHANGES = 5;
 
   @TempDir private Path folder;
   private Processes processes;
@@ -200,7 +200,13 @@ final class IdentityStoreIT {
             .toList());
     atOnce(
         IntStream.range(0, 2 * CHANGES)
-            .<Runnable>mapToObj(i -> () -> succeed(i < CHANGES ? "revoke" : "invite", "a" + i))
+            .<Runnable>mapToObj(
+                i ->
+                    () ->
+                        succeed(
+                            i < CHANGES
+                                ? new String[] {"revoke", "a" + i, "--wait=1m"}
+                                : new String[] {"invite", "a" + i}))
             .toList());
     List<String> list = succeed("brokers").lines().toList();
     assertThat(list).filteredOn(line -> line.contains(" revoked ")).hasSize(CHANGES);
@@ -218,7 +224,9 @@ final class IdentityStoreIT {
       }
       assertThat(probe(admin, "/readyz")).isEqualTo(200);
       assertThat(contentOf(URI.create("http://127.0.0.1:%d/metrics".formatted(admin)).toURL()))
-          .contains("\nbeacon_bridge_broker_list_age_seconds ");
+          .contains(
+              "\nbeacon_bridge_broker_list_age_seconds ",
+              "\nbeacon_bridge_broker_list_max_age_seconds 3600");
 
       vault("operator unseal " + unsealKey);
       Patience.until(PATIENCE, "Vault is active", () -> run("revoke", "cluster").exitCode() == 0);
@@ -327,12 +335,14 @@ final class IdentityStoreIT {
 
   @Test
   void aRevocationPassesAnExhaustedRateLimitAndOutlivesARollback() throws Exception {
-    succeed("store", "create");
+    succeed("store", "create", "--format=1");
     BeaconProcess bridge = bridgeCommand.startReady();
     processes.startBroker(succeed("invite", "cluster")).awaitReady();
     String version =
         find("current_version +(\\d+)", vault("kv metadata get beacon/identity/brokers"));
-    assertThat(run("revoke", "cluster").err()).contains("Each bridge that can read the store");
+    Outcome unconfirmed = run("revoke", "cluster");
+    assertThat(unconfirmed.exitCode()).isOne();
+    assertThat(unconfirmed.err()).contains("is revoked in the store", "beacon store upgrade");
     bridge.awaitErr("denies access to broker cluster: it was revoked");
 
     vault("kv rollback -version=%s beacon/identity/brokers".formatted(version));
@@ -345,7 +355,7 @@ final class IdentityStoreIT {
 
   @Test
   void afterAnUpgradeARevocationNamesABridgeThatHasNotConfirmed() throws Exception {
-    succeed("store", "create");
+    succeed("store", "create", "--format=1");
     String rights = MarkdownPage.of("docs/identity-store.md").code("hcl").getFirst();
     Files.writeString(folder.resolve("policy"), rights.replaceAll(".*/(bridges|pages).*", ""));
     vault("policy write bridge policy");

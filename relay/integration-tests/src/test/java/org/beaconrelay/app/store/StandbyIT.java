@@ -124,7 +124,10 @@ final class StandbyIT {
       bridge.awaitErr("tests its copy of the list with a write");
 
       standby.cut();
-      succeed(ACTIVE, "revoke", "second", "--wait=0s");
+      Outcome unconfirmed =
+          Outcome.of(at(ACTIVE, List.of("revoke", "second", "--wait=0s")).toArray(String[]::new));
+      assertThat(unconfirmed.exitCode()).isOne();
+      assertThat(unconfirmed.err()).contains("have not confirmed", "at most until");
       // Before access ends, because the check waits 10 s for a bridge that is not ready.
       Patience.until(PATIENCE, "the list is old", () -> status().contains(" s old, so "));
       Outcome check =

@@ -203,10 +203,10 @@ final class StoreFailoverIT {
       assertThat(CountingService.answers(open, 1)).isTrue();
       step.run();
       assertThat(CountingService.answers(open, 1)).as(what).isTrue();
-      command("revoke", name);
-      long revokedNs = System.nanoTime();
       // The broker would leave the other bridge by itself, and that must not count.
       broker.signal("STOP");
+      long revokedNs = System.nanoTime();
+      command("revoke", name, "--wait=1m");
       bridges.forEach(
           bridge -> bridge.awaitErr("denies access to broker %s: it was revoked".formatted(name)));
       System.out.printf(

@@ -237,7 +237,7 @@ final class TroubleshootingIT {
             broker,
             "beacon invite",
             () ->
-                FaultySite.succeed("revoke", site.brokerName(), "--wait=0s", site.configOf(BRIDGE)),
+                FaultySite.succeed("revoke", site.brokerName(), "--wait=1m", site.configOf(BRIDGE)),
             site::inviteBroker),
         new Fault(
             "`access`, `enrolment`",
