@@ -14,8 +14,8 @@ import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.server.settings.AllowedHashes;
 
 /// The allowed info_hashes, from a [HashFile] that can change. A new info_hash applies at once. A
-/// removal applies only when it has lasted, because a file that a job is writing looks the same. So
-/// the file can be read at any moment, also if it never stops changing.
+/// removal applies only when it has lasted, because a file that a job is writing looks the same
+/// (decision 51). So the file can be read at any moment, also if it never stops changing.
 ///
 /// **Thread:** any.
 final class HashList implements AllowedHashes {
