@@ -57,6 +57,12 @@ final class EndpointChartIT {
         "{operator: {broker: {invitation: a, listeners: [{port: 8200}]}}, certificate: {secret: b}}"
             + " | are both set",
         "{operator: {broker: {beacon: {address: 'a:1'}}}} | operator.broker.listeners is missing",
+        "{operator: {broker: {invitation: a, listeners: [{port: 1}], clients: []}}} |"
+            + " operator.broker.clients is empty",
+        "{operator: {broker: {invitation: a, listeners: [{port: 1}], clients: [{podSelector:"
+            + " {matchExpressions: []}}]}}} | has a podSelector without entries",
+        "{operator: {broker: {invitation: a, listeners: [{port: 1}]}}, networkPolicy:"
+            + " {extraIngress: [{from: []}]}} | extraIngress has a rule with an empty",
         "{operator: {broker: {listeners: [{service: a}]}}} | missing property 'port'",
         "{operator: {broker: {invitation: a, listeners: [{port: 443}, {port: 20443}]}}}"
             + " | need the port 20443 in the pod",
@@ -68,6 +74,15 @@ final class EndpointChartIT {
   void saysWhatIsWrongWithValues(String values, String problem) {
     assertThatThrownBy(() -> Chart.ENDPOINT.render(Yaml.read(values)))
         .hasMessageContaining(problem);
+  }
+
+  /// YAML reads `clients:` without entries as null.
+  @Test
+  void refusesClientsWithoutEntries() {
+    JsonObject values = Yaml.read("{operator: {broker: {invitation: a, listeners: [{port: 1}]}}}");
+    values.getAsJsonObject("operator").getAsJsonObject("broker").add("clients", JsonNull.INSTANCE);
+    assertThatThrownBy(() -> Chart.ENDPOINT.render(values))
+        .hasMessageContaining("operator.broker.clients is empty");
   }
 
   @Test

@@ -63,6 +63,15 @@ final class RelayChartIT {
         "{beacon: {options: {tls: off}, ingress: {tls: {secret: b}}}} | remove one of them",
         "{beacon: {options: {drain-timeout: 1m}}} | set beacon.drainSeconds instead",
         "{beacon: {options: {admin: off}}} | beacon.options.admin cannot be off",
+        "{beacon: {allowedHashes: []}} | beacon.allowedHashes is empty",
+        "{service: {loadBalancerSourceRanges: []}} | loadBalancerSourceRanges is empty",
+        "{beacon: {options: {allow-from: []}}} | allow-from is empty",
+        "{beacon: {options: {allow-from: ' '}}} | allow-from is empty",
+        "{networkPolicy: {extraIngress: [{from: []}]}} | extraIngress has a rule with an empty",
+        "{networkPolicy: {extraEgress: [{to: []}]}} | extraEgress has a rule with an empty",
+        "{networkPolicy: {extraEgress: [{ports: []}]}} | extraEgress has a rule with an empty",
+        "{networkPolicy: {extraIngress: [{from: [{namespaceSelector: {matchLabels: {}}}]}]}} | has"
+            + " a namespaceSelector without entries",
         "{beacon: {allowedHashes: [abc]}} | at '/beacon/allowedHashes/0': 'abc' does not match"
       })
   void saysWhatIsWrongWithValues(String values, String problem) {

@@ -73,7 +73,20 @@ final class RelayConfigReader {
         values);
   }
 
+  /// Elsewhere an empty variable counts as not set. Here that would open the relay.
+  private void refuseEmptyVariable(Option<?> list) {
+    if (!values.isGiven(list) && values.environment().containsKey(list.variable())) {
+      values
+          .problems()
+          .add(
+              list.variable(),
+              "is empty, so the relay would accept everybody: give it a value, or write off");
+    }
+  }
+
   private AccessSettings access(@Nullable HashList hashes) {
+    refuseEmptyVariable(RelayOptions.ALLOW_FROM);
+    refuseEmptyVariable(RelayOptions.ALLOW_HASH_FILE);
     AccessSettings access =
         new AccessSettings(
             values.get(RelayOptions.ALLOW_FROM),

@@ -1,0 +1,63 @@
+{{- /* Kubernetes and the relay take an empty list as no limit. Somebody who removes the last entry does not mean that. */ -}}
+{{- /* Takes a list: the name of a value, and the peers of a NetworkPolicy in it. */ -}}
+{{- define "relay.checkPeers" -}}
+{{- $name := first . }}
+{{- range last . }}
+{{- range $kind, $selector := pick . "podSelector" "namespaceSelector" }}
+{{- if and $selector (not (compact (values $selector))) }}
+{{- fail (printf "%s has a %s without entries, which selects everything: add a label, or write %s: {} if you mean that" $name $kind $kind) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- if .Values.beacon.enabled }}
+{{- /*
+An upgrade is compared with what is installed. Its values do not tell: --reuse-values brings the empty
+defaults of earlier charts, and --reset-then-reuse-values drops a key without entries.
+*/}}
+{{- $name := include "relay.name" . }}
+{{- if not .Values.beacon.allowedHashes }}
+{{- $nobody := printf "Add an info_hash, or write [\"%s\"] to accept none" (repeat 64 "0") }}
+{{- if not .Release.IsUpgrade }}
+{{- if hasKey .Values.beacon "allowedHashes" }}
+{{- fail (printf "beacon.allowedHashes is empty, so the relay would accept every CA. %s. To accept all, remove the key" $nobody) }}
+{{- end }}
+{{- else if lookup "v1" "ConfigMap" .Release.Namespace (print $name "-hashes") }}
+{{- fail (printf "beacon.allowedHashes is empty or missing now, so the relay would accept every CA. %s. To accept all, first run: kubectl --namespace %s delete configmap %s-hashes" $nobody .Release.Namespace $name) }}
+{{- end }}
+{{- end }}
+{{- if and (eq .Values.service.type "LoadBalancer") (not .Values.service.loadBalancerSourceRanges) }}
+{{- if not .Release.IsUpgrade }}
+{{- if hasKey .Values.service "loadBalancerSourceRanges" }}
+{{- fail "service.loadBalancerSourceRanges is empty, so the load balancer would admit every address. Add a network. To admit all, remove the key" }}
+{{- end }}
+{{- else if lookup "v1" "Service" .Release.Namespace $name | dig "spec" "loadBalancerSourceRanges" list }}
+{{- fail "service.loadBalancerSourceRanges is empty or missing now, so the load balancer would admit every address. Add a network. To admit all, write [0.0.0.0/0]" }}
+{{- end }}
+{{- end }}
+{{- $options := .Values.beacon.options | default dict }}
+{{- $isWanted := hasKey $options "allow-from" }}
+{{- if and .Release.IsUpgrade (not $isWanted) (not (contains "BEACON_ALLOW_FROM" (toJson .Values.extraEnv))) }}
+{{- range lookup "apps/v1" "Deployment" .Release.Namespace $name | dig "spec" "template" "spec" "containers" list }}
+{{- range .env }}
+{{- if and (eq .name "BEACON_ALLOW_FROM") .value (ne .value "off") }}
+{{- $isWanted = true }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- if and $isWanted (not (get $options "allow-from" | join "" | trim)) }}
+{{- fail "beacon.options.allow-from is empty or missing now, so the relay would accept every address. Add a network. To accept all, write off" }}
+{{- end }}
+{{- range $name, $rules := pick (.Values.networkPolicy | default dict) "extraIngress" "extraEgress" }}
+{{- range $rules }}
+{{- range $field, $entries := pick . "from" "to" "ports" }}
+{{- if not $entries }}
+{{- fail (printf "networkPolicy.%s has a rule with an empty '%s', which allows everything: add an entry, or remove the rule. To allow everything, remove only '%s'" $name $field $field) }}
+{{- else if ne $field "ports" }}
+{{- include "relay.checkPeers" (list (print "networkPolicy." $name) $entries) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
