@@ -41,8 +41,8 @@ public final class BridgeOptions {
               PerService.listOf(ValueType.ON_OFF),
               PerService.all(true))
           .help(
-              "Whether the bridge tests a service with an empty connection while it has no callers."
-                  + " MySQL and MariaDB need `off`. Without a name, it is for all services.");
+              "Whether the bridge tests a service with half a TCP handshake while it has no"
+                  + " callers. Without a name, it is for all services.");
 
   public static final Option<Integer> POOL =
       ALL.add(CONNECTIONS, "pool", ValueType.count(1, 1_000), 4)

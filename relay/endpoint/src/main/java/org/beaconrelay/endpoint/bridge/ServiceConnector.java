@@ -84,7 +84,7 @@ final class ServiceConnector {
   void connect(
       String name, OpenRequest request, Loop loop, Consumer<@Nullable LocalSocket> result) {
     ServiceDialler service = requireNonNull(services.get(name));
-    Runnable connect = () -> connect(service, request.caller(), (IoLoop) loop, result);
+    Runnable connect = () -> connect(service, request, (IoLoop) loop, result);
     if (service.hasToResolve() || service.proxyHeader() != null) {
       Thread.ofVirtual().name("beacon-bridge-connect").start(connect);
     } else {
@@ -94,20 +94,22 @@ final class ServiceConnector {
 
   private void connect(
       ServiceDialler service,
-      @Nullable InetSocketAddress caller,
+      OpenRequest request,
       IoLoop loop,
       Consumer<@Nullable LocalSocket> result) {
     CallerProxyHeader proxyHeader = service.proxyHeader();
-    InetSocketAddress shownCaller = proxyHeader == null ? null : proxyHeader.check(caller);
+    InetSocketAddress shownCaller =
+        proxyHeader == null ? null : proxyHeader.check(request.caller());
     service.connect(
         loop,
+        request.isTest(),
         connection -> {
           if (connection == null) {
             result.accept(null);
             return;
           }
 
-          if (proxyHeader != null) {
+          if (proxyHeader != null && connection.isOpen()) {
             // At once, because the service may have to speak first.
             connection.write(proxyHeader.header(shownCaller, connection.remoteAddress()));
             connection.flush();

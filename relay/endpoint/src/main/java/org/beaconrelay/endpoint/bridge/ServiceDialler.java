@@ -39,8 +39,7 @@ final class ServiceDialler {
   /// How long a successful connection proves that a service on this host can be reached.
   private static final Duration LOOK_INTERVAL = Duration.ofMinutes(1);
 
-  /// The same on another host. Many services log a connection that is closed at once, as a failed
-  /// TLS handshake for instance.
+  /// The same on another host, where a firewall may log each test.
   private static final Duration CONNECT_INTERVAL = Duration.ofHours(1);
 
   /// How long brokers avoid a service that is not tested, after a caller has not reached it.
@@ -137,14 +136,14 @@ final class ServiceDialler {
 
   /// Connects. Blocks while it resolves the name.
   ///
+  /// @param isTest see [PlainSocket#stayHalfOpen]
   /// @param result gets the connection on `loop`, or null if there is none
-  void connect(IoLoop loop, Consumer<@Nullable PlainSocket> result) {
-
+  void connect(IoLoop loop, boolean isTest, Consumer<@Nullable PlainSocket> result) {
     try {
       List<SocketAddress> addresses = addresses();
       ConnectQueue<PlainSocket> queue =
           queues.computeIfAbsent(loop, _ -> new ConnectQueue<>(loop, CONNECT_TIMEOUT_MS));
-      loop.execute(() -> queue.connect(addresses, course(loop, result)));
+      loop.execute(() -> queue.connect(addresses, course(loop, isTest, result)));
     } catch (IOException e) {
       loop.execute(() -> fail(e, result));
     }
@@ -167,7 +166,7 @@ final class ServiceDialler {
   }
 
   private ConnectionRace.Course<SocketAddress, PlainSocket> course(
-      IoLoop loop, Consumer<@Nullable PlainSocket> result) {
+      IoLoop loop, boolean isTest, Consumer<@Nullable PlainSocket> result) {
     return new ConnectionRace.Course<>() {
       @Override
       public PlainSocket connect(SocketAddress address, Consumer<@Nullable IOException> done)
@@ -175,6 +174,9 @@ final class ServiceDialler {
         Descriptor descriptor = DescriptorReserve.FOR_SERVICES.check(Descriptor.openFor(address));
         KernelBuffers.prepare(descriptor);
         PlainSocket socket = new PlainSocket(loop, descriptor, memory, events);
+        if (isTest) {
+          socket.stayHalfOpen();
+        }
         socket.connect(address, Duration.ofMillis(CONNECT_TIMEOUT_MS), done);
         return socket;
       }
@@ -214,8 +216,8 @@ final class ServiceDialler {
   /// Finds out whether the service can be reached, unless its callers have shown that. Call it
   /// regularly. Blocks while it resolves the name.
   ///
-  /// A service on this host notices nothing. One on another host sees a connection that is closed
-  /// at once, like those of load balancers, unless its test is off.
+  /// The service notices nothing, unless it has a Unix socket that was lost or is not found on this
+  /// host. It then sees a connection that is closed at once.
   void check(IoLoop loop) {
     reachability.reportNews();
     State state = reachability.status().state();
@@ -279,6 +281,7 @@ final class ServiceDialler {
     }
     connect(
         loop,
+        true,
         connection -> {
           if (connection != null) {
             connection.setResetOnClose(false);

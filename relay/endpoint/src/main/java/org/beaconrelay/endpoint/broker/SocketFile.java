@@ -37,6 +37,9 @@ final class SocketFile {
 
   private static final int NAME_ATTEMPTS = 100;
 
+  /// Netty has the number of the error only in its message.
+  private static final String EPROTOTYPE = "error(-91)";
+
   private final Path path;
   private final Path first;
   private volatile @Nullable Object inode;
@@ -135,21 +138,41 @@ final class SocketFile {
         .isOther()) {
       throw new IOException("a file that is no socket has this name");
     }
-    try {
-      call(path);
-    } catch (ConnectException _) {
-      return; // left by a process that was killed
+    if (isBound(path)) {
+      throw new IOException("another program listens there");
     }
-    throw new IOException("another program listens there");
+  }
+
+  /// A broker that listens there would pass a connection on to its service. So this connects a
+  /// socket of the wrong type, which unix(7) refuses with its own error.
+  private static boolean isBound(Path path) throws IOException {
+    Socket datagrams = Socket.newSocketDomainDgram();
+    try {
+      datagrams.connect(new DomainSocketAddress(path.toFile()));
+      return true;
+    } catch (IOException e) {
+      // Without that error, nothing listens there, or this user may not connect.
+      return String.valueOf(e.getMessage()).contains(EPROTOTYPE) || accepts(path);
+    } finally {
+      datagrams.close();
+    }
   }
 
   /// Unlike Netty, the JDK tells a refusal from other errors.
-  private static boolean refuses(Path path) {
+  private static boolean accepts(Path path) throws IOException {
     try {
       call(path);
+      return true;
+    } catch (ConnectException _) {
+      return false; // left by a process that was killed
+    }
+  }
+
+  private static boolean refuses(Path path) {
+    try {
+      return !accepts(path);
+    } catch (IOException _) {
       return false;
-    } catch (IOException e) {
-      return e instanceof ConnectException;
     }
   }
 

@@ -34,19 +34,23 @@ record DirectConnection(Socket socket, ReceivedBytes received) implements ByteSt
 
   /// Connects to the first address of the service that answers.
   ///
+  /// @param isTest see [LinkSocket#stayHalfOpen]
   /// @throws IOException the problem of the first address, if all fail
-  static DirectConnection open(IoLoops loops, ServiceAddress service) throws IOException {
+  static DirectConnection open(IoLoops loops, ServiceAddress service, boolean isTest)
+      throws IOException {
     return switch (service) {
-      case ServiceAddress.Unix(String path) -> connect(loops, new DomainSocketAddress(path));
-      case ServiceAddress.Tcp(HostPort target) -> connectToAny(loops, target);
+      case ServiceAddress.Unix(String path) ->
+          connect(loops, new DomainSocketAddress(path), isTest);
+      case ServiceAddress.Tcp(HostPort target) -> connectToAny(loops, target, isTest);
     };
   }
 
-  private static DirectConnection connectToAny(IoLoops loops, HostPort target) throws IOException {
+  private static DirectConnection connectToAny(IoLoops loops, HostPort target, boolean isTest)
+      throws IOException {
     IOException first = null;
     for (InetAddress address : HostNames.resolve(target.host(), EachAddress.LOOKUP_TIMEOUT)) {
       try {
-        return connect(loops, new InetSocketAddress(address, target.port()));
+        return connect(loops, new InetSocketAddress(address, target.port()), isTest);
       } catch (IOException e) {
         first = first == null ? e : first;
       }
@@ -54,7 +58,8 @@ record DirectConnection(Socket socket, ReceivedBytes received) implements ByteSt
     throw Objects.requireNonNull(first);
   }
 
-  private static DirectConnection connect(IoLoops loops, SocketAddress address) throws IOException {
+  private static DirectConnection connect(IoLoops loops, SocketAddress address, boolean isTest)
+      throws IOException {
     ReceivedBytes received = new ReceivedBytes();
     IoLoop loop = loops.next();
     CompletableFuture<DirectConnection> connected = new CompletableFuture<>();
@@ -62,6 +67,9 @@ record DirectConnection(Socket socket, ReceivedBytes received) implements ByteSt
         () -> {
           LinkSocket socket =
               new LinkSocket(loop, Descriptor.openFor(address), new Reader(received));
+          if (isTest) {
+            socket.stayHalfOpen();
+          }
           socket.connect(
               address,
               CONNECT_TIMEOUT,

@@ -25,6 +25,7 @@ public abstract class StreamSocket extends LoopSocket {
   private final ArrayDeque<WrittenTask> writtenTasks = new ArrayDeque<>(0);
   private final SilenceCheck silence;
   private @Nullable Consumer<@Nullable IOException> onConnected;
+  private boolean isHalfOpen;
   private boolean isReading;
 
   /// What the kernel has taken so far.
@@ -76,6 +77,19 @@ public abstract class StreamSocket extends LoopSocket {
 
   // ---- connecting
 
+  /// Makes the next [#connect] a test that the program at the other end does not notice. MariaDB,
+  /// for one, would count a failed login. The socket is closed when the result arrives.
+  ///
+  /// Linux holds the last ACK of the handshake back for 200 ms, and a reset takes its place. A Unix
+  /// socket has no handshake, so it connects as usual.
+  public final void stayHalfOpen() {
+    if (isOpen() && descriptor.isTcp()) {
+      isHalfOpen = true;
+      descriptor.set(Descriptor.IPPROTO_TCP, TcpOptions.TCP_QUICKACK, 0);
+      setResetOnClose(true);
+    }
+  }
+
   /// @param result runs once, in a later task. It gets null, or why the socket is closed.
   public final void connect(
       SocketAddress address, Duration timeout, Consumer<@Nullable IOException> result) {
@@ -110,6 +124,11 @@ public abstract class StreamSocket extends LoopSocket {
     Consumer<@Nullable IOException> result = onConnected;
     if (result != null) {
       onConnected = null;
+      if (isHalfOpen) {
+        closeNow(); // first, because the ACK does not wait long
+        execute(() -> result.accept(problem));
+        return;
+      }
       execute(
           () ->
               result.accept(problem == null && !isOpen() ? new ClosedChannelException() : problem));

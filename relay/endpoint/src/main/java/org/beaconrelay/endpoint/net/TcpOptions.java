@@ -23,6 +23,7 @@ final class TcpOptions {
   static final int TCP_KEEPIDLE = 4;
   static final int TCP_KEEPINTVL = 5;
   static final int TCP_KEEPCNT = 6;
+  static final int TCP_QUICKACK = 12;
 
   private TcpOptions() {}
 

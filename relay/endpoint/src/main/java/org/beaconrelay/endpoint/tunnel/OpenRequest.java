@@ -19,8 +19,18 @@ import org.jspecify.annotations.Nullable;
 /// @param service name of the service, empty for the default or only one; otherwise up to 64
 ///   letters, digits, dots, hyphens and underscores
 /// @param caller address of the caller, null if it is not an IP address
-public record OpenRequest(String service, @Nullable InetSocketAddress caller) {
+/// @param isTest whether the broker only asks if the service can be reached. That is a flag of
+///   OPEN, and no part of the payload.
+public record OpenRequest(String service, @Nullable InetSocketAddress caller, boolean isTest) {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{0,64}");
+
+  public OpenRequest(String service, @Nullable InetSocketAddress caller) {
+    this(service, caller, false);
+  }
+
+  public OpenRequest asTest() {
+    return new OpenRequest(service, caller, true);
+  }
 
   /// Whether a service may have this name.
   public static boolean isName(String text) {

@@ -3,6 +3,7 @@ package org.beaconrelay.endpoint.bridge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ClosedChannelException;
@@ -20,6 +21,7 @@ import java.util.function.Consumer;
 import org.beaconrelay.endpoint.RecordingObserver;
 import org.beaconrelay.endpoint.net.ConnectionRace;
 import org.beaconrelay.endpoint.net.ErrorText;
+import org.beaconrelay.endpoint.net.HostPort;
 import org.beaconrelay.endpoint.net.IoLoop;
 import org.beaconrelay.endpoint.net.IoLoops;
 import org.beaconrelay.endpoint.net.PlainSocket;
@@ -27,6 +29,7 @@ import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.beaconrelay.endpoint.status.EventRecord;
 import org.beaconrelay.endpoint.status.PeerStatus;
 import org.beaconrelay.testing.Patience;
+import org.beaconrelay.testing.StablePorts;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -135,7 +138,7 @@ final class ServiceDiallerTest {
     try (ServerSocketChannel _ = startService(socket)) {
       health.accept("sealed");
       CompletableFuture<Boolean> isConnected = new CompletableFuture<>();
-      service.connect(loops.next(), connection -> isConnected.complete(connection != null));
+      service.connect(loops.next(), false, connection -> isConnected.complete(connection != null));
       assertThat(isConnected.get()).isTrue();
     }
     assertThat(told).containsExactly(false);
@@ -155,6 +158,36 @@ final class ServiceDiallerTest {
       checkForADay(dialler(socket, true));
       assertThat(accepted).hasValue(0);
     }
+  }
+
+  /// A host that stalls for 200 ms lets a test through, so this one allows a few.
+  @Test
+  void aServiceWithTcpIsFoundAgainWithoutNoticing() throws Exception {
+    int rounds = 10;
+    InetSocketAddress address = new InetSocketAddress("127.0.0.1", StablePorts.next());
+    ServiceDialler service =
+        new ServiceDialler(
+            new NamedService(
+                "", new ServiceAddress.Tcp(new HostPort("127.0.0.1", address.getPort()))),
+            new MemoryBudget(1 << 20),
+            new EventRecord(new RecordingObserver()));
+    for (int round = 0; round < rounds; round++) {
+      assertThat(passesCheck(service)).isFalse();
+      try (ServerSocketChannel server = ServerSocketChannel.open().bind(address)) {
+        assertThat(passesCheck(service)).isTrue();
+        server.configureBlocking(false);
+        try (SocketChannel seen = server.accept()) {
+          accepted.addAndGet(seen == null ? 0 : 1);
+        }
+      }
+    }
+    assertThat(accepted).hasValueLessThan(rounds / 2);
+  }
+
+  private boolean passesCheck(ServiceDialler service) throws Exception {
+    CompletableFuture<Boolean> result = new CompletableFuture<>();
+    service.checkNow(loops.next(), () -> result.complete(service.status().isConnected()));
+    return result.get();
   }
 
   /// The kernel knows only the real name of the socket, so the dialler does not find the service
@@ -179,7 +212,7 @@ final class ServiceDiallerTest {
     assertThat(service.status().state()).isEqualTo(PeerStatus.State.UNTESTED);
 
     CompletableFuture<Boolean> isConnected = new CompletableFuture<>();
-    service.connect(loops.next(), connection -> isConnected.complete(connection != null));
+    service.connect(loops.next(), false, connection -> isConnected.complete(connection != null));
     assertThat(isConnected.get()).isFalse();
     service.check(loops.next());
     assertThat(told).containsExactly(false);

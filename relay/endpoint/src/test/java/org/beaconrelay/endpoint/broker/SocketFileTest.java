@@ -91,6 +91,8 @@ final class SocketFileTest {
       other.bind(UnixDomainSocketAddress.of(path));
       assertThatThrownBy(() -> listen(SocketAccess.DEFAULT))
           .hasMessage("another program listens there");
+      other.configureBlocking(false);
+      assertThat(other.accept()).as("a broker would pass it on to its service").isNull();
       assertAnswers();
     }
   }

@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -42,7 +43,7 @@ final class SecondServiceIT {
   }
 
   @Test
-  void onlyTheNamedServiceGetsAHeaderFromTheBridgeAndFromTheCheck() throws Exception {
+  void onlyTheNamedServiceGetsAHeaderAndNoServiceNoticesACheck() throws Exception {
     BlockingQueue<String> atWeb = new LinkedBlockingQueue<>();
     BlockingQueue<String> atDb = new LinkedBlockingQueue<>();
     EndpointFiles files = EndpointFiles.make(folder);
@@ -77,16 +78,27 @@ final class SecondServiceIT {
       assertThat(atWeb.take()).isEqualTo("PROXY UNKNOWN\r\nhello");
       assertThat(atDb.take()).isEqualTo("hello");
 
-      Outcome check =
-          processes
-              .command("check", "--config=" + config)
-              .with(files.options("bridge"))
-              .through(relay)
-              .start()
-              .awaitEnd();
-      assertThat(check.out()).containsOnlyOnce("PROXY header");
-      assertThat(atWeb.take()).isEqualTo("PROXY UNKNOWN\r\n");
-      assertThat(atDb.take()).isEmpty();
+      for (String role : List.of("bridge", "broker")) {
+        // MariaDB would count a connection as a failed login. A host that stalls lets one through.
+        List<String> seen = new ArrayList<>();
+        int attempts = 0;
+        do {
+          assertThat(++attempts).as("checks of a %s that were noticed", role).isLessThan(5);
+          Outcome check =
+              processes
+                  .command("check", role.equals("bridge") ? "--config=" + config : "--as=broker")
+                  .with(files.options(role))
+                  .through(relay)
+                  .start()
+                  .awaitEnd();
+          assertThat(check.out()).containsPattern("ok +service .* db: ");
+          seen.clear();
+          call(toDb);
+          for (String next = atDb.take(); !next.equals("hello"); next = atDb.take()) {
+            seen.add(next);
+          }
+        } while (!seen.isEmpty());
+      }
     }
   }
 }

@@ -635,21 +635,28 @@ final class CheckIT {
   }
 
   @Test
-  void besideABridgeSendsTheProxyHeader() throws Exception {
+  void besideABridgeSendsTheProxyHeaderInFrontOfTls() throws Exception {
+    String header = "PROXY UNKNOWN\r\n";
     BlockingQueue<String> received = new LinkedBlockingQueue<>();
     try (LoopbackServer service =
         LoopbackServer.start(
-            client -> received.add(new String(client.getInputStream().readAllBytes(), US_ASCII)))) {
-      check(
+            client -> {
+              received.add(
+                  new String(client.getInputStream().readNBytes(header.length()), US_ASCII));
+              client.shutdownOutput();
+            })) {
+      CheckResult result =
+          check(
               relayOption(),
               pinOption(),
               identity("bridge"),
               "--service=" + service.address(),
               "--send-proxy=v1",
-              "--caller-addresses=10.0.0.0/8")
-          .assertPasses();
+              "--tls-name=vault.test",
+              "--caller-addresses=10.0.0.0/8");
+      assertThat(result.hops("ok")).contains("service");
       Patience.until(PATIENCE, "the connection has ended", () -> !received.isEmpty());
-      assertThat(received).containsExactly("PROXY UNKNOWN\r\n");
+      assertThat(received).containsExactly(header);
     }
   }
 
