@@ -1,5 +1,5 @@
 # Relay, bridge and broker on one host: see docs/install.md. In production, each runs on its own host. Publish the port
-# of the relay there, put its public name into BEACON_RELAY, and remove depends_on.
+# of the relay there, put its public name into BEACON_RELAY, and remove depends_on and extra_hosts.
 name: beacon
 
 x-beacon: &beacon
@@ -27,6 +27,7 @@ services:
       <<: *options
       BEACON_LISTEN: 0.0.0.0:8443
     volumes: [relay:/var/lib/beacon]
+    ports: ["127.0.0.1:8443:8443"] # for the broker
     healthcheck:
       test: [CMD, beacon, status] # a relay has no path to check
       start_period: 1m
@@ -48,9 +49,12 @@ services:
     environment:
       <<: *options
       BEACON_INVITE: ${INVITATION:-}
-      BEACON_LISTEN: 0.0.0.0:8200
+      BEACON_LISTEN: 127.0.0.1:8200 # anyone who can reach this port can reach the service
+      BEACON_ADMIN: 127.0.0.1:9445
     volumes: [broker:/var/lib/beacon]
-    ports: ["127.0.0.1:8200:8200"] # anyone who can reach this port can reach the service
+    # Do not publish its port instead: Docker's proxy would make a cut connection look complete.
+    network_mode: host
+    extra_hosts: ["relay:127.0.0.1"] # the invitation has the bridge's name for the relay
     depends_on: [relay]
 
 volumes:
