@@ -181,7 +181,7 @@ record BrokerConfig(
                       EndpointGrants.ofBroker(
                           endpoint,
                           settings.listen(),
-                          Sha256.of(settings.identity().bridgeCa()),
+                          Sha256.of(broker.bridgeCa()),
                           broker.status().bridges()));
             });
   }

@@ -13,6 +13,7 @@ import org.beaconrelay.app.supervisor.FileWatch;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.endpoint.Endpoint;
+import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.pki.CertificateFile;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.protocol.Role;
@@ -68,7 +69,11 @@ final class CertificateRenewal implements FileWatch.Reader {
     }
     try {
       for (EndpointIdentity identity : renewed.identities()) {
-        endpoint.renew(identity, renewed.trust());
+        if (endpoint instanceof Broker broker && !identity.bridgeCa().equals(broker.bridgeCa())) {
+          broker.changeCa(identity, renewed.trust(), renewed.drainTimeout());
+        } else {
+          endpoint.renew(identity, renewed.trust());
+        }
       }
     } catch (IOException | IllegalArgumentException e) {
       throw new BadValueException(String.valueOf(e.getMessage()));

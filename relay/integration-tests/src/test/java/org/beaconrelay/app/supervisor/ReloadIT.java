@@ -1,8 +1,10 @@
 package org.beaconrelay.app.supervisor;
 
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,6 +12,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import org.beaconrelay.app.fixtures.BeaconProcess;
+import org.beaconrelay.app.fixtures.CountingService;
 import org.beaconrelay.app.fixtures.EndpointFiles;
 import org.beaconrelay.app.fixtures.RelayJar;
 import org.beaconrelay.app.fixtures.Stalls;
@@ -64,11 +67,17 @@ final class ReloadIT {
 
   private BeaconProcess startEndpoint(
       List<String> launcher, String role, RelayJar relay, String... options) throws IOException {
+    return startEndpoint(files, launcher, role, relay, options);
+  }
+
+  private BeaconProcess startEndpoint(
+      EndpointFiles own, List<String> launcher, String role, RelayJar relay, String... options)
+      throws IOException {
     List<String> arguments = new ArrayList<>(List.of(role));
     arguments.addAll(List.of(options));
     arguments.addAll(List.of("--relay", "127.0.0.1:" + relay.address().getPort()));
     arguments.addAll(List.of("--relay-ca", files.path("relay-ca.pem")));
-    arguments.addAll(files.options(role));
+    arguments.addAll(own.options(role));
     BeaconProcess endpoint = BeaconProcess.start(launcher, folder, arguments);
     endpoint.awaitReady();
     return endpoint;
@@ -114,6 +123,68 @@ final class ReloadIT {
       for (BeaconProcess each : List.of(broker, bridge, relay)) {
         each.terminate();
         assertThat(each.awaitEnd().exitCode()).isEqualTo(ExitCode.OK);
+      }
+    }
+  }
+
+  @Test
+  void aBrokerLeavesTheBridgesOfACaThatItsFileHasLost() throws Exception {
+    try (CountingService service = new CountingService();
+        RelayJar relay = startRelay();
+        BeaconProcess _ =
+            startEndpoint(List.of(), "bridge", relay, "--service", service.address());
+        BeaconProcess broker =
+            startEndpoint(
+                List.of(),
+                "broker",
+                relay,
+                "--listen=127.0.0.1:0",
+                "--drain-timeout=1s",
+                "--wait-timeout=5s");
+        Socket open = awaitAnswer(broker)) {
+      EndpointFiles.make(folder);
+      reload(broker, 0);
+      try (Socket later = CountingService.connect(broker.readyLine().address())) {
+        assertThat(CountingService.answers(later, 1)).isFalse();
+      }
+      Patience.until(
+          PATIENCE, "the end of the connection", () -> !CountingService.answers(open, 1));
+    }
+  }
+
+  private static Socket awaitAnswer(BeaconProcess broker) throws IOException {
+    broker.awaitErr("connected to bridge");
+    Socket caller = CountingService.connect(broker.readyLine().address());
+    assertThat(CountingService.answers(caller, 1)).isTrue();
+    return caller;
+  }
+
+  @Test
+  void aBrokerMovesToTheOtherCaOfItsBridgeWithoutLosingARequest() throws Exception {
+    EndpointFiles next = EndpointFiles.make(Files.createDirectory(folder.resolve("next")));
+    EndpointFiles own = new EndpointFiles(Files.createDirectory(folder.resolve("own")));
+    List<String> names = List.of("ca.pem", "broker.pem", "broker.key");
+    for (String name : names) {
+      Files.copy(folder.resolve(name), own.folder().resolve(name));
+    }
+    try (SteadyRequests requests = SteadyRequests.open();
+        RelayJar relay = startRelay()) {
+      List<String> ofBridge = new ArrayList<>(next.options("bridge"));
+      ofBridge.addAll(List.of("--service", requests.service()));
+      try (BeaconProcess _ =
+              startEndpoint(List.of(), "bridge", relay, ofBridge.toArray(String[]::new));
+          BeaconProcess broker =
+              startEndpoint(
+                  own, List.of(), "broker", relay, "--listen=127.0.0.1:0", "--drain-timeout=1h")) {
+        requests.startThrough(broker.readyLine().address());
+        requests.awaitAnswers(100);
+        for (String name : names) {
+          Files.copy(next.folder().resolve(name), own.folder().resolve(name), REPLACE_EXISTING);
+        }
+        reload(broker, 0);
+        int answered = requests.answered();
+        Patience.until(PATIENCE, "more requests", () -> requests.answered() > answered + 200);
+        requests.assertNoneFailed();
       }
     }
   }
