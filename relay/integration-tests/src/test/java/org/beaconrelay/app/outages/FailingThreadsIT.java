@@ -53,6 +53,7 @@ final class FailingThreadsIT {
           "beacon-log:LogWriter:maintain",
           "beacon-log-problem:LogProblems:report",
           "beacon-cluster:MemberAddresses:of",
+          "beacon-removals:Cluster:endDistrusted",
           "beacon-cluster-accept:Cluster:accept",
           "beacon-shard:Deadlines:onWakeUp");
   private static final List<String> OF_BRIDGE =

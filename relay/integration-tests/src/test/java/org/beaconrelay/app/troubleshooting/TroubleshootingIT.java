@@ -119,7 +119,7 @@ final class TroubleshootingIT {
     String way = "`name`, `proxy`, `tcp`";
     String store = "`store`, `list-age`";
     String notAllowed = "`proof`, with NOT_ALLOWED";
-    Path empty = folder.resolve("empty");
+    Path foreign = folder.resolve("foreign-hashes");
     return List.of(
         option("`configuration`", "configuration", BROKER, "relay-tls", "maybe", "relay-tls"),
         option(
@@ -175,7 +175,12 @@ final class TroubleshootingIT {
             "proof",
             both,
             "--allow-hash-file",
-            () -> applying(RELAY, "allow-hash-file", Files.writeString(empty, "").toString()).run(),
+            () ->
+                applying(
+                        RELAY,
+                        "allow-hash-file",
+                        Files.writeString(foreign, "0".repeat(64)).toString())
+                    .run(),
             withEndpoints(undoing(RELAY, "allow-hash-file"))),
         new Fault(
             notAllowed,
