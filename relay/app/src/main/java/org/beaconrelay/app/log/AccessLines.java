@@ -27,7 +27,6 @@ final class AccessLines implements LineFormat<AccessEvent> {
   private static final int MAX_STORE_BYTES = 250;
 
   private final LinkLines addresses;
-  private final RefusalLimit refusals;
   private final BrokerShares shares;
   private final Queue<BrokerShares.Omitted> untold = new ConcurrentLinkedQueue<>();
   private final LongSupplier dropped;
@@ -36,14 +35,8 @@ final class AccessLines implements LineFormat<AccessEvent> {
   private long toldDropped;
 
   /// @param dropped how many records were dropped since the start
-  AccessLines(
-      Privacy address,
-      RefusalLimit refusals,
-      BrokerShares shares,
-      LongSupplier dropped,
-      InstantSource clock) {
+  AccessLines(Privacy address, BrokerShares shares, LongSupplier dropped, InstantSource clock) {
     this.addresses = new LinkLines(address, Privacy.NONE, new Pseudonyms(clock));
-    this.refusals = refusals;
     this.shares = shares;
     this.dropped = dropped;
     this.clock = clock;
@@ -144,15 +137,6 @@ final class AccessLines implements LineFormat<AccessEvent> {
     addresses.rotateKeyDaily();
     long timeMs = clock.millis();
     List<Summary> summaries = new ArrayList<>();
-    refusals
-        .takeDue(nowMs)
-        .forEach(
-            (broker, count) -> {
-              StringBuilder line = begin(new StringBuilder(), "omitted", timeMs);
-              text(line, "broker", broker);
-              number(line, "lines", count);
-              summaries.add(new Summary(timeMs, line + "}\n", 1, () -> {}));
-            });
     // They stay until they are written: they are the only trace of these connections.
     if (untold.isEmpty()) {
       untold.addAll(shares.takeDue(nowMs));
@@ -183,7 +167,7 @@ final class AccessLines implements LineFormat<AccessEvent> {
 
   @Override
   public int held() {
-    return refusals.held() + shares.held() + untold.size();
+    return shares.held() + untold.size();
   }
 
   // ---- JSON

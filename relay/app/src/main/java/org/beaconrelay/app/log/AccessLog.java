@@ -11,11 +11,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** any.
 public final class AccessLog extends RecordLog<AccessEvent> implements Consumer<AccessEvent> {
-  /// For a million connections.
-  public static final int DEFAULT_LINES_PER_BROKER = 2_000_000;
-
   private final LineTarget target;
-  private final RefusalLimit refusals;
   private final BrokerShares shares;
   private final AccessLines lines;
   private final LogProblems problems;
@@ -27,12 +23,10 @@ public final class AccessLog extends RecordLog<AccessEvent> implements Consumer<
       LogSettings settings,
       InstantSource clock,
       LogProblems problems) {
-    RefusalLimit refusals = new RefusalLimit();
     BrokerShares shares =
         new BrokerShares(settings.linesPerBroker(), capacity, target::disk, clock);
-    AccessLines lines =
-        new AccessLines(settings.address(), refusals, shares, problems::dropped, clock);
-    return new AccessLog(capacity, target, refusals, shares, lines, clock, problems);
+    AccessLines lines = new AccessLines(settings.address(), shares, problems::dropped, clock);
+    return new AccessLog(capacity, target, shares, lines, clock, problems);
   }
 
   /// Like [ConnectionLog#of].
@@ -53,14 +47,12 @@ public final class AccessLog extends RecordLog<AccessEvent> implements Consumer<
   private AccessLog(
       int capacity,
       LineTarget target,
-      RefusalLimit refusals,
       BrokerShares shares,
       AccessLines lines,
       InstantSource clock,
       LogProblems problems) {
     super(capacity, target, lines, clock, problems);
     this.target = target;
-    this.refusals = refusals;
     this.shares = shares;
     this.lines = lines;
     this.problems = problems;
@@ -68,12 +60,7 @@ public final class AccessLog extends RecordLog<AccessEvent> implements Consumer<
 
   @Override
   public void accept(AccessEvent event) {
-    boolean isRefusal =
-        event.what() instanceof AccessEvent.Refused || event.what() instanceof AccessEvent.Denied;
     lines.setBridge(event.bridge());
-    if (isRefusal && !refusals.take(event.broker())) {
-      return;
-    }
     BrokerShares.Limit limit = shares.take(event);
     if (limit != null) {
       problems.addRecurring("lines are omitted and only added up", limit.why);

@@ -15,14 +15,16 @@ import org.jspecify.annotations.Nullable;
 
 /// Limits each broker's share of the access log, and adds up the lines that are left out.
 ///
-/// A broker has a number of lines for a day. Of the queue, and of a disk that is nearly full, it
-/// gets at most as much as is still free. So the broker that writes most is stopped first, and
-/// there is always room for the others.
+/// Of the queue, and of a disk that is nearly full, a broker gets at most as much as is still free.
+/// So the broker that writes most is stopped first, and there is always room for the others. The
+/// operator can also set a number of lines for a day.
 ///
 /// **Thread:** any; no method waits for I/O.
 final class BrokerShares {
   /// Further brokers share one account, under an empty name.
   static final int MAX_BROKERS = 4_096;
+
+  private static final long INTERVAL_MS = 60_000;
 
   /// Why a line is left out.
   enum Limit {
@@ -145,8 +147,12 @@ final class BrokerShares {
       return Limit.RATE;
     }
     DiskSpace space = disk.get();
-    if (space.isNearlyFull()
-        && space.freeBytes() < Math.min(account.keptBytes, (double) space.logBytes())) {
+    double keptBytes = Math.min(account.keptBytes, (double) space.logBytes());
+    // The lines of a steady broker can exceed the reserve too. It must outlast the one that has
+    // filled the disk.
+    boolean hasMost = 2 * keptBytes > space.logBytes();
+    long reserveBytes = hasMost ? space.reserveBytes() : space.reserveBytes() / 2;
+    if (space.freeBytes() < Math.min(keptBytes, (double) reserveBytes)) {
       return Limit.DISK;
     }
     return account.queued >= queueCapacity - queued ? Limit.QUEUE : null;
@@ -177,7 +183,7 @@ final class BrokerShares {
   /// @param nowMs [Long#MAX_VALUE] at the end
   /// @return what was left out in it
   synchronized List<Omitted> takeDue(long nowMs) {
-    if (nowMs >= intervalBegunMs && nowMs - intervalBegunMs < RefusalLimit.INTERVAL_MS) {
+    if (nowMs >= intervalBegunMs && nowMs - intervalBegunMs < INTERVAL_MS) {
       return List.of();
     }
     intervalBegunMs = nowMs;
@@ -189,11 +195,15 @@ final class BrokerShares {
     }
     if (accounts.size() > MAX_BROKERS / 2) {
       Instant now = steadyNow();
+      // A large writer that is forgotten would get half of the free space again each minute.
+      double smallBytes = keptBytes() / (MAX_BROKERS / 4.0);
       accounts
           .values()
           .removeIf(
               account ->
-                  account.queued == 0 && (account.lines == null || account.lines.isFull(now)));
+                  account.queued == 0
+                      && account.keptBytes <= smallBytes
+                      && (account.lines == null || account.lines.isFull(now)));
     }
     return due;
   }
@@ -202,10 +212,14 @@ final class BrokerShares {
   /// most. Most lines are shorter than estimated, and files are removed, also by the operator.
   private void fitToFiles() {
     double logBytes = (double) disk.get().logBytes();
-    double sum = accounts.values().stream().mapToDouble(account -> account.keptBytes).sum();
+    double sum = keptBytes();
     if (sum > logBytes) {
       accounts.values().forEach(account -> account.keptBytes *= logBytes / sum);
     }
+  }
+
+  private double keptBytes() {
+    return accounts.values().stream().mapToDouble(account -> account.keptBytes).sum();
   }
 
   /// The number of sums that [#takeDue] has not returned yet.

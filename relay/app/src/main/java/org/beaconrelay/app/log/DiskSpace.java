@@ -7,8 +7,12 @@ record DiskSpace(long totalBytes, long freeBytes, long logBytes) {
   /// For a stream, and for a file system that reports no size.
   static final DiskSpace UNKNOWN = new DiskSpace(Long.MAX_VALUE, Long.MAX_VALUE, 0);
 
-  /// Whether less than 1 GiB, and less than a tenth of the volume, is free.
+  /// The space that one broker must leave to others.
+  long reserveBytes() {
+    return Math.min(1L << 30, totalBytes / 10);
+  }
+
   boolean isNearlyFull() {
-    return freeBytes < Math.min(1L << 30, totalBytes / 10);
+    return freeBytes < reserveBytes();
   }
 }

@@ -6,7 +6,6 @@ import static org.beaconrelay.app.options.OptionGroup.LIMITS;
 
 import java.time.Duration;
 import java.util.List;
-import org.beaconrelay.app.log.AccessLog;
 import org.beaconrelay.app.log.Destination;
 import org.beaconrelay.app.log.Privacy;
 import org.beaconrelay.app.log.Retention;
@@ -132,7 +131,7 @@ public final class BridgeOptions {
               OptionGroup.ACCESS_LOG,
               "max-log-lines-per-broker",
               ValueType.count(1, 1_000_000_000).orOff(0),
-              AccessLog.DEFAULT_LINES_PER_BROKER)
+              0)
           .help(
               "Lines of one broker in a day; a connection has two. Further ones are only added up,"
                   + " once a minute. `0` or `off` sets no limit.");

@@ -289,7 +289,7 @@ final class EndpointConfigTest {
                  + " store-max-age=1h service=127.0.0.1:8200(flag) health-check=off service-test=on"
                  + " pool=4 send-proxy=off caller-addresses=off certificate-lifetime=7d"
                  + " max-tunnels=5000(flag) max-tunnels-per-broker=2500(derived) access-log=off"
-                 + " log-address=full retention=7d max-log-lines-per-broker=2000000 log-level=info")
+                 + " log-address=full retention=7d max-log-lines-per-broker=off log-level=info")
                 .formatted(PIN, file("ca.pem"), file("bridge.pem"), file("bridge.key")));
     OptionValues broker = broker();
     BrokerConfig.read(broker);

@@ -141,7 +141,7 @@ final class AccessLogTest {
   }
 
   @Test
-  void refusalsOfOneBrokerDisplaceNothing() throws Exception {
+  void refusalsAreOmittedOnlyForLackOfQueueAndDisplaceNothing() throws Exception {
     AccessLog log = log(1_000, Privacy.TRUNCATED);
     AccessEvent.Refused refused =
         new AccessEvent.Refused(
@@ -152,7 +152,7 @@ final class AccessLogTest {
     log.accept(event("quiet", refused));
     List<Map<String, String>> lines = finish(log);
     assertThat(lines)
-        .hasSize(RefusalLimit.PER_INTERVAL + 2)
+        .hasSize(500 + 2)
         .anySatisfy(
             line ->
                 assertThat(line)
@@ -160,7 +160,7 @@ final class AccessLogTest {
                     .containsEntry("claimed_caller", "192.0.2.0/24"))
         .anySatisfy(
             line ->
-                assertThat(line).containsEntry("event", "omitted").containsEntry("lines", "900"));
+                assertThat(line).containsEntry("event", "omitted").containsEntry("lines", "500"));
   }
 
   @Test
@@ -295,8 +295,7 @@ final class AccessLogTest {
   private void write(SharedFiles files) throws IOException {
     StringBuilder line = new StringBuilder();
     BrokerShares shares = new BrokerShares(0, 1, files::disk, clock);
-    new AccessLines(Privacy.FULL, new RefusalLimit(), shares, () -> 0, clock)
-        .append(line, event("broker", CERTIFIED));
+    new AccessLines(Privacy.FULL, shares, () -> 0, clock).append(line, event("broker", CERTIFIED));
     files.write(files.startOfSpan(clock.millis()), line.toString().getBytes(UTF_8));
   }
 

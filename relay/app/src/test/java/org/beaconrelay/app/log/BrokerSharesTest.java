@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import org.beaconrelay.app.log.BrokerShares.Limit;
+import org.beaconrelay.app.options.BridgeOptions;
+import org.beaconrelay.app.options.Flags;
 import org.beaconrelay.endpoint.bridge.AccessEvent;
 import org.junit.jupiter.api.Test;
 
@@ -72,10 +74,36 @@ final class BrokerSharesTest {
   }
 
   @Test
-  void theDefaultHasRoomForAMillionConnections() {
-    otherBytes = totalBytes - (3L << 30);
-    assertThat(write(shares(AccessLog.DEFAULT_LINES_PER_BROKER), "busy", 2_000_001))
-        .isEqualTo(2_000_000);
+  void byDefaultNoLineIsOmittedWhileTheDiskHasRoom() {
+    BrokerShares shares =
+        shares(Flags.values(BridgeOptions.ALL).get(BridgeOptions.MAX_LOG_LINES_PER_BROKER));
+    int linesPerHour = 2 * 100 * 3_600; // 100 connections a second
+    for (int hour = 0; hour < 4; hour++) {
+      assertThat(write(shares, "busy", linesPerHour)).isEqualTo(linesPerHour);
+      pass(shares, Duration.ofHours(1));
+    }
+  }
+
+  @Test
+  void aSteadyBrokerWithManyLinesOutlastsTheOneThatFillsTheDisk() {
+    totalBytes = 10_000L * LinkLines.MAX_BYTES;
+    BrokerShares shares = shares(0);
+    write(shares, "steady", 2_000);
+    assertThat(write(shares, "noisy", 20_000)).isEqualTo(7_001);
+    assertThat(write(shares, "steady", 20_000)).isEqualTo(500);
+    assertThat(write(shares, "quiet", 200)).isEqualTo(200);
+  }
+
+  @Test
+  void aLargeFleetDoesNotHideTheBrokerThatFillsTheDisk() {
+    totalBytes = 100_000L * LinkLines.MAX_BYTES;
+    BrokerShares shares = shares(0);
+    write(shares, "noisy", 100_000);
+    for (int i = 0; i < BrokerShares.MAX_BROKERS - 1; i++) {
+      assertThat(write(shares, "pod" + i, 1)).isOne();
+    }
+    pass(shares, Duration.ofMinutes(1));
+    assertThat(write(shares, "noisy", 1_000)).isZero();
   }
 
   @Test
