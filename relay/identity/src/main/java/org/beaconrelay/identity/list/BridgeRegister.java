@@ -58,6 +58,11 @@ final class BridgeRegister {
 
   private static final String OVERFLOW_NAME = "further-bridges-whose-names-are-lost";
 
+  /// Stands for the bridges from before an import or an upgrade, until the first one reports.
+  static final Bridge EARLIER = new Bridge("", "earlier-bridges", Instant.EPOCH, 0, Duration.ZERO);
+
+  private static final String HAS_EARLIER = "has_earlier_bridges";
+
   private static final Duration INTERVAL = Duration.ofHours(1);
 
   /// How long a report is in force. Other processes rely on it, so no version may raise it.
@@ -103,6 +108,15 @@ final class BridgeRegister {
     this.store = store;
     this.clock = Timing.of(clock);
     this.maxAge = maxAge;
+  }
+
+  /// Adds the entry, unless it is there.
+  ///
+  /// @param hasEarlier whether bridges may serve already, from a directory or the first format
+  static void create(VersionedEntries store, boolean hasEarlier) throws IOException {
+    if (store.read(ENTRY) == null) {
+      store.write(ENTRY, Map.of("format", "2", HAS_EARLIER, Boolean.toString(hasEarlier)), 0);
+    }
   }
 
   /// Whether `beacon revoke` would wait for this process, or it is no bridge. Only then may it rely
@@ -273,7 +287,10 @@ final class BridgeRegister {
     Stream.concat(parse(entry.fields()).stream(), parse(head.fields()).stream())
         .sorted(Comparator.comparing(Bridge::reported).reversed())
         .forEach(bridge -> byId.putIfAbsent(bridge.id(), bridge));
-    return List.copyOf(byId.values());
+    boolean isUntouched = byId.isEmpty() && entry.version() == 1;
+    return isUntouched && "true".equals(entry.fields().get(HAS_EARLIER))
+        ? List.of(EARLIER)
+        : List.copyOf(byId.values());
   }
 
   private static List<Bridge> parse(Map<String, String> fields) {

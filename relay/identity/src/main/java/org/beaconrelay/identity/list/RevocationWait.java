@@ -62,6 +62,12 @@ record RevocationWait(StoredIdentity identity, String broker, Messages messages)
   }
 
   private boolean tell(Confirmations bridges) {
+    if (bridges.awaited().contains(BridgeRegister.EARLIER)) {
+      messages.complain(
+          "no bridge has reported since the import or upgrade, so one from before may still serve"
+              + " the broker. Restart the bridges with this store, and repeat this command");
+      return false;
+    }
     if (!bridges.confirmed().isEmpty()) {
       messages.inform(
           "these bridges have confirmed it, and have ended its connections: "

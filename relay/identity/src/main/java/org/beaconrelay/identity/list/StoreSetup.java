@@ -127,7 +127,7 @@ public final class StoreSetup {
         return;
       }
       if (StoreUpgrade.writePages(store, before, pages)) {
-        StoreUpgrade.addRegister(store);
+        BridgeRegister.create(store, !list.brokers().isEmpty());
         store.write(BROKERS, new ListHead(list.without(_ -> true)).withPages(pages).toFields(), 0);
         return;
       }

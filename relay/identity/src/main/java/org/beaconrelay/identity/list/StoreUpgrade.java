@@ -37,7 +37,7 @@ public final class StoreUpgrade {
 
   private boolean run() throws IOException {
     boolean hadPages = list.read().content().hasPages();
-    addRegister(store);
+    BridgeRegister.create(store, true);
     for (int round = 0; round < MAX_ROUNDS; round++) {
       if (!list.head().content().hasPages()) {
         changeFormat();
@@ -76,12 +76,6 @@ public final class StoreUpgrade {
                               .list()
                               .without(each -> each.equals(copied.brokers().get(each.id()))))
                       .withPages(pages));
-    }
-  }
-
-  static void addRegister(VersionedEntries store) throws IOException {
-    if (store.read(BridgeRegister.ENTRY) == null) {
-      store.write(BridgeRegister.ENTRY, Map.of("format", "2"), 0); // a store takes no empty entry
     }
   }
 

@@ -190,7 +190,7 @@ final class EarlierPolicyTest {
     }
     assertThat(Collections.frequency(store.requests, "!brokers")).isEqualTo(2);
     identity.unregister();
-    assertThat(revoke().bridges().read()).isEmpty();
+    assertThat(revoke().bridges().read()).containsExactly(BridgeRegister.EARLIER);
   }
 
   @Test

@@ -214,6 +214,24 @@ final class RevocationBoundsTest {
     assertThat(revoke(Duration.ZERO)).isEqualTo(!maxAge.isEmpty());
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void afterAnImportOrUpgradeABridgeHasToReportFirst(boolean isImport, @TempDir Path directory)
+      throws Exception {
+    BridgeFolder folder = BridgeFolder.openOrCreate(directory.resolve("identity"), clock);
+    Records.add(folder, 1, site.now);
+    store.entries.clear();
+    StoreSetup.copy(folder, store, isImport);
+    if (!isImport) {
+      assertThat(revoke(HOUR)).isFalse();
+      StoreUpgrade.run(store, clock);
+    }
+    assertThat(revoke(Duration.ZERO)).isFalse();
+    assertThat(messages.problems.toString()).contains("since the import or upgrade");
+    start("a", HOUR).unregister();
+    assertThat(revoke(Duration.ZERO)).isTrue();
+  }
+
   @Test
   void anOldCopyOfTheRegisterHidesNoBridge() throws IOException {
     VersionedEntries.Entry empty = store.entry("bridges");

@@ -269,7 +269,7 @@ final class StoreUpgradeTest {
   @Test
   void aCopyDoesNotBringBackABrokerThatAFullListHasDropped() throws Exception {
     InvitedBroker broker = Records.add(site.folder(), 1, site.now).getFirst();
-    StoreUpgrade.addRegister(store);
+    BridgeRegister.create(store, true);
     store.beforeWrite = () -> Records.writeAsEarlierVersion(store, list -> list.without(_ -> true));
     upgrade();
     assertThat(open().find(broker.id())).isNull();
@@ -278,7 +278,7 @@ final class StoreUpgradeTest {
   @Test
   void aSecondUpgradeAtTheSameTimeOverwritesNothing() throws Exception {
     InvitedBroker broker = Records.add(site.folder(), 1, site.now).getFirst();
-    StoreUpgrade.addRegister(store);
+    BridgeRegister.create(store, true);
     store.beforeWrite = () -> upgradeAndRevoke(broker);
     upgrade();
     assertThat(denialOf(open(), broker)).isEqualTo(DenyReason.REVOKED);
