@@ -117,8 +117,8 @@ record SettingsText(CapacityPlan plan) {
     if (plan.bridges.needsPages()) {
       blocks.add(
           paragraph(
-              "An identity in a store needs format 2: add --format 2 to beacon store create, or run"
-                  + " beacon store upgrade."));
+              "An identity in a store needs format 2. If it has format 1, run beacon store"
+                  + " upgrade."));
     }
     return new Section("Settings of each bridge", blocks);
   }
