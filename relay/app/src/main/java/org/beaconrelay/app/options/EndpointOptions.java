@@ -147,8 +147,8 @@ public final class EndpointOptions {
       ALL.add(ADMIN_PORT, "admin", ListenAddresses.TYPE.optional(), Optional.empty())
           .help(
               "Address of the admin port (HTTP), such as `127.0.0.1:9444`: health probes, metrics"
-                  + " and what `beacon status` prints. It has no authentication: keep it on"
-                  + " loopback or behind a firewall. Port 0 picks a free port; the `ready` line"
+                  + " and what `beacon status` prints. Other hosts get only probes and"
+                  + " metrics. Port 0 picks a free port; the `ready` line"
                   + " shows it.");
 
   private EndpointOptions() {}

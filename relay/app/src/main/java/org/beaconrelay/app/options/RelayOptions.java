@@ -235,7 +235,8 @@ public final class RelayOptions {
       ALL.add(ACCESS, "allow-hash-file", ValueType.FILE.optional(), Optional.empty())
           .help(
               "Accept only the info_hashes in this file: one per line, `#` starts a comment."
-                  + " Others are rejected with NOT_ALLOWED. Reloaded when the file changes.");
+                  + " Others are rejected with NOT_ALLOWED. Reloaded when the file changes."
+                  + " The links of a removed info_hash end after `--drain-timeout`.");
 
   public static final Option<List<AddressRange>> ALLOW_FROM =
       ALL.add(ACCESS, "allow-from", NETWORKS, List.of())
@@ -257,7 +258,9 @@ public final class RelayOptions {
 
   public static final Option<Duration> DRAIN_TIMEOUT =
       ALL.add(TIMES, "drain-timeout", TIMEOUT, TimeoutSettings.DEFAULT.drain())
-          .help("After SIGTERM or SIGINT: how long open pairs may continue before they are reset.");
+          .help(
+              "After SIGTERM or SIGINT, or the removal of their info_hash: how long open pairs may"
+                  + " continue before they are reset.");
 
   static {
     ALL.include(ClusterOptions.ALL);
@@ -271,9 +274,8 @@ public final class RelayOptions {
               Optional.of(
                   new InetSocketAddress(InetAddress.ofLiteral(ADMIN_HOST), ADMIN_PORT_NUMBER)))
           .help(
-              "Address of the admin port (HTTP), or `off`. It has no authentication, and anyone who"
-                  + " can reach it can see who is connected: keep it on loopback or behind a"
-                  + " firewall. Port 0 picks a free port; the `ready` line shows it.");
+              "Address of the admin port (HTTP), or `off`. Other hosts get only probes and"
+                  + " metrics. Port 0 picks a free port; the `ready` line shows it.");
 
   public static final Option<Destination> CONNECTION_LOG =
       ALL.add(LOG, "connection-log", LogDestinations.OF_RELAY, new Destination.Off())
