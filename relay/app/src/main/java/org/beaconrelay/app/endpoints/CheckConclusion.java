@@ -40,9 +40,13 @@ record CheckConclusion(Report report, @Nullable Role role, ProcessCheck.@Nullabl
     String subject = role.name().toLowerCase(Locale.ROOT);
     String failed = faults("Failed", line -> line.status() == Status.FAIL);
     if (process != null && process.line().status() == Status.FAIL) {
-      return "Callers may not be served: the running %s has a fault.%s".formatted(subject, failed);
+      String why =
+          process.hasAnswered()
+              ? "the running %s has a fault".formatted(subject)
+              : "the path works, but " + process.line().result();
+      return "Callers may not be served: %s.%s".formatted(why, failed);
     }
-    boolean isRunning = process != null && process.isReady();
+    boolean isRunning = process != null && process.hasAnswered();
     if (!reach.isCertain() && !(isRunning && reach.hasAll())) {
       return "Unknown whether callers are served: not every hop was tested." + failed;
     }
@@ -70,10 +74,6 @@ record CheckConclusion(Report report, @Nullable Role role, ProcessCheck.@Nullabl
     }
     if (report.lines(Status.FAIL).anyMatch(line -> OF_SERVICES.contains(line.hop()))) {
       return "Some callers may not be served." + failed;
-    }
-    if (process != null && !isRunning) {
-      return "Callers may not be served: the path works, but %s.%s"
-          .formatted(process.line().result(), failed);
     }
     String degraded = faults("Degraded", CheckConclusion::isDegraded);
     return "Callers are served%s%s.%s"

@@ -129,8 +129,7 @@ final class CheckConfig {
             config.endpoint().requirePostQuantum(),
             names),
         null,
-        // With --ready 0, a healthy broker has no tunnel before its first caller.
-        config.settings().ready() == 0 ? null : ProcessCheck.of(config.endpoint()));
+        ProcessCheck.of(config.endpoint()));
   }
 
   private static @Nullable Subject bridge(OptionValues values, ServiceNames names) {

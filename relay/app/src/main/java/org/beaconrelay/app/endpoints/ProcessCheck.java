@@ -29,9 +29,10 @@ record ProcessCheck(String role, InetSocketAddress admin) {
 
   private static final Duration PAUSE = Duration.ofMillis(250);
 
-  /// @param isReady whether the process has said so, and serves its callers
-  record Result(Line line, boolean isReady) {
-    static final Result NOT_TESTED = notReady(Status.SKIP, "not tested", "");
+  /// @param hasAnswered whether a process of this role has sent its status
+  record Result(Line line, boolean hasAnswered) {
+    static final Result NOT_TESTED =
+        new Result(ProcessCheck.line(Status.SKIP, "not tested", ""), false);
   }
 
   /// @return null if it has no admin port, or one that the kernel chooses
@@ -48,8 +49,7 @@ record ProcessCheck(String role, InetSocketAddress admin) {
     long patienceNs = Math.min(PATIENCE.toNanos(), timeout.toNanos() / 2);
     long endNs = System.nanoTime() + patienceNs;
     Result late =
-        notReady(
-            Status.FAIL,
+        noAnswer(
             "the admin port does not answer in time",
             "The %s may hang. Restart it".formatted(role));
     return CompletableFuture.supplyAsync(() -> askUntil(endNs), Thread.ofVirtual()::start)
@@ -71,27 +71,28 @@ record ProcessCheck(String role, InetSocketAddress admin) {
     try {
       return judge(AdminClient.status(admin));
     } catch (ConnectException _) {
-      return notReady(
-          Status.WARN,
+      return noAnswer(
           "no %s runs at --admin".formatted(role),
-          "If it should, start it, or read its log: it may lack rights that this check has");
+          "Start it, or read its log: it may lack rights that this check has. To test only the"
+              + " path, add --admin off");
     } catch (IOException e) {
-      return notReady(Status.WARN, "the admin port: " + IoProblems.text(e), "See `beacon status`");
+      return noAnswer(
+          "the admin port gives no status: " + IoProblems.text(e),
+          "Check that no other program has the port of --admin, and see `beacon status`");
     }
   }
 
   Result judge(ProcessStatus status) {
     if (!status.role().equals(role)) {
-      return notReady(
-          Status.WARN, "the process at --admin is no " + role, "Give each its own --admin");
+      return noAnswer("the process at --admin is no " + role, "Give each its own --admin");
     }
     if (!status.isReady()) {
       return new Result(
-          failure("is not ready: " + String.join("; ", status.notReadyReasons())), false);
+          failure("is not ready: " + String.join("; ", status.notReadyReasons())), true);
     }
     // With the options of this check, a caller would make the broker find its service.
     if (!status.isApplied() && !status.serviceProblems().isEmpty()) {
-      return new Result(failure("refuses callers: " + status.serviceProblems().getFirst()), false);
+      return new Result(failure("refuses callers: " + status.serviceProblems().getFirst()), true);
     }
     return new Result(
         status.problems().isEmpty()
@@ -123,8 +124,8 @@ record ProcessCheck(String role, InetSocketAddress admin) {
             .formatted(role));
   }
 
-  private static Result notReady(Status status, String result, String advice) {
-    return new Result(line(status, result, advice), false);
+  private static Result noAnswer(String result, String advice) {
+    return new Result(line(Status.FAIL, result, advice), false);
   }
 
   private static Line line(Status status, String result, String advice) {

@@ -146,7 +146,7 @@ final class CheckIT {
     Path file =
         Files.write(
             folder.resolve("broker.properties"),
-            List.of("listen=%s=vault".formatted(plain.address()), "admin=" + vault.address()));
+            List.of("listen=%s=vault".formatted(plain.address())));
     Outcome outcome =
         hidingSecrets(
             Outcome.of(
@@ -285,7 +285,9 @@ final class CheckIT {
       "--listen=127.0.0.1:0",
       "--admin=" + unused()
     };
-    assertThat(check(options).conclusion())
+    CheckResult beforeStart = check(options);
+    assertThat(beforeStart.hops("fail")).containsExactly("tcp", "process");
+    assertThat(beforeStart.conclusion())
         .startsWith("Callers may not be served: the path works, but no broker runs");
     try (BeaconProcess broker = run(join(List.of("broker"), options))) {
       broker.awaitReady();
