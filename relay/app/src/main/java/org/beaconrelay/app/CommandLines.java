@@ -16,6 +16,7 @@ import org.beaconrelay.app.endpoints.CheckCommand;
 import org.beaconrelay.app.options.OptionHelp;
 import org.beaconrelay.app.pki.BrokersCommand;
 import org.beaconrelay.app.pki.CaCommand;
+import org.beaconrelay.app.pki.ChangeCommand;
 import org.beaconrelay.app.pki.InfoHashCommand;
 import org.beaconrelay.app.pki.InviteCommand;
 import org.beaconrelay.app.pki.PkiCommand;
@@ -50,6 +51,7 @@ public final class CommandLines {
     commands.put("check", CheckCommand::new);
     commands.put("invite", InviteCommand::new);
     commands.put("brokers", BrokersCommand::new);
+    commands.put("change", ChangeCommand::new);
     commands.put("revoke", RevokeCommand::new);
     commands.put("ca", CaCommand::new);
     commands.put("store", StoreCommand::new);

@@ -49,6 +49,7 @@ final class HelpTest {
             "check",
             "invite",
             "brokers",
+            "change",
             "revoke",
             "ca",
             "store",

@@ -19,7 +19,6 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -87,6 +86,14 @@ public abstract class BridgeIdentity {
   /// @param replaces decides by the saved text
   protected abstract void writeRelay(String text, Predicate<String> replaces) throws IOException;
 
+  /// See [OfferedServices]. It costs no request to a store.
+  ///
+  /// @return empty if no bridge has saved any
+  protected abstract String readOffered() throws IOException;
+
+  /// @param change can be called several times, also with its own result
+  protected abstract void changeOffered(UnaryOperator<String> change) throws IOException;
+
   /// @return null if this identity has not invited it, or does not know it any more
   public abstract @Nullable InvitedBroker find(String id) throws IOException;
 
@@ -106,6 +113,16 @@ public abstract class BridgeIdentity {
   /// @return the changed broker; null if it is unknown
   public abstract @Nullable InvitedBroker change(String id, UnaryOperator<InvitedBroker> change)
       throws IOException;
+
+  /// Like [#change] for all brokers of these names, with few writes. Bridges learn of it as soon as
+  /// of a revocation.
+  protected abstract void changeNamed(Set<String> names, UnaryOperator<InvitedBroker> change)
+      throws IOException;
+
+  /// Like [#awaitRevocation], after [#changeServices].
+  ///
+  /// @return false if a bridge may still allow the earlier services
+  public abstract boolean awaitChange(Duration atMost, Messages messages);
 
   /// See [InvitedBroker#seen].
   public abstract void recordSeen(String id, Instant minute) throws IOException;
@@ -209,6 +226,11 @@ public abstract class BridgeIdentity {
     return revocations.takeUndone();
   }
 
+  /// The same for the latest change of a broker's services.
+  public List<String> takeUndoneServices() {
+    return revocations.takeUndoneServices();
+  }
+
   // ---- the bridge
 
   /// The certificate of the bridge CA in PEM form, without its key.
@@ -276,7 +298,7 @@ public abstract class BridgeIdentity {
   /// Invites a broker.
   ///
   /// @param name up to 64 letters, digits, dots, hyphens and underscores
-  /// @param services see [InvitedBroker#services]
+  /// @param services see [ServiceList#allowed] and [OfferedServices#forInvitation]
   /// @param reusable see [InvitedBroker#reusable]
   /// @param valid how long the invitation can be used
   /// @throws PkiException if the name is invalid, or a broker has it
@@ -336,15 +358,16 @@ public abstract class BridgeIdentity {
     }
     Map<String, Invitation> unsaved = new LinkedHashMap<>();
     List<InvitedBroker> brokers = new ArrayList<>();
+    boolean awaitsServices = terms.services().equals(OfferedServices.NOT_YET_KNOWN);
     for (String name : names) {
-      Invitation invitation = newInvitation(newId(), terms, relay);
+      Invitation invitation = newInvitation(InvitedBroker.newId(awaitsServices), terms, relay);
       X509Certificate certificate = invitation.certificate();
       Instant end = certificate.getNotAfter().toInstant();
       brokers.add(
           new InvitedBroker(
               idOf(certificate),
               name,
-              terms.services(),
+              ServiceList.of(awaitsServices ? Set.of() : terms.services()).words(),
               terms.reusable(),
               clock.instant(),
               end,
@@ -452,8 +475,46 @@ public abstract class BridgeIdentity {
     }
   }
 
-  private static String newId() {
-    return UUID.randomUUID().toString().replace("-", "");
+  /// Replaces the services of brokers. Call [#awaitChange] next.
+  ///
+  /// @param allowed see [ServiceList#allowed]
+  /// @return the changed brokers
+  /// @throws PkiException if one is unknown or locked out. Then none is changed, unless that
+  ///   happens to it at the same time.
+  /// @throws IOException if it is not known which ones are changed
+  public List<InvitedBroker> changeServices(List<String> names, Set<String> allowed)
+      throws IOException, PkiException {
+    requireNamed(names);
+    Set<String> offered = OfferedServices.of(this);
+    if (allowed.isEmpty() && offered.isEmpty()) { // a bridge of 0.6.0 would then allow none
+      throw new PkiException(
+          "no bridge has recorded its services yet. Name the services, or upgrade a bridge first");
+    }
+    long nowMs = clock.millis();
+    changeNamed(
+        Set.copyOf(names),
+        broker ->
+            broker.denied() == null
+                ? broker.withServices(broker.serviceList().changedTo(allowed, offered, nowMs))
+                : broker);
+    return requireNamed(names);
+  }
+
+  private List<InvitedBroker> requireNamed(List<String> names) throws IOException, PkiException {
+    Set<String> wanted = Set.copyOf(names);
+    List<InvitedBroker> named =
+        all().stream()
+            .filter(broker -> broker.denied() == null && wanted.contains(broker.name()))
+            .toList();
+    Set<String> found = named.stream().map(InvitedBroker::name).collect(Collectors.toSet());
+    for (int i = 0; i < names.size(); i++) {
+      if (!found.contains(names.get(i))) {
+        throw new PkiException(
+            "there is no such broker, or it is locked out. `beacon brokers` lists them"
+                + (names.size() == 1 ? "" : ". Check name number " + (i + 1)));
+      }
+    }
+    return named;
   }
 
   /// The id in a certificate that this identity has issued to a broker.

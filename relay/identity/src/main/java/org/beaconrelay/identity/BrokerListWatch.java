@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.machine.Backoff;
 import org.beaconrelay.endpoint.net.Waits;
@@ -49,6 +50,11 @@ public final class BrokerListWatch {
   /// The age of the list when the store began to refuse this process; negative if it does not.
   private volatile Duration ageAtRefusal = Duration.ofNanos(-1);
 
+  private interface Upkeep {
+    void run(List<InvitedBroker> latest) throws IOException;
+  }
+
+  private Upkeep upkeep = _ -> {};
   private List<String> undone = List.of();
   private int provenByWrites;
 
@@ -65,7 +71,13 @@ public final class BrokerListWatch {
     this.log = new OutageLog(place, messages);
   }
 
-  public void start(Bridge bridge) {
+  public void start(Bridge bridge, OfferedServices offered) {
+    upkeep =
+        latest -> {
+          if (!bridge.isStopping()) { // its successor can have other services
+            offered.keepUp(latest);
+          }
+        };
     identity.register(
         hostName() + "/" + ProcessHandle.current().pid(), () -> bridge.applyRules(MAX_APPLY_TIME));
     if (identity.isTooOld()) { // or the bridge would begin without its relays
@@ -153,7 +165,9 @@ public final class BrokerListWatch {
     long begunNs = System.nanoTime();
     Exception failure = null;
     try {
-      use(List.copyOf(identity.refresh()), Instant.now());
+      List<InvitedBroker> latest = List.copyOf(identity.refresh());
+      use(latest, Instant.now());
+      upkeep.run(latest);
     } catch (IOException e) {
       failure = e;
     } catch (UncheckedIOException e) {
@@ -210,15 +224,19 @@ public final class BrokerListWatch {
   }
 
   private void warnOfUndone() {
-    List<String> names = identity.takeUndoneRevocations();
-    for (String name : names) {
-      if (!undone.contains(name)) {
+    List<String> losses =
+        Stream.concat(
+                identity.takeUndoneRevocations().stream().map("the revocation of broker "::concat),
+                identity.takeUndoneServices().stream().map("a change of broker "::concat))
+            .toList();
+    for (String loss : losses) {
+      if (!undone.contains(loss)) {
         messages.warn(
-            "%s: the list has lost the revocation of broker %s, as after a restore. This bridge keeps it, and writes it back"
-                .formatted(place, name));
+            "%s: the list has lost %s, as after a restore. This bridge keeps it, and writes it back"
+                .formatted(place, loss));
       }
     }
-    undone = names;
+    undone = losses;
   }
 
   /// The reusable invitations that a broker has used. A directory that was restored can have a name

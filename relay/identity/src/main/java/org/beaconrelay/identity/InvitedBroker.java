@@ -11,6 +11,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param id the common name in its certificates: random hexadecimal digits
 /// @param name what the operator calls it
-/// @param services names of the services that it may use; empty for all
+/// @param services the words of its [ServiceList]
 /// @param reusable whether several brokers can use the invitation
 /// @param invited when it was invited; null in a record of an older version
 /// @param invitedUntil when the invitation ends; for a reusable one, its copy that lasts longest
@@ -50,6 +51,9 @@ public record InvitedBroker(
 
   /// A broker that stays connected is seen once an hour, and a store gets that half an hour later.
   private static final Duration SEEN_LATELY = Duration.ofHours(2);
+
+  private static final int VERSION_AT = 12;
+  private static final char AWAITING = '8';
 
   private static final Set<String> FIELDS =
       Set.of(
@@ -109,6 +113,41 @@ public record InvitedBroker(
         denied,
         login,
         laterFields);
+  }
+
+  public ServiceList serviceList() {
+    return new ServiceList(services);
+  }
+
+  InvitedBroker withServices(ServiceList list) {
+    return new InvitedBroker(
+        id,
+        name,
+        list.words(),
+        reusable,
+        invited,
+        invitedUntil,
+        key,
+        certifiedUntil,
+        seen,
+        denied,
+        login,
+        laterFields);
+  }
+
+  /// Whether it was invited before any bridge had recorded its services, and still has no list.
+  public boolean awaitsServices() {
+    return services.isEmpty() && id.length() > VERSION_AT && id.charAt(VERSION_AT) == AWAITING;
+  }
+
+  /// An id is a random UUID, which has version 4. One of version 8 marks a broker that
+  /// [#awaitsServices]. A mark in the record would get lost in a bridge of 0.6.0, or lock it out.
+  static String newId(boolean awaitsServices) {
+    StringBuilder id = new StringBuilder(UUID.randomUUID().toString().replace("-", ""));
+    if (awaitsServices) {
+      id.setCharAt(VERSION_AT, AWAITING);
+    }
+    return id.toString();
   }
 
   public InvitedBroker withCertificate(String newKey, Instant until) {

@@ -130,7 +130,7 @@ public final class InvitedBrokers implements BrokerRules {
   @Override
   public Guest admit(X509Certificate certificate) throws IOException {
     InvitedBroker broker = requireAccess(certificate);
-    return new Guest(broker.name(), broker.services());
+    return new Guest(broker.name(), broker.serviceList().allowed());
   }
 
   private InvitedBroker requireAccess(X509Certificate certificate) throws IOException {

@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 
-/// The brokers that this process has seen locked out. They stay so in an older list, which comes
-/// from a backup or from a node of the store that lags.
+/// The brokers that this process has seen locked out, or with changed services. They stay so in an
+/// older list, which comes from a backup or from a node of the store that lags.
 ///
 /// Versions cannot tell an older list: a rollback gets a new one, and a restored store counts again
 /// from that of its backup.
@@ -22,12 +22,20 @@ public final class Revocations {
   /// this process never saw their revocation.
   private final Map<String, Instant> invitedByName = new HashMap<>();
 
+  private final Map<String, ServiceList> changedServicesById = new HashMap<>();
+
   private final Set<String> undoneNames = new TreeSet<>();
+  private final Set<String> undoneServices = new TreeSet<>();
 
   /// Learns from a record that was read or written.
   public synchronized void remember(InvitedBroker broker) {
     if (broker.denied() != null) {
       byId.put(broker.id(), broker.denied());
+    }
+    ServiceList services = broker.serviceList();
+    if (services.changedMs() > 0) {
+      changedServicesById.merge(
+          broker.id(), services, (one, other) -> other.isLaterThan(one) ? other : one);
     }
     if (broker.invited() != null) {
       invitedByName.merge(
@@ -35,15 +43,28 @@ public final class Revocations {
     }
   }
 
-  /// The same record, but locked out if the broker is known to be.
+  /// The same record, but locked out if the broker is known to be, or else with its latest
+  /// services.
   public synchronized InvitedBroker applyTo(InvitedBroker broker) {
     DenyReason reason = isReplaced(broker) ? DenyReason.REVOKED : null;
     reason = byId.getOrDefault(broker.id(), reason);
-    if (reason == null || broker.denied() != null) {
+    if (broker.denied() != null) {
       return broker;
+    }
+    if (reason == null) {
+      return withLatestServices(broker);
     }
     undoneNames.add(broker.name());
     return broker.withDenied(reason);
+  }
+
+  private InvitedBroker withLatestServices(InvitedBroker broker) {
+    ServiceList latest = changedServicesById.get(broker.id());
+    if (latest == null || !latest.isLaterThan(broker.serviceList())) {
+      return broker;
+    }
+    undoneServices.add(broker.name());
+    return broker.withServices(latest);
   }
 
   private boolean isReplaced(InvitedBroker broker) {
@@ -53,8 +74,17 @@ public final class Revocations {
 
   /// The names that [#applyTo] has locked out again since the last call.
   synchronized List<String> takeUndone() {
-    List<String> names = List.copyOf(undoneNames);
-    undoneNames.clear();
+    return take(undoneNames);
+  }
+
+  /// The names that [#applyTo] has given their latest services again since the last call.
+  synchronized List<String> takeUndoneServices() {
+    return take(undoneServices);
+  }
+
+  private static List<String> take(Set<String> undone) {
+    List<String> names = List.copyOf(undone);
+    undone.clear();
     return names;
   }
 }

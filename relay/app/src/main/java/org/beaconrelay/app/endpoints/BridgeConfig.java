@@ -34,6 +34,7 @@ import org.beaconrelay.identity.BridgeIdentity;
 import org.beaconrelay.identity.BrokerListWatch;
 import org.beaconrelay.identity.InvitedBrokers;
 import org.beaconrelay.identity.Logins;
+import org.beaconrelay.identity.OfferedServices;
 import org.beaconrelay.identity.directory.BridgeFolder;
 import org.beaconrelay.identity.store.ClientCertificate;
 import org.beaconrelay.identity.store.KvEngine;
@@ -169,6 +170,8 @@ record BridgeConfig(
     Duration lifetime = endpoint.values().get(BridgeOptions.CERTIFICATE_LIFETIME);
     RelayPublisher publisher =
         new RelayPublisher(own, endpoint, e -> warnUnsaved(e, terminal), terminal::warn);
+    OfferedServices offered = new OfferedServices(own, settings.services());
+    publish(offered, terminal);
     if (takeOver.earlier() == null) {
       publisher.propose();
     }
@@ -179,7 +182,7 @@ record BridgeConfig(
     Bridge bridge =
         start(settings.with(identity, brokers), publisher.observer(observer), accessLog);
     BrokerListWatch watch = new BrokerListWatch(own, place(), terminal);
-    watch.start(bridge);
+    watch.start(bridge, offered);
     // The earlier bridge hands out what is saved, and goes on if this one fails.
     takeOver.afterCommit(() -> publisher.follow(bridge, observer::onReady));
     return new EndpointProcess.Running(
@@ -187,6 +190,16 @@ record BridgeConfig(
         bridge,
         new InvitingBridge(bridge, own, watch, lifetime, identity),
         () -> EndpointGrants.ofBridge(endpoint, settings.services(), own.infoHash()));
+  }
+
+  private void publish(OfferedServices offered, Terminal terminal) {
+    try {
+      offered.publish();
+    } catch (IOException e) {
+      terminal.warn(
+          "%s: cannot record the services of this bridge: %s. New invitations can lack them until it can"
+              .formatted(place(), IoProblems.text(e)));
+    }
   }
 
   /// What messages call the identity.

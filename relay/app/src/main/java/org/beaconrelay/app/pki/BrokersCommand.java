@@ -43,7 +43,9 @@ public final class BrokersCommand extends IdentityCommand {
               broker.state(now),
               time(certified == null || broker.reusable() ? broker.invitedUntil() : certified),
               time(broker.seen()),
-              (broker.services().isEmpty() ? "all" : String.join(",", broker.services()))
+              (broker.awaitsServices()
+                      ? "all, until a bridge records its own"
+                      : broker.serviceList())
                   + (broker.login() == null ? "" : " (login %s)".formatted(broker.login()))));
     }
     return ExitCode.OK;

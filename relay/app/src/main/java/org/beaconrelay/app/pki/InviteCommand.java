@@ -6,16 +6,17 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.TreeSet;
+import java.util.SortedSet;
 import java.util.function.BiConsumer;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.PrivateOutput;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.app.values.Durations;
-import org.beaconrelay.endpoint.bridge.NamedService;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.identity.BridgeIdentity;
+import org.beaconrelay.identity.InvitedBroker;
+import org.beaconrelay.identity.OfferedServices;
 import org.beaconrelay.identity.invitation.Invitation;
 import org.beaconrelay.identity.invitation.Login;
 import org.jspecify.annotations.Nullable;
@@ -86,8 +87,10 @@ public final class InviteCommand extends IdentityCommand {
       names = "--services",
       paramLabel = "NAME,…",
       split = ",",
-      description = "Names of the services that the broker may use. Without it: all.")
-  private List<String> services = List.of();
+      description =
+          "Names of the services that the broker may use. Without it: those that the bridges offer"
+              + " now. `all` includes those that you add later.")
+  private @Nullable List<String> services;
 
   @Option(
       names = "--again",
@@ -138,12 +141,10 @@ public final class InviteCommand extends IdentityCommand {
 
   @Override
   int run(BridgeIdentity identity, Terminal terminal) throws IOException, PkiException {
-    for (String service : services) {
-      if (service.isEmpty() || !NamedService.isName(service)) {
-        throw new PkiException(
-            "--services takes names of services of the bridge, such as --services vault,db");
-      }
-    }
+    SortedSet<String> allowed =
+        services == null
+            ? OfferedServices.forInvitation(identity)
+            : ServicesOption.read(services, identity, terminal);
     List<Invitation> printed = new ArrayList<>();
     BiConsumer<String, Invitation> print =
         (name, invitation) -> {
@@ -155,15 +156,31 @@ public final class InviteCommand extends IdentityCommand {
         print.accept(name, identity.inviteAgain(name, hasValid ? valid : null));
       }
     } else if (login != null) {
-      identity.inviteToJoin(names, new TreeSet<>(services), login, valid, print);
+      identity.inviteToJoin(names, allowed, login, valid, print);
     } else {
-      identity.invite(names, new TreeSet<>(services), reusable, valid, print);
+      identity.invite(names, allowed, reusable, valid, print);
     }
     explain(printed, identity, terminal);
     return ExitCode.OK;
   }
 
-  private void explain(List<Invitation> printed, BridgeIdentity identity, Terminal terminal) {
+  /// New invitations all have the same services.
+  private void tellServices(List<Invitation> printed, BridgeIdentity identity, Terminal terminal)
+      throws IOException {
+    for (Invitation invitation : again ? printed : printed.subList(0, 1)) {
+      InvitedBroker broker = identity.find(BridgeIdentity.idOf(invitation.certificate()));
+      if (broker != null) { // else another command has replaced it already
+        terminal.inform(
+            "%s may use %s. `beacon change` changes that"
+                .formatted(
+                    again || names.size() == 1 ? "broker " + broker.name() : "each",
+                    ServicesOption.describe(broker)));
+      }
+    }
+  }
+
+  private void explain(List<Invitation> printed, BridgeIdentity identity, Terminal terminal)
+      throws IOException {
     List<Instant> ends =
         printed.stream().map(each -> each.certificate().getNotAfter().toInstant()).toList();
     terminal.inform(
@@ -171,6 +188,7 @@ public final class InviteCommand extends IdentityCommand {
             .formatted(
                 names.size() == 1 ? "broker " + names.getFirst() : names.size() + " brokers",
                 Collections.min(ends)));
+    tellServices(printed, identity, terminal);
     boolean needsToken = printed.stream().anyMatch(each -> each.kind() == Invitation.Kind.JOIN);
     if (needsToken) {
       terminal.inform(

@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|
 /// | `bridge-ca.pem` | certificate and key of the bridge CA |
 /// | `relay` | how brokers reach the relay |
+/// | `services` | what the bridges offer |
 /// | `brokers/ID` | an [InvitedBroker] |
 /// | `imported` | is there if the identity was copied to a secret store |
 /// | `lock` | is locked while one of them changes |
@@ -49,6 +51,7 @@ public final class BridgeFolder extends BridgeIdentity {
   private static final Duration APPLY_TIME = Duration.ofSeconds(2);
 
   private static final String IMPORTED = "imported";
+  private static final String OFFERED = "services";
   private static final String CA = "bridge-ca.pem";
   private final Path directory;
   private final FolderIndex index;
@@ -157,8 +160,41 @@ public final class BridgeFolder extends BridgeIdentity {
 
   @Override
   public String readRelay() throws IOException {
-    Path file = directory.resolve("relay");
+    return readIfThere("relay");
+  }
+
+  private String readIfThere(String name) throws IOException {
+    Path file = directory.resolve(name);
     return Files.exists(file) ? SecretFile.read(file) : "";
+  }
+
+  // ---- the services
+
+  @Override
+  protected String readOffered() throws IOException {
+    return readIfThere(OFFERED);
+  }
+
+  @Override
+  protected void changeOffered(UnaryOperator<String> change) throws IOException {
+    try (Change _ = new Change(directory)) {
+      SecretFile.write(directory.resolve(OFFERED), change.apply(readOffered()));
+    }
+  }
+
+  @Override
+  protected void changeNamed(Set<String> names, UnaryOperator<InvitedBroker> change)
+      throws IOException {
+    for (InvitedBroker broker : all()) {
+      if (names.contains(broker.name())) {
+        change(broker.id(), change);
+      }
+    }
+  }
+
+  @Override
+  public boolean awaitChange(Duration atMost, Messages messages) {
+    return awaitBridges(messages);
   }
 
   // ---- the brokers
@@ -191,17 +227,24 @@ public final class BridgeFolder extends BridgeIdentity {
 
   @Override
   public boolean awaitRevocation(String name, Duration atMost, Messages messages) {
-    try {
-      clock.pause(
-          APPLY_TIME); // these bridges confirm nothing, but look at the directory each second
-    } catch (InterruptedIOException _) {
-      messages.complain("interrupted before the bridges have ended its connections");
+    if (!awaitBridges(messages)) {
       return false;
     }
     messages.inform(
         "broker %s is locked out. Bridges that use this directory have ended its connections"
             .formatted(name));
     return true;
+  }
+
+  /// These bridges confirm nothing, but look at the directory each second.
+  private boolean awaitBridges(Messages messages) {
+    try {
+      clock.pause(APPLY_TIME);
+      return true;
+    } catch (InterruptedIOException _) {
+      messages.complain("interrupted before the bridges have ended its connections");
+      return false;
+    }
   }
 
   @Override

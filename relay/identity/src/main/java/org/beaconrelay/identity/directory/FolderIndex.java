@@ -15,8 +15,8 @@ import org.beaconrelay.identity.Revocations;
 import org.jspecify.annotations.Nullable;
 
 /// The records in the directory of brokers. It reads only the files that have changed, and notices
-/// when a broker loses its access. The files themselves are the signal, because `beacon revoke` of
-/// an earlier version writes nothing else, and neither does a restore.
+/// when a broker loses its access, or gets other services. The files themselves are the signal,
+/// because `beacon revoke` of an earlier version writes nothing else, and neither does a restore.
 ///
 /// **Thread:** any; blocks.
 final class FolderIndex {
@@ -26,17 +26,23 @@ final class FolderIndex {
   }
 
   /// @param brokers with all revocations that this process knows
-  /// @param undone the ids of those whose file lacks their revocation
+  /// @param undone the ids of those whose file lacks their revocation, or their latest services
   record Listing(List<InvitedBroker> brokers, List<String> undone) {}
 
   private record Saved(Object stamp, InvitedBroker broker) {}
+
+  private record Access(String id, Set<String> services) {
+    Access(InvitedBroker broker) {
+      this(broker.id(), broker.services());
+    }
+  }
 
   private final Path directory;
   private final Reader reader;
   private final Revocations revocations;
 
-  /// The ids of the brokers that were found to have access, and have not lost it since.
-  private final Set<String> allowed = ConcurrentHashMap.newKeySet();
+  /// The access that brokers were found to have, and that has not changed since.
+  private final Set<Access> allowed = ConcurrentHashMap.newKeySet();
 
   /// Replaced as a whole, so that [#find] does not wait for a scan.
   private volatile Map<String, Saved> files = Map.of();
@@ -67,7 +73,7 @@ final class FolderIndex {
     }
     InvitedBroker broker = revocations.applyTo(saved);
     // The broker may be admitted by this record, and its file can be gone before the next scan.
-    if (broker.denied() == null && allowed.add(id)) {
+    if (broker.denied() == null && allowed.add(new Access(broker))) {
       hasNewlyAllowed = true;
     }
     return broker;
@@ -132,10 +138,10 @@ final class FolderIndex {
       }
     }
     listing = new Listing(List.copyOf(brokers), List.copyOf(undone));
-    Set<String> stillAllowed =
+    Set<Access> stillAllowed =
         brokers.stream()
             .filter(broker -> broker.denied() == null)
-            .map(InvitedBroker::id)
+            .map(Access::new)
             .collect(Collectors.toSet());
     withdrawals += allowed.retainAll(stillAllowed) ? 1 : 0;
     allowed.addAll(stillAllowed);

@@ -37,6 +37,7 @@ record BrokerList(
 
   static final String INFO_HASH = "info_hash";
   private static final String RELAY = "relay";
+  private static final String OFFERED = "services";
 
   BrokerList {
     brokers = Map.copyOf(brokers);
@@ -74,6 +75,17 @@ record BrokerList(
     return new BrokerList(infoHash, text, brokers, others);
   }
 
+  /// See `OfferedServices`.
+  String offered() {
+    return others.getOrDefault(OFFERED, "");
+  }
+
+  BrokerList withOffered(String text) {
+    Map<String, String> next = new HashMap<>(others);
+    next.put(OFFERED, text);
+    return text.equals(offered()) ? this : new BrokerList(infoHash, relay, brokers, next);
+  }
+
   /// A copy with other brokers.
   BrokerList edit(Consumer<Map<String, InvitedBroker>> editor) {
     Map<String, InvitedBroker> next = new HashMap<>(brokers);
@@ -97,10 +109,15 @@ record BrokerList(
     return brokers.values().stream().filter(broker -> broker.name().equals(name)).toList();
   }
 
-  boolean locksOutAnyOf(BrokerList earlier) {
+  boolean changesAccessOfAny(BrokerList earlier) {
     return earlier.brokers.values().stream()
-        .filter(broker -> broker.denied() == null)
-        .anyMatch(broker -> brokers.getOrDefault(broker.id(), broker).denied() != null);
+        .anyMatch(broker -> isAccessChanged(broker, brokers.getOrDefault(broker.id(), broker)));
+  }
+
+  /// Whether a broker that had access is locked out, or has other services.
+  static boolean isAccessChanged(InvitedBroker before, InvitedBroker after) {
+    return before.denied() == null
+        && (after.denied() != null || !after.services().equals(before.services()));
   }
 
   /// Adds each broker in place of those of its name, unless one of them is active.
@@ -138,10 +155,10 @@ record BrokerList(
     return brokers.size() >= MANY_BROKERS || bytes() > MAX_BYTES / 5 * 4;
   }
 
-  private long bytes() {
+  long bytes() {
     long bytes = OTHER_BYTES;
     for (InvitedBroker broker : brokers.values()) {
-      bytes += RECORD_BYTES + broker.name().length() + String.join(",", broker.services()).length();
+      bytes += RECORD_BYTES + broker.name().length() + broker.serviceList().length();
       bytes += Objects.toString(broker.login(), "").length();
     }
     return bytes;

@@ -45,7 +45,7 @@ final class KnownBrokers {
     InvitedBroker before = byId.put(broker.id(), broker);
     everKnown.add(broker.id());
     if (!broker.equals(before)) {
-      onChange(before != null && before.denied() == null && broker.denied() != null);
+      onChange(before != null && BrokerList.isAccessChanged(before, broker));
     }
   }
 
@@ -56,9 +56,9 @@ final class KnownBrokers {
     }
   }
 
-  private void onChange(boolean hasLostAccess) {
+  private void onChange(boolean mayHaveLostAccess) {
     all = null;
-    if (hasLostAccess) {
+    if (mayHaveLostAccess) {
       withdrawals.incrementAndGet();
     }
   }

@@ -23,7 +23,8 @@ import org.beaconrelay.identity.InvitedBroker;
 ///
 /// @param stamps for each page, its [ListPage#digestOf] and a random number; empty in the first
 ///   format
-/// @param revocations counts them and lockouts in the second format. Bridges confirm each change.
+/// @param revocations counts them, lockouts and changes of services in the second format. Bridges
+///   confirm each change.
 /// @param isStripped whether an earlier program has dropped the fields of the second format
 /// @param unchecked the ids of the brokers that an earlier program has invited in the second
 ///   format. It cannot see whether a page has their names.
@@ -175,7 +176,7 @@ record ListHead(
   }
 
   boolean describes(int page, String digest) {
-    return stamps.get(page).startsWith(digest);
+    return stamps.get(page).startsWith(digest + "-");
   }
 
   /// Two writers can stamp a page in the wrong order. Without the random number, a bridge that has

@@ -79,17 +79,27 @@ final class ListPage {
     return fields;
   }
 
-  /// Changes with what every bridge has to learn at once: who is invited, until when, and who is
-  /// locked out. A renewal does not change it.
+  /// Changes with what every bridge has to learn at once: who is invited, until when, who is locked
+  /// out, and whose services were changed. A renewal does not change it.
+  ///
+  /// The services are a second part. Version 0.6.0 compares only the first, so it accepts the
+  /// stamp.
   static String digestOf(BrokerList page) {
     StringBuilder text = new StringBuilder();
-    new TreeMap<>(page.brokers())
-        .forEach(
-            (id, broker) ->
-                text.append(id)
-                    .append(broker.denied() == null ? '+' : '-')
-                    .append(broker.invitedUntil().getEpochSecond())
-                    .append('\n'));
+    StringBuilder services = new StringBuilder();
+    for (InvitedBroker broker : new TreeMap<>(page.brokers()).values()) {
+      text.append(broker.id())
+          .append(broker.denied() == null ? '+' : '-')
+          .append(broker.invitedUntil().getEpochSecond())
+          .append('\n');
+      if (broker.serviceList().changedMs() > 0) {
+        services.append(broker.id()).append(broker.services()).append('\n');
+      }
+    }
+    return digestOf(text) + (services.isEmpty() ? "" : "+" + digestOf(services));
+  }
+
+  private static String digestOf(StringBuilder text) {
     return Sha256.hex(text.toString().getBytes(UTF_8)).substring(0, DIGEST_CHARS);
   }
 }

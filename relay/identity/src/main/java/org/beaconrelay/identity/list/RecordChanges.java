@@ -189,7 +189,7 @@ final class RecordChanges {
 
   private static ListHead applyAll(List<Change> changes, ListHead head) {
     ListHead after = head.with(applyAll(changes, head.list()));
-    return head.hasPages() && after.list().locksOutAnyOf(head.list())
+    return head.hasPages() && after.list().changesAccessOfAny(head.list())
         ? after.withRevocation()
         : after;
   }

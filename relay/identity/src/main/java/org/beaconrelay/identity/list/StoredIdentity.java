@@ -320,6 +320,11 @@ public final class StoredIdentity extends BridgeIdentity {
   }
 
   @Override
+  protected String readOffered() {
+    return list.head().list().offered();
+  }
+
+  @Override
   public List<InvitedBroker> all() {
     return list.known.all().stream().sorted(Comparator.comparing(InvitedBroker::name)).toList();
   }
@@ -352,6 +357,36 @@ public final class StoredIdentity extends BridgeIdentity {
   protected void writeRelay(String text, Predicate<String> replaces) throws IOException {
     list.changeHead(
         head -> replaces.test(head.list().relay()) ? head.with(head.list().withRelay(text)) : head);
+  }
+
+  @Override
+  protected void changeOffered(UnaryOperator<String> change) throws IOException {
+    list.changeHead(
+        head -> head.with(head.list().withOffered(change.apply(head.list().offered()))));
+  }
+
+  /// Changes each record where it is. A copy in the head, as for a revocation, would hide a renewal
+  /// that a bridge writes to the page at the same time.
+  @Override
+  protected void changeNamed(Set<String> names, UnaryOperator<InvitedBroker> change)
+      throws IOException {
+    StoredList.Change<BrokerList> edit =
+        before -> {
+          BrokerList after =
+              before.map(broker -> names.contains(broker.name()) ? change.apply(broker) : broker);
+          return after.bytes() > before.bytes()
+              ? after.withinLimit(clock.instant(), ListPage.FULL_ADVICE)
+              : after;
+        };
+    StoredList.Head head = list.changeHead(before -> before.with(edit.apply(before.list())));
+    if (head.content().hasPages()) {
+      for (int page : names.stream().map(ListPage::of).distinct().sorted().toList()) {
+        list.changePage(page, edit);
+      }
+      head = list.changeHead(each -> each.hasPages() ? each.withRevocation() : each);
+    }
+    revokedVersion = head.entry().version();
+    revokedNs = clock.nanoTime();
   }
 
   @Override
@@ -442,6 +477,14 @@ public final class StoredIdentity extends BridgeIdentity {
                 + " it. In format 1, bridges confirm nothing: see `beacon status` at each. After"
                 + " `beacon store upgrade`, this command can tell")
             .formatted(name));
+    return false;
+  }
+
+  @Override
+  public boolean awaitChange(Duration atMost, Messages messages) {
+    messages.complain(
+        "the change is saved, but a bridge that cannot read the store still allows the earlier"
+            + " services: see `beacon status` at each");
     return false;
   }
 

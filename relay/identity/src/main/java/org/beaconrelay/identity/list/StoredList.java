@@ -356,7 +356,7 @@ final class StoredList {
             list,
             digest,
             stampOf(number),
-            isWritten || stampOf(number).startsWith(digest),
+            isWritten || (head.content().hasPages() && head.content().describes(number, digest)),
             !applied.equals(list),
             clock.instant(),
             applied.brokers().values().stream()
@@ -550,15 +550,16 @@ final class StoredList {
         });
   }
 
-  /// Spoils the stamp before a lockout or an invitation that bridges do not find in the head.
+  /// Spoils the stamp before a change of access or an invitation that bridges do not find in the
+  /// head.
   private void announce(int number, BrokerList before, BrokerList after) throws IOException {
-    boolean locksOut = after.locksOutAnyOf(before.without(this::isInHead));
+    boolean changesAccess = after.changesAccessOfAny(before.without(this::isInHead));
     Set<String> ids = after.without(this::isInHead).brokers().keySet();
-    if (locksOut || !before.brokers().keySet().containsAll(ids)) {
+    if (changesAccess || !before.brokers().keySet().containsAll(ids)) {
       changeHead(
           content ->
               content.hasPages()
-                  ? (locksOut ? content.withRevocation() : content).withSpoiltStamp(number)
+                  ? (changesAccess ? content.withRevocation() : content).withSpoiltStamp(number)
                   : content);
     }
   }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.beaconrelay.identity.BridgeIdentity;
 import org.beaconrelay.identity.Enrolments;
 import org.beaconrelay.identity.InvitedBroker;
@@ -59,6 +60,18 @@ final class StoredListTest {
         open().changePage(PAGE, page -> page.with(broker), _ -> assertDoesNotThrow(this::revoke));
 
     assertThat(open().head().content().describes(PAGE, ListPage.digestOf(old))).isFalse();
+  }
+
+  @Test
+  void aCopyFromBeforeAChangeOfServicesDoesNotFitTheStamp() throws Exception {
+    site.invite("app");
+    String old = ListPage.digestOf(open().changePage(PAGE, page -> page));
+
+    site.another().changeServices(List.of("app"), Set.of("db"));
+
+    ListHead head = open().head().content();
+    assertThat(head.contradicts(PAGE, old)).isTrue();
+    assertThat(head.stamps().get(PAGE)).as("what 0.6.0 compares").startsWith(old);
   }
 
   @Test

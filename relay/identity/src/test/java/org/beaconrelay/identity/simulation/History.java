@@ -3,6 +3,7 @@ package org.beaconrelay.identity.simulation;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -13,10 +14,16 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import org.beaconrelay.endpoint.bridge.NamedService;
+import org.beaconrelay.endpoint.bridge.ServiceAddress;
+import org.beaconrelay.endpoint.net.HostPort;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
+import org.beaconrelay.identity.BridgeIdentity;
 import org.beaconrelay.identity.Enrolments;
+import org.beaconrelay.identity.InvitedBroker;
+import org.beaconrelay.identity.OfferedServices;
 import org.beaconrelay.identity.RecordedMessages;
 import org.beaconrelay.identity.invitation.Invitation;
 import org.beaconrelay.identity.invitation.Login;
@@ -43,14 +50,19 @@ final class History implements SimStore.Faults {
   private static final List<Set<String>> SERVICES =
       List.of(Set.of(), Set.of("vault"), Set.of("db", "vault"));
 
+  private static final NamedService VAULT =
+      new NamedService("vault", new ServiceAddress.Tcp(new HostPort("127.0.0.1", 8200)));
+
   private interface Step {
     void take() throws IOException, PkiException;
   }
 
   /// @param revokedNs of each broker in it
+  /// @param services of each broker in it
   private record Backup(
       Map<String, SimStore.Versions> entries,
       Map<SimBroker, Long> revokedNs,
+      Map<SimBroker, SimBroker.Saved> services,
       List<SimBridge> registered) {}
 
   private final RandomGenerator random;
@@ -63,6 +75,10 @@ final class History implements SimStore.Faults {
   /// The names of the revocations that have begun in this step. They can hit a new invitation.
   private final Set<String> revoking = new HashSet<>();
 
+  /// The list of each `beacon change` that has begun in this step, by name. It can hit a new
+  /// invitation.
+  private final Map<String, Set<String>> changing = new HashMap<>();
+
   private Backup backup;
   private boolean wasRestored;
   private boolean hasFaults;
@@ -72,7 +88,7 @@ final class History implements SimStore.Faults {
   History(long seed, Map<String, SimStore.Versions> entries) {
     this.random = new SplittableRandom(seed);
     this.store = new SimStore(entries, this);
-    this.backup = new Backup(entries, Map.of(), List.of());
+    this.backup = new Backup(entries, Map.of(), Map.of(), List.of());
   }
 
   /// The entries of a new identity.
@@ -81,7 +97,9 @@ final class History implements SimStore.Faults {
     History empty = new History(0, Map.of());
     SimStore.Client client = empty.start("setup");
     StoreSetup.create(client, empty.time, hasPages);
-    StoredIdentity.open(client, empty.time).setRelay(Enrolments.RELAY);
+    StoredIdentity identity = StoredIdentity.open(client, empty.time);
+    identity.setRelay(Enrolments.RELAY);
+    new OfferedServices(identity, List.of(VAULT)).publish();
     return empty.store.snapshot();
   }
 
@@ -97,6 +115,7 @@ final class History implements SimStore.Faults {
     for (int i = 0; i < STEPS; i++) {
       step();
       revoking.clear();
+      changing.clear();
     }
     hasFaults = false;
     settle();
@@ -150,9 +169,10 @@ final class History implements SimStore.Faults {
     bridges.removeIf(bridge -> bridge.client.isKilled);
     List<SimBridge> idle = bridges.stream().filter(bridge -> !bridge.isBusy).toList();
     try {
-      switch (random.nextInt(24)) {
+      switch (random.nextInt(27)) {
         case 0, 1 -> invite();
         case 2, 3 -> revoke(any(brokers).name);
+        case 24, 25, 26 -> change(any(brokers).name, any(SERVICES));
         case 4 -> StoreUpgrade.run(start("upgrade"), time);
         case 5, 6 -> startBridge();
         case 7, 8, 9, 10 -> {
@@ -213,10 +233,13 @@ final class History implements SimStore.Faults {
   private void refresh(SimBridge bridge) throws IOException, PkiException {
     List<SimBroker> due =
         brokers.stream().filter(broker -> broker.revokedNs != SimBroker.NEVER).toList();
+    Map<SimBroker, SimBroker.Saved> dueServices = savedServices();
     note(bridge.client.name + " refreshes");
     try {
       occupy(bridge, bridge::refresh);
       bridge.knownAsRevoked.addAll(due);
+      dueServices.forEach(
+          (broker, saved) -> bridge.knownServices.merge(broker, saved.index(), Math::max));
     } finally {
       checkAccess(bridge);
     }
@@ -253,6 +276,9 @@ final class History implements SimStore.Faults {
         note("invited " + name + " " + invitation.kind());
         brokers.add(new SimBroker(name, Set.copyOf(services), invitation, time));
         brokers.getLast().isInnocent = !revoking.contains(name);
+        if (changing.containsKey(name)) {
+          brokers.getLast().services.add(changing.get(name));
+        }
       }
     }
     if (!bridges.isEmpty() && !happens(4)) {
@@ -283,6 +309,38 @@ final class History implements SimStore.Faults {
     } finally {
       broker.isBusy = false;
     }
+  }
+
+  private void change(String name, Set<String> services) throws IOException, PkiException {
+    if (changing.putIfAbsent(name, services) != null) {
+      return; // of two commands at the same time, either can win
+    }
+    note("change " + name + " to " + new TreeSet<>(services));
+    List<SimBroker> named = brokers.stream().filter(broker -> broker.name.equals(name)).toList();
+    named.forEach(broker -> broker.services.add(services));
+    List<SimBridge> registered = registered();
+    StoredIdentity command = StoredIdentity.open(start("change"), time);
+    List<String> ids =
+        command.changeServices(List.of(name), services).stream().map(InvitedBroker::id).toList();
+    List<SimBroker> changed =
+        named.stream()
+            .filter(broker -> ids.contains(BridgeIdentity.idOf(broker.invitation.certificate())))
+            .toList();
+    for (SimBroker broker : changed) {
+      broker.saved = new SimBroker.Saved(broker.services.size() - 1, time.nanoTime());
+    }
+    note("changed " + name);
+    if (command.awaitChange(Duration.ofMillis(400), new RecordedMessages())) {
+      for (SimBridge bridge : bridges) {
+        if ((registered.contains(bridge) || bridge.beganWithPages) && !bridge.client.isKilled) {
+          changed.forEach(broker -> Promises.ofChange(bridge, broker));
+        }
+      }
+    }
+  }
+
+  private Map<SimBroker, SimBroker.Saved> savedServices() {
+    return brokers.stream().collect(Collectors.toMap(broker -> broker, broker -> broker.saved));
   }
 
   private void revoke(String name) throws IOException {
@@ -339,6 +397,7 @@ final class History implements SimStore.Faults {
             brokers.stream()
                 .filter(broker -> broker.isListed)
                 .collect(Collectors.toMap(broker -> broker, broker -> broker.revokedNs)),
+            savedServices(),
             registered());
   }
 
@@ -358,6 +417,7 @@ final class History implements SimStore.Faults {
       broker.wasLockedOut |= !broker.isInnocent;
       broker.isInnocent &= broker.isListed;
       broker.revokedNs = backup.revokedNs().getOrDefault(broker, SimBroker.NEVER);
+      broker.saved = backup.services().getOrDefault(broker, new SimBroker.Saved(0, 0));
       broker.forgetRenewals();
     }
   }
@@ -371,6 +431,12 @@ final class History implements SimStore.Faults {
       refresh(bridge);
       bridge.knownAsRevoked.forEach(
           broker -> broker.revokedNs = Math.min(broker.revokedNs, time.nanoTime()));
+      bridge.knownServices.forEach(
+          (broker, index) -> {
+            if (index > broker.saved.index()) {
+              broker.saved = new SimBroker.Saved(index, time.nanoTime());
+            }
+          });
     }
     startBridge();
     for (SimBroker broker : brokers) {

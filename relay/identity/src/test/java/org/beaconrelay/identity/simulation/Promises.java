@@ -2,7 +2,6 @@ package org.beaconrelay.identity.simulation;
 
 import java.io.IOException;
 import java.security.cert.X509Certificate;
-import org.beaconrelay.endpoint.bridge.BrokerRules.Guest;
 import org.beaconrelay.identity.RecordedMessages;
 
 /// The sentences of docs/trust-model.md, as invariants of a [History].
@@ -29,15 +28,36 @@ final class Promises {
       require(!isOverdue, broker, "a bridge goes on with an old list only for --store-max-age");
     }
     require(!isAdmitted || !hasEnded, broker, "a reusable invitation gives access until it ends");
+    require(
+        usesNoListBefore(bridge.knownServices.getOrDefault(broker, 0), bridge, broker),
+        broker,
+        "a broker reaches the latest services that the bridge has read, and no others");
+    require(
+        bridge.maxAge.isZero()
+            || time.nanoTime() - bridge.maxAge.toNanos() <= broker.saved.sinceNs()
+            || usesNoListBefore(broker.saved.index(), bridge, broker),
+        broker,
+        "a bridge goes on with earlier services only for --store-max-age");
+  }
+
+  private static boolean usesNoListBefore(int index, SimBridge bridge, SimBroker broker) {
+    return broker
+        .services
+        .subList(index, broker.services.size())
+        .containsAll(bridge.servicesOf(broker));
+  }
+
+  /// Call it when `beacon change` has exited with 0.
+  static void ofChange(SimBridge bridge, SimBroker broker) {
+    require(
+        bridge.mayLookSilent || usesNoListBefore(broker.saved.index(), bridge, broker),
+        broker,
+        "beacon change exits with 0 only if no bridge still allows the earlier services");
   }
 
   /// Call it when a bridge has admitted a certificate of a broker or its thief.
-  static void ofAdmission(SimBroker broker, X509Certificate shown, Guest guest) {
+  static void ofAdmission(SimBroker broker, X509Certificate shown) {
     require(broker.mayBeValid(shown), broker, "access ends with a certificate that nobody renews");
-    require(
-        guest.services().equals(broker.services),
-        broker,
-        "a broker reaches its services, and no others");
   }
 
   /// Call it when a broker or its thief has got a certificate.

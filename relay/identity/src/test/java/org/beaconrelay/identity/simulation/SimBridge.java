@@ -5,6 +5,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -38,12 +39,19 @@ final class SimBridge {
   /// Whether a restore may have brought back an old report of it.
   boolean mayLookSilent;
 
+  /// For each broker, the index of the latest list of services that it must have read.
+  final Map<SimBroker, Integer> knownServices = new LinkedHashMap<>();
+
   /// Its threads use the store in turns.
   boolean isBusy;
 
   private final StoredIdentity identity;
   private final InvitedBrokers rules;
   private final Map<X509Certificate, SimBroker> open = new LinkedHashMap<>();
+
+  /// The services of each certificate at its last check.
+  private final Map<X509Certificate, Set<String>> allowed = new LinkedHashMap<>();
+
   private long revision;
 
   /// @param isSlow whether it takes too long to end connections
@@ -84,9 +92,8 @@ final class SimBridge {
     tick();
     boolean isAdmitted = false;
     for (X509Certificate shown : broker.certificates()) {
-      Guest guest = admit(shown);
-      if (guest != null) {
-        Promises.ofAdmission(broker, shown, guest);
+      if (admit(shown) != null) {
+        Promises.ofAdmission(broker, shown);
         open.put(shown, broker);
         isAdmitted = true;
       }
@@ -99,9 +106,19 @@ final class SimBridge {
     return open.containsValue(broker);
   }
 
+  /// The services that each open connection of the broker is allowed.
+  List<Set<String>> servicesOf(SimBroker broker) {
+    return open.keySet().stream()
+        .filter(shown -> open.get(shown) == broker)
+        .map(allowed::get)
+        .toList();
+  }
+
   private @Nullable Guest admit(X509Certificate shown) {
     try {
-      return rules.admit(shown);
+      Guest guest = rules.admit(shown);
+      allowed.put(shown, guest.services());
+      return guest;
     } catch (IOException _) {
       return null;
     }

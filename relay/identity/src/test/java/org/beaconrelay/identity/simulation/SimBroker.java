@@ -3,6 +3,7 @@ package org.beaconrelay.identity.simulation;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -24,8 +25,15 @@ final class SimBroker {
   final String name;
   final Invitation invitation;
 
-  /// What it was invited to; empty for all.
-  final Set<String> services;
+  /// What it was invited to, and then the list of each `beacon change` that may have hit it. An
+  /// empty one means all.
+  final List<Set<String>> services = new ArrayList<>();
+
+  /// The latest of these that the store is known to have.
+  Saved saved = new Saved(0, 0);
+
+  /// @param index in [#services]
+  record Saved(int index, long sinceNs) {}
 
   /// Since when the store has its revocation or lockout.
   long revokedNs = NEVER;
@@ -57,7 +65,7 @@ final class SimBroker {
   SimBroker(String name, Set<String> services, Invitation invitation, SimTime time)
       throws PkiException {
     this.name = name;
-    this.services = services;
+    this.services.add(services);
     this.invitation = invitation;
     this.time = time;
     this.membership = BrokerMembership.open(null, invitation, time.instant());

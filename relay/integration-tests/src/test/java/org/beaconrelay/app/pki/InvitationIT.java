@@ -32,6 +32,7 @@ import org.beaconrelay.identity.directory.BridgeFolder;
 import org.beaconrelay.identity.invitation.Invitation;
 import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.Patience;
+import org.beaconrelay.testing.StablePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -155,6 +156,40 @@ final class InvitationIT {
     bridge.awaitErr("the bridge denies access to broker cluster-eu-1: it was revoked");
     assertThat(run("brokers").out()).containsPattern("cluster-eu-1 +revoked ");
     assertNoSecretIsLogged();
+  }
+
+  @Test
+  void aBrokerGetsALaterServiceOnlyByAChange() throws Exception {
+    BeaconProcess bridge = bridgeCommand.startReady();
+    Outcome invited = run("invite", "cluster");
+    assertThat(invited.err()).containsPattern("cluster may use these services: default:\\d+\\.");
+    assertThat(run("invite", "any", "--services=all").err()).contains("may use all services");
+    bridge.kill();
+    bridge =
+        processes
+            .command(
+                "bridge",
+                "--service=" + requests.service(),
+                "--service=db=" + requests.service(),
+                identity("bridge"))
+            .through(relay)
+            .startReady();
+    InetSocketAddress db = new InetSocketAddress("127.0.0.1", StablePorts.next());
+    String listen = "--listen=127.0.0.1:%d=db".formatted(db.getPort());
+    processes.command("broker", "--invite=" + invited.out().strip(), listen).startReady();
+
+    assertThat(ask(db)).isNotEqualTo("done");
+    bridge.awaitErr("it may not use the service \"db\"");
+    assertThat(run("brokers").out()).containsPattern("(?s)any .* all\n.*cluster .* default:\\d+\n");
+
+    assertThat(run("change", "cluster", "--services=all,db").exitCode()).isOne();
+    Outcome wider = run("change", "cluster", "--services=db,mail");
+    assertThat(wider.err()).contains("no bridge offers yet", "now use these services: db,mail");
+    assertThat(wider.exitCode()).isZero();
+    Patience.until(PATIENCE, "the new service", () -> ask(db).equals("done"));
+
+    assertThat(run("change", "cluster", "--services=mail").exitCode()).isZero();
+    Patience.until(PATIENCE, "the end of access", () -> !ask(db).equals("done"));
   }
 
   /// Root works on the identity of a service whose user it is not.

@@ -1,0 +1,84 @@
+package org.beaconrelay.app.pki;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.beaconrelay.app.terminal.ExitCode;
+import org.beaconrelay.app.terminal.Terminal;
+import org.beaconrelay.endpoint.pki.PkiException;
+import org.beaconrelay.endpoint.text.IoProblems;
+import org.beaconrelay.identity.BridgeIdentity;
+import org.beaconrelay.identity.InvitedBroker;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `beacon change NAME… --services NAME,…`: gives brokers another list of services.
+@Command(
+    name = "change",
+    header = "Change the services that a broker may use.",
+    description = {
+      "The new list replaces the earlier one. The broker needs no new invitation. Its",
+      "connections to a service that it loses are reset, and the others go on. The",
+      "command waits for the bridges as 'beacon revoke' does."
+    },
+    exitCodeList = {
+      "0:the list is saved, and no bridge uses the earlier one",
+      "64:wrong command line",
+      "1:there is no such broker, or it may still have its earlier services"
+    },
+    footer = {"  beacon change cluster-eu-1 --services vault,db --identity /var/lib/beacon-bridge"})
+public final class ChangeCommand extends IdentityCommand {
+  @Parameters(
+      paramLabel = "NAME",
+      arity = "1..*",
+      description = "A name in the list of `beacon brokers`.")
+  private List<String> names;
+
+  @Option(
+      names = "--services",
+      paramLabel = "NAME,…",
+      split = ",",
+      required = true,
+      description =
+          "Every service that the broker may use from now on. `all` includes those that you add"
+              + " later.")
+  private List<String> services;
+
+  @Option(
+      names = "--wait",
+      paramLabel = "TIME",
+      defaultValue = "10s",
+      converter = RevokeCommand.WaitTime.class,
+      description = "In a store: how long to wait for the bridges.")
+  private Duration wait;
+
+  @Override
+  boolean changes() {
+    return true;
+  }
+
+  @Override
+  String consequence() {
+    return ". The broker still has its earlier services";
+  }
+
+  @Override
+  int run(BridgeIdentity identity, Terminal terminal) throws IOException, PkiException {
+    Set<String> allowed = ServicesOption.read(services, identity, terminal);
+    List<InvitedBroker> changed;
+    try {
+      changed = identity.changeServices(names, allowed);
+    } catch (IOException e) {
+      throw new PkiException(
+          "assume that the earlier services still count, because the change has failed: "
+              + IoProblems.text(e));
+    }
+    for (InvitedBroker broker : changed) {
+      terminal.inform(
+          "broker %s may now use %s".formatted(broker.name(), ServicesOption.describe(broker)));
+    }
+    return identity.awaitChange(wait, terminal) ? ExitCode.OK : ExitCode.FAILURE;
+  }
+}

@@ -1,0 +1,105 @@
+package org.beaconrelay.identity;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.beaconrelay.endpoint.tunnel.ServiceOffer;
+
+/// The services of a broker, as the words of the line `services` in its record.
+///
+/// | word | meaning |
+/// |---|---|
+/// | none at all | every service |
+/// | `db` | the service of this name |
+/// | `default:8200` | the default service, while it has this port. The word `8200` then means no more |
+/// | `*` | every service, whatever names the line has |
+/// | `@1767225600000` | when the list was changed, in milliseconds since 1970 |
+///
+/// All is in this line because version 0.6.0 refuses a record with a further one. It takes each
+/// word for a name, so it writes them back as they are, and never allows more than they mean.
+public record ServiceList(SortedSet<String> words) {
+  private static final String ALL = "*";
+  private static final String CHANGED = "@";
+
+  public ServiceList {
+    words = Collections.unmodifiableSortedSet(new TreeSet<>(words));
+  }
+
+  /// @param allowed see [#allowed]
+  public static ServiceList of(Collection<String> allowed) {
+    SortedSet<String> words = new TreeSet<>();
+    for (String entry : allowed) {
+      String name = ServiceOffer.nameOfListed(entry);
+      words.add(name);
+      if (!allowed.contains(name)) { // else the name means both kinds
+        words.add(entry);
+      }
+    }
+    return new ServiceList(words);
+  }
+
+  /// Names, or a [ServiceOffer#listedDefault]; empty for all.
+  public SortedSet<String> allowed() {
+    return words.contains(ALL) ? new TreeSet<>() : entries();
+  }
+
+  private SortedSet<String> entries() {
+    SortedSet<String> entries = new TreeSet<>(words);
+    entries.removeIf(
+        word ->
+            word.equals(ALL) || isTime(word) || words.contains(ServiceOffer.listedDefault(word)));
+    return entries;
+  }
+
+  private static boolean isTime(String word) {
+    return word.startsWith(CHANGED) && word.matches(CHANGED + "\\d{1,18}");
+  }
+
+  /// Zero if it is still that of the invitation.
+  public long changedMs() {
+    return words.stream()
+        .filter(ServiceList::isTime)
+        .mapToLong(word -> Long.parseLong(word.substring(1)))
+        .max()
+        .orElse(0);
+  }
+
+  /// The list that replaces this one. Its time is later even if clocks differ.
+  ///
+  /// @param allowed see [#allowed]
+  /// @param offered the services of today, which a bridge of 0.6.0 allows in place of all
+  ServiceList changedTo(Collection<String> allowed, Collection<String> offered, long nowMs) {
+    SortedSet<String> next = new TreeSet<>(of(allowed).words);
+    if (allowed.isEmpty()) {
+      next.add(ALL);
+      next.addAll(of(entries()).words);
+      next.addAll(of(offered).words);
+    }
+    if (changedMs() >= nowMs && allowed().equals(new ServiceList(next).allowed())) {
+      return this;
+    }
+    next.add(CHANGED + Math.max(nowMs, changedMs() + 1));
+    return new ServiceList(next);
+  }
+
+  /// All processes have to agree on this, also for two changes in the same millisecond.
+  boolean isLaterThan(ServiceList other) {
+    long timeMs = changedMs();
+    return timeMs == other.changedMs()
+        ? timeMs > 0 && words.toString().compareTo(other.words.toString()) > 0
+        : timeMs > other.changedMs();
+  }
+
+  /// The room that it needs, without its time.
+  public int length() {
+    return words.stream().filter(word -> !isTime(word)).collect(Collectors.joining(",")).length();
+  }
+
+  /// As `--services` takes it.
+  @Override
+  public String toString() {
+    return allowed().isEmpty() ? "all" : String.join(",", allowed());
+  }
+}
