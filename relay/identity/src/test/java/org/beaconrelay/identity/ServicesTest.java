@@ -7,7 +7,9 @@ import static org.beaconrelay.identity.Enrolments.certificateOf;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -15,6 +17,7 @@ import org.beaconrelay.endpoint.bridge.NamedService;
 import org.beaconrelay.endpoint.bridge.ServiceAddress;
 import org.beaconrelay.endpoint.net.HostPort;
 import org.beaconrelay.identity.invitation.BrokerMembership;
+import org.beaconrelay.identity.list.StoreUpgrade;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -182,6 +185,31 @@ final class ServicesTest {
     // For a bridge of 0.6.0, which takes each word for a name, and refuses further lines.
     assertThat(saved(broker).services()).contains("8200", "db", "mail");
     assertThat(InvitedBroker.parse("0", saved(broker).toText()).laterFields()).isEmpty();
+  }
+
+  @Test
+  void aBridgeThatOnlyReadsAChangeDoesNotConfirmIt() throws Exception {
+    if (site.store.entries.isEmpty()) {
+      return; // the bridges of a directory confirm nothing
+    }
+    StoreUpgrade.run(site.store, () -> site.now);
+    site.folder().refresh();
+    site.invite("broker");
+    site.folder().register("host/1", () -> true);
+    site.folder().refresh();
+    BridgeIdentity command = site.another();
+    command.changeServices(List.of("broker"), Set.of("db"));
+    assertThat(command.awaitChange(Duration.ZERO, new RecordedMessages())).isFalse();
+    site.folder().refresh();
+    assertThat(command.awaitChange(Duration.ZERO, new RecordedMessages())).isTrue();
+
+    Map<String, String> reports = new HashMap<>(site.store.entry("bridges").fields());
+    reports.replaceAll((_, text) -> text.replaceFirst(" PT0S$", "")); // as 0.6.0 writes them
+    site.store.replace("bridges", reports);
+
+    RecordedMessages said = new RecordedMessages();
+    assertThat(command.awaitChange(Duration.ZERO, said)).isFalse();
+    assertThat(said.problems.toString()).contains("host/1", "earlier services");
   }
 
   @Test

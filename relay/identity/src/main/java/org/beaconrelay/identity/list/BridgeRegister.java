@@ -36,7 +36,15 @@ final class BridgeRegister {
   /// @param reported when it has written its field last
   /// @param version of the [ListHead] that it had read then
   /// @param maxAge of its list; zero if it has no limit, or has not told it
-  record Bridge(String id, String name, Instant reported, long version, Duration maxAge) {
+  /// @param appliesChanges whether new services of a broker hold for its open tunnels too. They do
+  ///   in each version that tells its `maxAge`.
+  record Bridge(
+      String id,
+      String name,
+      Instant reported,
+      long version,
+      Duration maxAge,
+      boolean appliesChanges) {
     /// From when it serves no broker, unless it reports again; null if it can serve for ever.
     @Nullable Instant end() {
       return maxAge.isZero() ? null : reported.plus(VALIDITY).plus(maxAge).plus(CLOCK_MARGIN);
@@ -59,7 +67,8 @@ final class BridgeRegister {
   private static final String OVERFLOW_NAME = "further-bridges-whose-names-are-lost";
 
   /// Stands for the bridges from before an import or an upgrade, until the first one reports.
-  static final Bridge EARLIER = new Bridge("", "earlier-bridges", Instant.EPOCH, 0, Duration.ZERO);
+  static final Bridge EARLIER =
+      new Bridge("", "earlier-bridges", Instant.EPOCH, 0, Duration.ZERO, false);
 
   private static final String HAS_EARLIER = "has_earlier_bridges";
 
@@ -200,7 +209,9 @@ final class BridgeRegister {
           String own = name;
           isMarkDue |= !fields.containsKey(id);
           fields.compute(
-              id, (_, _) -> own == null ? null : new Bridge(id, own, now, version, maxAge).text());
+              id,
+              (_, _) ->
+                  own == null ? null : new Bridge(id, own, now, version, maxAge, true).text());
           limit(fields);
         });
     writtenNs = begunNs;
@@ -262,7 +273,8 @@ final class BridgeRegister {
         OVERFLOW_NAME,
         Collections.max(lost.stream().map(Bridge::reported).toList()),
         0,
-        maxAges.contains(Duration.ZERO) ? Duration.ZERO : Collections.max(maxAges));
+        maxAges.contains(Duration.ZERO) ? Duration.ZERO : Collections.max(maxAges),
+        false);
   }
 
   /// Like [#read], but no cache or standby can hide a bridge. It may write this entry, unchanged.
@@ -305,9 +317,15 @@ final class BridgeRegister {
     String[] words = text.split(" ", -1);
     try {
       Duration maxAge = words.length > 3 ? Duration.parse(words[3]).abs() : Duration.ZERO;
-      return new Bridge(id, words[0], Instant.parse(words[1]), Long.parseLong(words[2]), maxAge);
+      return new Bridge(
+          id,
+          words[0],
+          Instant.parse(words[1]),
+          Long.parseLong(words[2]),
+          maxAge,
+          words.length > 3);
     } catch (DateTimeException | NumberFormatException | IndexOutOfBoundsException _) {
-      return new Bridge(id, id, Instant.EPOCH, 0, Duration.ZERO); // it has confirmed nothing
+      return new Bridge(id, id, Instant.EPOCH, 0, Duration.ZERO, false); // it has confirmed nothing
     }
   }
 

@@ -12,10 +12,28 @@ import org.beaconrelay.identity.BridgeIdentity;
 import org.beaconrelay.identity.list.BridgeRegister.Bridge;
 import org.beaconrelay.identity.list.StoredIdentity.Confirmations;
 
-/// The end of `beacon revoke` in a store of the second format: it waits for the bridges.
-///
-/// @param broker whose revocation is saved
-record RevocationWait(StoredIdentity identity, String broker, Messages messages) {
+/// The end of `beacon revoke` and `beacon change` in a store of the second format: it waits for the
+/// bridges.
+record RevocationWait(StoredIdentity identity, Subject subject, Messages messages) {
+  /// What bridges have to confirm.
+  enum Subject {
+    REVOCATION(", and have ended its connections", "serve the broker"),
+    CHANGE("", "allow the earlier services, as one of version 0.6.0 does until it restarts");
+
+    private final String done;
+    private final String risk;
+
+    Subject(String done, String risk) {
+      this.done = done;
+      this.risk = risk;
+    }
+
+    /// Whether it holds at a bridge that has reported the list with it.
+    boolean isAppliedBy(Bridge bridge) {
+      return this == REVOCATION || bridge.appliesChanges();
+    }
+  }
+
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
   /// The store audits each read, so a long wait asks only as often as a bridge does.
@@ -23,7 +41,7 @@ record RevocationWait(StoredIdentity identity, String broker, Messages messages)
 
   /// @param atMost zero to ask only once
   /// @return false if a bridge may still serve the broker
-  boolean run(Duration atMost) {
+  boolean run(String broker, Duration atMost) {
     messages.inform("broker %s is revoked in the store".formatted(broker));
     boolean isDone = await(atMost);
     try {
@@ -36,7 +54,8 @@ record RevocationWait(StoredIdentity identity, String broker, Messages messages)
     return isDone;
   }
 
-  private boolean await(Duration atMost) {
+  /// Like [#run], but only waits.
+  boolean await(Duration atMost) {
     long begunNs = identity.clock.nanoTime();
     try {
       Confirmations bridges = identity.readConfirmations();
@@ -64,13 +83,13 @@ record RevocationWait(StoredIdentity identity, String broker, Messages messages)
   private boolean tell(Confirmations bridges) {
     if (bridges.awaited().contains(BridgeRegister.EARLIER)) {
       messages.complain(
-          "no bridge has reported since the import or upgrade, so one from before may still serve"
-              + " the broker. Restart the bridges with this store, and repeat this command");
+          "no bridge has reported since the import or upgrade, so one from before may have missed"
+              + " this. Restart the bridges with this store, and repeat this command");
       return false;
     }
     if (!bridges.confirmed().isEmpty()) {
       messages.inform(
-          "these bridges have confirmed it, and have ended its connections: "
+          "these bridges have confirmed it%s: ".formatted(subject.done)
               + bridges.confirmed().stream().map(Bridge::name).collect(Collectors.joining(", ")));
     } else if (bridges.awaited().isEmpty()) {
       messages.warn(
@@ -85,8 +104,9 @@ record RevocationWait(StoredIdentity identity, String broker, Messages messages)
     }
     if (!bridges.awaited().isEmpty()) {
       messages.complain(
-          "these bridges have not confirmed it, and may still serve the broker: %s. See `beacon status` there, or stop them, and repeat this command. To forget one that has ended, see \"Revocations\" in the manual's page on the store"
+          "these bridges have not confirmed it, and may still %s: %s. See `beacon status` there, or stop them, and repeat this command. To forget one that has ended, see \"Revocations\" in the manual's page on the store"
               .formatted(
+                  subject.risk,
                   bridges.awaited().stream()
                       .map(RevocationWait::describeAwaited)
                       .collect(Collectors.joining(", "))));

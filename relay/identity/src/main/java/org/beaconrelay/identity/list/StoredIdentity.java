@@ -25,6 +25,7 @@ import org.beaconrelay.identity.BridgeIdentity;
 import org.beaconrelay.identity.InvitedBroker;
 import org.beaconrelay.identity.RefusedException;
 import org.beaconrelay.identity.list.BridgeRegister.Bridge;
+import org.beaconrelay.identity.list.RevocationWait.Subject;
 import org.jspecify.annotations.Nullable;
 
 /// The identity of a bridge in a secret store: see [StoreSetup].
@@ -58,10 +59,11 @@ public final class StoredIdentity extends BridgeIdentity {
   /// From [#register] until a read that counts: `beacon revoke` may have missed this bridge.
   private volatile boolean isJoining;
 
-  /// The version of the head with the latest revocation by this process.
+  /// The version of the head with the latest revocation or change of services by this process.
   private volatile long revokedVersion;
 
   private volatile long revokedNs;
+  private volatile Subject subject = Subject.REVOCATION;
 
   private StoredIdentity(VersionedEntries entries, InstantSource clock, Duration maxAge)
       throws IOException, PkiException {
@@ -385,6 +387,7 @@ public final class StoredIdentity extends BridgeIdentity {
       }
       head = list.changeHead(each -> each.hasPages() ? each.withRevocation() : each);
     }
+    subject = Subject.CHANGE;
     revokedVersion = head.entry().version();
     revokedNs = clock.nanoTime();
   }
@@ -462,6 +465,7 @@ public final class StoredIdentity extends BridgeIdentity {
                   ? head.with(revoked).withRevocation()
                   : head.with(revoked);
             });
+    subject = Subject.REVOCATION;
     revokedVersion = after.entry().version();
     revokedNs = clock.nanoTime();
     return isFound.get();
@@ -470,7 +474,7 @@ public final class StoredIdentity extends BridgeIdentity {
   @Override
   public boolean awaitRevocation(String name, Duration atMost, Messages messages) {
     if (hasPages()) {
-      return new RevocationWait(this, name, messages).run(atMost);
+      return new RevocationWait(this, subject, messages).run(name, atMost);
     }
     messages.complain(
         ("broker %s is revoked in the store, but a bridge that cannot read the store still serves"
@@ -482,9 +486,13 @@ public final class StoredIdentity extends BridgeIdentity {
 
   @Override
   public boolean awaitChange(Duration atMost, Messages messages) {
+    if (hasPages()) {
+      return new RevocationWait(this, subject, messages).await(atMost);
+    }
     messages.complain(
         "the change is saved, but a bridge that cannot read the store still allows the earlier"
-            + " services: see `beacon status` at each");
+            + " services. In format 1, bridges confirm nothing: see `beacon status` at each. After"
+            + " `beacon store upgrade`, this command can tell");
     return false;
   }
 
@@ -492,7 +500,8 @@ public final class StoredIdentity extends BridgeIdentity {
   /// @param ended have not confirmed, but no list from before the revocation counts there any more
   record Confirmations(List<Bridge> confirmed, List<Bridge> awaited, List<Bridge> ended) {}
 
-  /// For the second format: reads which bridges have confirmed the last [#revoke] of this object.
+  /// For the second format: reads which bridges have confirmed the last [#revoke] or
+  /// [#changeServices] of this object.
   Confirmations readConfirmations() throws IOException {
     // The times first: a bridge that has ended can report again, but then reads the revocation.
     Instant now = clock.instant();
@@ -505,7 +514,7 @@ public final class StoredIdentity extends BridgeIdentity {
     Confirmations all = new Confirmations(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     for (Bridge bridge : register) {
       Instant end = bridge.end();
-      if (bridge.version() >= revokedVersion) {
+      if (bridge.version() >= revokedVersion && subject.isAppliedBy(bridge)) {
         all.confirmed().add(bridge);
       } else if (end != null
           && (now.isAfter(end) || waited.minus(REVOCATION_TIME).compareTo(bridge.maxAge()) > 0)) {
