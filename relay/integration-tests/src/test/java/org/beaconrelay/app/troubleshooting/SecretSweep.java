@@ -192,6 +192,7 @@ final class SecretSweep {
                     arguments.toArray(String[]::new));
           };
     } catch (RuntimeException e) {
+      print.println("unexpected failure");
       e.printStackTrace(print); // as the process would
     }
     runs++;
