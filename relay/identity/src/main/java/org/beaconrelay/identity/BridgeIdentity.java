@@ -490,12 +490,16 @@ public abstract class BridgeIdentity {
       throw new PkiException(
           "no bridge has recorded its services yet. Name the services, or upgrade a bridge first");
     }
+    ServiceHistory history = ServiceHistory.of(this);
     long nowMs = clock.millis();
     changeNamed(
         Set.copyOf(names),
         broker ->
             broker.denied() == null
-                ? broker.withServices(broker.serviceList().changedTo(allowed, offered, nowMs))
+                ? broker.withServices(
+                    broker
+                        .serviceList()
+                        .changedTo(allowed, offered, history.meantBy(broker.serviceList()), nowMs))
                 : broker);
     return requireNamed(names);
   }

@@ -130,7 +130,8 @@ public final class InvitedBrokers implements BrokerRules {
   @Override
   public Guest admit(X509Certificate certificate) throws IOException {
     InvitedBroker broker = requireAccess(certificate);
-    return new Guest(broker.name(), broker.serviceList().allowed());
+    ServiceList list = broker.serviceList();
+    return new Guest(broker.name(), list.allowed(), ServiceHistory.of(identity).meantBy(list));
   }
 
   private InvitedBroker requireAccess(X509Certificate certificate) throws IOException {

@@ -65,7 +65,7 @@ public final class OfferedServices {
     return offered.isEmpty() ? NOT_YET_KNOWN : offered;
   }
 
-  private static Stream<String> wordsOf(String text) {
+  static Stream<String> wordsOf(String text) {
     return Stream.of(text.split("\\s+")).filter(word -> !word.isEmpty());
   }
 
@@ -83,7 +83,8 @@ public final class OfferedServices {
       edit(
           words -> {
             Set<String> others = new TreeSet<>(words);
-            others.removeIf(word -> own.contains(word) || word.endsWith(ASKED));
+            others.removeIf(
+                word -> own.contains(word) || word.endsWith(ASKED) || ServiceHistory.isWord(word));
             words.removeAll(others);
             others.forEach(word -> words.add(word + ASKED));
           });
@@ -104,6 +105,7 @@ public final class OfferedServices {
           Set<String> words = wordsOf(text).collect(Collectors.toCollection(TreeSet::new));
           own.forEach(word -> words.remove(word + ASKED));
           words.addAll(own);
+          ServiceHistory.record(own, words);
           editor.accept(words);
           return String.join(" ", words) + "\n";
         };
@@ -123,7 +125,7 @@ public final class OfferedServices {
       SortedSet<String> offered = of(identity);
       offered.addAll(own);
       // The earliest time, so that this never replaces a list that an operator has chosen.
-      ServiceList list = ServiceList.of(Set.of()).changedTo(offered, offered, 1);
+      ServiceList list = ServiceList.of(Set.of()).changedTo(offered, offered, Set.of(), 1);
       identity.changeNamed(
           names, broker -> broker.awaitsServices() ? broker.withServices(list) : broker);
     }

@@ -2,6 +2,7 @@ package org.beaconrelay.identity;
 
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -15,6 +16,7 @@ import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 /// | `db` | the service of this name |
 /// | `default:8200` | the default service, while it has this port. The word `8200` then means no more |
 /// | `*` | every service, whatever names the line has |
+/// | `~vault` | no access, but see [#meantBefore] |
 /// | `@1767225600000` | when the list was changed, in milliseconds since 1970 |
 ///
 /// All is in this line because version 0.6.0 refuses a record with a further one. It takes each
@@ -22,6 +24,7 @@ import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 public record ServiceList(SortedSet<String> words) {
   private static final String ALL = "*";
   private static final String CHANGED = "@";
+  private static final String MEANT = "~";
 
   public ServiceList {
     words = Collections.unmodifiableSortedSet(new TreeSet<>(words));
@@ -49,7 +52,10 @@ public record ServiceList(SortedSet<String> words) {
     SortedSet<String> entries = new TreeSet<>(words);
     entries.removeIf(
         word ->
-            word.equals(ALL) || isTime(word) || words.contains(ServiceOffer.listedDefault(word)));
+            word.equals(ALL)
+                || isTime(word)
+                || word.startsWith(MEANT)
+                || words.contains(ServiceOffer.listedDefault(word)));
     return entries;
   }
 
@@ -66,12 +72,24 @@ public record ServiceList(SortedSet<String> words) {
         .orElse(0);
   }
 
+  /// What the broker's listeners without a name can have reached before the list was changed.
+  SortedSet<String> meantBefore() {
+    return words.stream()
+        .filter(word -> word.startsWith(MEANT))
+        .map(word -> word.substring(MEANT.length()))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
   /// The list that replaces this one. Its time is later even if clocks differ.
   ///
   /// @param allowed see [#allowed]
   /// @param offered the services of today, which a bridge of 0.6.0 allows in place of all
-  ServiceList changedTo(Collection<String> allowed, Collection<String> offered, long nowMs) {
+  /// @param meant see [#meantBefore]
+  ServiceList changedTo(
+      Collection<String> allowed, Collection<String> offered, Set<String> meant, long nowMs) {
     SortedSet<String> next = new TreeSet<>(of(allowed).words);
+    // With two of them, such a listener gets no named service. More would change nothing.
+    meant.stream().limit(2).forEach(service -> next.add(MEANT + service));
     if (allowed.isEmpty()) {
       next.add(ALL);
       next.addAll(of(entries()).words);

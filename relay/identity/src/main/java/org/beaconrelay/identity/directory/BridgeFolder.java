@@ -171,7 +171,7 @@ public final class BridgeFolder extends BridgeIdentity {
   // ---- the services
 
   @Override
-  protected String readOffered() throws IOException {
+  public String readOffered() throws IOException {
     return readIfThere(OFFERED);
   }
 

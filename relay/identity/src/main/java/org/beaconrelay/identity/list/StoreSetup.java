@@ -87,9 +87,11 @@ public final class StoreSetup {
     Instant now = folder.clock.instant();
     BrokerList list =
         new BrokerList(
-            folder.infoHash(),
-            folder.readRelay(),
-            folder.all().stream().collect(Collectors.toMap(InvitedBroker::id, broker -> broker)));
+                folder.infoHash(),
+                folder.readRelay(),
+                folder.all().stream()
+                    .collect(Collectors.toMap(InvitedBroker::id, broker -> broker)))
+            .withOffered(folder.readOffered());
     List<BrokerList> pages = new ArrayList<>();
     if (hasPages) {
       for (BrokerList page : StoreUpgrade.split(list)) {

@@ -19,10 +19,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
+import org.beaconrelay.endpoint.bridge.NamedService;
+import org.beaconrelay.endpoint.bridge.ServiceAddress;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.beaconrelay.identity.BridgeIdentity;
 import org.beaconrelay.identity.Enrolments;
 import org.beaconrelay.identity.InvitedBroker;
+import org.beaconrelay.identity.OfferedServices;
 import org.beaconrelay.identity.directory.BridgeFolder;
 import org.beaconrelay.identity.list.BridgeRegister.Bridge;
 import org.junit.jupiter.api.Tag;
@@ -530,6 +533,8 @@ final class PagedStoreTest {
     BridgeFolder folder = BridgeFolder.openOrCreate(directory, () -> site.now);
     folder.setRelay(Enrolments.RELAY);
     Records.add(folder, 3, site.now);
+    new OfferedServices(folder, List.of(new NamedService("db", new ServiceAddress.Unix("/db"))))
+        .publish();
     MemoryEntries target = new MemoryEntries();
     while (!target.entries.containsKey("bridges")) {
       target.writesLeft = 1;
@@ -542,5 +547,6 @@ final class PagedStoreTest {
     assertThat(stored.hasPages()).isTrue();
     assertThat(stored.all()).isEqualTo(folder.all());
     assertThat(stored.relay()).isEqualTo(Enrolments.RELAY);
+    assertThat(stored.readOffered()).isEqualTo("db db#1\n");
   }
 }

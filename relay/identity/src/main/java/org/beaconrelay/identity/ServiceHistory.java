@@ -1,0 +1,78 @@
+package org.beaconrelay.identity;
+
+import java.io.IOException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.beaconrelay.endpoint.tunnel.ServiceOffer;
+
+/// The order in which the bridges of an identity have first offered their services. It tells which
+/// service a broker's listener without a name can be meant for, also if the broker keeps no files.
+///
+/// It is saved with the [OfferedServices], as words such as `vault#1`. Services that have come
+/// together have the same number.
+record ServiceHistory(Map<String, Integer> ranks) {
+  private static final Pattern WORD = Pattern.compile("(.+)#(\\d{1,4})");
+
+  /// Further services are not recorded, and so count as later than all of these.
+  static final int MAX_SERVICES = 200;
+
+  static ServiceHistory of(BridgeIdentity identity) throws IOException {
+    return parse(OfferedServices.wordsOf(identity.readOffered()).toList());
+  }
+
+  private static ServiceHistory parse(Collection<String> words) {
+    Map<String, Integer> ranks = new HashMap<>();
+    for (String word : words) {
+      Matcher parts = WORD.matcher(word);
+      if (parts.matches()) {
+        ranks.put(parts.group(1), Integer.valueOf(parts.group(2)));
+      }
+    }
+    return new ServiceHistory(ranks);
+  }
+
+  static boolean isWord(String word) {
+    return WORD.matcher(word).matches();
+  }
+
+  /// Adds words for those of a bridge's services that are new.
+  static void record(Set<String> services, Set<String> words) {
+    Map<String, Integer> ranks = parse(words).ranks;
+    if (ranks.size() < MAX_SERVICES) {
+      int rank = ranks.values().stream().max(Integer::compare).orElse(0) + 1;
+      services.stream()
+          .filter(service -> !ranks.containsKey(service))
+          .forEach(service -> words.add(service + "#" + rank));
+    }
+  }
+
+  /// What a listener without a name can have reached with this list: the oldest of its services,
+  /// and each default service. So it works again when a later service is taken back.
+  ///
+  /// @return as in [ServiceList#allowed], but empty if no bridge has recorded any of them
+  SortedSet<String> meantBy(ServiceList list) {
+    Set<String> allowed = list.allowed();
+    Map<String, Integer> usable = new HashMap<>(ranks);
+    if (!allowed.isEmpty()) {
+      usable
+          .keySet()
+          .removeIf(
+              each ->
+                  !allowed.contains(each) && !allowed.contains(ServiceOffer.nameOfListed(each)));
+    }
+    SortedSet<String> meant = list.meantBefore();
+    int oldest = meant.isEmpty() ? usable.values().stream().min(Integer::compare).orElse(0) : 0;
+    usable.forEach(
+        (service, rank) -> {
+          if (rank == oldest || ServiceOffer.isListedDefault(service)) {
+            meant.add(service);
+          }
+        });
+    return meant;
+  }
+}
