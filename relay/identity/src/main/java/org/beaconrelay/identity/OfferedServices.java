@@ -55,7 +55,7 @@ public final class OfferedServices {
   /// @return see [ServiceList#allowed], but empty if no bridge has recorded any
   public static SortedSet<String> of(BridgeIdentity identity) throws IOException {
     return wordsOf(identity.readOffered().replace(ASKED, ""))
-        .filter(word -> NamedService.isName(word) || ServiceOffer.isListedDefault(word))
+        .filter(OfferedServices::isEntry)
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
@@ -63,6 +63,19 @@ public final class OfferedServices {
   public static SortedSet<String> forInvitation(BridgeIdentity identity) throws IOException {
     SortedSet<String> offered = of(identity);
     return offered.isEmpty() ? NOT_YET_KNOWN : offered;
+  }
+
+  /// Whether the list of a broker can have this entry.
+  public static boolean isEntry(String text) {
+    return !text.isEmpty() && (NamedService.isName(text) || ServiceOffer.isListedDefault(text));
+  }
+
+  /// The entry for a name that an operator gives. A port can mean the default service.
+  ///
+  /// @param offered see [#of]
+  public static String entryFor(String name, Set<String> offered) {
+    String asDefault = ServiceOffer.listedDefault(name);
+    return offered.contains(asDefault) && !offered.contains(name) ? asDefault : name;
   }
 
   static Stream<String> wordsOf(String text) {

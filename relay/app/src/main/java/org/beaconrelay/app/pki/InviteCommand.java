@@ -167,9 +167,11 @@ public final class InviteCommand extends IdentityCommand {
   /// New invitations all have the same services.
   private void tellServices(List<Invitation> printed, BridgeIdentity identity, Terminal terminal)
       throws IOException {
-    for (Invitation invitation : again ? printed : printed.subList(0, 1)) {
-      InvitedBroker broker = identity.find(BridgeIdentity.idOf(invitation.certificate()));
-      if (broker != null) { // else another command has replaced it already
+    List<String> ids =
+        (again ? printed : printed.subList(0, 1))
+            .stream().map(each -> BridgeIdentity.idOf(each.certificate())).toList();
+    for (InvitedBroker broker : identity.all()) {
+      if (ids.contains(broker.id())) {
         terminal.inform(
             "%s may use %s. `beacon change` changes that"
                 .formatted(

@@ -5,9 +5,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.beaconrelay.app.terminal.Terminal;
-import org.beaconrelay.endpoint.bridge.NamedService;
 import org.beaconrelay.endpoint.pki.PkiException;
-import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.identity.BridgeIdentity;
 import org.beaconrelay.identity.InvitedBroker;
 import org.beaconrelay.identity.OfferedServices;
@@ -25,7 +23,7 @@ final class ServicesOption {
     SortedSet<String> offered = OfferedServices.of(identity);
     boolean meansAll = given.contains(ALL) && !offered.contains(ALL);
     if (given.isEmpty()
-        || !given.stream().allMatch(ServicesOption::isService)
+        || !given.stream().allMatch(OfferedServices::isEntry)
         || (meansAll && given.size() > 1)) {
       throw new PkiException(
           "--services takes names of services of the bridge, such as --services vault,db, or only"
@@ -33,8 +31,7 @@ final class ServicesOption {
     }
     SortedSet<String> allowed = new TreeSet<>();
     for (String name : meansAll ? List.<String>of() : given) {
-      String asDefault = ServiceOffer.listedDefault(name);
-      allowed.add(offered.contains(asDefault) && !offered.contains(name) ? asDefault : name);
+      allowed.add(OfferedServices.entryFor(name, offered));
     }
     if (!offered.isEmpty() && !offered.containsAll(allowed)) {
       terminal.warn(
@@ -42,10 +39,6 @@ final class ServicesOption {
               + String.join(",", offered));
     }
     return allowed;
-  }
-
-  private static boolean isService(String text) {
-    return !text.isEmpty() && (NamedService.isName(text) || ServiceOffer.isListedDefault(text));
   }
 
   /// Completes "it may use".
