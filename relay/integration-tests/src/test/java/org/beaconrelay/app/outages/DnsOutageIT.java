@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import javax.net.ssl.KeyManager;
@@ -20,6 +22,7 @@ import org.beaconrelay.app.fixtures.EndpointFiles;
 import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.app.fixtures.Processes;
 import org.beaconrelay.app.fixtures.RelayJar;
+import org.beaconrelay.app.fixtures.Replicas;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.endpoint.pki.OwnKeyManager;
 import org.beaconrelay.protocol.Role;
@@ -216,6 +219,31 @@ final class DnsOutageIT {
       broker.awaitErr("revoked");
       assertThat(call(broker)).isEqualTo(-1);
     }
+  }
+
+  @Test
+  void aReplicaFindsAnotherAtItsLastAddress() throws Exception {
+    Replicas.issueCertificate(folder);
+    String address = Replicas.clusterAddress(1).getHostString();
+    Files.writeString(folder.resolve("hosts"), address + " other\n");
+    try (RelayJar first = startReplica(0, "other")) {
+      // The other one knows only its own address, so it has to be found.
+      try (RelayJar other = startReplica(1, address)) {
+        Replicas.awaitMembers(other, 2);
+        Files.writeString(folder.resolve("hosts"), "");
+        first.awaitErr("warning: DNS fails: ");
+      }
+      try (RelayJar restarted = startReplica(1, address)) {
+        Replicas.awaitMembers(restarted, 2);
+      }
+    }
+  }
+
+  private RelayJar startReplica(int index, String peers) throws IOException {
+    InetSocketAddress listen = Replicas.clusterAddress(index);
+    List<String> options = new ArrayList<>(Replicas.clusterOptions(folder, listen, peers));
+    options.addAll(List.of("--admin", "127.0.0.1:0"));
+    return RelayJar.readyBy(launcher(), folder, options.toArray(String[]::new));
   }
 
   private static void awaitProblem(String admin, String text) {
