@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// Asks Linux about the other end of a Unix socket: sock_diag(7). That works within one network
 /// namespace.
 ///
-/// **Thread:** any.
+/// **Thread:** the loop of its socket.
 final class UnixPeer {
   /// Both sizes include the kernel's overhead.
   record SendBuffer(int usedBytes, int sizeBytes) {}
@@ -46,7 +46,14 @@ final class UnixPeer {
   /// Tried only once, because a kernel without this module starts modprobe for each request.
   private static final boolean IS_AVAILABLE = isAvailable();
 
-  private UnixPeer() {}
+  private final Descriptor socket;
+
+  /// The peer's; 0 until the kernel has told it.
+  private int inode;
+
+  UnixPeer(Descriptor socket) {
+    this.socket = socket;
+  }
 
   private static boolean isAvailable() {
     try {
@@ -62,10 +69,13 @@ final class UnixPeer {
   }
 
   /// @return null if the kernel does not tell
-  static @Nullable SendBuffer sendBufferOf(Descriptor socket) {
+  @Nullable SendBuffer sendBuffer() {
     try {
-      int[] peer = IS_AVAILABLE ? ask(inodeOf(socket), UDIAG_SHOW_PEER, UNIX_DIAG_PEER) : null;
-      int[] memory = peer == null ? null : ask(peer[0], UDIAG_SHOW_MEMINFO, UNIX_DIAG_MEMINFO);
+      if (inode == 0 && IS_AVAILABLE) {
+        int[] peer = ask(inodeOf(socket), UDIAG_SHOW_PEER, UNIX_DIAG_PEER);
+        inode = peer == null ? 0 : peer[0];
+      }
+      int[] memory = inode == 0 ? null : ask(inode, UDIAG_SHOW_MEMINFO, UNIX_DIAG_MEMINFO);
       return memory == null ? null : new SendBuffer(memory[WMEM_ALLOC], memory[SNDBUF]);
     } catch (IOException _) {
       return null; // a sandbox may refuse each of these calls

@@ -22,10 +22,11 @@ final class UnreadByte {
   /// A packet costs at most twice its data, and this.
   private static final int PACKET_OVERHEAD_BYTES = 1_024;
 
-  /// If the peer's send buffer is unknown. Such a packet leaves room with an SO_SNDBUF of 8 KiB.
-  static final int MAX_BLIND_BYTES = 1_536;
+  /// If the peer's send buffer is unknown. Such a packet leaves room in the smallest one.
+  private static final int MAX_BLIND_BYTES = 192;
 
   private final Descriptor socket;
+  private final UnixPeer peer;
   private boolean isKept;
 
   /// What was read since the queue was last empty. Its last packet has no more.
@@ -38,6 +39,7 @@ final class UnreadByte {
 
   private UnreadByte(Descriptor socket) {
     this.socket = socket;
+    this.peer = new UnixPeer(socket);
   }
 
   /// @return null in a sandbox that lacks the options
@@ -72,7 +74,7 @@ final class UnreadByte {
 
   private boolean leavesRoom() {
     if (spareBytes < 0 && !isPeerUnknown) {
-      UnixPeer.SendBuffer buffer = UnixPeer.sendBufferOf(socket);
+      UnixPeer.SendBuffer buffer = peer.sendBuffer();
       if (buffer == null) {
         isPeerUnknown = true;
       } else {

@@ -25,15 +25,16 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Callers and services at Unix sockets see a reset if broker and bridge are killed.
 final class UnixCutIT {
-  /// The broker cannot see its send buffer, which a large packet would block.
+  /// The broker cannot see its send buffer, which is the smallest that Linux allows. With a
+  /// timeout, Python waits for room before each write.
   private static final String CALLER_IN_A_CONTAINER =
       """
       import socket, sys
       caller = socket.socket(socket.AF_UNIX)
-      caller.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, 8192)
-      caller.settimeout(60)
+      caller.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, 1)
+      caller.settimeout(30)
       caller.connect(sys.argv[1])
-      for size in 8000, 1500, 8000, 1500:
+      for size in 8000, 1500, 193, 192, 192:
           caller.sendall(bytes(size))
           caller.recv(1)
       print("answered", flush=True)
@@ -69,7 +70,7 @@ final class UnixCutIT {
       try (SocketChannel service = listener.accept();
           BufferedReader told = caller.inputReader(US_ASCII)) {
         InputStream requests = Channels.newInputStream(service);
-        for (int size : List.of(8_000, 1_500, 8_000, 1_500)) {
+        for (int size : List.of(8_000, 1_500, 193, 192, 192)) {
           assertThat(requests.readNBytes(size)).hasSize(size);
           service.write(ByteBuffer.allocate(1));
         }
