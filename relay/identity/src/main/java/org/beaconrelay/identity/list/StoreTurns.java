@@ -31,6 +31,14 @@ final class StoreTurns {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(10);
   private static final Duration MAX_PAUSE = Duration.ofMillis(500);
 
+  /// Their pauses take about 20 s. A limit in time would leave few attempts at a slow store.
+  private static final int MAX_ATTEMPTS = 60;
+
+  /// Slow attempts overlap more often, so a pause can also be this many times as long as one.
+  private static final int PAUSE_PER_ATTEMPT = 4;
+
+  private static final Duration MAX_SLOW_PAUSE = Duration.ofSeconds(2);
+
   private final VersionedEntries store;
   private final Timing clock;
   private final ReentrantLock turn = new ReentrantLock(true);
@@ -59,12 +67,12 @@ final class StoreTurns {
   }
 
   <T> T run(Attempt<T> attempt) throws IOException {
-    long endNs = clock.nanoTime() + TIMEOUT.toNanos();
     Writer writer = new TolerantWriter();
     // With jitter, or two writers would meet again.
     Backoff backoff = new Backoff(ThreadLocalRandom.current(), FIRST_PAUSE, MAX_PAUSE);
-    while (true) {
+    for (int attempts = 1; ; attempts++) {
       takeTurn();
+      long begunNs = clock.nanoTime();
       try {
         T result = attempt.run(writer);
         if (result != null) {
@@ -73,11 +81,13 @@ final class StoreTurns {
       } finally {
         turn.unlock();
       }
-      if (clock.nanoTime() - endNs > 0) {
+      if (attempts == MAX_ATTEMPTS) {
         throw new IOException(
             "others keep changing the list of brokers, or a standby of the store lags. Try again");
       }
-      clock.pause(backoff.afterFailure());
+      long slowNs =
+          Math.clamp(PAUSE_PER_ATTEMPT * (clock.nanoTime() - begunNs), 1, MAX_SLOW_PAUSE.toNanos());
+      clock.pause(backoff.afterFailure().plusNanos(ThreadLocalRandom.current().nextLong(slowNs)));
     }
   }
 

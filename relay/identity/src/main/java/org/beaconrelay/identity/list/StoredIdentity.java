@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -445,12 +446,21 @@ public final class StoredIdentity extends BridgeIdentity {
   @Override
   public boolean revoke(String name) throws IOException {
     AtomicBoolean isFound = new AtomicBoolean();
+    int number = ListPage.of(name);
+    AtomicReference<@Nullable BrokerList> lastPage = new AtomicReference<>();
     StoredList.Head after =
         list.changeHead(
             head -> {
               List<InvitedBroker> named = new ArrayList<>();
-              if (head.hasPages()) { // a mere read could return a page without the latest broker
-                named.addAll(list.changePage(ListPage.of(name), page -> page).named(name));
+              if (head.hasPages()) {
+                // Each request here lets other writers come first, so a repetition saves them.
+                BrokerList page = lastPage.get();
+                if (page == null || !head.describes(number, ListPage.digestOf(page))) {
+                  // A mere read could return a page without the latest broker.
+                  page = list.changePage(number, same -> same);
+                  lastPage.set(page);
+                }
+                named.addAll(page.named(name));
               }
               named.addAll(head.list().named(name)); // last, because these count
               isFound.set(!named.isEmpty());
