@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 import org.beaconrelay.app.fixtures.CheckResult;
 import org.beaconrelay.app.fixtures.FaultySite;
 import org.beaconrelay.app.fixtures.LoopbackServer;
+import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.app.fixtures.ProjectFiles;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.protocol.Role;
@@ -241,8 +242,7 @@ final class TroubleshootingIT {
             "access",
             broker,
             "beacon invite",
-            () ->
-                FaultySite.succeed("revoke", site.brokerName(), "--wait=1m", site.configOf(BRIDGE)),
+            TroubleshootingIT::revoke,
             site::inviteBroker),
         new Fault(
             "`access`, `enrolment`",
@@ -420,6 +420,12 @@ final class TroubleshootingIT {
     site.reset(BRIDGE, "relay-pin");
     site.reset(BRIDGE, "relay-ca");
     undoing(BRIDGE, "relay").run();
+  }
+
+  /// The site restarts a bridge by killing it, so the command cannot tell that those have ended.
+  private static void revoke() {
+    assertThat(Outcome.of("revoke", site.brokerName(), "--wait=0s", site.configOf(BRIDGE)).err())
+        .contains("is revoked in the store");
   }
 
   private static void useInvitationTwice() throws Exception {
