@@ -193,6 +193,7 @@ final class ServicesTest {
       return; // the bridges of a directory confirm nothing
     }
     StoreUpgrade.run(site.store, () -> site.now);
+    site.store.forgetEarlierBridges();
     site.folder().refresh();
     site.invite("broker");
     site.folder().register("host/1", () -> true);

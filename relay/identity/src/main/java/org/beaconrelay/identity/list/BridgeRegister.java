@@ -66,11 +66,12 @@ final class BridgeRegister {
 
   private static final String OVERFLOW_NAME = "further-bridges-whose-names-are-lost";
 
-  /// Stands for the bridges from before an import or an upgrade, until the first one reports.
+  /// Stands for the bridges from before an import or an upgrade, until an operator removes the
+  /// field [#HAS_EARLIER]. They have told the store nothing, so no report can speak for them all.
   static final Bridge EARLIER =
       new Bridge("", "earlier-bridges", Instant.EPOCH, 0, Duration.ZERO, false);
 
-  private static final String HAS_EARLIER = "has_earlier_bridges";
+  static final String HAS_EARLIER = "has_earlier_bridges";
 
   private static final Duration INTERVAL = Duration.ofHours(1);
 
@@ -124,7 +125,10 @@ final class BridgeRegister {
   /// @param hasEarlier whether bridges may serve already, from a directory or the first format
   static void create(VersionedEntries store, boolean hasEarlier) throws IOException {
     if (store.read(ENTRY) == null) {
-      store.write(ENTRY, Map.of("format", "2", HAS_EARLIER, Boolean.toString(hasEarlier)), 0);
+      store.write(
+          ENTRY,
+          hasEarlier ? Map.of("format", "2", HAS_EARLIER, "true") : Map.of("format", "2"),
+          0);
     }
   }
 
@@ -299,10 +303,10 @@ final class BridgeRegister {
     Stream.concat(parse(entry.fields()).stream(), parse(head.fields()).stream())
         .sorted(Comparator.comparing(Bridge::reported).reversed())
         .forEach(bridge -> byId.putIfAbsent(bridge.id(), bridge));
-    boolean isUntouched = byId.isEmpty() && entry.version() == 1;
-    return isUntouched && "true".equals(entry.fields().get(HAS_EARLIER))
-        ? List.of(EARLIER)
-        : List.copyOf(byId.values());
+    if ("true".equals(entry.fields().get(HAS_EARLIER))) {
+      byId.put(EARLIER.id(), EARLIER);
+    }
+    return List.copyOf(byId.values());
   }
 
   private static List<Bridge> parse(Map<String, String> fields) {

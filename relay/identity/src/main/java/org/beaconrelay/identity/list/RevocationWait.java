@@ -81,12 +81,6 @@ record RevocationWait(StoredIdentity identity, Subject subject, Messages message
   }
 
   private boolean tell(Confirmations bridges) {
-    if (bridges.awaited().contains(BridgeRegister.EARLIER)) {
-      messages.complain(
-          "no bridge has reported since the import or upgrade, so one from before may have missed"
-              + " this. Restart the bridges with this store, and repeat this command");
-      return false;
-    }
     if (!bridges.confirmed().isEmpty()) {
       messages.inform(
           "these bridges have confirmed it%s: ".formatted(subject.done)
@@ -102,17 +96,23 @@ record RevocationWait(StoredIdentity identity, Subject subject, Messages message
               + " their --store-max-age has passed: "
               + describe(bridges.ended()));
     }
-    if (!bridges.awaited().isEmpty()) {
+    List<Bridge> known =
+        bridges.awaited().stream().filter(each -> !each.equals(BridgeRegister.EARLIER)).toList();
+    if (!known.isEmpty()) {
       messages.complain(
           "these bridges have not confirmed it, and may still %s: %s. See `beacon status` there, or stop them, and repeat this command. To forget one that has ended, see \"Revocations\" in the manual's page on the store"
               .formatted(
                   subject.risk,
-                  bridges.awaited().stream()
+                  known.stream()
                       .map(RevocationWait::describeAwaited)
                       .collect(Collectors.joining(", "))));
-      return false;
     }
-    return true;
+    if (bridges.awaited().contains(BridgeRegister.EARLIER)) {
+      messages.complain(
+          "a bridge from before the import or upgrade may have missed this. Stop each bridge that is not named here. Then tell the store so, with your mount and path, and repeat this command: bao kv patch -mount=beacon -remove-data=%s identity/%s"
+              .formatted(BridgeRegister.HAS_EARLIER, BridgeRegister.ENTRY));
+    }
+    return bridges.awaited().isEmpty();
   }
 
   private static String describeAwaited(Bridge bridge) {

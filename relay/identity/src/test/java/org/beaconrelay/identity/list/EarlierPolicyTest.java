@@ -70,6 +70,7 @@ final class EarlierPolicyTest {
     bridge = new InvitedBrokers(identity, Enrolments.LIFETIME, () -> site.now, site.log::add);
     firstFormat = site.backUp();
     StoreUpgrade.run(store, () -> site.now);
+    store.forgetEarlierBridges();
   }
 
   private void refresh() {
@@ -190,7 +191,7 @@ final class EarlierPolicyTest {
     }
     assertThat(Collections.frequency(store.requests, "!brokers")).isEqualTo(2);
     identity.unregister();
-    assertThat(revoke().bridges().read()).containsExactly(BridgeRegister.EARLIER);
+    assertThat(revoke().bridges().read()).isEmpty();
   }
 
   @Test

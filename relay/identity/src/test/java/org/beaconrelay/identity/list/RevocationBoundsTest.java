@@ -216,8 +216,8 @@ final class RevocationBoundsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void afterAnImportOrUpgradeABridgeHasToReportFirst(boolean isImport, @TempDir Path directory)
-      throws Exception {
+  void aReportAfterAnImportOrUpgradeSpeaksForNoOtherBridge(
+      boolean isImport, @TempDir Path directory) throws Exception {
     BridgeFolder folder = BridgeFolder.openOrCreate(directory.resolve("identity"), clock);
     Records.add(folder, 1, site.now);
     store.entries.clear();
@@ -227,9 +227,47 @@ final class RevocationBoundsTest {
       StoreUpgrade.run(store, clock);
     }
     assertThat(revoke(Duration.ZERO)).isFalse();
-    assertThat(messages.problems.toString()).contains("since the import or upgrade");
     start("a", HOUR).unregister();
+    assertThat(revoke(Duration.ZERO)).isFalse();
+    assertThat(messages.problems.toString())
+        .contains("before the import or upgrade", "remove-data");
+    store.forgetEarlierBridges();
+    StoreUpgrade.run(store, clock); // a repetition brings no doubt back
     assertThat(revoke(Duration.ZERO)).isTrue();
+  }
+
+  /// Lets another process write the head just before each of the next writes.
+  private void comeFirst(int times, Duration each) {
+    store.beforeWrite =
+        () -> {
+          site.pass(each);
+          store.replace("brokers", store.entry("brokers").fields());
+          if (times > 1) {
+            comeFirst(times - 1, each);
+          }
+        };
+  }
+
+  @Test
+  void aRevocationOutlastsOtherWritersAtASlowStore() throws IOException {
+    comeFirst(40, Duration.ofSeconds(1));
+    assertThat(revoke(Duration.ZERO)).isTrue();
+  }
+
+  @Test
+  void aRevocationThatNeverGetsItsTurnFails() {
+    comeFirst(Integer.MAX_VALUE, Duration.ZERO);
+    assertThatThrownBy(() -> revoke(Duration.ZERO)).hasMessageContaining("Try again");
+  }
+
+  /// Otherwise each invitation would be quicker, and come first again.
+  @Test
+  void aRepeatedRevocationReadsOnlyTheHead() throws IOException {
+    StoredIdentity command = StoredIdentity.openToRevoke(store, clock);
+    comeFirst(3, Duration.ZERO);
+    store.requests.clear();
+    command.revoke(NAME);
+    assertThat(store.requests).containsOnlyOnce(ListPage.entryOf(ListPage.of(NAME)));
   }
 
   @Test

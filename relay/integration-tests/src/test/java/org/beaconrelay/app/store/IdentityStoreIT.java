@@ -55,7 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class IdentityStoreIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int SEALED_S = Integer.getInteger("beacon.seconds", 0);
-  private static final int CHANGES = 5;
+  private static final int CHANGES = 20;
 
   @TempDir private Path folder;
   private Processes processes;
@@ -378,6 +378,12 @@ final class IdentityStoreIT {
         PATIENCE,
         "the bridge has confirmed",
         () -> run("revoke", "a", "--wait=1s").err().contains("bridges have confirmed"));
+
+    Outcome withEarlierBridges = run("revoke", "a", "--wait=0s");
+    assertThat(withEarlierBridges.exitCode()).isOne();
+    String forget = find("bao (kv patch .*)", withEarlierBridges.err());
+    assertThat(manual()).contains(forget);
+    vault(forget);
 
     Files.writeString(folder.resolve("least"), "withdrawn");
     Outcome unconfirmed = run("revoke", "b", "--wait=100ms");
