@@ -4,6 +4,7 @@ import static java.nio.file.attribute.PosixFilePermission.GROUP_WRITE;
 import static java.nio.file.attribute.PosixFilePermission.OTHERS_WRITE;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.beaconrelay.app.options.BridgeOptions;
@@ -21,7 +23,10 @@ import org.beaconrelay.app.options.StoreOptions;
 import org.beaconrelay.app.takeover.Grants;
 import org.beaconrelay.app.values.ServiceAddresses;
 import org.beaconrelay.endpoint.bridge.NamedService;
+import org.beaconrelay.endpoint.bridge.ServiceAddress;
 import org.beaconrelay.endpoint.broker.Listener;
+import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.endpoint.net.Urls;
 import org.beaconrelay.endpoint.pki.Sha256;
 import org.beaconrelay.endpoint.status.BridgeStatus;
 import org.beaconrelay.server.settings.AddressRange;
@@ -38,7 +43,8 @@ final class EndpointGrants {
     OptionValues values = config.values().again();
     Grants grants = ofBoth(config);
     for (NamedService service : services) {
-      grants.add(BridgeOptions.SERVICES.flag(), service.offeredName() + "=" + service.address());
+      grants.add(
+          BridgeOptions.SERVICES.flag(), service.offeredName() + "=" + plain(service.address()));
     }
     for (AddressRange range : values.get(BridgeOptions.CALLER_ADDRESSES)) {
       String text = BridgeOptions.CALLER_ADDRESSES.type().format(List.of(range));
@@ -50,19 +56,41 @@ final class EndpointGrants {
     // With its place, because revocations in one copy of an identity do not arrive in another.
     Path directory = values.find(EndpointOptions.KEPT_IDENTITY);
     if (directory != null) {
-      grants.add(
-          EndpointOptions.KEPT_IDENTITY.flag(),
-          keptCa + " " + directory.toAbsolutePath().normalize());
+      grants.add(EndpointOptions.KEPT_IDENTITY.flag(), keptCa + " " + plain(directory));
     } else if (keptCa != null) {
       grants.add(StoreOptions.ADDRESS.flag(), keptCa + " " + placeInStore(values));
     }
     return grants;
   }
 
+  /// The same text for all spellings of an address.
+  private static String plain(ServiceAddress address) {
+    return switch (address) {
+      case ServiceAddress.Tcp tcp -> plain(tcp.target());
+      case ServiceAddress.Unix unix -> "unix:" + unix.path().replaceAll("/+", "/");
+    };
+  }
+
+  private static String plain(HostPort server) {
+    try {
+      return InetAddress.ofLiteral(server.host()).getHostAddress() + " " + server.port();
+    } catch (IllegalArgumentException _) { // a name
+      return server.host().toLowerCase(Locale.ROOT) + " " + server.port();
+    }
+  }
+
+  private static Path plain(Path directory) {
+    try {
+      return directory.toRealPath();
+    } catch (IOException _) {
+      return directory.toAbsolutePath().normalize(); // it was moved or deleted
+    }
+  }
+
   private static String placeInStore(OptionValues values) {
     return String.join(
         " ",
-        String.valueOf(values.find(StoreOptions.ADDRESS)),
+        plain(Urls.server(Objects.requireNonNull(values.find(StoreOptions.ADDRESS)))),
         Objects.requireNonNullElse(values.find(StoreOptions.NAMESPACE), ""),
         values.get(StoreOptions.MOUNT),
         values.get(StoreOptions.PATH));

@@ -48,6 +48,10 @@ final class EndpointGrantsTest {
       textBlock =
           """
           --service a=h:1,b=h:2 | --service b=h:2,a=h:1       | ''
+          --service a=H:1       | --service a=h:1             | ''
+          --service a=[::1]:1   | --service a=[0:0::1]:1      | ''
+          --service unix:/a//b  | --service unix:/a/b         | ''
+          --service unix:/a/B   | --service unix:/a/b         | --service
           --service h:1         | --service h:1,b=h:2         | ''
           --service a=h:1       | --service a=h:1 --pool 9 --max-connections 5 --relay other:1 | ''
           --service a=h:1,b=h:2 | --service a=h:1             | --service
@@ -73,6 +77,8 @@ final class EndpointGrantsTest {
           --identity /a | --identity /b              | --identity
           --identity /a | --identity-store https://s | --identity
           --identity-store https://s | --identity-store https://S/ --store-path identity --store-token-file /t | ''
+          --identity-store https://s | --identity-store https://s:443                   | ''
+          --identity-store https://s | --identity-store https://s:8200                  | --identity-store
           --identity-store https://s | --identity-store https://t                       | --identity-store
           --identity-store https://s | --identity-store https://s --store-mount other     | --identity-store
           --identity-store https://s | --identity-store https://s --store-path other      | --identity-store
@@ -80,6 +86,13 @@ final class EndpointGrantsTest {
           """)
   void identitiesOfABridge(String before, String after, String withdrawn) {
     assertWithdrawn(bridge("--service h:1 " + before), bridge("--service h:1 " + after), withdrawn);
+  }
+
+  @Test
+  void aLinkToADirectoryIsTheSameIdentity() throws IOException {
+    Path link = Files.createSymbolicLink(folder.resolve("link"), folder);
+    String options = "--service h:1 --identity ";
+    assertWithdrawn(bridge(options + folder), bridge(options + link), "");
   }
 
   @Test
