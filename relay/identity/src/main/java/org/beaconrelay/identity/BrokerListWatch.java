@@ -54,7 +54,7 @@ public final class BrokerListWatch {
     void run(List<InvitedBroker> latest) throws IOException;
   }
 
-  private Upkeep upkeep = _ -> {};
+  private volatile Upkeep upkeep = _ -> {};
   private List<String> undone = List.of();
   private int provenByWrites;
 
@@ -71,13 +71,17 @@ public final class BrokerListWatch {
     this.log = new OutageLog(place, messages);
   }
 
-  public void start(Bridge bridge, OfferedServices offered) {
+  /// Keeps the services of this bridge in the identity from now on.
+  public void keepUp(Bridge bridge, OfferedServices offered) {
     upkeep =
         latest -> {
           if (!bridge.isStopping()) { // its successor can have other services
             offered.keepUp(latest);
           }
         };
+  }
+
+  public void start(Bridge bridge) {
     identity.register(
         hostName() + "/" + ProcessHandle.current().pid(), () -> bridge.applyRules(MAX_APPLY_TIME));
     if (identity.isTooOld()) { // or the bridge would begin without its relays

@@ -171,7 +171,8 @@ record BridgeConfig(
     RelayPublisher publisher =
         new RelayPublisher(own, endpoint, e -> warnUnsaved(e, terminal), terminal::warn);
     OfferedServices offered = new OfferedServices(own, settings.services());
-    publish(offered, terminal);
+    // An identity never forgets a service, so a restart that fails must record none.
+    takeOver.afterCommit(() -> publish(offered, terminal));
     if (takeOver.earlier() == null) {
       publisher.propose();
     }
@@ -182,7 +183,8 @@ record BridgeConfig(
     Bridge bridge =
         start(settings.with(identity, brokers), publisher.observer(observer), accessLog);
     BrokerListWatch watch = new BrokerListWatch(own, place(), terminal);
-    watch.start(bridge, offered);
+    watch.start(bridge);
+    takeOver.afterCommit(() -> watch.keepUp(bridge, offered));
     // The earlier bridge hands out what is saved, and goes on if this one fails.
     takeOver.afterCommit(() -> publisher.follow(bridge, observer::onReady));
     return new EndpointProcess.Running(

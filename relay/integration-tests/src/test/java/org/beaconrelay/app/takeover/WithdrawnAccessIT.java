@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.beaconrelay.app.fixtures.BeaconProcess;
 import org.beaconrelay.app.fixtures.CountingService;
+import org.beaconrelay.identity.OfferedServices;
 import org.beaconrelay.identity.directory.BridgeFolder;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.StablePorts;
@@ -107,6 +108,22 @@ final class WithdrawnAccessIT extends TakeOverFixture {
       assertEnds(first);
       assertThat(CountingService.answers(open, 1)).isFalse();
     }
+  }
+
+  @Test
+  void onlyARestartThatSucceedsRecordsItsServices() throws Exception {
+    Path identity = folder.resolve("identity");
+    replace("bridge", "--service", services("a"), "--identity", identity.toString());
+    BridgeFolder saved = BridgeFolder.open(identity, InstantSource.system());
+
+    String dead = "typo=127.0.0.1:" + StablePorts.next();
+    BeaconProcess failing = start("bridge", "--service", dead, "--identity", identity.toString());
+    failing.awaitErr("connection refused");
+    failing.close();
+    replace("bridge", "--service", services("a", "b"), "--identity", identity.toString());
+
+    assertThat(OfferedServices.of(saved)).containsExactly("a", "b");
+    assertThat(saved.readOffered()).doesNotContain("typo");
   }
 
   /// Like a process of version 0.6.0, the first one records no grants.
