@@ -286,6 +286,26 @@ final class DefaultServiceIT {
     assertThat(brokerSaid.problems()).isEmpty();
   }
 
+  @ParameterizedTest
+  @EnumSource(TunnelVersion.class)
+  void theCallersOfANamedServiceDoNotGetALaterDefault(TunnelVersion version) throws Exception {
+    earlier = Set.of("db");
+    startBridge();
+    Broker broker = broker(version, Duration.ofSeconds(2), "", port);
+    awaitAnswer(broker, 1, FIRST);
+
+    assertThatThrownBy(() -> call(broker, 0)).isInstanceOf(SocketException.class);
+    bridgeSaid.awaitProblem("may be meant for another one than");
+  }
+
+  @Test
+  void theCallersOfANamedServiceGetALaterDefaultWithItsAddress() throws Exception {
+    earlier = Set.of("db");
+    startBridge(List.of(tcp("db", db), tcp("", db), tcp("first", first)), 10);
+
+    assertThat(call(broker(TunnelVersion.NEWEST, ""), 0)).isEqualTo(DB);
+  }
+
   @Test
   void aBrokerThatHasHadOthersGetsTheDefault() throws Exception {
     earlier = Set.of("8200", "db");

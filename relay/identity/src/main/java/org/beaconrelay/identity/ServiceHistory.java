@@ -8,15 +8,19 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.beaconrelay.endpoint.bridge.NamedService;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 
 /// The order in which the bridges of an identity have first offered their services. It tells which
 /// service a broker's listener without a name can be meant for, also if the broker keeps no files.
 ///
 /// It is saved with the [OfferedServices], as words such as `vault#1`. Services that have come
-/// together have the same number.
+/// together have the same number. `!vault#0` says that a bridge has had a default service in place
+/// of that one.
 record ServiceHistory(Map<String, Integer> ranks) {
   private static final Pattern WORD = Pattern.compile("(.+)#(\\d{1,4})");
+
+  private static final String REPLACED = "!";
 
   /// Further services are not recorded, and so count as later than all of these.
   static final int MAX_SERVICES = 200;
@@ -49,15 +53,23 @@ record ServiceHistory(Map<String, Integer> ranks) {
           .filter(service -> !ranks.containsKey(service))
           .forEach(service -> words.add(service + "#" + rank));
     }
+    if (services.stream().anyMatch(ServiceOffer::isListedDefault)) {
+      ranks.keySet().stream()
+          .filter(service -> NamedService.isName(service) && !services.contains(service))
+          .forEach(service -> words.add(REPLACED + service + "#0"));
+    }
   }
 
   /// What a listener without a name can have reached with this list: the oldest of its services,
-  /// and each default service. So it works again when a later service is taken back.
+  /// and each default service. So it works again when a later service is taken back. A default
+  /// service that has only stood beside its one named service does not count, because it has not
+  /// got that listener's callers.
   ///
   /// @return as in [ServiceList#allowed], but empty if no bridge has recorded any of them
   SortedSet<String> meantBy(ServiceList list) {
     Set<String> allowed = list.allowed();
     Map<String, Integer> usable = new HashMap<>(ranks);
+    usable.keySet().removeIf(each -> each.startsWith(REPLACED));
     if (!allowed.isEmpty()) {
       usable
           .keySet()
@@ -66,13 +78,18 @@ record ServiceHistory(Map<String, Integer> ranks) {
                   !allowed.contains(each) && !allowed.contains(ServiceOffer.nameOfListed(each)));
     }
     SortedSet<String> meant = list.meantBefore();
-    int oldest = meant.isEmpty() ? usable.values().stream().min(Integer::compare).orElse(0) : 0;
-    usable.forEach(
-        (service, rank) -> {
-          if (rank == oldest || ServiceOffer.isListedDefault(service)) {
-            meant.add(service);
-          }
-        });
+    boolean isListOfInvitation = meant.isEmpty() && !allowed.isEmpty();
+    if (meant.isEmpty()) {
+      int oldest = usable.values().stream().min(Integer::compare).orElse(0);
+      usable.keySet().stream().filter(each -> usable.get(each) == oldest).forEach(meant::add);
+    }
+    if (isListOfInvitation || meant.size() != 1 || mayBeReplaced(meant.first())) {
+      usable.keySet().stream().filter(ServiceOffer::isListedDefault).forEach(meant::add);
+    }
     return meant;
+  }
+
+  private boolean mayBeReplaced(String service) {
+    return ServiceOffer.isListedDefault(service) || ranks.containsKey(REPLACED + service);
   }
 }

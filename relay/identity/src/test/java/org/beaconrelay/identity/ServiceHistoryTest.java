@@ -79,13 +79,16 @@ final class ServiceHistoryTest {
   }
 
   @Test
-  void aLaterServiceLeavesNoTraceUnlessItIsTheDefault() throws Exception {
+  void aLaterServiceLeavesNoTraceUnlessItIsTheDefaultInPlaceOfTheFirst() throws Exception {
     offerOnly("vault");
     X509Certificate broker = invite();
     offerOnly("vault", "db");
     assertThat(meant(broker)).containsExactly("vault");
 
     offerOnly("vault", "");
+    assertThat(meant(broker)).containsExactly("vault");
+
+    offerOnly("");
     offerOnly("vault");
     assertThat(meant(broker)).containsExactly("default:8200", "vault");
   }
@@ -118,6 +121,24 @@ final class ServiceHistoryTest {
     offerOnly("vault", "db");
 
     change("vault");
+    assertThat(meant(broker)).containsExactly("vault");
+  }
+
+  @Test
+  void aDefaultServiceIsMeantIfTheInvitationListsIt() throws Exception {
+    offerOnly("vault");
+    offerOnly("vault", "");
+
+    assertThat(meant(invite("vault", "default:8200"))).contains("default:8200");
+  }
+
+  @Test
+  void aDefaultServiceIsNotMeantIfAChangeAddsIt() throws Exception {
+    offerOnly("vault");
+    X509Certificate broker = invite("vault");
+    offerOnly("vault", "");
+
+    change("vault", "default:8200");
     assertThat(meant(broker)).containsExactly("vault");
   }
 

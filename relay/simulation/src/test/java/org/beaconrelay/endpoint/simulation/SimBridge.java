@@ -161,9 +161,9 @@ final class SimBridge extends SimProcess implements BridgeCommands {
     } else if (denial != null) {
       guest.onDenied(denial);
     } else if (allowUs > 0) {
-      time.afterUs(allowUs, () -> guest.onAllowed("", allowedServices, Set.of()));
+      time.afterUs(allowUs, () -> guest.onAllowed("", allowedServices, Set.of(), true));
     } else {
-      guest.onAllowed("", allowedServices, Set.of());
+      guest.onAllowed("", allowedServices, Set.of(), true);
     }
   }
 

@@ -25,7 +25,12 @@ import org.jspecify.annotations.Nullable;
 public final class Guest {
   /// Gets the events of guests on the loop of the plan, except where a method says otherwise.
   interface Owner {
-    void onAllowed(Guest guest, String name, Set<String> services, Set<String> earlier);
+    void onAllowed(
+        Guest guest,
+        String name,
+        Set<String> services,
+        Set<String> earlier,
+        boolean mayMeanDefault);
 
     void onDenied(Guest guest, DeniedException denial);
 
@@ -182,8 +187,10 @@ public final class Guest {
   /// @param brokerName empty if it has no name
   /// @param allowed the services that it may use; empty for all
   /// @param earlier all that it could use at some time
-  public void onAllowed(String brokerName, Set<String> allowed, Set<String> earlier) {
-    planLoop.execute(() -> owner.onAllowed(this, brokerName, allowed, earlier));
+  /// @param mayMeanDefault whether its listeners without a name may get the default service
+  public void onAllowed(
+      String brokerName, Set<String> allowed, Set<String> earlier, boolean mayMeanDefault) {
+    planLoop.execute(() -> owner.onAllowed(this, brokerName, allowed, earlier, mayMeanDefault));
   }
 
   public void onDenied(DeniedException denial) {
