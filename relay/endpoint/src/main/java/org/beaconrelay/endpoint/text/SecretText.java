@@ -17,8 +17,8 @@ public final class SecretText {
       Pattern.compile(
           String.join(
               "|",
-              // An invitation.
-              "(?<=beacon1_|beaconjoin1_)[\\w-]+",
+              // An invitation, also one that a mail program has wrapped.
+              "(?<=beacon1_|beaconjoin1_)[\\w-][\\w\\r\\n-]*(?<![\\r\\n])",
               // A private key in PEM, also without its end. Its first line alone is in advice.
               "(?<=PRIVATE KEY-----)(?=%s(?:[\\w+/]{16}|Proc-Type))(?s:.*?)(?=-----END|\\z)"
                   .formatted(BREAK),
@@ -27,9 +27,10 @@ public final class SecretText {
               // A JWT: its header begins with {".
               "(?i:eyJ)[\\w-]{8,200}\\.[\\w-]+\\.[\\w-]*",
               // User and password of a URL, except in advice. A path has lost one slash.
-              "(?<=\\w:/)(?!/?USER:)/?[^\\s/:@]{1,200}:\\S{1,200}(?=@)"));
+              "(?<=\\w:/)(?!/?USER:)/?[^\\s/:]{0,200}:\\S{1,200}(?=@)"));
 
-  private static final Pattern BASE64 = Pattern.compile("[\\w+/-]{20,}");
+  /// With all its lines, because the last one can be too short to look random.
+  private static final Pattern BASE64 = Pattern.compile("[\\w+/-]{20}[\\w+/\\r\\n-]*(?<![\\r\\n])");
 
   /// Tokens have this form, but so do names and parts of paths.
   private static final Pattern UUID =

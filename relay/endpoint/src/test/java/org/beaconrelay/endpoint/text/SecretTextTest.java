@@ -14,10 +14,13 @@ final class SecretTextTest {
       strings = {
         "beacon1_hunter2",
         "beaconjoin1_hunter2",
+        "beacon1_aaaa\r\nhunter2",
         "hvs.hunter2hunter2hunter2aaa",
         "s.hunter2hunter2hunter2aaa.ns1",
         "eyJhbGciOiJub25lIn0.hunter2.hunter2",
         "http://jane:hunter2@proxy:3128",
+        "http://jane@example.com:hunter2@proxy:3128",
+        "http://:hunter2@proxy:3128",
         "-----BEGIN PRIVATE KEY-----\naaaaaaaaaaaaaaaa\nhunter2\n-----END PRIVATE KEY-----",
         "-----BEGIN EC PRIVATE KEY-----\\naaaaaaaaaaaaaaaa\\nhunter2",
         "-----BEGIN RSA PRIVATE KEY----- Proc-Type: 4,ENCRYPTED hunter2"
@@ -36,6 +39,18 @@ final class SecretTextTest {
     for (int i = 0; i < 2_000; i++) {
       random.nextBytes(bytes);
       assertThat(SecretText.hide(Base64.getEncoder().encodeToString(bytes))).isEqualTo("***");
+    }
+  }
+
+  /// Its last line is too short to be told from a word.
+  @Test
+  void hidesTheEndOfAWrappedSecret() {
+    Random random = new Random(1);
+    for (int length = 96; length < 1_000; length += 3) {
+      byte[] bytes = new byte[length];
+      random.nextBytes(bytes);
+      String wrapped = Base64.getMimeEncoder().encodeToString(bytes);
+      assertThat(SecretText.hide(wrapped + ": no such file")).isEqualTo("***: no such file");
     }
   }
 
