@@ -49,7 +49,9 @@ final class SecretSweep {
               "--timeout=1s --relay=relay:1 --ca=bridge-ca.pem --cert=broker.pem --key=broker.key"),
           Map.entry("invite", "--identity=identity name"),
           Map.entry("brokers", "--identity=empty"),
-          Map.entry("revoke", "--identity=identity name"),
+          // With a broker of that name, each run would wait for the bridges.
+          Map.entry("change", "--identity=empty --services=all name"),
+          Map.entry("revoke", "--identity=empty name"),
           Map.entry("ca", "--identity=identity"),
           Map.entry(
               "store",

@@ -13,6 +13,7 @@ import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.identity.directory.BridgeFolder;
 import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// No output has a part of a secret, whichever option gets it. The options come from the commands
@@ -22,6 +23,7 @@ final class SecretValuesIT {
   @TempDir private Path folder;
 
   @Test
+  @Timeout(value = 11, unit = TimeUnit.MINUTES) // thousands of runs, also on a busy host
   void noCommandShowsAKeyATokenOrAnInvitation() throws Exception {
     assertThat(Outcome.of("pki", "--out=" + folder).exitCode()).isZero();
     BridgeFolder.openOrCreate(folder.resolve("empty"), InstantSource.system());
