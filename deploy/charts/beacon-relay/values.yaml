@@ -28,8 +28,8 @@ beacon:
       # Name of an existing secret with tls.crt and tls.key.
       secret: ""
 
-  # Accept only these info_hashes (see `beacon info-hash`). Without this key, the relay accepts all.
-  # allowedHashes: [INFO_HASH]
+  # Accept only these info_hashes (see `beacon info-hash`), as a list. With false, the relay accepts all.
+  allowedHashes: false
 
   # After a pod is told to stop: how many seconds its open pairs may continue.
   drainSeconds: 30
@@ -47,10 +47,10 @@ service:
   port: 443
   # Port of the nodes if the type is NodePort. 0 lets Kubernetes choose.
   nodePort: 0
-  # Only for the type LoadBalancer: which implementation provides it, and the networks that it admits.
-  # Default: that of the cluster, and all.
+  # Only for the type LoadBalancer: which implementation provides it, and the networks that it admits,
+  # such as [192.0.2.0/24]. Default: that of the cluster, and all.
   loadBalancerClass: ""
-  # loadBalancerSourceRanges: [192.0.2.0/24]
+  loadBalancerSourceRanges: false
   # SingleStack, PreferDualStack or RequireDualStack. Default: that of the cluster.
   ipFamilyPolicy: ""
   # For the load balancer of your cloud: type, idle timeout (more than 30 s), PROXY protocol.

@@ -14,6 +14,15 @@
 {{- if not .Values.operator.broker.clients }}
 {{- fail "operator.broker.clients is empty, so every source could connect. Add a peer, such as [{podSelector: {}}] for all pods of this namespace" }}
 {{- end }}
+{{- /* --reset-then-reuse-values takes the default for a key without entries. The second rule has the installed clients. */}}
+{{- $all := dict "podSelector" dict }}
+{{- if and .Release.IsUpgrade (deepEqual .Values.operator.broker.clients (list $all)) }}
+{{- with lookup "networking.k8s.io/v1" "NetworkPolicy" .Release.Namespace (include "endpoint.name" .) | dig "spec" "ingress" list | rest }}
+{{- if not (has $all ((first .).from | default (list $all))) }}
+{{- fail (printf "operator.broker.clients is missing or has its default now, so all pods of this namespace could connect. Add a peer. To admit them all, write [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: %s}}}]" $.Release.Namespace) }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- include "endpoint.checkPeers" (list "operator.broker.clients" .Values.operator.broker.clients) }}
 {{- end }}
 {{- range $name, $rules := pick (.Values.networkPolicy | default dict) "extraIngress" }}

@@ -12,6 +12,7 @@
 {{- end }}
 {{- if .Values.beacon.enabled }}
 {{- /*
+The lists have the default false, because some versions of Helm drop a key without entries unless it has a default.
 An upgrade is compared with what is installed. Its values do not tell: --reuse-values brings the empty
 defaults of earlier charts, and --reset-then-reuse-values drops a key without entries.
 */}}
@@ -19,7 +20,7 @@ defaults of earlier charts, and --reset-then-reuse-values drops a key without en
 {{- if not .Values.beacon.allowedHashes }}
 {{- $nobody := printf "Add an info_hash, or write [\"%s\"] to accept none" (repeat 64 "0") }}
 {{- if not .Release.IsUpgrade }}
-{{- if hasKey .Values.beacon "allowedHashes" }}
+{{- if not (kindIs "bool" .Values.beacon.allowedHashes) }}
 {{- fail (printf "beacon.allowedHashes is empty, so the relay would accept every CA. %s. To accept all, remove the key" $nobody) }}
 {{- end }}
 {{- else if lookup "v1" "ConfigMap" .Release.Namespace (print $name "-hashes") }}
@@ -28,7 +29,7 @@ defaults of earlier charts, and --reset-then-reuse-values drops a key without en
 {{- end }}
 {{- if and (eq .Values.service.type "LoadBalancer") (not .Values.service.loadBalancerSourceRanges) }}
 {{- if not .Release.IsUpgrade }}
-{{- if hasKey .Values.service "loadBalancerSourceRanges" }}
+{{- if not (kindIs "bool" .Values.service.loadBalancerSourceRanges) }}
 {{- fail "service.loadBalancerSourceRanges is empty, so the load balancer would admit every address. Add a network. To admit all, remove the key" }}
 {{- end }}
 {{- else if lookup "v1" "Service" .Release.Namespace $name | dig "spec" "loadBalancerSourceRanges" list }}

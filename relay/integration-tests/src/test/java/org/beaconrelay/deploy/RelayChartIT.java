@@ -3,6 +3,7 @@ package org.beaconrelay.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.IOException;
@@ -76,6 +77,15 @@ final class RelayChartIT {
       })
   void saysWhatIsWrongWithValues(String values, String problem) {
     assertThatThrownBy(() -> Chart.RELAY.render(Yaml.read(values))).hasMessageContaining(problem);
+  }
+
+  /// YAML reads a key without entries as null. Helm 3.20 drops it unless it has a default.
+  @ParameterizedTest
+  @CsvSource({"beacon, allowedHashes", "service, loadBalancerSourceRanges"})
+  void refusesAKeyWithoutEntries(String section, String key) {
+    JsonObject values = Yaml.read("{%s: {}}".formatted(section));
+    values.getAsJsonObject(section).add(key, JsonNull.INSTANCE);
+    assertThatThrownBy(() -> Chart.RELAY.render(values)).hasMessageContaining(key + " is empty");
   }
 
   /// The chart passes on an unknown option, and the relay reports it.
