@@ -207,6 +207,17 @@ final class HashListTest {
   }
 
   @Test
+  void anInfoHashThatIsBackMayOpenLinksAgainAtOnce() throws Exception {
+    write(first.toHex());
+    HashList list = new HashList(path, Duration.ofHours(1));
+    write();
+    pass(list, HashList.MAX_ADMISSION.plusSeconds(1));
+    write(first.toHex());
+    pass(list, Removals.INTERVAL);
+    assertAllowed(list, first);
+  }
+
+  @Test
   void hasADelayAlsoWithoutADrainTimeout() {
     assertThat(Removals.delay(draining(Duration.ofSeconds(7)))).hasSeconds(7);
     assertThat(Removals.delay(draining(Duration.ZERO))).hasSeconds(30);
