@@ -201,6 +201,8 @@ final class SecretSweep {
     // A new invitation is what was asked for, and begins like every other one.
     String said =
         output.toString(UTF_8).replaceAll("(?m)^(\\S+ )?beacon(join)?1_[\\w-]{200,}$", "");
+    // A certificate is public, and names the same curve as a key.
+    said = said.replaceAll("-----BEGIN CERTIFICATE-----[\\w+/=\n]+-----END CERTIFICATE-----", "");
     String lower = said.toLowerCase(Locale.ROOT);
     if (parts.stream().anyMatch(lower::contains)) {
       report.printf(
