@@ -3,6 +3,7 @@ package org.beaconrelay.endpoint.bridge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -164,7 +165,8 @@ final class ServiceDiallerTest {
   @Test
   void aServiceWithTcpIsFoundAgainWithoutNoticing() throws Exception {
     int rounds = 10;
-    InetSocketAddress address = new InetSocketAddress("127.0.0.1", StablePorts.next());
+    InetSocketAddress address =
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), StablePorts.next());
     ServiceDialler service =
         new ServiceDialler(
             new NamedService(

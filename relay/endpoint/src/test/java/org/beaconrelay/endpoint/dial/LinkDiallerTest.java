@@ -65,7 +65,7 @@ final class LinkDiallerTest {
   @Test
   void aPasswordFollowsTheNameAtOnce() throws IOException {
     assertThat(dialler(TLS).addressOf(replica("localhost", "user:password")))
-        .isEqualTo(new InetSocketAddress("127.0.0.1", last.getLocalPort()));
+        .isEqualTo(new InetSocketAddress(InetAddress.getLoopbackAddress(), last.getLocalPort()));
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
@@ -174,7 +175,8 @@ final class InvitationIT {
                 identity("bridge"))
             .through(relay)
             .startReady();
-    InetSocketAddress db = new InetSocketAddress("127.0.0.1", StablePorts.next());
+    InetSocketAddress db =
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), StablePorts.next());
     String listen = "--listen=127.0.0.1:%d=db".formatted(db.getPort());
     processes.command("broker", "--invite=" + invited.out().strip(), listen).startReady();
 
