@@ -1,13 +1,18 @@
 package org.beaconrelay.app.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.app.fixtures.RelayJar;
@@ -20,6 +25,7 @@ import org.beaconrelay.testing.InfoHashes;
 import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.SourceAddresses;
+import org.beaconrelay.testing.StablePorts;
 import org.beaconrelay.testing.TestLink;
 import org.beaconrelay.testing.TestPair;
 import org.junit.jupiter.api.Tag;
@@ -127,6 +133,28 @@ final class LimitsIT {
       List<ProcessHandle> steps = job.descendants().toList();
       job.destroyForcibly().waitFor();
       steps.forEach(ProcessHandle::destroyForcibly);
+    }
+  }
+
+  /// A rejected endpoint would stay away for a minute.
+  @Test
+  void listensOnlyWhenAJobHasFilledTheList() throws Exception {
+    InfoHash listed = InfoHashes.random();
+    Path list = Files.writeString(folder.resolve("hashes"), "");
+    // So that the file is new, however long the start takes.
+    Files.setLastModifiedTime(list, FileTime.from(Instant.now().plus(Duration.ofHours(1))));
+    int port = StablePorts.next();
+    try (RelayJar relay =
+        RelayJar.start(folder, "--allow-hash-file=" + list, "--listen=127.0.0.1:" + port)) {
+      relay.awaitLine("start");
+      relay.awaitLine("config");
+      Thread.sleep(Duration.ofSeconds(2)); // the job collects its data
+      assertThatThrownBy(() -> new Socket(InetAddress.getLoopbackAddress(), port).close())
+          .isInstanceOf(ConnectException.class);
+
+      Files.writeString(list, listed.toHex() + "\n");
+      relay.awaitReady();
+      assertThat(mayAnnounce(relay, listed)).isTrue();
     }
   }
 
