@@ -2,6 +2,7 @@ package org.beaconrelay.app.endpoints;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -62,7 +63,7 @@ final class SealedNodeIT {
   }
 
   /// The status codes of requests, each on a new connection.
-  private List<String> call(BeaconProcess broker) throws Exception {
+  private List<String> call(int port) throws Exception {
     List<String> codes = new ArrayList<>();
     for (int i = 0; i < CALLERS; i++) {
       codes.add(
@@ -75,7 +76,7 @@ final class SealedNodeIT {
               "--cacert",
               "ca-of-vault.pem",
               "--connect-to",
-              "::127.0.0.1:" + broker.readyLine().address().getPort(),
+              "::127.0.0.1:" + port,
               "--output",
               "/dev/null",
               "--write-out",
@@ -83,6 +84,13 @@ final class SealedNodeIT {
               "https://" + VaultCluster.NAME + HEALTH));
     }
     return codes;
+  }
+
+  /// @return its port
+  private int startBroker(String... options) throws IOException {
+    int port = StablePorts.next();
+    brokerCommand.with("--listen=127.0.0.1:%d=vault".formatted(port)).startReady(options);
+    return port;
   }
 
   private static void awaitAtBroker(int admin, int healthyBridges) {
@@ -110,17 +118,14 @@ final class SealedNodeIT {
     bridgeBeside(3).startReady();
     BeaconProcess ofSealed = bridgeBeside(4).startReady();
     int admin = StablePorts.next();
-    BeaconProcess broker =
-        brokerCommand.startReady("--listen=127.0.0.1:0=vault", "--admin=127.0.0.1:" + admin);
+    int broker = startBroker("--admin=127.0.0.1:" + admin);
     awaitAtBroker(admin, 2);
 
     seal(4);
     Patience.until(PATIENCE, "the bridge says why", () -> ofSealed.err().contains("status 503"));
     awaitAtBroker(admin, 1);
     assertThat(call(broker)).containsOnly("200");
-    assertThat(call(brokerCommand.startReady("--listen=127.0.0.1:0=vault")))
-        .as("a new broker")
-        .containsOnly("200");
+    assertThat(call(startBroker())).as("a new broker").containsOnly("200");
 
     vault.unseal(4);
     awaitAtBroker(admin, 2);

@@ -424,7 +424,7 @@ final class IdentityStoreIT {
       startAsService("token").awaitReady();
       assertThat(CountingService.answers(open, 1)).isTrue();
       Files.writeString(folder.resolve("old"), "withdrawn");
-      earlier.awaitErr("it would miss revocations");
+      earlier.awaitErr("would miss revocations: the store refuses it");
       assertThat(earlier.awaitExitCode()).isZero();
       assertThat(CountingService.answers(open, 1)).isFalse();
     }
