@@ -81,7 +81,9 @@ record ServiceHistory(Map<String, Integer> ranks) {
     boolean isListOfInvitation = meant.isEmpty() && !allowed.isEmpty();
     if (meant.isEmpty()) {
       int oldest = usable.values().stream().min(Integer::compare).orElse(0);
-      usable.keySet().stream().filter(each -> usable.get(each) == oldest).forEach(meant::add);
+      usable.entrySet().stream()
+          .filter(each -> each.getValue() == oldest)
+          .forEach(each -> meant.add(each.getKey()));
     }
     if (isListOfInvitation || meant.size() != 1 || mayBeReplaced(meant.first())) {
       usable.keySet().stream().filter(ServiceOffer::isListedDefault).forEach(meant::add);
