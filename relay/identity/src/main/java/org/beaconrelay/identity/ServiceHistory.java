@@ -86,7 +86,7 @@ record ServiceHistory(Map<String, Integer> ranks) {
           .forEach(each -> meant.add(each.getKey()));
     }
     if (isListOfInvitation || meant.size() != 1 || mayBeReplaced(meant.first())) {
-      usable.keySet().stream().filter(ServiceOffer::isListedDefault).forEach(meant::add);
+      meant.addAll(usable.keySet().stream().filter(ServiceOffer::isListedDefault).toList());
     }
     return meant;
   }
