@@ -33,6 +33,8 @@ record ProcessCheck(String role, InetSocketAddress admin) {
   record Result(Line line, boolean hasAnswered) {
     static final Result NOT_TESTED =
         new Result(ProcessCheck.line(Status.SKIP, "not tested", ""), false);
+    static final Result TOO_OLD =
+        noAnswer("the process at --admin is older than 0.6.0", "Upgrade it to 0.6.0 first");
   }
 
   /// @return null if it has no admin port, or one that the kernel chooses
@@ -60,6 +62,7 @@ record ProcessCheck(String role, InetSocketAddress admin) {
   private Result askUntil(long endNs) {
     Result result = ask();
     while (result.line().status() == Status.FAIL
+        && !result.equals(Result.TOO_OLD)
         && System.nanoTime() - endNs < 0
         && Waits.sleep(PAUSE)) {
       result = ask();
@@ -85,6 +88,9 @@ record ProcessCheck(String role, InetSocketAddress admin) {
   Result judge(ProcessStatus status) {
     if (!status.role().equals(role)) {
       return noAnswer("the process at --admin is no " + role, "Give each its own --admin");
+    }
+    if (status.isTooOld()) {
+      return Result.TOO_OLD;
     }
     if (!status.isReady()) {
       return new Result(

@@ -20,7 +20,6 @@ import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -107,7 +106,7 @@ public final class AdminClient {
   /// Reads `/status` of a bridge or broker. See [#read].
   public static ProcessStatus status(InetSocketAddress listening) throws IOException {
     try (InputStream answer = get(listening, "/status")) {
-      return ProcessStatus.parse(answer, Instant.now());
+      return ProcessStatus.parse(answer);
     }
   }
 

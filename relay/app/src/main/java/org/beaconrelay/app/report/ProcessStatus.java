@@ -7,82 +7,40 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import java.io.IOException;
 import java.io.InputStream;
-import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.beaconrelay.app.supervisor.ServiceState;
-import org.beaconrelay.identity.IdentityStatus;
-import org.beaconrelay.identity.IdentityStatus.InvitationEnd;
 
-/// What `/status` of a bridge or broker of any release says about its health. Its texts can contain
-/// what a peer has sent.
+/// What `/status` of a bridge or broker says about its health. Its texts can contain what a peer
+/// has sent.
 ///
 /// @param role empty if the page names none
 /// @param problems all that needs attention
 /// @param serviceProblems why listeners of a broker lead nowhere
 /// @param isApplied whether its files have the content that it uses
+/// @param isTooOld whether the page has no list of problems, so that it can hide some
 public record ProcessStatus(
     String role,
     boolean isReady,
     List<String> notReadyReasons,
     List<String> problems,
     List<String> serviceProblems,
-    boolean isApplied) {
+    boolean isApplied,
+    boolean isTooOld) {
   /// The page lists each connected broker.
   private static final long MAX_BYTES = 32 << 20;
 
-  static ProcessStatus parse(InputStream page, Instant now) throws IOException {
+  static ProcessStatus parse(InputStream page) throws IOException {
     Fields fields = Fields.of(page);
-    try {
-      return new ProcessStatus(
-          fields.text("role"),
-          Boolean.parseBoolean(fields.text("ready")),
-          fields.all("not_ready_reasons"),
-          fields.values.containsKey("problems")
-              ? fields.all("problems")
-              : earlierProblems(fields, now),
-          fields.all("service_problems"),
-          fields.all("not_applied").isEmpty());
-    } catch (DateTimeParseException e) {
-      throw new IOException("its status has an invalid time", e);
-    }
-  }
-
-  /// Up to 0.5.0, each kind of problem had only its own field, and an invitation had no lifetime.
-  private static List<String> earlierProblems(Fields fields, Instant now) {
-    List<String> brokers = fields.all("invitations/broker");
-    List<String> ends = fields.all("invitations/ends");
-    List<InvitationEnd> invitations =
-        IntStream.range(0, Math.min(brokers.size(), ends.size()))
-            .mapToObj(
-                i ->
-                    new InvitationEnd(
-                        brokers.get(i), Instant.parse(ends.get(i)), InvitationEnd.LONG))
-            .toList();
-    String caEnd = fields.text("bridge_ca_expires");
-    return Stream.of(
-            new ServiceState(
-                    List.of(),
-                    Boolean.parseBoolean(fields.text("restart_pending")),
-                    fields.all("not_applied"),
-                    "")
-                .problems(),
-            fields.all("broker_list_problem"),
-            new IdentityStatus(
-                    null,
-                    invitations,
-                    caEnd.isEmpty() ? null : Instant.parse(caEnd),
-                    fields.text("renewal_problem"))
-                .problems(now),
-            fields.all("service_problems"))
-        .flatMap(List::stream)
-        .filter(problem -> !problem.isEmpty())
-        .toList();
+    return new ProcessStatus(
+        fields.text("role"),
+        Boolean.parseBoolean(fields.text("ready")),
+        fields.all("not_ready_reasons"),
+        fields.all("problems"),
+        fields.all("service_problems"),
+        fields.all("not_applied").isEmpty(),
+        !fields.values.containsKey("problems"));
   }
 
   /// The values of a page by their paths, which leave out the indexes of arrays:

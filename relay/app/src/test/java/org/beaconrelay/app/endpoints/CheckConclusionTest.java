@@ -53,7 +53,7 @@ final class CheckConclusionTest {
   void fieldsDecideAndNotTheWordsOfAProblem(boolean isApplied, String words, String conclusion) {
     ProcessStatus status =
         new ProcessStatus(
-            "broker", true, List.of(), List.of(words), List.of("no service"), isApplied);
+            "broker", true, List.of(), List.of(words), List.of("no service"), isApplied, false);
     ProcessCheck.Result process =
         new ProcessCheck("broker", new InetSocketAddress(1)).judge(status);
     Report report =
