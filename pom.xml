@@ -673,7 +673,6 @@
               <configuration>
                 <!-- The sizes of the tests that are tagged "long". -->
                 <systemPropertyVariables>
-                  <beacon.all.releases>true</beacon.all.releases>
                   <beacon.connections>10000</beacon.connections>
                   <beacon.fuzz.seconds>30</beacon.fuzz.seconds>
                   <beacon.mebibytes>1024</beacon.mebibytes>

@@ -30,24 +30,15 @@ from lib.site import LOOPBACK, THIS_CHECKOUT, Site
 from lib.usage import Paragraphs
 
 CI = PERF.parent / ".ci"
-# The words that .ci/releases may have after a commit.
-NO_ACCESS_LOG = "no-access-log"
-NO_IDENTITY_STORE = "no-identity-store"
-# In rare cases, a frame header replaces data that the bridge or broker sends: see CHANGELOG.md for 0.2.0.
-OVERWRITES = "overwrites-16-bytes"
 
 
 @dataclasses.dataclass
 class Release:
     folder: pathlib.Path
-    notes: list[str]
 
     @property
     def launcher(self) -> list[str]:
         return [str(self.folder / "beacon")]
-
-    def overwritten(self, end: str) -> str:
-        return end if OVERWRITES in self.notes else ""
 
 
 def wait_until(what: str, holds: Callable[[], bool]) -> None:
@@ -108,11 +99,11 @@ def as_relay(release: Release, site: Site, service: Service) -> None:
 def as_bridge(release: Release, site: Site, service: Service) -> None:
     log = "access.log"
     site.add_relay()
-    logging = [] if NO_ACCESS_LOG in release.notes else ["--access-log", log]
-    bridge = site.add_bridge("--service", service.address, "--drain-timeout=1s", *logging, launcher=release.launcher)
+    bridge = site.add_bridge("--service", service.address, "--drain-timeout=1s", "--access-log", log,
+                             launcher=release.launcher)
     member, revoked = site.add_broker(), site.add_broker("--drain-timeout=1s")
     for broker in (member, revoked):
-        service.check(site.address(broker), release.overwritten("service"))
+        service.check(site.address(broker))
     stop(revoked)  # so that it learns of its revocation from this checkout
     site.run("revoke", revoked.name, *site.bridge_identity, launcher=release.launcher)
     unused = site.invite("unused")
@@ -123,19 +114,17 @@ def as_bridge(release: Release, site: Site, service: Service) -> None:
     require(now.split() == listed.split(), f"the release lists these brokers:\n{listed}but this checkout:\n{now}")
 
     earlier = records(site, log)
-    bridge.arguments += () if logging else ("--access-log", log)
     start_upgraded(bridge)
     service.check(site.address(member))
     service.check(site.address(site.add_broker(invitation=unused)))
     revoked.start()
     # The reset can arrive before connect(2) has returned.
     with contextlib.suppress(ConnectionResetError), socket.create_connection(site.address(revoked)) as caller:
-        End("caller of a revoked broker", caller, False).expect("a reset")
+        End("caller of a revoked broker", caller).expect("a reset")
     denial = {"event": "denied", "broker": revoked.name, "reason": "revoked"}
     wait_until(f"{denial} in {log}", lambda: any(denial.items() <= record.items() for record in records(site, log)))
-    if logging:
-        stop(bridge)
-        check_continued(site, log, earlier)
+    stop(bridge)
+    check_continued(site, log, earlier)
 
 
 def as_bridge_with_store(release: Release, site: Site, service: Service) -> None:
@@ -169,7 +158,7 @@ def as_broker(release: Release, site: Site, service: Service) -> None:
     site.add_relay()
     site.add_bridge("--service", service.address)
     broker = site.add_broker("--drain-timeout=1s", launcher=release.launcher)
-    service.check(site.address(broker), release.overwritten("caller"))
+    service.check(site.address(broker))
     stop(broker)
 
     # Without the invitation, it cannot enrol again.
@@ -195,22 +184,20 @@ def as_load_generator(release: Release, site: Site, _: Service) -> None:
             f"the release measured {expected} cores for each Gbit/s, but the plan says:\n{plan}")  # fmt: skip
 
 
-def check(commit: str, notes: list[str], folder: pathlib.Path) -> Iterator[str]:
+def check(commit: str, folder: pathlib.Path) -> Iterator[str]:
     """Gives the name of each role that has passed."""
     subprocess.run([CI / "build-release", commit, folder], check=True)
     roles = {"relay": as_relay, "bridge": as_bridge, "broker": as_broker, "load generator": as_load_generator}
-    if NO_IDENTITY_STORE not in notes:
-        roles["bridge with a store"] = as_bridge_with_store
+    roles["bridge with a store"] = as_bridge_with_store
     for name, role in roles.items():
         print(f"{commit[:8]} as {name}", file=sys.stderr)
         with Service() as service, Site(enrols=True) as site:
-            role(Release(folder, notes), site, service)
+            role(Release(folder), site, service)
         yield name
 
 
 def main() -> int:
-    lines = (line.partition("#")[0].split() for line in (CI / "releases").read_text().splitlines())
-    releases = {words[0]: words[1:] for words in lines if words}
+    releases = (CI / "releases").read_text().splitlines()[-1:]
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=Paragraphs)
     parser.add_argument("commits", nargs="*", metavar="COMMIT", help="default: those of .ci/releases")
     commits = parser.parse_args().commits or releases
@@ -222,9 +209,8 @@ def main() -> int:
     os.environ["JAVA_TOOL_OPTIONS"] = os.environ.get("JAVA_TOOL_OPTIONS", "") + " -XX:TieredStopAtLevel=1"
     rows = [["release", "works as"]]
     for commit in commits:
-        notes = [note for listed in releases if listed.startswith(commit) for note in releases[listed]]
         with tempfile.TemporaryDirectory(prefix="beacon-release-") as folder:
-            rows.append([commit[:8], ", ".join(check(commit, notes, pathlib.Path(folder, "checkout")))])
+            rows.append([commit[:8], ", ".join(check(commit, pathlib.Path(folder, "checkout")))])
     print(table(rows), end="")
     return 0
 

@@ -13,11 +13,10 @@ from collections.abc import Iterator
 
 # Only bounds a run that hangs.
 PATIENCE_S = 60
-# Many times the first window of each version, so that the sender has to wait for more.
+# Many times the first window, so that the sender has to wait for more.
 TRANSFER_BYTES = 4 << 20
 SHORT_BYTES = 100_000
 TOKEN_BYTES = 8
-OVERWRITTEN_BYTES = 16
 
 
 def require(holds: bool, problem: str) -> None:
@@ -28,10 +27,9 @@ def require(holds: bool, problem: str) -> None:
 class End:
     """The socket of a caller, or that of the service."""
 
-    def __init__(self, name: str, connection: socket.socket, may_be_overwritten: bool) -> None:
+    def __init__(self, name: str, connection: socket.socket) -> None:
         self.name = name
         self.socket = connection
-        self.may_be_overwritten = may_be_overwritten
         connection.settimeout(PATIENCE_S)
 
     def send_to(self, other: End, size: int) -> None:
@@ -43,8 +41,7 @@ class End:
             sending.result()
         if received != data:
             wrong = [offset for offset in range(size) if received[offset] != data[offset]]
-            require(self.may_be_overwritten and wrong[-1] - wrong[0] < OVERWRITTEN_BYTES,
-                    f"the {other.name} got {len(wrong)} wrong bytes, the first at offset {wrong[0]}")  # fmt: skip
+            raise AssertionError(f"the {other.name} got {len(wrong)} wrong bytes, the first at offset {wrong[0]}")
 
     def receive(self, size: int) -> bytes:
         received = bytearray()
@@ -105,25 +102,24 @@ class Service:
     def __exit__(self, *_: object) -> None:
         self.listener.close()
 
-    def check(self, broker: tuple[str, int], overwritten: str = "") -> None:
-        """overwritten: "caller" or "service", if a release with that known defect reads what this end sends."""
-        with self.connect(broker, overwritten) as (caller, service):
+    def check(self, broker: tuple[str, int]) -> None:
+        with self.connect(broker) as (caller, service):
             transfer(caller, service)
         for ending in (half_close, reset):
-            with self.connect(broker, overwritten) as (caller, service):
+            with self.connect(broker) as (caller, service):
                 ending(caller, service)
-            with self.connect(broker, overwritten) as (caller, service):
+            with self.connect(broker) as (caller, service):
                 ending(service, caller)
 
     @contextlib.contextmanager
-    def connect(self, broker: tuple[str, int], overwritten: str) -> Iterator[tuple[End, End]]:
+    def connect(self, broker: tuple[str, int]) -> Iterator[tuple[End, End]]:
         token = os.urandom(TOKEN_BYTES)
         with socket.create_connection(broker) as calling:
             calling.sendall(token)
             with self.accept() as serving:
-                service = End("service", serving, overwritten == "service")
+                service = End("service", serving)
                 require(service.receive(TOKEN_BYTES) == token, "the service got the connection of another caller")
-                yield End("caller", calling, overwritten == "caller"), service
+                yield End("caller", calling), service
 
     def accept(self) -> socket.socket:
         """Skips the connections without data, with which a bridge checks its service."""

@@ -181,7 +181,7 @@ final class SystemIT {
   }
 
   private static String lastRelease() throws IOException {
-    return Files.readAllLines(Release.PROJECT.resolve(".ci/releases")).getLast().split(" ", 2)[0];
+    return Files.readAllLines(Release.PROJECT.resolve(".ci/releases")).getLast();
   }
 
   /// Also its health checks, and the message about a volume of another user.

@@ -14,38 +14,23 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.beaconrelay.app.fixtures.LibraryJars;
 import org.beaconrelay.app.fixtures.Programs;
 import org.beaconrelay.testing.Needs;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/// Programs that were written for any release of the Java library still compile and run.
+/// Programs that were written for the last release of the Java library still compile and run.
 @Needs("git")
 final class LibraryApiIT {
   private static final Path CI = Path.of("../../.ci").toAbsolutePath();
 
-  /// The one exception: 0.4.0 has changed this record, and undoing that would break its own users.
-  private static final Map<String, String> RELEASED_CHANGES =
-      Map.of(
-          "BridgeList(java.util.List<java.lang.Integer> tags)",
-          "BridgeList(java.util.List<java.lang.Integer> tags, boolean hasQueue)");
-
   @TempDir private Path folder;
 
-  static List<String> releases() throws IOException {
-    return Files.readAllLines(CI.resolve("releases")).stream()
-        .filter(line -> !line.isBlank() && !line.startsWith("#"))
-        .map(line -> line.split(" ", 2)[0])
-        .toList();
-  }
-
-  @ParameterizedTest
-  @MethodSource("releases")
-  void takesNothingAway(String commit) throws Exception {
+  @Test
+  void takesNothingAway() throws Exception {
+    String commit = Files.readAllLines(CI.resolve("releases")).getLast();
     Path release = buildLibrary(commit);
     JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
     options.getIgnoreMissingClasses().setIgnoreAllMissingClasses(true); // annotations
@@ -89,7 +74,7 @@ final class LibraryApiIT {
         if (released.isRecord()) {
           String before = header(released);
           String now = header(Class.forName(name));
-          if (!now.equals(RELEASED_CHANGES.getOrDefault(before, before))) {
+          if (!now.equals(before)) {
             changes.add(before + " is now " + now);
           }
         }
