@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
@@ -31,12 +32,10 @@ import javax.net.ssl.X509TrustManager;
 ///
 /// **Thread:** any.
 public final class ClusterTls {
-  /// The name in ALPN by which members find out that both know tags. Earlier versions ignore ALPN,
-  /// but refuse any change of the first message.
-  static final String WITH_TAGS = "beacon-replicas/2";
+  /// The name in ALPN.
+  static final String PROTOCOL = "beacon-replicas/3";
 
-  /// As [#WITH_TAGS], and the side that dials names the address: see [MemberConnection].
-  static final String WITH_ADDRESS = "beacon-replicas/3";
+  private static final String NO_PROTOCOL_ALERT = "no_application_protocol";
 
   /// The type of a DNS name in [X509Certificate#getSubjectAlternativeNames].
   private static final int DNS_NAME = 2;
@@ -131,10 +130,7 @@ public final class ClusterTls {
     tls.setUseClientMode(isClient);
     tls.setEnabledProtocols(new String[] {"TLSv1.3"});
     tls.setNeedClientAuth(true);
-    SSLParameters parameters = tls.getSSLParameters();
-    parameters.setApplicationProtocols(new String[] {WITH_ADDRESS, WITH_TAGS});
-    tls.setSSLParameters(parameters);
-    tls.startHandshake();
+    shakeHands(tls);
     X509Certificate other = (X509Certificate) tls.getSession().getPeerCertificates()[0];
     try {
       if (dnsNames(other).stream().noneMatch(names::contains)) {
@@ -145,6 +141,27 @@ public final class ClusterTls {
     } catch (CertificateParsingException e) {
       throw new UnfitMemberException("has a certificate whose names cannot be read");
     }
+    if (!PROTOCOL.equals(tls.getApplicationProtocol())) {
+      throw new UnfitMemberException("is older than 0.6.0: upgrade it to 0.6.0 first");
+    }
     return tls;
+  }
+
+  private static void shakeHands(SSLSocket tls) throws IOException {
+    SSLParameters parameters = tls.getSSLParameters();
+    parameters.setApplicationProtocols(new String[] {PROTOCOL});
+    tls.setSSLParameters(parameters);
+    // Goes on without a protocol, so that only a member can cause a line in the log.
+    tls.setHandshakeApplicationProtocolSelector(
+        (_, offered) -> offered.contains(PROTOCOL) ? PROTOCOL : "");
+    try {
+      tls.startHandshake();
+    } catch (SSLHandshakeException e) { // the JDK names the alert only in the message
+      if (tls.getUseClientMode() && String.valueOf(e.getMessage()).contains(NO_PROTOCOL_ALERT)) {
+        throw new UnfitMemberException(
+            "is no replica, or older than 0.6.0: upgrade it to 0.6.0 first");
+      }
+      throw e;
+    }
   }
 }

@@ -15,7 +15,7 @@ import org.beaconrelay.server.replicas.Ticket;
 /// | 1 offered | ticket (24 bytes), info_hash (32 bytes), how long it has waited (ms, 4 bytes) |
 /// | 2 withdrawn | id of the ticket (8 bytes) |
 /// | 3 alive | nothing |
-/// | 4 offered with a tag | as 1, and the tag (4 bytes). Only to a member that [knows tags][MemberConnection] |
+/// | 4 offered with a tag | as 1, and the tag (4 bytes) |
 ///
 /// No message contains the address of an endpoint.
 sealed interface LinkMessage {

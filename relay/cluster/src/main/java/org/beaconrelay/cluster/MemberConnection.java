@@ -16,20 +16,18 @@ import org.jspecify.annotations.Nullable;
 
 /// A connection whose other side has proved to be a member.
 ///
-/// With [ClusterTls#WITH_ADDRESS], the side that dials begins with the address that it has dialled:
-/// a length (2 bytes), and the text of [Addresses#format]. The other side reads that before it
-/// sends its [Hello], so the address arrives even if the connection is closed as a duplicate.
+/// The side that dials begins with the address that it has dialled: a length (2 bytes), and the
+/// text of [Addresses#format]. The other side reads that before it sends its [Hello], so the
+/// address arrives even if the connection is closed as a duplicate.
 ///
 /// @param dialled whether this side has opened it
 /// @param hello the first message of the other side
-/// @param knowsTags whether the other side can be sent the tags of bridges
-/// @param ownAddress where the other side has reached this one; null if it has not said so
+/// @param ownAddress where the other side has reached this one; null if this side has dialled
 record MemberConnection(
     Socket socket,
     boolean dialled,
     MemberTrust trust,
     Hello hello,
-    boolean knowsTags,
     @Nullable String ownAddress,
     DataInputStream in,
     DataOutputStream out) {
@@ -51,11 +49,10 @@ record MemberConnection(
         new DataInputStream(new BufferedInputStream(secured.getInputStream(), BUFFER_BYTES));
     DataOutputStream out =
         new DataOutputStream(new BufferedOutputStream(secured.getOutputStream(), BUFFER_BYTES));
-    boolean hasAddress = ClusterTls.WITH_ADDRESS.equals(secured.getApplicationProtocol());
-    if (hasAddress && dialled) {
+    if (dialled) {
       out.writeUTF(Addresses.format((InetSocketAddress) socket.getRemoteSocketAddress()));
     }
-    String ownAddress = hasAddress && !dialled ? in.readUTF() : null;
+    String ownAddress = dialled ? null : in.readUTF();
     own.write(out);
     Hello other = readHello(in);
     if (other.requireProof() != own.requireProof()) {
@@ -72,7 +69,6 @@ record MemberConnection(
                 .map(X509Certificate.class::cast)
                 .toList()),
         other,
-        hasAddress || ClusterTls.WITH_TAGS.equals(secured.getApplicationProtocol()),
         ownAddress,
         in,
         out);

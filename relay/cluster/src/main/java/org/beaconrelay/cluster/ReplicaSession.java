@@ -15,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 import org.beaconrelay.cluster.LinkMessage.Alive;
 import org.beaconrelay.cluster.LinkMessage.Offered;
 import org.beaconrelay.cluster.LinkMessage.Withdrawn;
-import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.server.ReplicaLinks;
 import org.beaconrelay.server.rendezvous.Liveness;
 import org.beaconrelay.server.replicas.Offer;
@@ -177,7 +176,7 @@ final class ReplicaSession implements Replica {
             offer.ticket(),
             offer.place().infoHash(),
             (int) Math.min(waitedMs, 0xFFFF_FFFFL),
-            connection.knowsTags() ? offer.place().tag() : BridgeTag.UNTAGGED)
+            offer.place().tag())
         .write(connection.out());
   }
 

@@ -2,6 +2,7 @@ package org.beaconrelay.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -138,7 +139,6 @@ final class MemberConnectionTest {
       Thread.ofVirtual().start(other);
       try {
         MemberConnection connection = MemberConnection.open(accepted, false, accepting, HELLO);
-        assertThat(connection.knowsTags()).isTrue();
         assertThat(connection.hello().id()).isEqualTo(diallingHello.id());
         assertThat(other.get().hello().id()).isEqualTo(HELLO.id());
         assertThat(connection.ownAddress()).isEqualTo("127.0.0.1:" + server.getLocalPort());
@@ -186,30 +186,35 @@ final class MemberConnectionTest {
 
   @ParameterizedTest
   @CsvSource({"true, true", "true, false", "false, true", "false, false"})
-  void exchangesOnlyHellosWithAnEarlierVersion(boolean dials, boolean knowsTags) throws Exception {
+  void refusesAMemberThatIsTooOld(boolean dials, boolean hasAlpn) throws Exception {
+    assertThat(failureWithAnotherProtocol(tls("replicas"), dials, hasAlpn))
+        .isInstanceOf(UnfitMemberException.class)
+        .hasMessageContaining("older than 0.6.0");
+  }
+
+  @Test
+  void aStrangerWithAnotherProtocolIsNoMemberThatIsTooOld() throws Exception {
+    ClusterTls stranger = tls(TestCertificates.ca(_ -> {}), ca, "replicas");
+    assertThat(failureWithAnotherProtocol(stranger, false, true))
+        .isInstanceOf(IOException.class)
+        .isNotInstanceOf(UnfitMemberException.class);
+  }
+
+  private @Nullable Throwable failureWithAnotherProtocol(
+      ClusterTls others, boolean dials, boolean hasAlpn) throws Exception {
     try (ServerSocket server = new PatientServer();
         Socket near = dial(server);
         Socket far = server.accept()) {
-      SSLSocket earlier =
-          (SSLSocket)
-              tls("replicas").newContext().getSocketFactory().createSocket(far, null, 0, true);
-      earlier.setUseClientMode(!dials);
-      if (knowsTags) {
-        SSLParameters parameters = earlier.getSSLParameters();
+      SSLSocket other =
+          (SSLSocket) others.newContext().getSocketFactory().createSocket(far, null, 0, true);
+      other.setUseClientMode(!dials);
+      if (hasAlpn) {
+        SSLParameters parameters = other.getSSLParameters();
         parameters.setApplicationProtocols(new String[] {"beacon-replicas/2"});
-        earlier.setSSLParameters(parameters);
+        other.setSSLParameters(parameters);
       }
-      FutureTask<MemberConnection> own =
-          new FutureTask<>(() -> MemberConnection.open(near, dials, tls("replicas"), HELLO));
-      Thread.ofVirtual().start(own);
-      Hello other = new Hello(true, 7800, 7801, 2);
-
-      other.write(new DataOutputStream(earlier.getOutputStream()));
-
-      assertThat(own.get().hello()).isEqualTo(other);
-      assertThat(own.get().knowsTags()).isEqualTo(knowsTags);
-      assertThat(own.get().ownAddress()).isNull();
-      assertThat(Hello.read(new DataInputStream(earlier.getInputStream()))).isEqualTo(HELLO);
+      Thread.ofVirtual().start(new FutureTask<>(() -> other.getInputStream().read()));
+      return catchThrowable(() -> MemberConnection.open(near, dials, tls("replicas"), HELLO));
     }
   }
 
