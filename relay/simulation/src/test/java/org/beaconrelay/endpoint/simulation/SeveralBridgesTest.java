@@ -452,6 +452,18 @@ final class SeveralBridgesTest {
     assertThat(world.lists).isLessThan(20);
   }
 
+  /// The bridge replaces its tunnels to tell the broker, which is no loss of that bridge.
+  @Test
+  void aCallerDoesNotWaitForAServiceThatItsBrokerHasLost() {
+    world.settings.revokes = true;
+    SimBroker broker = start(1);
+    bridge(0).allowedServices = Set.of("another");
+    world.time.run(5_000);
+
+    world.excuses.allow(CallerRefusal.UNKNOWN_SERVICE);
+    assertThat(awaitResetMs(request(broker))).isLessThanOrEqualTo(Timeouts.SEARCH_MS + 100);
+  }
+
   @Test
   void aBrokerThatWasRevokedWhileItsBridgeRestartedResetsItsCallersAtOnce() {
     world.excuses.allowAll();

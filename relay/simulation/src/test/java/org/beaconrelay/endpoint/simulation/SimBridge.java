@@ -136,7 +136,8 @@ final class SimBridge extends SimProcess implements BridgeCommands {
         () ->
             answer.accept(
                 canCheck
-                    ? OptionalLong.of(world.revokedMs.size() + strangers.size())
+                    ? OptionalLong.of(
+                        world.revokedMs.size() + strangers.size() + allowedServices.size())
                     : OptionalLong.empty()));
   }
 

@@ -79,6 +79,14 @@ final class Dispatcher {
     }
   }
 
+  /// @param last the last session of a bridge that takes no callers
+  /// @param seenMs when it was last seen
+  private record Loss(SessionRow last, long seenMs) {
+    boolean isRecent(long nowMs) {
+      return nowMs - seenMs < Timeouts.RESUME_MS;
+    }
+  }
+
   private static final Comparator<Choice> BEST_FIRST =
       Comparator.comparing(Choice::drawback)
           .thenComparing(Choice::isFar)
@@ -100,8 +108,8 @@ final class Dispatcher {
   /// The callers that are in no session: after a refusal, or because their service has gone.
   private final List<Caller> refused = new ArrayList<>();
 
-  /// The services of bridges that have stopped or were lost, and when that was last seen.
-  private final Map<String, Long> lostMs = new HashMap<>();
+  /// The bridges that have stopped or were lost, by their tags.
+  private final Map<Integer, Loss> losses = new HashMap<>();
 
   private long count;
 
@@ -254,13 +262,12 @@ final class Dispatcher {
 
   /// Call it before sessions are removed.
   void noteLostServices(long nowMs) {
-    lostMs.values().removeIf(ms -> nowMs - ms >= Timeouts.RESUME_MS);
-    for (SessionRow row : sessions) {
-      if (!row.canBegin()) {
-        row.offer.names().forEach(name -> lostMs.put(name, nowMs));
-        if (row.offers("")) {
-          lostMs.put("", nowMs);
-        }
+    losses.values().removeIf(loss -> !loss.isRecent(nowMs));
+    for (SessionRow row : sessions.reversed()) {
+      if (row.canBegin()) {
+        losses.remove(row.tag); // it is back, and what it no longer offers will not return
+      } else {
+        losses.put(row.tag, new Loss(row, nowMs));
       }
     }
   }
@@ -269,7 +276,8 @@ final class Dispatcher {
   private boolean awaitsService(Caller caller) {
     long nowMs = loop.nowMs();
     return nowMs < caller.deadlineMs
-        && nowMs - lostMs.getOrDefault(caller.service(), Alarm.LONG_AGO) < Timeouts.RESUME_MS
+        && losses.values().stream()
+            .anyMatch(loss -> loss.isRecent(nowMs) && loss.last.offers(caller.service()))
         && sessions.stream().noneMatch(row -> row.canBegin() && row.offers(caller.service()));
   }
 
