@@ -272,8 +272,8 @@ final class DefaultServiceIT {
 
     assertThatThrownBy(() -> call(broker, 0)).isInstanceOf(SocketException.class);
     assertThat(db.accepted()).isEqualTo(accepted);
-    brokerSaid.awaitProblem("If it is meant for that, write --listen ADDRESS=db");
-    bridgeSaid.awaitProblem("If it is meant for that, write --listen ADDRESS=db");
+    brokerSaid.awaitProblem("If it does, write --listen ADDRESS=db");
+    bridgeSaid.awaitProblem("If it does, write --listen ADDRESS=db");
     assertThat(broker.status().fault()).as("the callers of db need this broker").isEmpty();
   }
 
@@ -295,7 +295,7 @@ final class DefaultServiceIT {
     awaitAnswer(broker, 1, FIRST);
 
     assertThatThrownBy(() -> call(broker, 0)).isInstanceOf(SocketException.class);
-    bridgeSaid.awaitProblem("may be meant for another one than");
+    bridgeSaid.awaitProblem("it had a named one before");
   }
 
   @Test

@@ -105,8 +105,8 @@ record Verdict(List<Visit> visits, Set<String> used, List<String> withTlsName, b
     if (missing.contains("") && offer.needsName()) {
       return line.with(
           Status.FAIL,
-          "--listen names no service, and may be meant for another one than " + offer,
-          "If it is meant for that, write --listen ADDRESS=" + offer);
+          "--listen names no service, so it is not certain that it means " + offer,
+          "If it does, write --listen ADDRESS=" + offer);
     }
     if (missing.contains("")) {
       return line.with(

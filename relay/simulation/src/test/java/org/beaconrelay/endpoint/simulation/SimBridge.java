@@ -60,6 +60,8 @@ final class SimBridge extends SimProcess implements BridgeCommands {
   /// The certificates of those tunnels that it has told to retire.
   final Set<SimCertificate> retiredSingles = new HashSet<>();
 
+  private final ServiceOffer offer;
+
   /// What the rules allow each broker; empty for all.
   Set<String> allowedServices = Set.of();
 
@@ -92,7 +94,7 @@ final class SimBridge extends SimProcess implements BridgeCommands {
             settings.revokes,
             settings.unseenBrokers,
             settings.counters);
-    ServiceOffer offer = new ServiceOffer(List.of(service));
+    this.offer = new ServiceOffer(List.of(service));
     this.plan =
         new BridgePlan(
             loops, limits, offer, this, this, AccessListener.IGNORED, memory, time.random.split());
@@ -162,9 +164,9 @@ final class SimBridge extends SimProcess implements BridgeCommands {
     } else if (denial != null) {
       guest.onDenied(denial);
     } else if (allowUs > 0) {
-      time.afterUs(allowUs, () -> guest.onAllowed("", allowedServices, Set.of(), true));
+      time.afterUs(allowUs, () -> guest.onAllowed("", offer.limitedTo(allowedServices)));
     } else {
-      guest.onAllowed("", allowedServices, Set.of(), true);
+      guest.onAllowed("", offer.limitedTo(allowedServices));
     }
   }
 

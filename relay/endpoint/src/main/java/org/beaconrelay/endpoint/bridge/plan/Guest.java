@@ -3,7 +3,6 @@ package org.beaconrelay.endpoint.bridge.plan;
 import static java.util.Objects.requireNonNull;
 
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.beaconrelay.endpoint.machine.Loop;
@@ -25,12 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class Guest {
   /// Gets the events of guests on the loop of the plan, except where a method says otherwise.
   interface Owner {
-    void onAllowed(
-        Guest guest,
-        String name,
-        Set<String> services,
-        Set<String> earlier,
-        boolean mayMeanDefault);
+    void onAllowed(Guest guest, String name, ServiceOffer services);
 
     void onDenied(Guest guest, DeniedException denial);
 
@@ -185,12 +179,9 @@ public final class Guest {
   /// The access rules allow the broker.
   ///
   /// @param brokerName empty if it has no name
-  /// @param allowed the services that it may use; empty for all
-  /// @param earlier all that it could use at some time
-  /// @param mayMeanDefault whether its listeners without a name may get the default service
-  public void onAllowed(
-      String brokerName, Set<String> allowed, Set<String> earlier, boolean mayMeanDefault) {
-    planLoop.execute(() -> owner.onAllowed(this, brokerName, allowed, earlier, mayMeanDefault));
+  /// @param services those that it may use
+  public void onAllowed(String brokerName, ServiceOffer services) {
+    planLoop.execute(() -> owner.onAllowed(this, brokerName, services));
   }
 
   public void onDenied(DeniedException denial) {

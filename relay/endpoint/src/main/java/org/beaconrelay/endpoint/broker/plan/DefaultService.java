@@ -86,8 +86,8 @@ public final class DefaultService {
   /// The message for an offer for which [#isMistakenBy] or [ServiceOffer#needsName] is true.
   public String explain(ServiceOffer offer) {
     if (known().name.isEmpty()) {
-      return ("--listen names no service, and may be meant for another one than %1$s, which is all"
-              + " that a bridge offers. If it is meant for that, write --listen ADDRESS=%1$s")
+      return ("--listen names no service, so it is not certain that it means %1$s, the only one"
+              + " that a bridge offers. If it does, write --listen ADDRESS=%1$s")
           .formatted(offer);
     }
     return ("a --listen without a name means the default service %s, but a bridge offers only %s,"
