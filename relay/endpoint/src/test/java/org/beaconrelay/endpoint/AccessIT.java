@@ -61,7 +61,7 @@ final class AccessIT {
       Broker broker = rig.startBroker();
       rig.call(broker);
       KeyedCertificate expiring = IDENTITIES.ca().issueBridge(SHORT);
-      RawPeer old = rig.connect(Role.BRIDGE, expiring, RawPeer.SECOND_VERSION);
+      RawPeer old = rig.connect(Role.BRIDGE, expiring, RawPeer.SHARED_VERSION);
       old.welcome(new byte[ID_LENGTH], false);
       old.await(OPEN);
       awaitExpiry(expiring, old);

@@ -97,7 +97,7 @@ final class BrokerLimitsIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {RawPeer.FIRST_VERSION, RawPeer.SECOND_VERSION})
+  @ValueSource(strings = {RawPeer.FIRST_VERSION, RawPeer.SHARED_VERSION})
   void limitsTheTunnelsOfEachBroker(String protocol) throws Exception {
     try (RawRig rig = new RawRig()) {
       rig.startBridge(TestServer.start(TestServer::echo), new ChangingRules(), 10, 2);

@@ -311,8 +311,7 @@ final class CheckBridgesIT {
     version = newest;
     maxConnections = 1;
     Bridge bridge = bridge(tcp("a", up));
-    RawPeer other =
-        keep(RawPeer.connect(relay, Role.BROKER, IDENTITIES.broker(), RawPeer.SECOND_VERSION));
+    RawPeer other = keep(RawPeer.connect(relay, Role.BROKER, IDENTITIES.broker(), newest.alpn()));
     other.greet();
     other.send(RawPeer.open(1, 0));
     Patience.until(WAIT, "the bridge is full", () -> bridge.status().connections().open() == 1);

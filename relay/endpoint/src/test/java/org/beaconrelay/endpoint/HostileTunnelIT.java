@@ -32,22 +32,17 @@ import org.beaconrelay.endpoint.tunnel.v1.Tunnel;
 import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.Patience;
-import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Peers that have proved their identity, and then break the protocol of the tunnel, in both of its
-/// versions.
+/// Peers that have proved their identity, and then break `beacon-tunnel/1`.
 @ExtendWith(LeakCheck.class)
 @Tag("slow")
 final class HostileTunnelIT {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
-
-  @Nested
-  final class SecondVersion extends HostileSharedTunnels {}
 
   private static byte[] join(byte[]... parts) {
     ByteBuffer all = ByteBuffer.allocate(1 << 10);

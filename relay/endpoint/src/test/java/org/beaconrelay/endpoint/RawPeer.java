@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -28,7 +29,7 @@ import org.beaconrelay.endpoint.tunnel.FrameHeader;
 import org.beaconrelay.protocol.Announce;
 import org.beaconrelay.protocol.Role;
 
-/// The test as a bridge or broker with a genuine certificate. It speaks `beacon-tunnel/2` frame by
+/// The test as a bridge or broker with a genuine certificate. It speaks `beacon-tunnel/3` frame by
 /// frame, through a plain relay that demands no proof.
 public record RawPeer(Socket link, RawTunnel frames) implements AutoCloseable {
   public static final int HELLO = 1;
@@ -56,9 +57,14 @@ public record RawPeer(Socket link, RawTunnel frames) implements AutoCloseable {
   public static final int MARK = 2;
 
   public static final String FIRST_VERSION = "beacon-tunnel/1";
-  public static final String SECOND_VERSION = "beacon-tunnel/2";
+  public static final String SHARED_VERSION = "beacon-tunnel/3";
+
+  /// The limit that a test gives to a new connection.
   public static final int FIRST_LIMIT = 1 << 14;
+
   public static final int ID_LENGTH = 16;
+
+  private static final long START_NS = System.nanoTime();
 
   /// Pairs with an endpoint of the other role, and does the end-to-end handshake.
   static RawPeer connect(RelayFixture relay, Role role, KeyedCertificate own, String protocol)
@@ -144,16 +150,29 @@ public record RawPeer(Socket link, RawTunnel frames) implements AutoCloseable {
     send(frame(SERVICES, 0, (byte) 0), frame(HELLO, 0, id, (byte) (continues ? 1 : 0)));
   }
 
+  /// Answers the oldest mark, which makes room in the tunnel's window.
+  void answerMark() throws IOException {
+    send(frame(PONG, MARK, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - START_NS)));
+  }
+
+  private RawTunnel.Frame receive() throws IOException {
+    RawTunnel.Frame frame = frames.receive();
+    if (frame.type() == PING && frame.number() == MARK) {
+      answerMark();
+    }
+    return frame;
+  }
+
   /// Receives frames until one has one of these types. Shows that the path is alive meanwhile, but
   /// does not confirm a STOP.
   RawTunnel.Frame await(Integer... types) throws IOException {
     long dueNs = System.nanoTime() + EndpointFixture.WAIT.toNanos();
     while (System.nanoTime() - dueNs < 0) {
-      RawTunnel.Frame frame = frames.receive();
+      RawTunnel.Frame frame = receive();
       if (List.of(types).contains(frame.type())) {
         return frame;
       }
-      if (frame.type() == PING) {
+      if (frame.type() == PING && frame.number() != MARK) {
         send(frame(PONG, 0));
       }
     }
@@ -164,7 +183,7 @@ public record RawPeer(Socket link, RawTunnel frames) implements AutoCloseable {
   List<RawTunnel.Frame> sync() throws IOException {
     send(frame(PING, 0));
     List<RawTunnel.Frame> all = new ArrayList<>();
-    for (RawTunnel.Frame next = frames.receive(); next.type() != PONG; next = frames.receive()) {
+    for (RawTunnel.Frame next = receive(); next.type() != PONG; next = receive()) {
       all.add(next);
     }
     return all;

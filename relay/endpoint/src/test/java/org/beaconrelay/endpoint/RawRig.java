@@ -78,7 +78,7 @@ final class RawRig implements AutoCloseable {
 
   /// A broker that has not sent its HELLO yet.
   RawPeer rawBroker(KeyedCertificate certificate) throws Exception {
-    return connect(Role.BROKER, certificate, RawPeer.SECOND_VERSION);
+    return connect(Role.BROKER, certificate, RawPeer.SHARED_VERSION);
   }
 
   /// A broker with a new session.
@@ -94,7 +94,7 @@ final class RawRig implements AutoCloseable {
 
   /// A bridge that has not sent anything yet.
   RawPeer rawBridge() throws Exception {
-    return connect(Role.BRIDGE, IDENTITIES.bridge(), RawPeer.SECOND_VERSION);
+    return connect(Role.BRIDGE, IDENTITIES.bridge(), RawPeer.SHARED_VERSION);
   }
 
   @Override

@@ -9,9 +9,13 @@ import static org.beaconrelay.endpoint.RawPeer.FIRST_LIMIT;
 import static org.beaconrelay.endpoint.RawPeer.GONE;
 import static org.beaconrelay.endpoint.RawPeer.HELLO;
 import static org.beaconrelay.endpoint.RawPeer.ID_LENGTH;
+import static org.beaconrelay.endpoint.RawPeer.MARK;
 import static org.beaconrelay.endpoint.RawPeer.OPEN;
 import static org.beaconrelay.endpoint.RawPeer.OPENED;
+import static org.beaconrelay.endpoint.RawPeer.PING;
+import static org.beaconrelay.endpoint.RawPeer.PONG;
 import static org.beaconrelay.endpoint.RawPeer.RESET;
+import static org.beaconrelay.endpoint.RawPeer.REWIND;
 import static org.beaconrelay.endpoint.RawPeer.frame;
 import static org.beaconrelay.endpoint.RawPeer.open;
 
@@ -100,28 +104,89 @@ final class SharedDataIT {
     return Long.parseLong(found.group(1), 16);
   }
 
-  /// Data arrives in small pieces, as it does over a long path.
   @Test
-  void theWindowGrowsWhileTheServiceKeepsUp() throws Exception {
+  void aSenderStopsAtALimitThatHasFallen() throws Exception {
+    try (RawRig rig = new RawRig()) {
+      rig.startBridge(TestServer.handingOver(atService));
+      RawPeer broker = rig.rawSession();
+      broker.send(open(1, 1 << 20), frame(CONFIRM, 1, 0L, (long) FIRST_LIMIT));
+      broker.sync();
+      ByteArrayOutputStream received = new ByteArrayOutputStream();
+
+      atService.take().getOutputStream().write(new byte[2 * FIRST_LIMIT]);
+
+      receive(broker, received, FIRST_LIMIT);
+      assertThat(received.size()).isEqualTo(FIRST_LIMIT);
+      assertThat(broker.sync()).noneMatch(frame -> frame.type() == DATA);
+    }
+  }
+
+  @Test
+  void aSenderRepeatsWhatTheReceiverHasDropped() throws Exception {
+    byte[] answer = new byte[10_000];
+    new Random(2).nextBytes(answer);
+    try (RawRig rig = new RawRig()) {
+      rig.startBridge(TestServer.handingOver(atService));
+      RawPeer broker = rig.rawSession();
+      broker.send(open(1, FIRST_LIMIT));
+      atService.take().getOutputStream().write(answer);
+      receive(broker, new ByteArrayOutputStream(), answer.length);
+
+      broker.send(frame(REWIND, 1, 1_000L, (long) FIRST_LIMIT));
+
+      ByteArrayOutputStream received = new ByteArrayOutputStream();
+      received.write(answer, 0, 1_000);
+      receive(broker, received, answer.length);
+      assertThat(Arrays.mismatch(received.toByteArray(), answer)).isEqualTo(-1);
+    }
+  }
+
+  @Test
+  void theAnswerToAMarkFollowsTheConfirmationOfAllData() throws Exception {
+    try (RawRig rig = new RawRig()) {
+      rig.startBridge(TestServer.start(TestServer::echo));
+      RawPeer broker = rig.rawSession();
+      broker.send(open(1, 1_024), frame(DATA, 1, 0, 0, new byte[1_024]));
+      receive(broker, new ByteArrayOutputStream(), 1_024); // no further DATA can confirm anything
+      broker.sync();
+
+      broker.send(frame(DATA, 1, 1_024, 0, new byte[100]), frame(PING, MARK));
+
+      RawTunnel.Frame first = broker.await(CONFIRM, PONG);
+      assertThat(first.type()).isEqualTo(CONFIRM);
+      assertThat(ByteBuffer.wrap(first.payload()).getLong()).isEqualTo(1_124);
+      RawTunnel.Frame second = broker.await(PONG);
+      assertThat(second.number()).isEqualTo(MARK);
+      assertThat(second.payload()).hasSize(Long.BYTES);
+    }
+  }
+
+  /// More than the largest window, to a service that keeps up.
+  @Test
+  void aSenderThatKeepsToTheLimitGetsALargeWindowAndRepeatsNothing() throws Exception {
     try (RawRig rig = new RawRig()) {
       rig.startBridge(TestServer.start(TestServer::readAll));
       RawPeer broker = rig.rawSession();
       broker.send(open(1, FIRST_LIMIT));
-      long limit = FIRST_LIMIT;
-      int sent = 0;
-      while (limit - sent < 2 << 20) {
-        assertThat(sent).as("bytes with a window of %d", limit - sent).isLessThan(16 << 20);
-        if (limit - sent >= 8_192) {
-          broker.send(frame(DATA, 1, sent, 0, new byte[8_192]));
-          sent += 8_192;
+      long limit = limitOf(broker.await(OPENED));
+      long largestWindow = 0;
+      for (int sent = 0; sent < 20 << 20; sent += 1 << 16) {
+        while (limit - sent < 1 << 16) {
+          RawTunnel.Frame answer = broker.await(CONFIRM, REWIND);
+          assertThat(answer.type()).isEqualTo(CONFIRM);
+          limit = limitOf(answer);
         }
-        for (RawTunnel.Frame answer : broker.sync()) {
-          if (answer.type() == CONFIRM || answer.type() == OPENED) {
-            limit = ByteBuffer.wrap(answer.payload()).getLong(answer.payload().length - Long.BYTES);
-          }
-        }
+        largestWindow = Math.max(largestWindow, limit - sent);
+        broker.send(frame(DATA, 1, sent, 0, new byte[1 << 16]));
       }
+
+      assertThat(broker.sync()).noneMatch(frame -> frame.type() == REWIND);
+      assertThat(largestWindow).isGreaterThan(2 << 20);
     }
+  }
+
+  private static long limitOf(RawTunnel.Frame frame) {
+    return ByteBuffer.wrap(frame.payload()).getLong(frame.payload().length - Long.BYTES);
   }
 
   @Test
