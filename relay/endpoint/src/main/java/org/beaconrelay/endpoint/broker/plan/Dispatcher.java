@@ -1,98 +1,25 @@
 package org.beaconrelay.endpoint.broker.plan;
 
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.SequencedCollection;
-import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.CallerRefusal;
 import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.session.LocalSocket;
-import org.beaconrelay.endpoint.session.Nearest;
 import org.beaconrelay.endpoint.session.PeerBudget;
 import org.beaconrelay.endpoint.session.RefuseReason;
 import org.beaconrelay.endpoint.tunnel.Call;
-import org.jspecify.annotations.Nullable;
 
-/// Chooses the bridge for each caller of an event loop, and another one after a refusal. Nothing of
-/// a refused connection has reached a service.
+/// Opens a connection for each caller of an event loop, at the first bridge of the [BridgeRanking].
+/// After a refusal it tries the next one, or lets the caller wait while the plan looks for more.
+/// Nothing of a refused connection has reached a service.
 ///
 /// **Thread:** its loop.
 final class Dispatcher {
-  /// A caller, and what bridges have answered to it.
-  private static final class Caller {
-    final Call call;
-
-    /// The tags of the bridges that are not asked again.
-    final Set<Integer> refusedBy = new HashSet<>(0);
-
-    /// The tags of the bridges at which it would have had to wait.
-    final Set<Integer> fullAt = new HashSet<>(0);
-
-    /// The latest one; null before the first.
-    @Nullable RefuseReason refusal;
-
-    /// The end of its `--wait-timeout`.
-    final long deadlineMs;
-
-    /// When it was first given to a bridge.
-    long begunMs = Alarm.NEVER;
-
-    /// When it stops waiting for another bridge.
-    long dueMs = Alarm.LONG_AGO;
-
-    int heldBytes;
-    boolean hasWaited;
-
-    /// Whether the broker has looked for further bridges for it.
-    boolean hasSearched;
-
-    Caller(Call call, long deadlineMs) {
-      this.call = call;
-      this.deadlineMs = deadlineMs;
-    }
-
-    /// Whether it has waited for room long enough. It still tries the bridges that have some.
-    boolean isLate(long nowMs) {
-      return begunMs <= nowMs - Timeouts.ROOM_MS;
-    }
-
-    String service() {
-      return call.request().service();
-    }
-  }
-
-  /// @param isFar whether a bridge with the same drawback is much nearer
-  private record Choice(SessionRow row, Drawback drawback, boolean isFar) {
-    @Override
-    public String toString() {
-      return "%s (%s%s, connections: %d)"
-          .formatted(row, drawback.text, isFar ? ", far" : "", row.session.size());
-    }
-  }
-
-  /// @param last the last session of a bridge that takes no callers
-  /// @param seenMs when it was last seen
-  private record Loss(SessionRow last, long seenMs) {
-    boolean isRecent(long nowMs) {
-      return nowMs - seenMs < Timeouts.RESUME_MS;
-    }
-  }
-
-  private static final Comparator<Choice> BEST_FIRST =
-      Comparator.comparing(Choice::drawback)
-          .thenComparing(Choice::isFar)
-          .thenComparingInt(choice -> choice.row.session.size())
-          .thenComparingLong(choice -> choice.row.lastCaller);
-
   private final Loop loop;
   private final LoopSessions.Plan plan;
   private final SequencedCollection<SessionRow> sessions;
@@ -100,21 +27,13 @@ final class Dispatcher {
   private final Events events;
   private final long searchMs;
   private final Alarm alarm;
+  private final BridgeRanking ranking;
   private final Withdrawals withdrawals;
 
-  /// For each service of `--listen`, because not every bridge offers it.
-  private final Map<String, Nearest<SessionRow>> nearest = new HashMap<>();
-
   /// The callers that are in no session: after a refusal, or because their service has gone.
-  private final List<Caller> refused = new ArrayList<>();
-
-  /// The bridges that have stopped or were lost, by their tags.
-  private final Map<Integer, Loss> losses = new HashMap<>();
+  private final List<Attempts> refused = new ArrayList<>();
 
   private long count;
-
-  /// When a search has last found no bridge that reaches the service of a caller.
-  private long fruitlessMs = Alarm.LONG_AGO;
 
   private long nextAskMs = Alarm.LONG_AGO;
   private boolean isSearching;
@@ -137,13 +56,14 @@ final class Dispatcher {
     this.events = events;
     this.searchMs = Math.min(Timeouts.SEARCH_MS, limits.waitTimeoutMs());
     this.alarm = alarm;
+    this.ranking = new BridgeRanking(loop, sessions);
     this.withdrawals = new Withdrawals(sessions, budget, alarm);
   }
 
   /// @param deadlineMs how long the caller may wait for a bridge
   /// @return false if no session can begin a connection
   boolean begin(Call call, long deadlineMs) {
-    Caller caller = new Caller(call, deadlineMs);
+    Attempts caller = new Attempts(call, deadlineMs);
     withdrawals.onCaller(caller.service());
     if (begin(caller)) {
       return true;
@@ -156,20 +76,20 @@ final class Dispatcher {
     return waitsHere;
   }
 
-  private boolean begin(Caller caller) {
-    List<Choice> choices = choicesOf(caller);
+  private boolean begin(Attempts caller) {
+    List<BridgeRanking.Choice> choices = ranking.choicesOf(caller);
     if (choices.isEmpty()) {
       return false;
     }
-    SessionRow row = choices.getFirst().row;
+    SessionRow row = choices.getFirst().row();
     long nowMs = loop.nowMs();
     boolean hasAlternative =
         choices.size() > 1
-            && choices.getFirst().drawback == Drawback.NONE
-            && choices.get(1).drawback.compareTo(Drawback.FULL) <= 0
+            && choices.getFirst().drawback() == Drawback.NONE
+            && choices.get(1).drawback().compareTo(Drawback.FULL) <= 0
             && !budget.isTight();
     boolean mayWait = !hasAlternative && !caller.isLate(nowMs);
-    events.onDecision(() -> explain(choices));
+    events.onDecision(() -> BridgeRanking.explain(choices));
     caller.begunMs = Math.min(caller.begunMs, nowMs);
     row.lastCaller = ++count;
     if (mayWait) {
@@ -186,73 +106,17 @@ final class Dispatcher {
     return true;
   }
 
-  private static String explain(List<Choice> choices) {
-    return choices.stream()
-        .map(Choice::toString)
-        .collect(Collectors.joining(", not to ", "gives a caller to ", ""));
-  }
-
-  /// The newest session of each bridge that can get the caller, the best first. Even a bridge that
-  /// is expected to refuse is asked, because its notice can be out of date. But one with an
-  /// unhealthy service would not refuse, so the broker first looks for others.
-  private List<Choice> choicesOf(Caller caller) {
-    List<Choice> choices = new ArrayList<>(sessions.size());
-    for (SessionRow row : sessions) {
-      if (row.canBegin()
-          && !caller.refusedBy.contains(row.tag)
-          && choices.stream().noneMatch(newer -> newer.row.tag == row.tag)) {
-        Drawback drawback = Drawback.of(row, caller.service());
-        if (drawback == Drawback.NONE && caller.fullAt.contains(row.tag)) {
-          drawback = Drawback.FULL;
-        }
-        if (drawback != Drawback.SERVICE_UNKNOWN || (!caller.hasWaited && !awaitsService(caller))) {
-          choices.add(new Choice(row, drawback, false));
-        }
-      }
-    }
-    choices.removeIf(choice -> choice.drawback != Drawback.NONE && caller.isLate(loop.nowMs()));
-    Drawback least =
-        choices.stream().map(Choice::drawback).min(Comparator.naturalOrder()).orElse(null);
-    boolean maySearch = !caller.hasSearched && loop.nowMs() - fruitlessMs >= Timeouts.LIST_MS;
-    if (least == null || (least == Drawback.SERVICE_UNREACHABLE && maySearch)) {
-      return List.of();
-    }
-    markFar(choices, least, nearest.computeIfAbsent(caller.service(), _ -> new Nearest<>()));
-    choices.sort(BEST_FIRST);
-    return choices;
-  }
-
-  private static void markFar(List<Choice> choices, Drawback among, Nearest<SessionRow> nearest) {
-    List<SessionRow> equals =
-        choices.stream().filter(choice -> choice.drawback == among).map(Choice::row).toList();
-    List<SessionRow> far = nearest.findFar(equals, row -> row.session.distanceMs());
-    far.forEach(row -> row.session.refreshDistance());
-    choices.replaceAll(
-        choice -> far.contains(choice.row) ? new Choice(choice.row, among, true) : choice);
-  }
-
   // ---- after a refusal
 
   /// @param waitingSinceMs [Alarm#NEVER] if the connection was not allowed to wait for room
-  private void onRefused(Caller caller, SessionRow by, long waitingSinceMs, RefuseReason reason) {
+  private void onRefused(Attempts caller, SessionRow by, long waitingSinceMs, RefuseReason reason) {
     events.onDecision(() -> "%s has refused a caller: %s".formatted(by, reason.text()));
-    boolean isFull = reason == RefuseReason.TOO_MANY_CONNECTIONS;
-    if (isFull && waitingSinceMs == Alarm.NEVER) {
-      caller.fullAt.add(by.tag);
-    } else if (isFull && by.withdrawnMs >= waitingSinceMs) {
-      // It was withdrawn, because another bridge can serve it now, whatever that has said before.
-      caller.refusedBy.clear();
-      caller.fullAt.clear();
-      caller.fullAt.add(by.tag);
-    } else {
-      caller.refusedBy.add(by.tag);
-    }
-    caller.refusal = reason;
+    caller.onRefused(by, waitingSinceMs, reason);
     caller.dueMs = loop.nowMs() + (caller.hasSearched ? 0 : searchMs);
     queue(caller);
   }
 
-  private void queue(Caller caller) {
+  private void queue(Attempts caller) {
     caller.heldBytes = caller.call.socket().earlyBytes();
     budget.hold(caller.heldBytes);
     caller.hasWaited = true;
@@ -260,33 +124,17 @@ final class Dispatcher {
     alarm.addDeadline(loop.nowMs());
   }
 
-  /// Call it before sessions are removed.
+  /// See [BridgeRanking#noteLostServices].
   void noteLostServices(long nowMs) {
-    losses.values().removeIf(loss -> !loss.isRecent(nowMs));
-    for (SessionRow row : sessions.reversed()) {
-      if (row.canBegin()) {
-        losses.remove(row.tag); // it is back, and what it no longer offers will not return
-      } else {
-        losses.put(row.tag, new Loss(row, nowMs));
-      }
-    }
-  }
-
-  /// Whether the only bridges with the caller's service have gone lately, so that one can return.
-  private boolean awaitsService(Caller caller) {
-    long nowMs = loop.nowMs();
-    return nowMs < caller.deadlineMs
-        && losses.values().stream()
-            .anyMatch(loss -> loss.isRecent(nowMs) && loss.last.offers(caller.service()))
-        && sessions.stream().noneMatch(row -> row.canBegin() && row.offers(caller.service()));
+    ranking.noteLostServices(nowMs);
   }
 
   /// Gives refused callers to other bridges. For those that have tried all, the plan looks for
   /// more.
   void reconcile(long nowMs) {
-    settle(caller -> nowMs >= caller.dueMs && !awaitsService(caller));
-    for (Caller caller : refused) {
-      boolean awaitsService = awaitsService(caller);
+    settle(caller -> nowMs >= caller.dueMs && !ranking.awaitsService(caller));
+    for (Attempts caller : refused) {
+      boolean awaitsService = ranking.awaitsService(caller);
       alarm.addDeadline(
           awaitsService
               ? Math.min(caller.deadlineMs, nowMs + Timeouts.QUICK_RETRY_MS)
@@ -306,7 +154,7 @@ final class Dispatcher {
   void onSearchEnd() {
     isSearching = false;
     noteLostServices(loop.nowMs()); // a tunnel can have ended since the last reconcile
-    settle(caller -> !awaitsService(caller));
+    settle(caller -> !ranking.awaitsService(caller));
   }
 
   /// Resets the refused callers, because the broker stops.
@@ -316,33 +164,23 @@ final class Dispatcher {
   }
 
   /// @param givesUp whether a caller without another bridge waits no longer
-  private void settle(Predicate<Caller> givesUp) {
+  private void settle(Predicate<Attempts> givesUp) {
     long nowMs = loop.nowMs();
     refused.removeIf(
         caller -> {
-          boolean hasChoice = !choicesOf(caller).isEmpty();
+          boolean hasChoice = !ranking.choicesOf(caller).isEmpty();
           if (!hasChoice && !givesUp.test(caller)) {
             return false;
           }
-          boolean isLast = !hasChoice && !fallsBackOnUnhealthy(caller, nowMs);
-          caller.hasSearched |= fruitlessMs == nowMs; // it has waited for the same search
+          boolean isLast = !hasChoice && !ranking.fallsBackOnUnhealthy(caller, nowMs);
+          caller.hasSearched |= ranking.hasSearchFailedAt(nowMs); // it has waited for that search
           budget.hold(-caller.heldBytes);
           loop.execute(() -> beginAgain(caller, isLast));
           return true;
         });
   }
 
-  /// Ends the caller's search. Returns whether a bridge with an unhealthy service is left for it.
-  private boolean fallsBackOnUnhealthy(Caller caller, long nowMs) {
-    caller.hasSearched = true;
-    if (choicesOf(caller).isEmpty()) {
-      return false;
-    }
-    fruitlessMs = nowMs;
-    return true;
-  }
-
-  private void beginAgain(Caller caller, boolean isLast) {
+  private void beginAgain(Attempts caller, boolean isLast) {
     LocalSocket socket = caller.call.socket();
     if (!socket.socket().isOpen()) {
       return; // the caller has gone
@@ -357,7 +195,7 @@ final class Dispatcher {
     }
   }
 
-  private String whyRefused(Caller caller) {
+  private String whyRefused(Attempts caller) {
     RefuseReason reason = caller.refusal;
     if (caller.service().isEmpty() && (reason == null || reason == RefuseReason.UNKNOWN_SERVICE)) {
       for (SessionRow row : sessions) {
