@@ -134,7 +134,7 @@ final class EndpointProcess implements EndpointObserver {
     try {
       Predecessor earlier = takeOver.earlier();
       if (earlier != null) {
-        WorkingParts.await(endpoint, earlier, config.admin());
+        WorkingParts.await(endpoint, earlier);
       }
       takeCallers(started, keeper, takeOver);
     } catch (IOException e) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A signal has no answer. So the script behind `systemctl reload` waits for a new line in the file
 /// `reload` of the runtime directory: the PIDs of this process and its parent, the number of
-/// reloads so far, and what is not applied. Earlier versions write no such file.
+/// reloads so far, and what is not applied.
 ///
 /// **Thread:** any. **Owns:** a thread, `beacon-files`.
 public final class Reloader {

@@ -16,7 +16,7 @@ public record ServiceState(
   /// Without systemd, and with all files applied.
   public static final ServiceState NONE = new ServiceState(List.of(), false, List.of(), "");
 
-  /// @param connections -1 if it is of a version that does not tell
+  /// @param connections -1 until it has told them
   public record Earlier(long pid, Instant started, int connections) {}
 
   /// A sentence for each thing that needs attention.

@@ -12,8 +12,8 @@ import org.beaconrelay.app.supervisor.Supervisor;
 /// Ends a process that a stop of its systemd service has missed.
 ///
 /// Each start of the service writes the PID of its main process to the file `lease`. The lease is
-/// renewed when that file changes, while that process lives, and while a successor lives. Without
-/// renewal, it is over after [#TIME]. A process that systemd has not started needs no lease.
+/// renewed when that file changes, and while that process lives. Without renewal, it is over after
+/// [#TIME]. A process that systemd has not started needs no lease.
 ///
 /// **Thread:** [#isOver] is confined to one at a time.
 final class Lease {
@@ -67,17 +67,16 @@ final class Lease {
     }
     long before = holder;
     holder = readHolder();
-    if (holder != before || holder == UNREADABLE || isAnother(holder) || hasSuccessor()) {
+    boolean runs = holder == OTHER_USER ? hasSuccessor() : isAnother(holder);
+    if (holder != before || holder == UNREADABLE || runs) {
       renewedNs = clockNs.getAsLong();
     }
     return clockNs.getAsLong() - renewedNs > TIME.toNanos();
   }
 
-  /// The run of an earlier version writes no file, so after a rollback only this renews the lease.
   private boolean hasSuccessor() {
     return TakeOverListener.filesOf(directory, TakeOverListener.PREFIX).keySet().stream()
-        .anyMatch(
-            pid -> holder == OTHER_USER ? pid != ProcessHandle.current().pid() : isAnother(pid));
+        .anyMatch(pid -> pid != ProcessHandle.current().pid());
   }
 
   private static boolean isAnother(long pid) {

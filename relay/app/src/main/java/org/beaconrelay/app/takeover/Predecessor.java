@@ -53,7 +53,7 @@ public record Predecessor(
   private static final int ATTEMPTS = 3;
 
   /// @return null if there is none, such as at the first start
-  /// @throws IOException if there is one that makes no offer, but does not hang either
+  /// @throws IOException if there is one that is too old, or makes no offer without hanging
   public static @Nullable Predecessor find(String role, Terminal terminal) throws IOException {
     Path directory = Supervisor.runtimeDirectory(terminal);
     if (directory == null) {
@@ -117,7 +117,7 @@ public record Predecessor(
   /// @return null if it is of another service
   private static @Nullable Predecessor offer(
       DescriptorSocket connection, Path file, String name, Terminal terminal)
-      throws ErrnoException {
+      throws ErrnoException, IOException {
     Message offer = connection.receive(Duration.ZERO);
     List<String> lines = offer.text().lines().toList();
     if (lines.isEmpty()) {
@@ -127,9 +127,13 @@ public record Predecessor(
       offer.descriptors().forEach(connection::discard);
       return null;
     }
+    List<String> facts = lines.stream().skip(1L + offer.descriptors().size()).toList();
+    if (facts.isEmpty()) {
+      offer.descriptors().forEach(connection::discard);
+      throw failure("it is older than 0.6.0, so stop the service and start it again");
+    }
     Map<SocketAddress, Integer> sockets = read(lines, offer.descriptors(), connection);
     TakeOverListener.share(sockets, true, terminal);
-    List<String> facts = lines.stream().skip(1L + offer.descriptors().size()).toList();
     return new Predecessor(connection, file, connection.peerPid(), sockets, facts, terminal);
   }
 
@@ -178,11 +182,6 @@ public record Predecessor(
     return false;
   }
 
-  /// Whether it tells nothing but its sockets.
-  public boolean isOfEarlierVersion() {
-    return facts.isEmpty();
-  }
-
   /// The kernel lets only processes of one user share a port.
   public boolean canSharePorts() {
     return facts.contains(TakeOverListener.USER);
@@ -202,7 +201,7 @@ public record Predecessor(
             });
   }
 
-  /// See [TakeOverListener.Service#socketFiles]. Empty for an earlier version.
+  /// See [TakeOverListener.Service#socketFiles].
   public Set<String> socketFiles() {
     return valuesOf(TakeOverListener.FILE);
   }
@@ -273,8 +272,7 @@ public record Predecessor(
     if (Signals.isStopping()) {
       throw failure("this process stops");
     }
-    // After a change of the service's user, the earlier process cannot do this. One of version
-    // 1964f711 would then go on listening.
+    // After a change of the service's user, the earlier process cannot do this.
     remove(file, terminal);
     try {
       connection.send(TakeOverListener.READY, List.of());

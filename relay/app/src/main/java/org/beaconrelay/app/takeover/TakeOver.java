@@ -1,7 +1,6 @@
 package org.beaconrelay.app.takeover;
 
 import java.io.IOException;
-import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
@@ -63,10 +62,7 @@ public final class TakeOver {
         AdminPort.tryShared(address.get()); // before a bridge takes brokers to test its relays
       }
     } catch (IOException e) {
-      // An earlier version does not tell where its admin port is.
-      if (earlier == null || !earlier.isOfEarlierVersion() || !(e instanceof BindException)) {
-        throw takeOver.explain(e);
-      }
+      throw takeOver.explain(e);
     }
     return takeOver;
   }

@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
 /// directory. This process ends when that is deleted, or when its [Lease] is over.
 ///
 /// The offer to the next process is a line with the name of the service, a line with the address of
-/// each descriptor, and further lines that earlier versions neither send nor read.
+/// each descriptor, and a line for each further fact. A process ignores facts that it does not
+/// know.
 ///
 /// **Thread:** any. **Owns:** a thread, `beacon-successor`.
 public final class TakeOverListener {

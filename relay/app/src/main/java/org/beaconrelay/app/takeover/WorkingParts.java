@@ -1,10 +1,6 @@
 package org.beaconrelay.app.takeover;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -30,8 +26,6 @@ public final class WorkingParts {
   /// Well below the time after which the next process takes this one for hung.
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(3);
 
-  private static final int ADMIN_TIMEOUT_MS = 2_000;
-  private static final String NOT_READY = "HTTP/1.1 503";
   private static final String RELAY = "relay";
   private static final String BRIDGE = "bridge";
   private static final String SERVICE = "service ";
@@ -80,16 +74,10 @@ public final class WorkingParts {
 
   /// Waits until the endpoint is no worse than the earlier process.
   ///
-  /// @param admin the address of this process's admin port
   /// @throws IOException if that does not happen in time; its message says why
-  public static void await(
-      Endpoint endpoint, Predecessor earlier, Optional<InetSocketAddress> admin)
-      throws IOException {
+  public static void await(Endpoint endpoint, Predecessor earlier) throws IOException {
     long endNs = System.nanoTime() + TIMEOUT.toNanos();
-    Predicate<String> needed =
-        earlier.isOfEarlierVersion()
-            ? neededAfterEarlierVersion(admin)
-            : needed(faults(endpoint.status()).keySet(), earlier);
+    Predicate<String> needed = needed(faults(endpoint.status()).keySet(), earlier);
     if (endpoint.status().role() == Role.BRIDGE) {
       // It tries its relays by waiting there, and that brings callers.
       await(endpoint, earlier, needed.and(part -> part.startsWith(SERVICE)), endNs);
@@ -105,27 +93,6 @@ public final class WorkingParts {
     Set<String> failing = earlier.failing();
     boolean losesOne = !parts.containsAll(working);
     return part -> working.contains(part) || (losesOne && !failing.contains(part));
-  }
-
-  /// An earlier version tells only at its admin port whether it is ready. What is down anyway must
-  /// not prevent its upgrade.
-  private static Predicate<String> neededAfterEarlierVersion(Optional<InetSocketAddress> admin) {
-    boolean isDown = admin.isPresent() && saysNotReady(admin.get());
-    return part -> !isDown && !part.startsWith(SERVICE);
-  }
-
-  private static boolean saysNotReady(InetSocketAddress admin) {
-    try (Socket socket = new Socket()) {
-      socket.connect(admin, ADMIN_TIMEOUT_MS);
-      socket.setSoTimeout(ADMIN_TIMEOUT_MS);
-      socket
-          .getOutputStream()
-          .write("GET /readyz HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(US_ASCII));
-      return new String(socket.getInputStream().readNBytes(NOT_READY.length()), US_ASCII)
-          .equals(NOT_READY);
-    } catch (IOException _) {
-      return false; // it has no admin port there
-    }
   }
 
   private static void await(

@@ -36,10 +36,6 @@ final class LeaseTest {
     hold(DEAD);
     assertThat(isOverLater(lease)).as("a run that has failed at once").isFalse();
     assertThat(lease.isHeldByAnother()).isTrue();
-
-    Path successor = Files.createFile(directory.resolve(TakeOverListener.PREFIX + PARENT));
-    assertThat(isOverLater(lease)).isFalse();
-    Files.delete(successor);
     assertThat(isOverLater(lease)).isTrue();
   }
 

@@ -91,8 +91,7 @@ final class CallerListener implements ListeningSocket.Owner {
   boolean canKeep(SocketAddress address, SocketAccess access, Set<String> earlierFiles)
       throws IOException {
     if (address instanceof UnixDomainSocketAddress unix) {
-      if (!SocketFile.isAmong(unix.getPath(), earlierFiles)
-          && !SocketFile.leadsTo(unix.getPath(), socket.descriptor())) {
+      if (!SocketFile.isAmong(unix.getPath(), earlierFiles)) {
         return false;
       }
       SocketFile.tryAccess(unix.getPath(), access);
@@ -105,7 +104,9 @@ final class CallerListener implements ListeningSocket.Owner {
     socket.claim();
     if (address instanceof UnixDomainSocketAddress unix) {
       try {
-        file = SocketFile.adopt(unix.getPath(), access);
+        SocketFile adopted = SocketFile.adopt(unix.getPath());
+        file = adopted; // first, so that the next process can take over after a failure too
+        adopted.apply(access);
       } catch (IOException e) {
         // The other process has left, so this one has to go on.
         observer.onProblem(

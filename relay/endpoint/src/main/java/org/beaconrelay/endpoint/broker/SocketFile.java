@@ -17,7 +17,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import org.beaconrelay.endpoint.net.ErrorText;
@@ -90,23 +89,7 @@ final class SocketFile {
     }
   }
 
-  /// Whether callers of this path get to this socket, if the other process has not named the file.
-  /// A connection shows that by the name at which its peer was bound, but it counts as a caller.
-  static boolean leadsTo(Path path, int descriptor) throws IOException {
-    Socket caller = Socket.newSocketDomain();
-    try {
-      caller.connect(new DomainSocketAddress(path.toFile()));
-      return Objects.equals(
-          caller.remoteDomainSocketAddress(), new Socket(descriptor).localDomainSocketAddress());
-    } catch (IOException _) {
-      // With a full queue or without permission, the file most likely is still that of the socket.
-      return Files.exists(path) && !refuses(path);
-    } finally {
-      caller.close();
-    }
-  }
-
-  /// Fails if [#adopt] could not apply the access, but does not change the file.
+  /// Fails if [#apply] could not apply the access, but does not change the file.
   static void tryAccess(Path path, SocketAccess access) throws IOException {
     if (access.equals(SocketAccess.DEFAULT)) {
       return;
@@ -126,9 +109,8 @@ final class SocketFile {
   }
 
   /// The file of a socket that another process has published.
-  static SocketFile adopt(Path path, SocketAccess access) throws IOException {
+  static SocketFile adopt(Path path) throws IOException {
     SocketFile file = new SocketFile(path, path);
-    file.apply(access);
     file.inode = inodeOf(path);
     return file;
   }
@@ -160,26 +142,12 @@ final class SocketFile {
 
   /// Unlike Netty, the JDK tells a refusal from other errors.
   private static boolean accepts(Path path) throws IOException {
-    try {
-      call(path);
-      return true;
-    } catch (ConnectException _) {
-      return false; // left by a process that was killed
-    }
-  }
-
-  private static boolean refuses(Path path) {
-    try {
-      return !accepts(path);
-    } catch (IOException _) {
-      return false;
-    }
-  }
-
-  private static void call(Path path) throws IOException {
     try (SocketChannel caller = SocketChannel.open(StandardProtocolFamily.UNIX)) {
       caller.configureBlocking(false); // a server with a long queue would block it
       caller.connect(UnixDomainSocketAddress.of(path));
+      return true;
+    } catch (ConnectException _) {
+      return false; // left by a process that was killed
     }
   }
 
@@ -200,7 +168,7 @@ final class SocketFile {
     }
   }
 
-  private void apply(SocketAccess access) throws IOException {
+  void apply(SocketAccess access) throws IOException {
     if (access.equals(SocketAccess.DEFAULT)) {
       return;
     }

@@ -72,7 +72,6 @@ public final class ListeningSocket {
       if (address instanceof InetSocketAddress ip) {
         descriptor.setReuseAddress(true);
         descriptor.setReusePort(isShared);
-        // No SO_LINGER: after a take-over, a broker of 0.1.0 would not clear it for its callers.
         if (ip.getAddress() instanceof Inet6Address) {
           descriptor.setIntOpt(IPPROTO_IPV6, IPV6_V6ONLY, 1);
         }

@@ -71,7 +71,7 @@ final class SocketFileTest {
     Files.createSymbolicLink(path, victim);
     assertThatThrownBy(() -> SocketFile.tryAccess(path, open))
         .hasMessageContaining("by a symbolic link");
-    assertThatThrownBy(() -> SocketFile.adopt(path, open))
+    assertThatThrownBy(() -> SocketFile.adopt(path).apply(open))
         .hasMessageContaining("by a symbolic link");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(victim)))
         .isEqualTo("rw-------");

@@ -56,16 +56,4 @@ final class DescriptorTest {
       socket.close();
     }
   }
-
-  /// A broker of 0.1.0 that takes the socket over would cut off the end of answers.
-  @Test
-  void callersInheritNoResetOnClose() throws Exception {
-    Descriptor listening =
-        ListeningSocket.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), false);
-    try {
-      assertThat(listening.getSoLinger()).isNegative();
-    } finally {
-      listening.close();
-    }
-  }
 }

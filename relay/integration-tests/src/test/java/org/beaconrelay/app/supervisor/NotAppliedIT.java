@@ -201,15 +201,14 @@ final class NotAppliedIT {
     return process;
   }
 
-  /// It has left the answer of another process in place, as after a rollback.
   @Test
-  void aProcessOfAnEarlierVersionGetsItsSignal() throws Exception {
+  void aReloadFailsAtOnceIfOnlyAnotherProcessHasAnswered() throws Exception {
     Files.writeString(runtime.resolve("reload"), "1 0 7 a problem of another process\n");
     Process earlier = startEndedBySighup();
     try {
       Outcome reload = reload(earlier.pid());
-      assertThat(reload.exitCode()).isZero();
-      assertThat(reload.err()).contains("does not tell whether its files are applied");
+      assertThat(reload.exitCode()).isOne();
+      assertThat(reload.err()).contains("older than 0.6.0");
       assertThat(earlier.waitFor()).as("ended by SIGHUP").isEqualTo(128 + 1);
     } finally {
       earlier.destroyForcibly();
