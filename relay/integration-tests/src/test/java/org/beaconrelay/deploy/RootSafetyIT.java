@@ -35,6 +35,7 @@ final class RootSafetyIT {
         "runs-only-installed-files",
         "upgrade-repairs-modes",
         "debian-package-reuses-no-foreign-folder",
+        "upgrade-leaves-a-version-alone-that-is-too-old",
         "launcher-uses-no-foreign-cache",
         "stop-follows-no-link"
       })

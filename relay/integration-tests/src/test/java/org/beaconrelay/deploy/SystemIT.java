@@ -35,8 +35,7 @@ final class SystemIT {
 
   /// The systemd units pair, restart after a kill, reload only what they can apply, keep a download
   /// through a restart of the relay, and write nothing outside their own folders. No service can
-  /// read the files of another. They survive a rollback to a package in which all share a user, and
-  /// the upgrade from there.
+  /// read the files of another. An upgrade from a package that is too old changes nothing.
   @Test
   @Timeout(Release.TIMEOUT_S + 900) // the script bounds itself
   @Needs(
