@@ -77,8 +77,8 @@ groups:
           description: beacon status says which one, and why. Start it, or remove it from --cluster-peers.
 
       - alert: BeaconRelayCertificateExpires
-        # Less than 7 days are left, and less than a fifth of its lifetime. A process of 0.3.0 tells no lifetime.
-        expr: beacon_certificate_expiry_timestamp_seconds - time() < clamp_max(beacon_certificate_lifetime_seconds / 5, 7 * 86400) or beacon_certificate_expiry_timestamp_seconds - time() < 0
+        # Less than 7 days are left, and less than a fifth of its lifetime.
+        expr: beacon_certificate_expiry_timestamp_seconds - time() < clamp_max(beacon_certificate_lifetime_seconds / 5, 7 * 86400)
         labels:
           severity: warning
         annotations:

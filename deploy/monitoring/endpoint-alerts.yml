@@ -85,8 +85,8 @@ groups:
           description: Further callers have to wait. Raise --max-connections, or add a bridge or broker.
 
       - alert: BeaconEndpointCertificateExpires
-        # Less than 7 days are left, and less than a fifth of its lifetime. A process of 0.3.0 tells no lifetime.
-        expr: beacon_endpoint_certificate_expiry_timestamp_seconds - time() < clamp_max(beacon_endpoint_certificate_lifetime_seconds / 5, 7 * 86400) or beacon_endpoint_certificate_expiry_timestamp_seconds - time() < 0
+        # Less than 7 days are left, and less than a fifth of its lifetime.
+        expr: beacon_endpoint_certificate_expiry_timestamp_seconds - time() < clamp_max(beacon_endpoint_certificate_lifetime_seconds / 5, 7 * 86400)
         labels:
           severity: warning
         annotations:

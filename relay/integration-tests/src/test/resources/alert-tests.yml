@@ -229,11 +229,12 @@ tests:
       - { series: 'beacon_certificate_lifetime_seconds{instance="a"}', values: 31536000x5 86400x25 }
     promql_expr_test: [*silent]
 
-  - name: the certificate of a relay of 0.3.0 has expired, and another relay misses a replica
+  - name: the certificate of a relay has expired, and another relay misses a replica
     interval: 1m
     input_series:
       - *relay
       - { series: 'beacon_certificate_expiry_timestamp_seconds{instance="old"}', values: 60x30 }
+      - { series: 'beacon_certificate_lifetime_seconds{instance="old"}', values: 86400x30 }
       - { series: 'beacon_replicas_absent{instance="a"}', values: 1x30 }
     promql_expr_test:
       - <<: *firing

@@ -61,10 +61,9 @@ final class ImageIT {
         "--service=127.0.0.1:9001",
         "--identity=identity");
     podman.await("bridge", "\n(ready) ");
-    String java = "/usr/lib/beacon/runtime/bin/java";
     String invitation =
         podman
-            .run("exec", "bridge", java, "@/beacon", "invite", relay, "--identity=identity")
+            .run("exec", "bridge", "beacon", "invite", relay, "--identity=identity")
             .lines()
             .filter(line -> line.startsWith("beacon1_"))
             .findFirst()
