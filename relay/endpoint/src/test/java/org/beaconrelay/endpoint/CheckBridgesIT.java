@@ -5,7 +5,6 @@ import static org.beaconrelay.endpoint.EndpointFixture.IDENTITIES;
 import static org.beaconrelay.endpoint.EndpointFixture.WAIT;
 
 import java.io.IOException;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,8 +28,6 @@ import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.HostPort;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
-import org.beaconrelay.protocol.Announce;
-import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.StablePorts;
@@ -223,49 +220,6 @@ final class CheckBridgesIT {
     bridge(tcp("", up));
     bridge(tcp("", keep(TestServer.start(TestServer::readAll)).address()));
     assertThat(faults(check(""))).containsExactly("WARN offer", "WARN offer");
-  }
-
-  // ---- earlier versions
-
-  @Test
-  void aBridgeWithoutATagNeedsAllServices() throws Exception {
-    bridge(tcp("a", up), tcp("b", up));
-    version = TunnelVersion.V2;
-    bridge(tcp("a", down));
-
-    assertThat(faults(check("a", "b"))).containsExactly("FAIL offer", "FAIL service a");
-  }
-
-  @Test
-  void aRelayWithoutTagsGivesOneBridge() throws Exception {
-    bridge(tcp("a", up));
-    relays = List.of(keep(TestServer.start(this::rejectTags)).address());
-
-    Report report = check("a");
-
-    assertThat(faults(report)).isEmpty();
-    assertThat(String.join(" ", report.lines(Status.OK).map(line -> line.hop().label()).toList()))
-        .isEqualTo("certificate name tcp proof pairing end-to-end access offer service");
-  }
-
-  /// Makes the relay answer BAD_FLAGS to a tag, as those of 0.1.0 do.
-  private void rejectTags(Socket broker) throws IOException {
-    byte[] announce = broker.getInputStream().readNBytes(Announce.LENGTH);
-    if (!BridgeTag.read(announce).equals(BridgeTag.NONE)) {
-      announce[6] = (byte) 0x80; // a flag that no relay knows
-    }
-    try (Socket onward = new Socket(relay.address().host(), relay.port())) {
-      onward.getOutputStream().write(announce);
-      Thread.ofVirtual()
-          .start(
-              new FutureTask<>(
-                  () -> {
-                    onward.getInputStream().transferTo(broker.getOutputStream());
-                    broker.shutdownOutput();
-                    return null;
-                  }));
-      broker.getInputStream().transferTo(onward.getOutputStream());
-    }
   }
 
   // ---- the tunnel that callers use

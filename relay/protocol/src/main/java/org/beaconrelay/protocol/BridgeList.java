@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 ///
 /// @param tags all different; [BridgeTag#UNTAGGED] stands for all bridges without a tag
 /// @param hasQueue whether brokers queue at the relay, and `tags` includes the bridges that are
-///   busy with them. Earlier relays never say so.
+///   busy with them.
 public record BridgeList(List<Integer> tags, boolean hasQueue) {
   public static final int MAX_TAGS = 32;
 

@@ -17,7 +17,7 @@ public record BridgeTag(Kind kind, int value) {
 
   /// What the endpoint wants.
   public enum Kind {
-    /// A broker takes any bridge. Only this kind is known to all relays.
+    /// A broker takes any bridge.
     NONE,
     /// A bridge has this tag, or a broker takes only a bridge with it.
     VALUE,

@@ -16,7 +16,7 @@ public final class HeapNeeds {
   /// What an idle link takes, most of it in the kernel.
   public static final long MEMORY_PER_LINK_BYTES = 5 << 10;
 
-  /// What earlier versions allowed on every host.
+  /// The lowest default, however little memory the host has.
   private static final int MIN_DEFAULT_LINKS = 181_888;
 
   private HeapNeeds() {}

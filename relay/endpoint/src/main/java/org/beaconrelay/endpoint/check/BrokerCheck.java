@@ -92,7 +92,7 @@ public final class BrokerCheck {
 
   private void walk(Replica replica, Lines lines) throws BrokenHop {
     for (BridgeTag tag : bridges.list(replica, credentials.identity(), lines)) {
-      lines.beginBridge(tag.value() == BridgeTag.UNTAGGED ? "" : BridgeTag.format(tag.value()));
+      lines.beginBridge(tag.equals(BridgeTag.NONE) ? "" : BridgeTag.format(tag.value()));
       ServiceOffer offer = null;
       boolean isAccepted = false;
       try {

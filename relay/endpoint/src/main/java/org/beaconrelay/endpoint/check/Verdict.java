@@ -65,9 +65,8 @@ record Verdict(List<Visit> visits, Set<String> used, List<String> withTlsName, b
   }
 
   private boolean hasStandIn(Visit visit, Predicate<Visit> works) {
-    return visit.canBeAvoided()
-        && visits.stream()
-            .anyMatch(other -> !other.bridge().equals(visit.bridge()) && works.test(other));
+    return visits.stream()
+        .anyMatch(other -> !other.bridge().equals(visit.bridge()) && works.test(other));
   }
 
   private Line avoided(Line line) {
@@ -119,9 +118,7 @@ record Verdict(List<Visit> visits, Set<String> used, List<String> withTlsName, b
           Status.FAIL,
           "--listen or --tls-name wants %s, but the bridge offers %s"
               .formatted(String.join(", ", missing), line.result()),
-          visit.canBeAvoided()
-              ? OFFER_ADVICE
-              : OFFER_ADVICE + ". With 0.1.0, all bridges must offer the same services");
+          OFFER_ADVICE);
     }
     List<String> others = used.contains("") && offer.has("") ? otherDefaults(offer) : List.of();
     if (!others.isEmpty()) {

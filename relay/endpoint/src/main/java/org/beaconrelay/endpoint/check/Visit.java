@@ -16,11 +16,6 @@ record Visit(
     boolean isAccepted,
     @Nullable ServiceOffer offer,
     List<Line> lines) {
-  /// Whether a broker can avoid this bridge. It gets one without a tag by chance.
-  boolean canBeAvoided() {
-    return !bridge.isEmpty();
-  }
-
   /// @param name as in `--listen`
   boolean offers(String name) {
     return offer != null && offer.has(name);
