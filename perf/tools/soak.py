@@ -74,12 +74,8 @@ MAX_RESIDENT_MIB = 384
 DESCRIPTOR_SLACK = 8
 
 
-def is_current(part: Part) -> bool:
-    return part.launcher[-1] == LAUNCHER
-
-
-def current_endpoints(site: Site) -> list[Part]:
-    return [part for part in site.bridges + site.brokers if is_current(part)]
+def endpoints(site: Site) -> list[Part]:
+    return site.bridges + site.brokers
 
 
 class Soak:
@@ -193,21 +189,17 @@ class Soak:
         return f"pause {what}", f"for {seconds:.1f} s"
 
     def fault(self) -> None:
-        """Injects one fault. Endpoints of earlier versions are never stopped: they would end connections wrongly."""
+        """Injects one fault."""
         site = self.site
         begun_s = time.monotonic()
         kind = self.chance.choice(["path", "cut", "relay", "relay", "relay", "endpoint", "stall", "stall", "pause",
                                    "pause", "pause"])  # fmt: skip
-        # The loss of a tunnel can reset the connections of earlier versions, and of a broker that needs a certain
-        # bridge at an earlier relay.
-        is_fragile = not is_current(site.bridges[0]) or (len(site.bridges) > 1 and bool(self.arguments.earlier))
-        losers = [broker for broker in site.brokers if is_fragile or not is_current(broker)]
+        losers: list[Part] = []
         if kind == "path":
             what, detail = "change the path", self.change_path()
         elif kind == "cut":
             what, detail = "cut the path", self.cut_path()
         elif kind == "stall":
-            losers = []
             what, detail = self.stall()
         elif kind == "pause":
             what, detail = self.pause()
@@ -217,7 +209,7 @@ class Soak:
             RELAY_FAULTS[how](relay)
             what, detail = f"{how} a relay", relay.name
         else:
-            how, part = self.chance.choice(["kill", "restart"]), self.chance.choice(current_endpoints(site))
+            how, part = self.chance.choice(["kill", "restart"]), self.chance.choice(endpoints(site))
             losers = [part] if part in site.brokers else site.brokers
             for broker in losers:
                 self.check_pool(broker)
@@ -236,8 +228,7 @@ class Soak:
         return any(name == broker and from_s <= end_s and start_s <= until_s for name, start_s, end_s in self.excused)
 
     def open_pool(self, broker: Part) -> None:
-        size = self.arguments.pool if is_current(broker) else 10
-        load = Load(self.site.address(broker, "pool"), quiet=size, busy=3, bulk=0)
+        load = Load(self.site.address(broker, "pool"), quiet=self.arguments.pool, busy=3, bulk=0)
         self.pools[broker.name] = (load, time.monotonic())
 
     def check_pool(self, broker: Part) -> None:
@@ -277,17 +268,16 @@ def state(part: Part) -> dict[str, int]:
 def left_over(site: Site, part: Part, at_start: dict[str, int]) -> list[str]:
     """Lists the resources of which an idle endpoint holds too many."""
     now = state(part)
-    has_others = len(current_endpoints(site)) < len(site.bridges + site.brokers)  # they keep unused tunnels
     most_tunnels = min(2, len(site.relays)) * (len(site.brokers) if part in site.bridges else len(site.bridges))
     most = {"connections": 0, "buffer_bytes": 0, "resident_mib": MAX_RESIDENT_MIB,
-            "tunnels": now["tunnels"] if has_others else most_tunnels,
+            "tunnels": most_tunnels,
             "descriptors": at_start["descriptors"] + now["tunnels"] + DESCRIPTOR_SLACK}  # fmt: skip
     return [f"{part.name} has {name} {now[name]}, not at most {most[name]}" for name in most if now[name] > most[name]]
 
 
 def run(soak: Soak) -> None:
     site, transfers = soak.site, soak.transfers
-    at_start = {part.name: state(part) for part in current_endpoints(site)}
+    at_start = {part.name: state(part) for part in endpoints(site)}
     for broker in site.brokers:
         soak.open_pool(broker)
         addresses = [site.address(broker, "transfers"), site.address(broker, "distant"), soak.from_afar[broker]]
@@ -304,7 +294,7 @@ def run(soak: Soak) -> None:
         soak.close_pool(broker)
 
     until_s = time.monotonic() + SETTLING_S
-    while left := [each for part in current_endpoints(site) for each in left_over(site, part, at_start[part.name])]:
+    while left := [each for part in endpoints(site) for each in left_over(site, part, at_start[part.name])]:
         if time.monotonic() > until_s:
             soak.problems += left
             break
@@ -315,7 +305,7 @@ def run(soak: Soak) -> None:
     mib = sum(each.caller.received + each.service.received for each in transfers.all.values()) >> 20
     rows = [["what", "number"], *([f"transfers {name}", str(count)] for name, count in sorted(verdicts.items())),
             ["MiB compared", str(mib)], *([name, str(count)] for name, count in sorted(soak.faults.items()))]
-    for part in current_endpoints(site):
+    for part in endpoints(site):
         now = state(part)
         rows += [[f"{part.name}: {name}", f"{at_start[part.name][name]} at the start, {now[name]} at the end"]
                  for name in ("tunnels", "descriptors", "resident_mib")]  # fmt: skip

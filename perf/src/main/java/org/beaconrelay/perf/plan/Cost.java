@@ -60,7 +60,7 @@ record Cost(Work work, double each, double load, int runs, boolean isPublished) 
   private static Point point(Work work, MeasuredRun run) {
     Demand mixed = Demand.ofMixed(run.settings());
     if (mixed.parts().keySet().equals(Set.of(work))) {
-      // Earlier versions kept runs that had not reached their rate.
+      // A stored result can have runs that have not reached their rate.
       double reached = run.figures().getOrDefault(Figure.PER_SECOND, mixed.of(work));
       return new Point(reached, run.figure(Figure.BUSY_CORES) / reached);
     }

@@ -82,7 +82,7 @@ public final class PlanCommand extends ToolCommand {
   private @Nullable Integer clusters;
 
   @Option(
-      names = {"--brokers", "--pods"},
+      names = "--brokers",
       paramLabel = "N",
       description = "Brokers in each cluster. Default: 2, as the chart installs for all pods")
   private @Nullable Integer pods;

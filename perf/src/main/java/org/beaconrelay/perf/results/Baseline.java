@@ -33,7 +33,7 @@ public record Baseline(MeasuredRuns earlier) {
     return new Baseline(earlier);
   }
 
-  /// Microseconds by percentile. A result of 0.4.0 or earlier has only four.
+  /// Microseconds by percentile. A stored result may have only four.
   public SortedMap<Double, Double> percentiles() {
     SortedMap<Double, Double> all = new TreeMap<>(earlier.percentiles());
     MeasuredRun run = earlier.runs().getLast();

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class BaselineTest {
-  /// As 0.4.0 writes it.
+  /// A result with only four percentiles.
   private static final String EARLIER =
       """
       {"facts": {"cpu": "<b>\\u001b"}, "units": {}, "runs": [{"scenario": "pairing", "target": "relay",

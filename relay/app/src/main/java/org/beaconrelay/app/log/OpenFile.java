@@ -72,8 +72,8 @@ final class OpenFile implements AutoCloseable {
   /// Two relays with the same file would rename and remove each other's records.
   ///
   /// Any reader can take a shared lock, and must not stop the log with it. Then this process takes
-  /// a shared one too. That keeps out an earlier version, which needs an exclusive one. Any other
-  /// relay comes the same way, and fails at `guardFile`, which readers cannot open.
+  /// a shared one too. Any other relay then comes the same way, and fails at `guardFile`, which
+  /// readers cannot open.
   private void lock(@Nullable Path guardFile) throws IOException {
     boolean locked;
     try {

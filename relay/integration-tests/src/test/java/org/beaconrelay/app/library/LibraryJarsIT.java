@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class LibraryJarsIT {
   @TempDir private Path folder;
 
-  /// Up to 0.4.0, Java derived these names from the file names, so programs may require them.
+  /// Programs require these names.
   @Test
   void renamedJarsKeepTheirModuleNames() throws IOException {
     for (Path jar : LibraryJars.find()) {
