@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.beaconrelay.endpoint.pki.PkiException;
-import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.identity.InvitedBrokers;
 import org.beaconrelay.identity.directory.BridgeFolder;
 import org.beaconrelay.identity.invitation.BrokerMembership;
@@ -58,8 +57,6 @@ final class Inviter {
     BrokerMembership membership = BrokerMembership.open(directory, invitation, Instant.now());
     membership.keep();
     membership.renew(
-        (shown, request) ->
-            issuer.certify(shown.certificate(), request.create(ServiceOffer.ENROLMENT)).answer(),
-        CLOCK);
+        (shown, request) -> issuer.certify(shown.certificate(), request.create()).answer(), CLOCK);
   }
 }

@@ -51,6 +51,7 @@ final class ArchitectureTest {
   private static final String TUNNEL = ENDPOINT + ".tunnel";
   private static final String MACHINE = ENDPOINT + ".machine";
   private static final String V1 = TUNNEL + ".v1";
+  private static final String ENROLMENT = ENDPOINT + ".enrolment";
   private static final String SHARED = TUNNEL + ".shared";
   private static final String NET = ENDPOINT + ".net";
   private static final String TLS = ENDPOINT + ".tls";
@@ -152,6 +153,7 @@ final class ArchitectureTest {
           entry(TLS, List.of(TEXT, MACHINE, PKI, CLIENT, PROTOCOL, NETTY)),
           entry(STATUS, List.of(SESSION, MACHINE, PROTOCOL)),
           entry(V1, List.of(NET, SHARED, TUNNEL, SESSION, MACHINE, BUFFERS, "io.netty.util")),
+          entry(ENROLMENT, List.of(NET, TUNNEL, SESSION, MACHINE, BUFFERS)),
           entry(DIAL, List.of(STATUS, TLS, NET, SHARED, MACHINE, CLIENT, PROTOCOL, NETTY)),
           entry(ENDPOINT, List.of(STATUS, TLS)),
           entry(BRIDGE, withSharedByRoles(BRIDGE_PLAN)),
@@ -168,8 +170,8 @@ final class ArchitectureTest {
           entry(
               CHECK,
               List.of(
-                  BRIDGE, BROKER, DIAL, TLS, NET, V1, SHARED, TUNNEL, SESSION, MACHINE, PKI, CLIENT,
-                  PROTOCOL, NETTY)),
+                  BRIDGE, BROKER, DIAL, TLS, NET, V1, ENROLMENT, SHARED, TUNNEL, SESSION, MACHINE,
+                  PKI, CLIENT, PROTOCOL, NETTY)),
           entry(STORE, List.of(OPTIONS, VALUES, STORE_CLIENT, TLS, NET, PKI)),
           entry(LOG, List.of(LINK, SERVER, BRIDGE, NET, PKI, PROTOCOL, JACKSON, "io.netty.util")),
           entry(
@@ -299,8 +301,8 @@ final class ArchitectureTest {
   /// Bridge and broker do not use each other.
   private static List<String> withSharedByRoles(String plan) {
     return List.of(
-        plan, ENDPOINT, THREADS, DIAL, STATUS, TLS, NET, V1, SHARED, TUNNEL, SESSION, MACHINE, PKI,
-        CLIENT, PROTOCOL, NETTY);
+        plan, ENDPOINT, THREADS, DIAL, STATUS, TLS, NET, V1, ENROLMENT, SHARED, TUNNEL, SESSION,
+        MACHINE, PKI, CLIENT, PROTOCOL, NETTY);
   }
 
   private static final JavaClasses CLASSES =

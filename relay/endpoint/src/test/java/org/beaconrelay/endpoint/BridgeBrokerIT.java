@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -35,31 +34,15 @@ import org.beaconrelay.testing.StablePorts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Connections from a caller through broker, relay and bridge to a service, with both versions of
-/// the tunnel protocol.
-@ParameterizedClass(name = "{0}")
-@EnumSource(Versions.class)
+/// Connections from a caller through broker, relay and bridge to a service.
 @ExtendWith({LeakCheck.class, Seeded.class})
 @Tag("slow")
 final class BridgeBrokerIT {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
   private static final int MIB = 1 << 20;
-
-  @Parameter private Versions versions = Versions.NEWEST;
-
-  private EndpointFixture start(RelayFixture relay, TestServer service) throws Exception {
-    return start(relay, service, 2);
-  }
-
-  private EndpointFixture start(RelayFixture relay, TestServer service, int pool) throws Exception {
-    return EndpointFixture.start(relay, service, pool, versions);
-  }
 
   private static void say(Socket socket, String text) throws IOException {
     socket.getOutputStream().write(text.getBytes(US_ASCII));
@@ -74,7 +57,7 @@ final class BridgeBrokerIT {
   void carriesARequestAndItsAnswer(boolean tls) throws Exception {
     try (RelayFixture relay = RelayFixture.start(tls);
         TestServer service = TestServer.start(TestServer::echo);
-        EndpointFixture rig = start(relay, service);
+        EndpointFixture rig = EndpointFixture.start(relay, service);
         Socket caller = rig.call()) {
       say(caller, "hello");
       assertThat(hear(caller, 5)).isEqualTo("hello");
@@ -120,7 +103,7 @@ final class BridgeBrokerIT {
                   atService.complete(countPieces(socket, piece));
                   join(sender);
                 });
-        EndpointFixture rig = start(relay, service);
+        EndpointFixture rig = EndpointFixture.start(relay, service);
         Socket caller = rig.call()) {
       Thread sender = Thread.ofVirtual().start(() -> send(caller, piece, pieces));
       int atCaller = countPieces(caller, piece);
@@ -172,7 +155,7 @@ final class BridgeBrokerIT {
     new Random(length).nextBytes(bytes);
     try (RelayFixture relay = RelayFixture.start(true);
         TestServer service = TestServer.start(TestServer::echo);
-        EndpointFixture rig = start(relay, service);
+        EndpointFixture rig = EndpointFixture.start(relay, service);
         Socket caller = rig.call()) {
       Thread sender = Thread.ofVirtual().start(() -> send(caller, bytes, 1));
       assertThat(caller.getInputStream().readAllBytes()).isEqualTo(bytes);
@@ -191,7 +174,7 @@ final class BridgeBrokerIT {
                   byte[] question = socket.getInputStream().readAllBytes();
                   socket.getOutputStream().write(question);
                 });
-        EndpointFixture rig = start(relay, service);
+        EndpointFixture rig = EndpointFixture.start(relay, service);
         Socket caller = rig.call()) {
       say(caller, "question");
       caller.shutdownOutput();
@@ -209,7 +192,7 @@ final class BridgeBrokerIT {
                   socket.shutdownOutput();
                   heard.complete(socket.getInputStream().readAllBytes());
                 });
-        EndpointFixture rig = start(relay, service);
+        EndpointFixture rig = EndpointFixture.start(relay, service);
         Socket caller = rig.call()) {
       assertThat(caller.getInputStream().read()).isEqualTo(-1);
       say(caller, "behind the FIN");
@@ -222,7 +205,7 @@ final class BridgeBrokerIT {
   void aServiceMaySpeakFirst() throws Exception {
     try (RelayFixture relay = RelayFixture.start(true);
         TestServer service = TestServer.start(socket -> say(socket, "220 ready"));
-        EndpointFixture rig = start(relay, service);
+        EndpointFixture rig = EndpointFixture.start(relay, service);
         Socket caller = rig.call()) {
       assertThat(caller.getInputStream().readAllBytes()).isEqualTo("220 ready".getBytes(US_ASCII));
     }
@@ -232,7 +215,7 @@ final class BridgeBrokerIT {
   void aConnectionMayCarryNothing() throws Exception {
     try (RelayFixture relay = RelayFixture.start(true);
         TestServer service = TestServer.start(TestServer::readAll);
-        EndpointFixture rig = start(relay, service)) {
+        EndpointFixture rig = EndpointFixture.start(relay, service)) {
       for (int i = 0; i < 20; i++) {
         try (Socket caller = rig.call()) {
           caller.shutdownOutput();
@@ -249,7 +232,7 @@ final class BridgeBrokerIT {
     BlockingQueue<Socket> atService = new LinkedBlockingQueue<>();
     try (RelayFixture relay = RelayFixture.start(true);
         TestServer service = TestServer.handingOver(atService);
-        EndpointFixture rig = start(relay, service);
+        EndpointFixture rig = EndpointFixture.start(relay, service);
         Socket caller = rig.call();
         Socket callee = atService.take()) {
       say(caller, "half a ques");
@@ -277,7 +260,7 @@ final class BridgeBrokerIT {
                     stopped.countDown();
                   }
                 });
-        EndpointFixture rig = start(relay, service)) {
+        EndpointFixture rig = EndpointFixture.start(relay, service)) {
       for (int i = 0; i < callers; i++) {
         try (Socket caller = rig.call()) {
           caller.getInputStream().skipNBytes(MIB);
@@ -296,7 +279,7 @@ final class BridgeBrokerIT {
     BlockingQueue<Socket> atService = new LinkedBlockingQueue<>();
     try (RelayFixture relay = RelayFixture.start(true);
         TestServer service = TestServer.handingOver(atService);
-        EndpointFixture rig = start(relay, service);
+        EndpointFixture rig = EndpointFixture.start(relay, service);
         Socket caller = rig.call();
         Socket callee = atService.take()) {
       say(callee, "half an ans");
@@ -308,16 +291,23 @@ final class BridgeBrokerIT {
 
   @Test
   void aTruncatedLinkIsNotAnEndOfStream() throws Exception {
-    assumeFalse(versions.share(), "the connection waits for another relay");
+
     BlockingQueue<Socket> atService = new LinkedBlockingQueue<>();
     try (RelayFixture relay = RelayFixture.start(true);
         TestServer service = TestServer.handingOver(atService);
-        EndpointFixture rig = start(relay, service);
+        EndpointFixture rig = EndpointFixture.start(relay, service);
         Socket caller = rig.call();
         Socket callee = atService.take()) {
       say(callee, "half an ans");
       assertThat(hear(caller, 11)).isEqualTo("half an ans");
       relay.close();
+      Patience.until(
+          PATIENCE,
+          "both ends have lost the tunnel",
+          () -> rig.broker.status().tunnels() + rig.bridge.status().tunnels() == 0);
+      // The connection waits for another relay. A FIN that had come by now would hide the reset.
+      rig.broker.close();
+      rig.bridge.close();
       assertThatThrownBy(() -> caller.getInputStream().read()).isInstanceOf(SocketException.class);
       assertThatThrownBy(() -> callee.getInputStream().read()).isInstanceOf(SocketException.class);
     }
@@ -328,7 +318,7 @@ final class BridgeBrokerIT {
     TestServer gone = TestServer.startAt(StablePorts.next(), TestServer::echo);
     gone.close();
     try (RelayFixture relay = RelayFixture.start(true);
-        EndpointFixture rig = start(relay, gone);
+        EndpointFixture rig = EndpointFixture.start(relay, gone);
         Socket caller = rig.call()) {
       assertThatThrownBy(() -> caller.getInputStream().read()).isInstanceOf(SocketException.class);
       rig.bridgeSaid.awaitProblem(
@@ -381,7 +371,7 @@ final class BridgeBrokerIT {
     BlockingQueue<Socket> atService = new LinkedBlockingQueue<>();
     try (RelayFixture relay = RelayFixture.start(true);
         TestServer service = TestServer.handingOver(atService);
-        EndpointFixture rig = start(relay, service);
+        EndpointFixture rig = EndpointFixture.start(relay, service);
         Socket caller = rig.call();
         Socket callee = atService.take()) {
       assertStopsTheSender(callee, caller);
@@ -393,7 +383,7 @@ final class BridgeBrokerIT {
     BlockingQueue<Socket> atService = new LinkedBlockingQueue<>();
     try (RelayFixture relay = RelayFixture.start(true);
         TestServer service = TestServer.handingOver(atService);
-        EndpointFixture rig = start(relay, service);
+        EndpointFixture rig = EndpointFixture.start(relay, service);
         Socket caller = rig.call();
         Socket callee = atService.take()) {
       assertStopsTheSender(caller, callee);
@@ -406,7 +396,7 @@ final class BridgeBrokerIT {
   void carries200ConnectionsAtATime() throws Exception {
     try (RelayFixture relay = RelayFixture.start(true);
         TestServer service = TestServer.start(TestServer::echo);
-        EndpointFixture rig = start(relay, service, 8);
+        EndpointFixture rig = EndpointFixture.start(relay, service, 8);
         ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Socket> open = new ArrayList<>();
       List<Future<String>> answers = new ArrayList<>();
@@ -437,7 +427,7 @@ final class BridgeBrokerIT {
   void keepsSevenLinksWaiting() throws Exception {
     try (RelayFixture relay = RelayFixture.start(true);
         TestServer service = TestServer.start(TestServer::echo);
-        EndpointFixture rig = start(relay, service, 7)) {
+        EndpointFixture rig = EndpointFixture.start(relay, service, 7)) {
       relay.awaitWaitingLinks(7);
       assertThat(LeakCheck.endpointThreads()).as("endpoint threads").hasSizeGreaterThan(7);
       List<Socket> callers = new ArrayList<>();
@@ -450,9 +440,6 @@ final class BridgeBrokerIT {
         assertThat(hear(caller, 1)).isEqualTo("x");
       }
       relay.awaitWaitingLinks(7);
-      if (!versions.share()) {
-        relay.awaitOpenLinks(7 + 2 * 7);
-      }
       for (Socket caller : callers) {
         caller.close();
       }
@@ -463,7 +450,7 @@ final class BridgeBrokerIT {
   void oneConnectionCarriesManyRequests() throws Exception {
     try (RelayFixture relay = RelayFixture.start(true);
         TestServer service = TestServer.start(TestServer::echo);
-        EndpointFixture rig = start(relay, service);
+        EndpointFixture rig = EndpointFixture.start(relay, service);
         Socket caller = rig.call()) {
       DataInputStream in = new DataInputStream(caller.getInputStream());
       for (int i = 0; i < 2_000; i++) {
@@ -478,7 +465,7 @@ final class BridgeBrokerIT {
   void aThousandConnectionsInARowLeaveNothingBehind() throws Exception {
     try (RelayFixture relay = RelayFixture.start(false);
         TestServer service = TestServer.start(TestServer::echo);
-        EndpointFixture rig = start(relay, service, 4)) {
+        EndpointFixture rig = EndpointFixture.start(relay, service, 4)) {
       relay.awaitWaitingLinks(4);
       for (int i = 0; i < 1_000; i++) {
         try (Socket caller = rig.call()) {
@@ -498,7 +485,7 @@ final class BridgeBrokerIT {
   void drainsByWaitingForItsConnections() throws Exception {
     try (RelayFixture relay = RelayFixture.start(true);
         TestServer service = TestServer.start(TestServer::echo);
-        EndpointFixture rig = start(relay, service);
+        EndpointFixture rig = EndpointFixture.start(relay, service);
         Socket caller = rig.call()) {
       say(caller, "x");
       assertThat(hear(caller, 1)).isEqualTo("x");
@@ -525,7 +512,7 @@ final class BridgeBrokerIT {
   void drainsWithoutATimeoutUntilTheLastConnectionEnds(boolean broker) throws Exception {
     try (RelayFixture relay = RelayFixture.start(true);
         TestServer service = TestServer.start(TestServer::echo);
-        EndpointFixture rig = start(relay, service);
+        EndpointFixture rig = EndpointFixture.start(relay, service);
         Socket caller = rig.call()) {
       say(caller, "x");
       assertThat(hear(caller, 1)).isEqualTo("x");
@@ -554,7 +541,7 @@ final class BridgeBrokerIT {
     BlockingQueue<Socket> atService = new LinkedBlockingQueue<>();
     try (RelayFixture relay = RelayFixture.start(true);
         TestServer service = TestServer.handingOver(atService);
-        EndpointFixture rig = start(relay, service);
+        EndpointFixture rig = EndpointFixture.start(relay, service);
         Socket caller = rig.call();
         Socket callee = atService.take()) {
       caller.getOutputStream().write(1);

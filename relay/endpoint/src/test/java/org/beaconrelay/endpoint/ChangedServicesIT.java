@@ -12,7 +12,6 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Set;
 import org.beaconrelay.endpoint.bridge.Bridge;
@@ -21,13 +20,10 @@ import org.beaconrelay.endpoint.bridge.NamedService;
 import org.beaconrelay.endpoint.bridge.ServiceAddress;
 import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.broker.Listener;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /// A broker whose services change while it is connected.
 @Tag("slow")
@@ -92,7 +88,7 @@ final class ChangedServicesIT {
     return bridge;
   }
 
-  private Broker startBroker(TunnelVersion version) throws IOException {
+  private Broker startBroker() throws IOException {
     InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     Broker.Settings settings =
         EndpointFixture.brokerSettings(
@@ -103,7 +99,7 @@ final class ChangedServicesIT {
             WAIT,
             1,
             10);
-    return keep(Broker.start(settings, new RecordingObserver(), version, new HashMap<>()));
+    return keep(Broker.start(settings, new RecordingObserver()));
   }
 
   private Socket call(Broker broker, int listener) throws IOException {
@@ -126,11 +122,10 @@ final class ChangedServicesIT {
     }
   }
 
-  @ParameterizedTest
-  @EnumSource(TunnelVersion.class)
-  void aNarrowerListEndsOnlyTheConnectionsToTheLostService(TunnelVersion version) throws Exception {
+  @Test
+  void aNarrowerListEndsOnlyTheConnectionsToTheLostService() throws Exception {
     startBridge(10);
-    Broker broker = startBroker(version);
+    Broker broker = startBroker();
     Socket kept = call(broker, VAULT);
     Socket lost = call(broker, DB);
     assertThat(echoes(kept) && echoes(lost)).isTrue();
@@ -144,12 +139,11 @@ final class ChangedServicesIT {
     assertThat(echoes(kept)).isTrue();
   }
 
-  @ParameterizedTest
-  @EnumSource(TunnelVersion.class)
-  void aWiderListArrivesWithoutARestartAndEndsNothing(TunnelVersion version) throws Exception {
+  @Test
+  void aWiderListArrivesWithoutARestartAndEndsNothing() throws Exception {
     allowed = Set.of("vault");
     startBridge(10);
-    Broker broker = startBroker(version);
+    Broker broker = startBroker();
     Socket kept = call(broker, VAULT);
     assertThat(echoes(kept)).isTrue();
     assertThat(reaches(broker, DB)).isFalse();
@@ -163,7 +157,7 @@ final class ChangedServicesIT {
   @Test
   void aCallerThatWaitsForRoomDoesNotGetTheLostService() throws Exception {
     startBridge(1);
-    Broker broker = startBroker(TunnelVersion.NEWEST);
+    Broker broker = startBroker();
     Socket open = call(broker, DB);
     assertThat(echoes(open)).isTrue();
     int accepted = db.accepted();

@@ -12,7 +12,6 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -33,8 +32,6 @@ import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /// A service without a name beside named ones.
 @Tag("slow")
@@ -105,12 +102,11 @@ final class DefaultServiceIT {
     return bridge;
   }
 
-  private Broker broker(TunnelVersion version, String... services) throws IOException {
-    return broker(version, WAIT, services);
+  private Broker broker(String... services) throws IOException {
+    return broker(WAIT, services);
   }
 
-  private Broker broker(TunnelVersion version, Duration wait, String... services)
-      throws IOException {
+  private Broker broker(Duration wait, String... services) throws IOException {
     InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     Broker.Settings settings =
         new Broker.Settings(
@@ -125,7 +121,7 @@ final class DefaultServiceIT {
             1,
             10,
             false);
-    return keep(Broker.start(settings, brokerSaid, version, new HashMap<>()));
+    return keep(Broker.start(settings, brokerSaid));
   }
 
   private static int call(Broker broker, int listener) throws IOException {
@@ -135,11 +131,10 @@ final class DefaultServiceIT {
     }
   }
 
-  @ParameterizedTest
-  @EnumSource(TunnelVersion.class)
-  void isReachedWithoutANameAndByItsPort(TunnelVersion version) throws Exception {
+  @Test
+  void isReachedWithoutANameAndByItsPort() throws Exception {
     startBridge();
-    Broker broker = broker(version, "", port, "db");
+    Broker broker = broker("", port, "db");
 
     assertThat(List.of(call(broker, 0), call(broker, 1), call(broker, 2)))
         .containsExactly(FIRST, FIRST, DB);
@@ -153,7 +148,7 @@ final class DefaultServiceIT {
   @Test
   void getsNoCallerOfAnUnknownService() throws Exception {
     startBridge();
-    Broker broker = broker(TunnelVersion.NEWEST, "mail");
+    Broker broker = broker("mail");
 
     assertThatThrownBy(() -> call(broker, 0)).isInstanceOf(SocketException.class);
     assertThat(first.accepted()).isZero();
@@ -162,7 +157,7 @@ final class DefaultServiceIT {
   @Test
   void isClosedToABrokerThatIsLimitedToOthers() throws Exception {
     startBridge("db", "0");
-    Broker broker = broker(TunnelVersion.NEWEST, "", port);
+    Broker broker = broker("", port);
 
     assertThatThrownBy(() -> call(broker, 0)).isInstanceOf(SocketException.class);
     assertThatThrownBy(() -> call(broker, 1)).isInstanceOf(SocketException.class);
@@ -175,20 +170,20 @@ final class DefaultServiceIT {
   void aBrokerThatIsLimitedToOneOtherServiceGetsThatOne() throws Exception {
     startBridge("db");
 
-    assertThat(call(broker(TunnelVersion.NEWEST, ""), 0)).isEqualTo(DB);
+    assertThat(call(broker(""), 0)).isEqualTo(DB);
   }
 
   @Test
   void isOpenToABrokerWhoseLimitHasItsPort() throws Exception {
     startBridge("0", port);
 
-    assertThat(call(broker(TunnelVersion.NEWEST, ""), 0)).isEqualTo(FIRST);
+    assertThat(call(broker(""), 0)).isEqualTo(FIRST);
   }
 
   @Test
   void theStatusOfABrokerTellsItsLossFromThatOfOthers() throws Exception {
     startBridge();
-    Broker broker = broker(TunnelVersion.NEWEST, "", "db");
+    Broker broker = broker("", "db");
 
     db.close();
     assertThatThrownBy(() -> call(broker, 1)).isInstanceOf(SocketException.class);
@@ -213,17 +208,16 @@ final class DefaultServiceIT {
   void aBridgeWithAFurtherServiceIsNoProblemForABroker() throws Exception {
     startBridge();
     startBridge(List.of(tcp("", first)), 10);
-    Broker broker = broker(TunnelVersion.NEWEST, "");
+    Broker broker = broker("");
 
     Patience.until(WAIT, "both bridges are known", () -> broker.status().bridges().size() == 2);
     assertThat(brokerSaid.problems()).noneMatch(problem -> problem.contains("other services"));
   }
 
   /// A broker whose listeners are the unnamed one and `db`, after its only bridge was replaced.
-  private Broker brokerAfterChangeTo(TunnelVersion version, NamedService... services)
-      throws Exception {
+  private Broker brokerAfterChangeTo(NamedService... services) throws Exception {
     Bridge before = startBridge();
-    Broker broker = broker(version, Duration.ofSeconds(2), "", "db");
+    Broker broker = broker(Duration.ofSeconds(2), "", "db");
     awaitAnswer(broker, 0, FIRST);
     before.close();
     startBridge(List.of(services), 10);
@@ -243,30 +237,26 @@ final class DefaultServiceIT {
         });
   }
 
-  @ParameterizedTest
-  @EnumSource(TunnelVersion.class)
-  void itsCallersDoNotGetTheServiceThatIsLeft(TunnelVersion version) throws Exception {
-    Broker broker = brokerAfterChangeTo(version, tcp("db", db));
+  @Test
+  void itsCallersDoNotGetTheServiceThatIsLeft() throws Exception {
+    Broker broker = brokerAfterChangeTo(tcp("db", db));
     awaitAnswer(broker, 1, DB);
     int accepted = db.accepted();
 
     assertThatThrownBy(() -> call(broker, 0)).isInstanceOf(SocketException.class);
     assertThat(db.accepted()).isEqualTo(accepted);
     brokerSaid.awaitProblem("the default service %s, but a bridge offers only db".formatted(port));
-    if (version == TunnelVersion.NEWEST) {
-      Patience.until(
-          WAIT,
-          "the status names the cause",
-          () -> broker.status().serviceFault("").contains("no bridge has the default service"));
-    }
+    Patience.until(
+        WAIT,
+        "the status names the cause",
+        () -> broker.status().serviceFault("").contains("no bridge has the default service"));
   }
 
-  @ParameterizedTest
-  @EnumSource(TunnelVersion.class)
-  void aNewBrokerDoesNotGetTheServiceThatIsLeft(TunnelVersion version) throws Exception {
+  @Test
+  void aNewBrokerDoesNotGetTheServiceThatIsLeft() throws Exception {
     earlier = Set.of(port, "db");
     startBridge(List.of(tcp("db", db)), 10);
-    Broker broker = broker(version, Duration.ofSeconds(2), "", "db");
+    Broker broker = broker(Duration.ofSeconds(2), "", "db");
     awaitAnswer(broker, 1, DB);
     int accepted = db.accepted();
 
@@ -282,16 +272,15 @@ final class DefaultServiceIT {
     earlier = Set.of("db");
     startBridge(List.of(tcp("db", db)), 10);
 
-    assertThat(call(broker(TunnelVersion.NEWEST, ""), 0)).isEqualTo(DB);
+    assertThat(call(broker(""), 0)).isEqualTo(DB);
     assertThat(brokerSaid.problems()).isEmpty();
   }
 
-  @ParameterizedTest
-  @EnumSource(TunnelVersion.class)
-  void theCallersOfANamedServiceDoNotGetALaterDefault(TunnelVersion version) throws Exception {
+  @Test
+  void theCallersOfANamedServiceDoNotGetALaterDefault() throws Exception {
     earlier = Set.of("db");
     startBridge();
-    Broker broker = broker(version, Duration.ofSeconds(2), "", port);
+    Broker broker = broker(Duration.ofSeconds(2), "", port);
     awaitAnswer(broker, 1, FIRST);
 
     assertThatThrownBy(() -> call(broker, 0)).isInstanceOf(SocketException.class);
@@ -303,7 +292,7 @@ final class DefaultServiceIT {
     earlier = Set.of("db");
     startBridge(List.of(tcp("db", db), tcp("", db), tcp("first", first)), 10);
 
-    assertThat(call(broker(TunnelVersion.NEWEST, ""), 0)).isEqualTo(DB);
+    assertThat(call(broker(""), 0)).isEqualTo(DB);
   }
 
   @Test
@@ -311,14 +300,14 @@ final class DefaultServiceIT {
     earlier = Set.of("8200", "db");
     startBridge(List.of(tcp("", first)), 10);
 
-    assertThat(call(broker(TunnelVersion.NEWEST, ""), 0)).isEqualTo(FIRST);
+    assertThat(call(broker(""), 0)).isEqualTo(FIRST);
   }
 
   @Test
   void aBrokerWithCertificateFilesGetsNoNamedServiceAndIsNotReady() throws Exception {
     isInvited = false;
     startBridge(List.of(tcp("db", db)), 10);
-    Broker broker = broker(TunnelVersion.NEWEST, Duration.ofSeconds(2), "", "db");
+    Broker broker = broker(Duration.ofSeconds(2), "", "db");
     awaitAnswer(broker, 1, DB);
     int accepted = db.accepted();
 
@@ -336,7 +325,7 @@ final class DefaultServiceIT {
   void aBrokerWithCertificateFilesIsReadyIfItNamesTheService() throws Exception {
     isInvited = false;
     startBridge(List.of(tcp("db", db)), 10);
-    Broker broker = broker(TunnelVersion.NEWEST, "db");
+    Broker broker = broker("db");
 
     assertThat(call(broker, 0)).isEqualTo(DB);
     assertThat(broker.status().fault()).isEmpty();
@@ -344,7 +333,7 @@ final class DefaultServiceIT {
 
   @Test
   void aNameThatLooksLikeAPortMakesNoDefault() throws Exception {
-    Broker broker = brokerAfterChangeTo(TunnelVersion.NEWEST, tcp("0", db));
+    Broker broker = brokerAfterChangeTo(tcp("0", db));
 
     assertThatThrownBy(() -> call(broker, 0)).isInstanceOf(SocketException.class);
     brokerSaid.awaitProblem("but a bridge offers only 0");
@@ -355,7 +344,7 @@ final class DefaultServiceIT {
   void itsCallersAvoidABridgeWithOnlyAnotherService() throws Exception {
     startBridge();
     startBridge(List.of(tcp("db", db)), 10);
-    Broker broker = broker(TunnelVersion.NEWEST, "");
+    Broker broker = broker("");
     Patience.until(WAIT, "both bridges are known", () -> broker.status().bridges().size() == 2);
 
     for (int i = 0; i < 8; i++) {
@@ -367,13 +356,13 @@ final class DefaultServiceIT {
   @Test
   void canMoveToAnotherPort() throws Exception {
     TestServer moved = keep(saying(3));
-    awaitAnswer(brokerAfterChangeTo(TunnelVersion.NEWEST, tcp("", moved), tcp("db", db)), 0, 3);
+    awaitAnswer(brokerAfterChangeTo(tcp("", moved), tcp("db", db)), 0, 3);
   }
 
   @Test
   void canBecomeTheOnlyServiceAgainAtAnyPort() throws Exception {
     TestServer moved = keep(saying(3));
-    awaitAnswer(brokerAfterChangeTo(TunnelVersion.NEWEST, tcp("", moved)), 0, 3);
+    awaitAnswer(brokerAfterChangeTo(tcp("", moved)), 0, 3);
   }
 
   @Test

@@ -21,19 +21,13 @@ import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /// A FIN means that the other side has sent one, and a reset arrives also at a side that does not
 /// read.
-@ParameterizedClass(name = "{0}")
-@EnumSource(Versions.class)
 @ExtendWith(LeakCheck.class)
 @Tag("slow")
 final class EndingsIT {
   private final BlockingQueue<Socket> atService = new LinkedBlockingQueue<>();
-  @Parameter private Versions versions = Versions.NEWEST;
 
   /// Sends until all buffers on the way are full.
   private static void fill(Socket socket) throws InterruptedException {
@@ -60,7 +54,7 @@ final class EndingsIT {
   void aResetReachesASideThatDoesNotRead() throws Exception {
     try (RelayFixture relay = RelayFixture.withoutProof();
         TestServer service = TestServer.handingOver(atService);
-        EndpointFixture rig = EndpointFixture.start(relay, service, 2, versions);
+        EndpointFixture rig = EndpointFixture.start(relay, service);
         Socket uploader = rig.call();
         Socket stalledService = atService.take();
         Socket stalledCaller = rig.call();
@@ -89,7 +83,7 @@ final class EndingsIT {
     byte[] answer = new byte[20_000];
     try (RelayFixture relay = RelayFixture.withoutProof();
         TestServer service = TestServer.handingOver(atService);
-        EndpointFixture rig = EndpointFixture.start(relay, service, 2, versions);
+        EndpointFixture rig = EndpointFixture.start(relay, service);
         Socket caller = rig.call()) {
       try (Socket callee = atService.take()) {
         callee.getOutputStream().write(answer);
@@ -113,7 +107,7 @@ final class EndingsIT {
   void aDrainLeavesAQuietConnectionOpen() throws Exception {
     try (RelayFixture relay = RelayFixture.withoutProof();
         TestServer service = TestServer.handingOver(atService);
-        EndpointFixture rig = EndpointFixture.start(relay, service, 2, versions);
+        EndpointFixture rig = EndpointFixture.start(relay, service);
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
         Socket caller = rig.call();
         Socket callee = atService.take()) {
@@ -147,7 +141,7 @@ final class EndingsIT {
     int length = 400_000;
     try (RelayFixture relay = RelayFixture.withoutProof();
         TestServer service = TestServer.handingOver(atService);
-        EndpointFixture rig = EndpointFixture.start(relay, service, 2, versions);
+        EndpointFixture rig = EndpointFixture.start(relay, service);
         Socket caller = new Socket()) {
       caller.setReceiveBufferSize(1 << 14);
       caller.connect(rig.broker.address());

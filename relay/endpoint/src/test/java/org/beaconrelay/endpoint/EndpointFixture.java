@@ -9,7 +9,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.beaconrelay.endpoint.bridge.Bridge;
@@ -39,10 +38,9 @@ public final class EndpointFixture implements AutoCloseable {
   final Bridge bridge;
   final Broker broker;
 
-  private EndpointFixture(Bridge.Settings bridge, Broker.Settings broker, Versions versions)
-      throws IOException {
-    this.bridge = Bridge.start(bridge, bridgeSaid, versions.bridge);
-    this.broker = Broker.start(broker, brokerSaid, versions.broker, new HashMap<>());
+  private EndpointFixture(Bridge.Settings bridge, Broker.Settings broker) throws IOException {
+    this.bridge = Bridge.start(bridge, bridgeSaid);
+    this.broker = Broker.start(broker, brokerSaid);
   }
 
   /// Starts both, and waits until the bridge is ready.
@@ -51,28 +49,16 @@ public final class EndpointFixture implements AutoCloseable {
   }
 
   static EndpointFixture start(RelayFixture relay, TestServer service, int pool) throws Exception {
-    return start(relay, service, pool, Versions.NEWEST);
-  }
-
-  static EndpointFixture start(RelayFixture relay, TestServer service, int pool, Versions versions)
-      throws Exception {
     EndpointFixture rig =
         new EndpointFixture(
             bridge(List.of(relay.address()), relay.trust(), service.address(), pool),
-            broker(List.of(relay.address()), relay.trust()),
-            versions);
+            broker(List.of(relay.address()), relay.trust()));
     rig.bridgeSaid.awaitReady();
     return rig;
   }
 
   static EndpointFixture of(Bridge.Settings bridge, Broker.Settings broker) throws IOException {
-    return new EndpointFixture(bridge, broker, Versions.NEWEST);
-  }
-
-  /// The same with a bridge that knows only `beacon-tunnel/1`.
-  static EndpointFixture ofFirstVersion(Bridge.Settings bridge, Broker.Settings broker)
-      throws IOException {
-    return new EndpointFixture(bridge, broker, Versions.BRIDGE_V1);
+    return new EndpointFixture(bridge, broker);
   }
 
   static Bridge.Settings bridge(

@@ -15,18 +15,14 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.dial.DialledLink;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.LinkSocket;
 import org.beaconrelay.endpoint.session.ProtocolException;
 import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
-import org.beaconrelay.endpoint.tunnel.ServiceOffer;
-import org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel;
 import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
 import org.beaconrelay.endpoint.tunnel.v1.Tunnel;
 import org.beaconrelay.protocol.BridgeTag;
@@ -218,23 +214,6 @@ final class HostileTunnelIT {
       sendInvalidBytes(link);
       rig.bridgeSaid.awaitProblem("ended a tunnel: the peer sent bytes that are no frame");
       assertThat(rig.bridgeSaid.problems()).hasSize(1);
-    }
-  }
-
-  @Test
-  void aBrokerReportsAFalseBridge() throws Exception {
-    RecordingObserver said = new RecordingObserver();
-    try (RelayFixture relay = RelayFixture.plain(true);
-        Broker broker =
-            Broker.start(EndpointFixture.broker(List.of(relay.address()), relay.trust()), said);
-        Socket caller = new Socket(broker.address().getAddress(), broker.address().getPort());
-        DialledLink link = pair(relay, Role.BRIDGE)) {
-      BridgeTunnel tunnel =
-          new BridgeTunnel(link.socket(), Runnable::run, (_, _, _) -> sendInvalidBytes(link));
-      secure(link, Role.BRIDGE, _ -> tunnel);
-      tunnel.offer(new ServiceOffer(List.of("")));
-      said.awaitProblem("ended a tunnel: the peer sent bytes that are no frame");
-      assertThatThrownBy(() -> caller.getInputStream().read()).isInstanceOf(SocketException.class);
     }
   }
 

@@ -1,7 +1,9 @@
 package org.beaconrelay.endpoint;
 
+import java.security.KeyPair;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import org.beaconrelay.endpoint.pki.CertificateAuthority;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.endpoint.pki.PkiException;
@@ -40,6 +42,13 @@ public record Identities(
 
   public EndpointIdentity brokerIdentity() {
     return identity(broker);
+  }
+
+  /// A new enrolment certificate.
+  public KeyedCertificate invitation() {
+    KeyPair keys = CertificateAuthority.newKeys();
+    return new KeyedCertificate(
+        keys.getPrivate(), List.of(ca.issueEnrolment("12ab", keys.getPublic(), DAY)));
   }
 
   /// Creates an identity that trusts this CA and has the given certificate.

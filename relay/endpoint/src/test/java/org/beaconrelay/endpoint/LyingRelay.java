@@ -28,8 +28,11 @@ import org.beaconrelay.testing.TrustingAll;
 /// A malicious relay that pairs any bridge with any broker and intercepts their connection: it
 /// presents itself to each as the other, with stolen or forged certificates.
 final class LyingRelay implements AutoCloseable {
-  /// The first frame of a bridge with one service, which has no name.
-  private static final byte[] SERVICES = {9, 0, 0, 1, 0, 0, 0, 0, 0};
+  /// The first frames of a bridge with one service, which has no name.
+  private static final byte[] WELCOME =
+      RawPeer.join(
+          RawPeer.frame(RawPeer.SERVICES, 0, (byte) 0),
+          RawPeer.frame(RawPeer.HELLO, 0, new byte[RawPeer.ID_LENGTH], (byte) 0));
 
   /// The identity that it presents to one side.
   ///
@@ -124,11 +127,12 @@ final class LyingRelay implements AutoCloseable {
       tls.setUseClientMode(asClient);
       tls.setWantClientAuth(!asClient);
       SSLParameters parameters = tls.getSSLParameters();
-      parameters.setApplicationProtocols(new String[] {RawPeer.FIRST_VERSION});
+      parameters.setApplicationProtocols(
+          new String[] {RawPeer.SHARED_VERSION, RawPeer.FIRST_VERSION});
       tls.setSSLParameters(parameters);
       tls.startHandshake();
       if (!asClient) {
-        tls.getOutputStream().write(SERVICES);
+        tls.getOutputStream().write(WELCOME);
       }
       copy(tls.getInputStream(), OutputStream.nullOutputStream());
     } catch (IOException e) {

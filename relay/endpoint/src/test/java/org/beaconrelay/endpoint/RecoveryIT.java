@@ -301,26 +301,4 @@ final class RecoveryIT {
       assertThat(said.problems()).isEmpty();
     }
   }
-
-  /// The kernel of a killed relay sends a FIN, like a relay that drains. Only a write shows that it
-  /// is gone.
-  @Test
-  void anIdleConnectionOfAnEarlierBrokerEndsWithAKilledRelay() throws Exception {
-    try (RelayFixture relay = RelayFixture.start(false);
-        TestServer service = TestServer.start(TestServer::echo);
-        DelayingForwarder path = DelayingForwarder.inFront(relay.address());
-        EndpointFixture rig =
-            EndpointFixture.ofFirstVersion(
-                EndpointFixture.bridge(
-                    List.of(path.address()), relay.trust(), service.address(), 1),
-                EndpointFixture.broker(List.of(relay.address()), relay.trust()));
-        Socket caller = rig.call()) {
-      caller.getOutputStream().write(1);
-      assertThat(caller.getInputStream().read()).isOne();
-
-      path.close();
-
-      Patience.until(EndpointFixture.WAIT, "the service is left", () -> service.open() == 0);
-    }
-  }
 }

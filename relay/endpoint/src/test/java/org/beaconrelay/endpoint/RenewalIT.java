@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.buffer.ByteBuf;
+import java.io.EOFException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -11,15 +13,16 @@ import java.security.cert.Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.endpoint.dial.DialledLink;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.LinkHandler;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.endpoint.tls.EndToEndTls;
-import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
+import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.Role;
 import org.junit.jupiter.api.Tag;
@@ -30,35 +33,59 @@ final class RenewalIT {
   private static final Identities IDENTITIES = EndpointFixture.IDENTITIES;
 
   /// The certificate that the bridge shows to a new broker.
-  private static Certificate shownByBridge(RelayFixture relay, TestServer service)
-      throws Exception {
+  private static Certificate shownByBridge(RelayFixture relay) throws Exception {
     try (DialledLink link =
-            TestDialler.dial(
-                "relay",
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), relay.port()),
-                relay.trust(),
-                Role.BROKER,
-                IDENTITIES.brokerIdentity());
-        TunnelRig owner = TunnelRig.start(service, 1)) {
+        TestDialler.dial(
+            "relay",
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), relay.port()),
+            relay.trust(),
+            Role.BROKER,
+            IDENTITIES.brokerIdentity())) {
       link.awaitPaired(BridgeTag.NONE, 0, () -> {});
       CompletableFuture<Certificate> shown = new CompletableFuture<>();
-      LinkHandler handler =
-          link.secure(
-              new EndToEndTls(
-                  Role.BROKER,
-                  IDENTITIES.brokerIdentity(),
-                  InstantSource.system(),
-                  false,
-                  false,
-                  TunnelVersion.V1),
-              tunnel -> {
-                shown.complete(tunnel.tls().peer());
-                return new BrokerTunnel(tunnel.link(), owner);
+      link.secure(
+          new EndToEndTls(
+              Role.BROKER, IDENTITIES.brokerIdentity(), InstantSource.system(), false, false),
+          tunnel ->
+              new LinkHandler() {
+                // A bridge that reads the close with the end of the handshake reports a problem.
+                @Override
+                public void onReceived(ByteBuf firstFrame) {
+                  firstFrame.release();
+                  shown.complete(tunnel.tls().peer());
+                }
+
+                @Override
+                public void onInputEnd() {
+                  onFailure(new EOFException());
+                }
+
+                @Override
+                public void onFailure(Throwable problem) {
+                  shown.completeExceptionally(problem);
+                }
               });
-      // A bridge that reads the close together with the end of the handshake reports a problem.
-      ((BrokerTunnel) handler).offer().get();
       return shown.get();
     }
+  }
+
+  private static EndpointIdentity invitation() {
+    return IDENTITIES.identity(IDENTITIES.invitation());
+  }
+
+  private static Bridge.Settings issuingBridge(RelayFixture relay, TestServer service) {
+    return new Bridge.Settings(
+        List.of(relay.address()),
+        Map.of(),
+        relay.trust(),
+        List.of(IDENTITIES.bridgeIdentity()),
+        EndpointFixture.services(service.address()),
+        2,
+        1_000,
+        4_096,
+        1_024,
+        new ChangingRules(),
+        false);
   }
 
   private static void assertAnswers(Socket caller) throws Exception {
@@ -73,7 +100,7 @@ final class RenewalIT {
         EndpointFixture rig = EndpointFixture.start(relay, service);
         Socket caller = rig.call()) {
       assertAnswers(caller);
-      assertThat(shownByBridge(relay, service)).isEqualTo(IDENTITIES.bridge().certificate());
+      assertThat(shownByBridge(relay)).isEqualTo(IDENTITIES.bridge().certificate());
 
       KeyedCertificate renewed = IDENTITIES.ca().issueBridge(Identities.DAY);
       rig.bridge.renew(IDENTITIES.identity(renewed), relay.trust());
@@ -81,7 +108,7 @@ final class RenewalIT {
           IDENTITIES.identity(IDENTITIES.ca().issueBroker(Identities.DAY)), relay.trust());
       System.gc(); // the TLS contexts of the old certificates must outlive their tunnels
 
-      assertThat(shownByBridge(relay, service)).isEqualTo(renewed.certificate());
+      assertThat(shownByBridge(relay)).isEqualTo(renewed.certificate());
       assertAnswers(caller);
       try (Socket next = rig.call()) {
         assertAnswers(next);
@@ -97,9 +124,8 @@ final class RenewalIT {
     try (RelayFixture relay = RelayFixture.start(true);
         TestServer hanging = TestServer.start(socket -> socket.getInputStream().readAllBytes());
         EndpointFixture rig =
-            EndpointFixture.ofFirstVersion(
-                EndpointFixture.bridge(
-                    List.of(relay.address()), relay.trust(), hanging.address(), 2),
+            EndpointFixture.of(
+                issuingBridge(relay, hanging),
                 EndpointFixture.brokerSettings(
                     List.of(hanging.address(), relay.address()),
                     relay.trust(),
@@ -112,9 +138,9 @@ final class RenewalIT {
       assertThatThrownBy(
               () ->
                   rig.broker.certify(
-                      IDENTITIES.brokerIdentity(),
+                      invitation(),
                       relay.trust(),
-                      _ -> {
+                      () -> {
                         throw new IllegalStateException("a bridge was found");
                       }))
           .hasMessage("a bridge was found");
@@ -125,14 +151,16 @@ final class RenewalIT {
   void aResetDuringARequestForACertificateIsNamedInPlainWords() throws Exception {
     try (RelayFixture relay = RelayFixture.start(true);
         TestServer service = TestServer.start(TestServer::echo);
-        EndpointFixture rig = EndpointFixture.start(relay, service, 2, Versions.BRIDGE_V1)) {
+        EndpointFixture rig =
+            EndpointFixture.of(
+                issuingBridge(relay, service),
+                EndpointFixture.broker(List.of(relay.address()), relay.trust()))) {
       Broker.Request request =
-          _ -> {
+          () -> {
             relay.relay().close();
             return new byte[1];
           };
-      assertThatThrownBy(
-              () -> rig.broker.certify(IDENTITIES.brokerIdentity(), relay.trust(), request))
+      assertThatThrownBy(() -> rig.broker.certify(invitation(), relay.trust(), request))
           .hasMessageMatching("the request got no answer: [a-z ]+");
     }
   }

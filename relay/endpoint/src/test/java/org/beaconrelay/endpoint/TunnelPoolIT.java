@@ -34,7 +34,7 @@ final class TunnelPoolIT {
   private static EndpointFixture start(
       RelayFixture relay, TestServer service, int ready, EndpointIdentity brokerIdentity)
       throws IOException {
-    return EndpointFixture.ofFirstVersion(
+    return EndpointFixture.of(
         EndpointFixture.bridge(List.of(relay.address()), relay.trust(), service.address(), 2),
         broker(relay, ready, brokerIdentity));
   }
@@ -64,32 +64,15 @@ final class TunnelPoolIT {
   }
 
   @Test
-  void keepsTunnelsReadyBesideThoseInUse() throws Exception {
-    try (RelayFixture relay = RelayFixture.start(true);
-        TestServer service = TestServer.start(TestServer::echo);
-        EndpointFixture rig =
-            start(relay, service, 3, EndpointFixture.IDENTITIES.brokerIdentity())) {
-      Patience.until(PATIENCE, "3 tunnels", () -> relay.pairs() == 3);
-      assertThat(service.accepted()).as("connections without a caller").isZero();
-      assertThat(rig.broker.openConnections()).isZero();
-      try (Socket caller = rig.call()) {
-        caller.getOutputStream().write('x');
-        assertThat(caller.getInputStream().read()).isEqualTo('x');
-        Patience.until(PATIENCE, "3 more than are in use", () -> relay.pairs() == 4);
-      }
-    }
-  }
-
-  @Test
   @Tag("slow")
-  void aTunnelEndsBeforeACertificateExpires() throws Exception {
+  void aTunnelIsReplacedBeforeACertificateExpires() throws Exception {
     Identities all = EndpointFixture.IDENTITIES;
-    EndpointIdentity expiring = all.identity(all.ca().issueBroker(Duration.ofSeconds(50)));
+    EndpointIdentity expiring = all.identity(all.ca().issueBroker(Duration.ofSeconds(20)));
     try (RelayFixture relay = RelayFixture.start(true);
         TestServer service = TestServer.start(TestServer::echo);
         EndpointFixture rig = start(relay, service, 1, expiring)) {
       assertCarries(rig);
-      Patience.until(PATIENCE, "another tunnel", () -> relay.pairs() > 2);
+      Patience.until(PATIENCE, "another tunnel", () -> relay.pairs() > 1);
     }
   }
 }

@@ -24,7 +24,6 @@ import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
-import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.identity.directory.BridgeFolder;
 import org.beaconrelay.identity.invitation.BrokerMembership;
 import org.beaconrelay.identity.invitation.Invitation;
@@ -166,9 +165,7 @@ public final class Enrolments implements BeforeEachCallback, AfterEachCallback {
   }
 
   private byte[] certify(EndpointIdentity shown, Broker.Request request) throws IOException {
-    return bridge()
-        .certify(shown.chain().getFirst(), request.create(ServiceOffer.ENROLMENT))
-        .answer();
+    return bridge().certify(shown.chain().getFirst(), request.create()).answer();
   }
 
   /// Asks for a certificate. The answer is lost.

@@ -29,7 +29,6 @@ import org.beaconrelay.endpoint.pki.CertificateAuthority;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
-import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.identity.directory.BridgeFolder;
 import org.beaconrelay.identity.invitation.BrokerMembership;
 import org.beaconrelay.identity.invitation.CertificateRequest;
@@ -91,9 +90,9 @@ final class JoinTest {
         shown.certificate(), CertificateRequest.make(CertificateAuthority.newKeys(), token));
   }
 
-  private void renew(BrokerMembership broker, ServiceOffer offer) throws IOException {
+  private void renew(BrokerMembership broker) throws IOException {
     broker.renew(
-        (shown, request) -> bridge.certify(shown.certificate(), request.create(offer)).answer(),
+        (shown, request) -> bridge.certify(shown.certificate(), request.create()).answer(),
         () -> site.now);
   }
 
@@ -233,16 +232,14 @@ final class JoinTest {
     List<String> tokens = new ArrayList<>(List.of("right", "wrong", "right"));
     BrokerMembership broker = BrokerMembership.open(folder, invitation, site.now);
     broker.setToken(tokens::removeFirst);
-    renew(broker, ServiceOffer.ENROLMENT);
-    assertDenied(DenyReason.NO_LOGIN, () -> renew(broker, ServiceOffer.ENROLMENT));
+    renew(broker);
+    assertDenied(DenyReason.NO_LOGIN, () -> renew(broker));
 
     BrokerMembership restarted = BrokerMembership.open(folder, null, site.now);
     assertThat(restarted.needsToken()).isTrue();
     assertThat(restarted.audience()).isEqualTo("beacon:" + site.folder().infoHash());
     restarted.setToken(tokens::removeFirst);
-    assertThatThrownBy(() -> renew(restarted, new ServiceOffer(List.of("new-key"))))
-        .hasMessageContaining("too old");
-    renew(restarted, ServiceOffer.ENROLMENT);
+    renew(restarted);
     assertThat(tokens).isEmpty();
     assertThat(restarted.disposableCopy()).isNotNull();
     assertThat(restarted.urgentTime()).isEqualTo(site.now.plus(LIFETIME));
@@ -255,7 +252,7 @@ final class JoinTest {
     Invitation again = site.folder().inviteAgain("shop", VALID.multipliedBy(2));
     assertDenied(DenyReason.NO_LOGIN, () -> join(again, ""));
     assertThat(broker.offer(again, site.now)).isTrue();
-    renew(broker, ServiceOffer.ENROLMENT);
+    renew(broker);
     assertThat(broker.reusableInvitation()).isEqualTo(again.certificate());
 
     Invitation plain = site.folder().invite("plain", new TreeSet<>(), true, VALID);

@@ -16,17 +16,11 @@ import java.util.Objects;
 import java.util.Properties;
 import java.util.Random;
 import org.beaconrelay.endpoint.broker.Broker;
-import org.beaconrelay.endpoint.pki.CertificateAuthority;
-import org.beaconrelay.endpoint.pki.Sha256;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
-import org.beaconrelay.endpoint.tunnel.ServiceOffer;
-import org.beaconrelay.identity.directory.BridgeFolder;
 import org.beaconrelay.identity.invitation.BrokerMembership;
-import org.beaconrelay.identity.invitation.CertificateRequest;
 import org.beaconrelay.identity.invitation.Invitation;
-import org.beaconrelay.identity.invitation.IssuedCertificates;
 import org.beaconrelay.testing.Seeded;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -74,48 +68,22 @@ final class KeyChangeTest {
     return broker;
   }
 
-  private void renew(BrokerMembership broker, boolean isOldBridge, Fate fate) throws IOException {
-    broker.renew((shown, request) -> certify(shown, request, isOldBridge, fate), () -> site.now);
+  private void renew(BrokerMembership broker, Fate fate) throws IOException {
+    broker.renew((shown, request) -> certify(shown, request, fate), () -> site.now);
   }
 
-  private byte[] certify(
-      EndpointIdentity identity, Broker.Request request, boolean isOldBridge, Fate fate)
+  private byte[] certify(EndpointIdentity identity, Broker.Request request, Fate fate)
       throws IOException {
     X509Certificate shown = identity.chain().getFirst();
-    byte[] sent = request.create(isOldBridge ? ServiceOffer.NONE : ServiceOffer.ENROLMENT);
+    byte[] sent = request.create();
     if (fate == Fate.LOSE_REQUEST) {
       throw new LostException();
     }
-    byte[] answer =
-        isOldBridge ? certifyAsBefore(shown, sent) : site.bridge().certify(shown, sent).answer();
+    byte[] answer = site.bridge().certify(shown, sent).answer();
     if (fate == Fate.LOSE_ANSWER) {
       throw new LostException();
     }
     return answer;
-  }
-
-  /// The rule of earlier versions.
-  private byte[] certifyAsBefore(X509Certificate shown, byte[] request) throws IOException {
-    PublicKey key = Objects.requireNonNull(CertificateRequest.parse(request)).key();
-    String hash = Sha256.hex(key.getEncoded());
-    InvitedBroker broker =
-        site.folder()
-            .change(
-                BridgeFolder.idOf(shown),
-                each ->
-                    each.key().isEmpty() || each.key().equals(hash)
-                        ? each.withCertificate(hash, site.now.plus(Enrolments.LIFETIME))
-                        : each.withDenied(DenyReason.TWO_KEYS));
-    if (broker == null || broker.denied() != null) {
-      throw new DeniedException("a broker", DenyReason.TWO_KEYS);
-    }
-    CertificateAuthority authority = site.folder().authority();
-    Duration lifetime = Enrolments.LIFETIME;
-    return new IssuedCertificates(
-            site.folder().relay(),
-            authority.issueBroker(broker.id(), key, lifetime),
-            authority.issueEnrolment(broker.id(), key, lifetime.plus(InvitedBroker.MAX_ABSENCE)))
-        .toBytes();
   }
 
   private static Fate anyFate(Random random) {
@@ -134,19 +102,15 @@ final class KeyChangeTest {
       String id = BridgeIdentity.idOf(invitation.certificate());
       List<InvitedBroker> backups =
           new ArrayList<>(List.of(Objects.requireNonNull(site.folder().find(id))));
-      // An earlier version cannot tell that the list is from a backup.
-      boolean hasOldBridges = random.nextBoolean();
       BrokerMembership broker = open(folder, invitation);
       for (int i = 0; i < RENEWALS; i++) {
         try {
-          renew(broker, hasOldBridges && random.nextBoolean(), anyFate(random));
-        } catch (DeniedException e) {
-          throw e;
-        } catch (IOException e) {
-          // Lost, or the bridge is too old to continue: it tries again.
+          renew(broker, anyFate(random));
+        } catch (LostException e) {
+          // It tries again.
         }
         backups.add(site.folder().find(id));
-        if (!hasOldBridges && random.nextInt(3) == 0) {
+        if (random.nextInt(3) == 0) {
           site.restore(backups.get(random.nextInt(backups.size())));
         }
         if (random.nextBoolean()) {
@@ -154,7 +118,7 @@ final class KeyChangeTest {
         }
         site.pass(Duration.ofMinutes(1 + random.nextInt(5)));
       }
-      renew(broker, false, Fate.ARRIVE);
+      renew(broker, Fate.ARRIVE);
       X509Certificate certificate = broker.identity(site.now).chain().getFirst();
       assertThat(site.bridge().admit(certificate).name()).isEqualTo("broker" + round);
     }
@@ -165,9 +129,9 @@ final class KeyChangeTest {
     for (int round = 0; round < ROUNDS; round++) {
       Path folder = directory.resolve("broker" + round);
       BrokerMembership original = open(folder, site.invite("broker" + round));
-      renew(original, false, Fate.ARRIVE);
+      renew(original, Fate.ARRIVE);
       if (random.nextBoolean()) {
-        assertThatThrownBy(() -> renew(original, false, anyLoss(random)))
+        assertThatThrownBy(() -> renew(original, anyLoss(random)))
             .isInstanceOf(LostException.class);
       }
       Path copied = Files.createDirectory(directory.resolve("copy" + round));
@@ -177,8 +141,7 @@ final class KeyChangeTest {
           .isInstanceOfSatisfying(
               DeniedException.class, e -> assertThat(e.reason()).isEqualTo(DenyReason.TWO_KEYS));
       for (BrokerMembership each : both) {
-        assertThatThrownBy(() -> renew(each, false, Fate.ARRIVE))
-            .isInstanceOf(DeniedException.class);
+        assertThatThrownBy(() -> renew(each, Fate.ARRIVE)).isInstanceOf(DeniedException.class);
       }
     }
   }
@@ -193,7 +156,7 @@ final class KeyChangeTest {
       int next = random.nextInt(2);
       site.pass(DAY);
       try {
-        renew(both.get(next), false, anyFate(random));
+        renew(both.get(next), anyFate(random));
         renewals[next]++;
       } catch (LostException e) {
         // It tries again.
@@ -202,51 +165,33 @@ final class KeyChangeTest {
   }
 
   @Test
-  void asksAnOldBridgeOnlyForTheKeyThatItKnows() throws Exception {
-    BrokerMembership broker = open(directory, site.invite("broker"));
-    renew(broker, true, Fate.ARRIVE);
-    PublicKey first = keyOf(broker);
-    renew(broker, true, Fate.ARRIVE);
-    assertThat(keyOf(broker)).isEqualTo(first);
-
-    assertThatThrownBy(() -> renew(broker, false, Fate.LOSE_ANSWER))
-        .isInstanceOf(LostException.class);
-    assertThatThrownBy(() -> renew(broker, true, Fate.ARRIVE))
-        .hasMessageContaining("this bridge is too old to continue");
-    renew(broker, false, Fate.ARRIVE);
-    assertThat(keyOf(broker)).isNotEqualTo(first);
-    renew(broker, true, Fate.ARRIVE);
-  }
-
-  @Test
   void brokersCanShareADirectory() throws Exception {
     BrokerMembership one = open(directory, site.invite("broker"));
-    renew(one, false, Fate.ARRIVE);
+    renew(one, Fate.ARRIVE);
     BrokerMembership other = open(directory, null);
     for (int i = 0; i < 3; i++) {
       site.pass(DAY.multipliedBy(4));
-      renew(one, false, Fate.ARRIVE);
-      renew(other, false, Fate.ARRIVE);
+      renew(one, Fate.ARRIVE);
+      renew(other, Fate.ARRIVE);
       assertThat(other.identity(site.now).chain()).isEqualTo(one.identity(site.now).chain());
     }
 
     BrokerMembership starting = BrokerMembership.open(directory, null, site.now);
-    renew(one, false, Fate.ARRIVE);
+    renew(one, Fate.ARRIVE);
     starting.keep(); // must not bring back the old key
-    renew(open(directory, null), false, Fate.ARRIVE);
+    renew(open(directory, null), Fate.ARRIVE);
   }
 
-  /// Earlier versions read five properties, and ignore others.
   @Test
-  void theFileCanBeUsedByEarlierVersionsAndIsLikeTheirs() throws Exception {
+  void theNextKeyIsAddedToTheFileAndAFileWithoutOneOpens() throws Exception {
     BrokerMembership broker = open(directory, site.invite("broker"));
-    renew(broker, true, Fate.ARRIVE);
+    renew(broker, Fate.ARRIVE);
     PublicKey first = keyOf(broker);
     Properties before = file();
     assertThat(before)
         .containsOnlyKeys("origin", "public-key", "private-key", "enrolment", "certificate");
 
-    broker.request(ServiceOffer.ENROLMENT);
+    broker.request();
     assertThat(file()).hasSize(7).containsAllEntriesOf(before);
 
     Files.writeString(
@@ -265,7 +210,7 @@ final class KeyChangeTest {
                 before.get("enrolment"),
                 before.get("certificate")));
     BrokerMembership updated = open(directory, null);
-    renew(updated, false, Fate.ARRIVE);
+    renew(updated, Fate.ARRIVE);
     assertThat(keyOf(updated)).isNotEqualTo(first);
   }
 

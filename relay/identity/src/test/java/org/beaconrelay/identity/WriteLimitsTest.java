@@ -13,7 +13,6 @@ import java.util.TreeSet;
 import java.util.concurrent.FutureTask;
 import org.beaconrelay.endpoint.net.TokenBucket;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
-import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.identity.invitation.BrokerMembership;
 import org.beaconrelay.identity.invitation.Invitation;
 import org.beaconrelay.testing.Patience;
@@ -35,10 +34,7 @@ final class WriteLimitsTest {
 
   private void renew(BrokerMembership broker) throws Exception {
     broker.renew(
-        (shown, request) ->
-            bridge
-                .certify(shown.chain().getFirst(), request.create(ServiceOffer.ENROLMENT))
-                .answer(),
+        (shown, request) -> bridge.certify(shown.chain().getFirst(), request.create()).answer(),
         () -> site.now);
   }
 
@@ -76,8 +72,7 @@ final class WriteLimitsTest {
     BrokerMembership broker = BrokerMembership.open(null, site.invite("broker"), site.now);
     int writes = site.store.writes;
     for (int i = 0; i < 3 * InvitedBrokers.KEY_BURST; i++) {
-      bridge.certify(
-          broker.enrolmentIdentity().chain().getFirst(), broker.request(ServiceOffer.ENROLMENT));
+      bridge.certify(broker.enrolmentIdentity().chain().getFirst(), broker.request());
       site.pass(Duration.ofSeconds(5));
     }
     renew(broker);

@@ -16,7 +16,6 @@ import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.pki.Sha256;
 import org.beaconrelay.endpoint.pki.Validity;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
-import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.protocol.Role;
 import org.jspecify.annotations.Nullable;
 
@@ -363,20 +362,8 @@ public final class BrokerMembership {
 
   /// Creates the request for a certificate. A new key is saved before its first use, so that a
   /// broker that crashes can ask for the same again.
-  ///
-  /// @param offer see [Broker.Request]
-  public byte[] request(ServiceOffer offer) throws IOException {
-    if (needsToken() && !offer.acceptsToken()) {
-      throw new IOException("this bridge is too old to take a token. Update all bridges");
-    }
-    boolean mayChange = offer.acceptsNewKey() || state.enrolment().reusable();
-    if (state.nextKeys() != null && !mayChange) {
-      // It is unknown which key the list of brokers has. The wrong one would lock this broker out.
-      throw new IOException(
-          "the answer to the last request was lost, and this bridge is too old to continue. Update"
-              + " all bridges, or invite this broker again");
-    }
-    if (state.nextKeys() == null && state.certificate() != null && mayChange) {
+  public byte[] request() throws IOException {
+    if (state.nextKeys() == null && state.certificate() != null) {
       save(state.withNextKeys(CertificateAuthority.newKeys()));
     }
     return CertificateRequest.make(state.requestedKeys(), needsToken() ? token.read() : "");

@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.beaconrelay.endpoint.pki.CertificateAuthority;
 import org.beaconrelay.endpoint.pki.PkiException;
-import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.identity.Enrolments;
 import org.beaconrelay.identity.invitation.BrokerMembership;
 import org.beaconrelay.identity.invitation.CertificateRequest;
@@ -104,7 +103,7 @@ final class SimBroker {
   void renew(SimBridge bridge, boolean losesAnswer) throws IOException {
     membership.renew(
         (shown, request) -> {
-          byte[] answer = ask(bridge, shown.certificate(), request.create(ServiceOffer.ENROLMENT));
+          byte[] answer = ask(bridge, shown.certificate(), request.create());
           if (losesAnswer) {
             throw new IOException("the answer is lost");
           }

@@ -54,7 +54,6 @@ import org.beaconrelay.endpoint.pki.Sha256;
 import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tls.RelayTrust;
-import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.identity.InvitedBrokers;
 import org.beaconrelay.identity.directory.BridgeFolder;
 import org.beaconrelay.identity.invitation.BrokerMembership;
@@ -553,10 +552,7 @@ final class CheckIT {
             _ -> {});
     BrokerMembership.open(directory, once, Instant.now())
         .renew(
-            (shown, request) ->
-                issuer
-                    .certify(shown.certificate(), request.create(ServiceOffer.ENROLMENT))
-                    .answer(),
+            (shown, request) -> issuer.certify(shown.certificate(), request.create()).answer(),
             past);
     Map<Path, String> kept = contents(directory);
 

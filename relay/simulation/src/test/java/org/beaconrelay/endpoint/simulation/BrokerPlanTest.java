@@ -368,19 +368,6 @@ final class BrokerPlanTest {
   }
 
   @Test
-  void callersOfAKilledBridgeAreResetAlsoIfTheNextBridgeIsOfTheFirstVersion() {
-    world.excuses.allowAll();
-    SimBridge bridge = world.addBridge();
-    SimBroker broker = world.addBroker();
-    Exchange open = pooled(broker, 1 << 30);
-    world.time.run(1_000);
-    bridge.kill();
-    broker.meetsEarlierBridge = true;
-    world.addBridge();
-    assertThat(awaitReset(open)).isLessThan(Timeouts.BRIDGE_GONE_MS + 2_000);
-  }
-
-  @Test
   void aLateRejectionOfTheOldCertificateDoesNotPauseTheNewOne() {
     world.addBridge();
     world.time.run(1_000);
@@ -566,21 +553,6 @@ final class BrokerPlanTest {
     Exchange exchange = request(world.addBroker());
     world.time.run(Timeouts.PAIRING_HEAD_START_MS + 300);
     assertThat(exchange.isWhole()).isTrue();
-  }
-
-  @Test
-  void aBurstForAnEarlierBridgeHasALimitedNumberOfHandshakesAtEachRelay() {
-    world.addRelay();
-    world.addBridge();
-    SimBroker broker = world.addBroker();
-    broker.meetsEarlierBridge = true;
-    world.time.run(1_000);
-    relay.freeze();
-    IntStream.range(0, 200).forEach(_ -> request(broker));
-    world.time.run(Timeouts.PAIRING_HEAD_START_MS + 4_000);
-    assertThat(broker.singleCalls).hasSize(200);
-    assertThat(broker.links).filteredOn(link -> link.relay == relay).hasSizeLessThanOrEqualTo(32);
-    assertThat(world.dials).isLessThan(2 * 200 + 100);
   }
 
   @Test

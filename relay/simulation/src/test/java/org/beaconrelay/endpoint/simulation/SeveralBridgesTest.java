@@ -316,19 +316,6 @@ final class SeveralBridgesTest {
   }
 
   @Test
-  void aBridgeOfTheFirstVersionIsNotMetAgainAndAgain() {
-    SimBroker broker = start(1);
-    world.settings.version = TunnelVersion.V2;
-    world.addBridge();
-    broker.meetsEarlierBridge = true;
-
-    requests(broker, 300);
-
-    assertThat(world.handshakes).isEqualTo(2);
-    assertThat(world.exchanges).allMatch(Exchange::isWhole);
-  }
-
-  @Test
   void aFullBridgeLetsNobodyWaitWhileAnotherHasRoom() {
     world.settings.maxConnections = 5;
     world.addBridge();

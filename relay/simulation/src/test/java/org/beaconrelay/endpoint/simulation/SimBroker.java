@@ -3,7 +3,6 @@ package org.beaconrelay.endpoint.simulation;
 import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import org.beaconrelay.endpoint.broker.plan.BrokerCommands;
 import org.beaconrelay.endpoint.broker.plan.BrokerLimits;
@@ -15,7 +14,6 @@ import org.beaconrelay.endpoint.broker.plan.TriedBridges;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.tunnel.Call;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
-import org.beaconrelay.endpoint.tunnel.SingleTunnel;
 import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
 import org.beaconrelay.protocol.BridgeList;
 import org.beaconrelay.protocol.BridgeTag;
@@ -33,11 +31,6 @@ final class SimBroker extends SimProcess implements BrokerCommands {
 
   /// Why the broker has no tunnel; empty if it has reported no reason.
   String state = "";
-
-  /// Whether its handshakes select `beacon-tunnel/1`. Such a tunnel only keeps its first caller.
-  boolean meetsEarlierBridge;
-
-  final List<Call> singleCalls = new ArrayList<>();
 
   private final TriedBridges tried = new TriedBridges();
   private boolean listens = true;
@@ -121,7 +114,7 @@ final class SimBroker extends SimProcess implements BrokerCommands {
 
   @Override
   public Dialling dial(Dial dial) {
-    Link link = new Link(dial, certificate, false);
+    Link link = new Link(dial, certificate, null);
     link.dial();
     return link;
   }
@@ -136,8 +129,8 @@ final class SimBroker extends SimProcess implements BrokerCommands {
   }
 
   /// The product's [EnrolmentPlan], and what executes its commands.
-  final class Enrolment implements BrokerCommands, EnrolmentPlan.Result {
-    private final EnrolmentPlan search;
+  final class Enrolment implements BrokerCommands, EnrolmentPlan.Result<EnrolmentTunnel> {
+    private final EnrolmentPlan<EnrolmentTunnel> search;
 
     /// The bridge that it has found.
     @Nullable SimBridge bridge;
@@ -147,7 +140,7 @@ final class SimBroker extends SimProcess implements BrokerCommands {
     private Enrolment(long timeoutMs) {
       EnrolmentPlan.Limits limits = new EnrolmentPlan.Limits(timeoutMs, plan.spreadMs());
       this.search =
-          new EnrolmentPlan(
+          new EnrolmentPlan<>(
               loops.getFirst(), limits, this, SimBroker.this, time.random.split(), tried, this);
     }
 
@@ -166,7 +159,7 @@ final class SimBroker extends SimProcess implements BrokerCommands {
           new Link(
               dial,
               new SimCertificate(certificate.subject(), true, SimCertificate.FOREVER_MS),
-              true);
+              search);
       link.dial();
       return link;
     }
@@ -177,13 +170,18 @@ final class SimBroker extends SimProcess implements BrokerCommands {
     }
 
     @Override
-    public void onTunnel(SingleTunnel tunnel) {
+    public void onTunnel(EnrolmentTunnel tunnel) {
       time.require(!isOver(), SimBroker.this, "gets two results of one enrolment");
-      bridge = ((EnrolmentTunnel) tunnel).bridge();
+      bridge = tunnel.bridge();
       if (bridge.issues) {
         tried.onSuccess();
       }
-      tunnel.retire();
+      tunnel.end().close(false);
+    }
+
+    @Override
+    public void onSurplus(EnrolmentTunnel tunnel) {
+      tunnel.end().close(false);
     }
 
     @Override
@@ -193,48 +191,22 @@ final class SimBroker extends SimProcess implements BrokerCommands {
     }
   }
 
-  private record EnrolmentTunnel(SimBridge bridge, TcpEnd end) implements SingleTunnel {
-    @Override
-    public void begin(Call call) {
-      throw new AssertionError("an enrolment tunnel got a caller");
-    }
-
-    @Override
-    public void check() {}
-
-    @Override
-    public void retire() {
-      end.close(false);
-    }
-  }
-
-  private final class KeepingTunnel implements SingleTunnel {
-    @Override
-    public void begin(Call call) {
-      singleCalls.add(call);
-    }
-
-    @Override
-    public void check() {}
-
-    @Override
-    public void retire() {}
-  }
+  record EnrolmentTunnel(SimBridge bridge, TcpEnd end) {}
 
   private final class Link extends SimLink implements Dialling {
     private final Dial dial;
-    private final boolean enrols;
+    private final @Nullable EnrolmentPlan<EnrolmentTunnel> search;
     private boolean isPaired;
 
-    Link(Dial dial, SimCertificate shown, boolean enrols) {
+    Link(Dial dial, SimCertificate shown, @Nullable EnrolmentPlan<EnrolmentTunnel> search) {
       super(SimBroker.this, (SimRelay) dial.route(), shown);
       this.dial = dial;
-      this.enrols = enrols;
+      this.search = search;
     }
 
     @Override
     boolean enrols() {
-      return enrols;
+      return search != null;
     }
 
     @Override
@@ -291,19 +263,15 @@ final class SimBroker extends SimProcess implements BrokerCommands {
 
     @Override
     void onSecured(TcpEnd end, long expiresWallMs) {
-      if (enrols) {
+      if (search != null) {
         SimBridge bridge = (SimBridge) requireNonNull(counterpart).process;
         DeniedException denial = bridge.denialOf(certificate());
         if (denial == null) {
-          dial.onSingleTunnel(new EnrolmentTunnel(bridge, end));
+          search.onAccepted(dial, new EnrolmentTunnel(bridge, end));
         } else {
           end.close(false);
           dial.onFailure(denial);
         }
-        return;
-      }
-      if (meetsEarlierBridge) {
-        dial.onSingleTunnel(new KeepingTunnel());
         return;
       }
       SimLoop loop = (SimLoop) dial.loop();
