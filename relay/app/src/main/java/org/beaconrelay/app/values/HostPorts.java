@@ -21,34 +21,16 @@ public final class HostPorts {
 
   /// Parses an address to connect to. Port 0 is not allowed.
   public static HostPort parse(String text) throws BadValueException {
-    return parse(text, "%s");
-  }
-
-  /// @param format see [AddressHints#improve]
-  static HostPort parse(String text, String format) throws BadValueException {
-    try {
-      return parseExactly(text);
-    } catch (BadValueException e) {
-      throw AddressHints.improve(e, text, false, format);
-    }
+    return split(text, 1, "host.example.com:443");
   }
 
   static boolean isValid(String text) {
     try {
-      parseExactly(text);
+      parse(text);
       return true;
     } catch (BadValueException _) {
       return false;
     }
-  }
-
-  private static HostPort parseExactly(String text) throws BadValueException {
-    HostPort parsed = split(text, 1, "relay.example.com:443, 10.0.0.7:443 or [fd00::7]:443");
-    String host = parsed.host();
-    if (host.contains(":") ? !isAddress(host) : !host.matches(NAME)) {
-      throw new BadValueException(Quoted.of(host) + " is not a host name or IP address");
-    }
-    return parsed;
   }
 
   public static HostPort parse(String text, int defaultPort) throws BadValueException {
@@ -58,7 +40,7 @@ public final class HostPorts {
       return parse(text);
     }
     String host = text.contains(":") && !text.startsWith("[") ? "[" + text + "]" : text;
-    return new HostPort(parseExactly(host + ":" + MAX_PORT).host(), defaultPort);
+    return new HostPort(parse(host + ":" + MAX_PORT).host(), defaultPort);
   }
 
   /// The server of an http or https URL.
@@ -80,27 +62,28 @@ public final class HostPorts {
 
   /// Splits a text into host and port.
   ///
-  /// @param examples for the message
+  /// @param example for the message
   /// @return the host as it is written, without brackets
-  static HostPort split(String text, int minPort, String examples) throws BadValueException {
-    if (text.contains("://")) {
-      throw new BadValueException("leave out the scheme: write HOST:PORT, as in " + examples);
-    }
+  static HostPort split(String text, int minPort, String example) throws BadValueException {
     int colon = text.lastIndexOf(':');
-    if (colon <= 0 || text.endsWith("]")) {
-      throw new BadValueException("write HOST:PORT, as in " + examples);
-    }
-    String host = text.substring(0, colon);
+    String host = text.substring(0, Math.max(0, colon));
     boolean bracketed = host.startsWith("[") && host.endsWith("]");
-    if (host.contains(":") && !bracketed) {
+    if (bracketed) {
+      host = host.substring(1, host.length() - 1);
+    }
+    boolean isIpv6 = host.contains(":") && isAddress(host);
+    if (isIpv6 && !bracketed) {
       throw new BadValueException("put brackets around an IPv6 address, as in [::1]:443");
     }
-    if (bracketed && !host.contains(":")) {
-      throw new BadValueException(host + " is not an IPv6 address");
+    if (bracketed ? !isIpv6 : host.isEmpty() || host.contains(":") || text.contains("/")) {
+      throw new BadValueException("write HOST:PORT, as in " + example);
+    }
+    if (!isIpv6 && !host.matches(NAME)) {
+      throw new BadValueException(
+          Quoted.withoutPassword(host) + " is not a host name or IP address");
     }
     try {
-      int port = Numbers.parse(text.substring(colon + 1), minPort, MAX_PORT);
-      return new HostPort(bracketed ? host.substring(1, host.length() - 1) : host, port);
+      return new HostPort(host, Numbers.parse(text.substring(colon + 1), minPort, MAX_PORT));
     } catch (BadValueException _) {
       throw new BadValueException(
           "write a port from %d to %d after the last colon".formatted(minPort, MAX_PORT));

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.BooleanSupplier;
 import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.endpoint.text.Quoted;
 import org.beaconrelay.server.Addresses;
 import org.beaconrelay.server.HostLimits;
 
@@ -23,17 +24,16 @@ public final class ListenAddresses {
   private ListenAddresses() {}
 
   static List<InetSocketAddress> all(String text) throws BadValueException {
-    return all(text, "%s", HostLimits::hasIpv6);
+    return all(text, HostLimits::hasIpv6);
   }
 
   /// `[::]` stands for all IPv6 addresses of this host, which can be none. So the same
   /// configuration with `0.0.0.0` and `[::]` works on every host.
   ///
-  /// @param format see [AddressHints#improve]
   /// @param hasIpv6 is asked only if it matters, because its first answer delays a broker's start
-  static List<InetSocketAddress> all(String text, String format, BooleanSupplier hasIpv6)
+  static List<InetSocketAddress> all(String text, BooleanSupplier hasIpv6)
       throws BadValueException {
-    InetSocketAddress address = parse(text, format);
+    InetSocketAddress address = parse(text);
     if (address.equals(at("::", address.getPort())) && !hasIpv6.getAsBoolean()) {
       return List.of();
     }
@@ -53,31 +53,19 @@ public final class ListenAddresses {
   }
 
   public static InetSocketAddress parse(String text) throws BadValueException {
-    return parse(text, "%s");
-  }
-
-  private static InetSocketAddress parse(String text, String format) throws BadValueException {
-    try {
-      HostPort parsed = HostPorts.split(text, 0, "0.0.0.0:443, 127.0.0.1:0 or [::]:443");
-      return new InetSocketAddress(address(parsed.host()), parsed.port());
-    } catch (BadValueException e) {
-      throw AddressHints.improve(e, text, true, format);
+    if (text.startsWith("*:")) {
+      throw new BadValueException("write 0.0.0.0 for all IPv4 addresses, [::] for all of IPv6");
     }
+    HostPort parsed = HostPorts.split(text, 0, "127.0.0.1:8200 (0.0.0.0 lets other hosts in)");
+    return new InetSocketAddress(address(parsed.host()), parsed.port());
   }
 
   private static InetAddress address(String host) throws BadValueException {
-    if (host.equals("*")) {
-      throw new BadValueException("write 0.0.0.0 for all IPv4 addresses, [::] for all of IPv6");
-    }
-    boolean ipv6 = host.contains(":");
     try {
-      // In brackets, Java accepts only an IPv6 address, and looks up no name.
-      return InetAddress.getByName(ipv6 ? "[" + host + "]" : host);
+      return InetAddress.getByName(host);
     } catch (UnknownHostException _) {
       throw new BadValueException(
-          ipv6
-              ? "[" + host + "] is not an IPv6 address"
-              : "%s is not an address of this host: write an IP address".formatted(host));
+          Quoted.of(host) + " is not an address of this host: write an IP address");
     }
   }
 }

@@ -9,7 +9,6 @@ import org.beaconrelay.endpoint.bridge.ServiceAddress;
 import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.endpoint.text.Quoted;
 import org.beaconrelay.server.Addresses;
-import org.beaconrelay.server.HostLimits;
 
 /// Services as people write them: `127.0.0.1:8200`, `vault=127.0.0.1:8200` or `db=unix:/run/db`.
 /// For listeners, the name is at the end: `127.0.0.1:8200=vault`.
@@ -39,13 +38,12 @@ public final class ServiceAddresses {
     }
     String name = equals < 0 ? "" : name(text.substring(0, equals));
     String address = text.substring(equals + 1);
-    String format = name.isEmpty() ? "%s" : name + "=%s";
-    refuseOtherUnixForm(address, format);
+    refuseBarePath(address);
     return new NamedService(
         name,
         address.startsWith(UNIX)
             ? new ServiceAddress.Unix(path(address))
-            : new ServiceAddress.Tcp(HostPorts.parse(address, format)));
+            : new ServiceAddress.Tcp(HostPorts.parse(address)));
   }
 
   private static List<Listener> listeners(String text) throws BadValueException {
@@ -58,11 +56,8 @@ public final class ServiceAddresses {
     if (address.startsWith(UNIX)) {
       return List.of(new Listener(parse(address), name));
     }
-    String format = name.isEmpty() ? "%s" : "%s=" + name;
-    refuseOtherUnixForm(address, format);
-    return ListenAddresses.all(address, format, HostLimits::hasIpv6).stream()
-        .map(ip -> new Listener(ip, name))
-        .toList();
+    refuseBarePath(address);
+    return ListenAddresses.all(address).stream().map(ip -> new Listener(ip, name)).toList();
   }
 
   private static boolean isAddress(String text) {
@@ -77,11 +72,9 @@ public final class ServiceAddresses {
     return text.substring(equals + 1) + "=" + text.substring(0, equals);
   }
 
-  /// A bare path, or the form of HAProxy, Caddy or socat.
-  private static void refuseOtherUnixForm(String address, String format) throws BadValueException {
-    String path = address.replaceFirst("^(unix[@/]|UNIX(-[A-Z]+)?:)", "");
-    if (path.startsWith("/")) {
-      throw new BadValueException("for a Unix socket, write " + format.formatted(UNIX + path));
+  private static void refuseBarePath(String address) throws BadValueException {
+    if (address.startsWith("/")) {
+      throw new BadValueException("for a Unix socket, write unix: in front of the path");
     }
   }
 

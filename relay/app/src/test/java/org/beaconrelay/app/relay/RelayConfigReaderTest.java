@@ -84,8 +84,8 @@ final class RelayConfigReaderTest {
   void refusesAnInvalidAdminAddress() {
     assertThat(problemsOf("--admin", "9443"))
         .containsExactly(
-            "flag --admin \"9443\": write HOST:PORT (0.0.0.0 lets other hosts in), probably"
-                + " 127.0.0.1:9443; off disables it");
+            "flag --admin \"9443\": write HOST:PORT, as in 127.0.0.1:8200 (0.0.0.0 lets other hosts"
+                + " in); off disables it");
   }
 
   @Test

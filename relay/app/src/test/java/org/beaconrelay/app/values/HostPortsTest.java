@@ -30,16 +30,16 @@ final class HostPortsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "relay             | write HOST:PORT, as in relay.example.com:443",
+        "relay             | write HOST:PORT, as in host.example.com:443",
         "relay:0           | write a port from 1 to 65535",
         "relay:65536       | write a port from 1 to 65535",
-        "https://relay:443 | write HOST:PORT, probably relay:443",
+        "https://relay:443 | write HOST:PORT",
         "re lay:443        | is not a host name or IP address",
-        "relay/x:443       | is not a host name or IP address",
+        "relay/x:443       | write HOST:PORT",
         "-relay:443        | is not a host name or IP address",
-        "[::zz]:443        | is not a host name or IP address",
-        "[relay]:443       | [relay] is not an IPv6 address",
-        "[]:443            | [] is not an IPv6 address",
+        "[::zz]:443        | write HOST:PORT",
+        "[relay]:443       | write HOST:PORT",
+        "[]:443            | write HOST:PORT",
         "relay:443,        | nothing in front of or behind a comma",
         "relay:1,relay:1   | relay:1 is there twice",
       })

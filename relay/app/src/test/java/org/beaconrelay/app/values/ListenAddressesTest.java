@@ -38,8 +38,8 @@ final class ListenAddressesTest {
         "127.0.0.1:https             | write a port from 0 to 65535",
         "::1:443                     | put brackets around an IPv6 address",
         "[::1]                       | write HOST:PORT",
-        "[::zz]:443                  | [::zz] is not an IPv6 address",
-        "[127.0.0.1]:443             | [127.0.0.1] is not an IPv6 address",
+        "[::zz]:443                  | write HOST:PORT",
+        "[127.0.0.1]:443             | write HOST:PORT",
         "*:443                       | write 0.0.0.0 for all IPv4 addresses",
         "127.0.0.1:443,127.0.0.1:443 | 127.0.0.1:443 is there twice",
       })
@@ -61,13 +61,11 @@ final class ListenAddressesTest {
   /// So that the Helm charts can have the same configuration in every cluster.
   @Test
   void allAddressesOfIpv6CanBeNone() throws BadValueException {
-    assertThat(ListenAddresses.all("[::]:443", "%s", () -> true))
-        .containsExactly(address("::", 443));
-    assertThat(ListenAddresses.all("[::]:443", "%s", () -> false)).isEmpty();
-    assertThat(ListenAddresses.all("[::1]:443", "%s", () -> false))
-        .containsExactly(address("::1", 443));
+    assertThat(ListenAddresses.all("[::]:443", () -> true)).containsExactly(address("::", 443));
+    assertThat(ListenAddresses.all("[::]:443", () -> false)).isEmpty();
+    assertThat(ListenAddresses.all("[::1]:443", () -> false)).containsExactly(address("::1", 443));
     ValueType<List<InetSocketAddress>> onlyIpv4 =
-        ListenAddresses.TYPE.list(text -> ListenAddresses.all(text, "%s", () -> false));
+        ListenAddresses.TYPE.list(text -> ListenAddresses.all(text, () -> false));
     assertThat(onlyIpv4.parse("0.0.0.0:443,[::]:443")).containsExactly(address("0.0.0.0", 443));
     assertThatExceptionOfType(BadValueException.class)
         .isThrownBy(() -> onlyIpv4.parse("[::]:443"))
