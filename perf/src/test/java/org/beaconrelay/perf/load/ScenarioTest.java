@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,11 +33,9 @@ final class ScenarioTest {
   @Test
   void readsAFileAsAnEditorOnWindowsSavesIt(@TempDir Path folder) throws IOException {
     String text = "\uFEFFLoad = \"waiting\"\r\nlinks='8000' # many\r\n";
-    for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
-      Path file = Files.writeString(folder.resolve("waiting-links.properties"), text, charset);
-      assertThat(Scenario.read(file, Map.of()))
-          .isEqualTo(Scenario.read(Path.of("waiting-links"), Map.of()));
-    }
+    Path file = Files.writeString(folder.resolve("waiting-links.properties"), text);
+    assertThat(Scenario.read(file, Map.of()))
+        .isEqualTo(Scenario.read(Path.of("waiting-links"), Map.of()));
   }
 
   @Test

@@ -44,6 +44,10 @@ public record ValueType<T>(
   }
 
   private static Path path(String text) throws BadValueException {
+    // Other types refuse them anyway. Here they would name a new file, or a new identity.
+    if (text.matches("[\\p{Pi}\\p{Pf}„‚].*")) {
+      throw new BadValueException("has typographic quotes: write \" or leave them out");
+    }
     try {
       return Path.of(text);
     } catch (InvalidPathException _) {

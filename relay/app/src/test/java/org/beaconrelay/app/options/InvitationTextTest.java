@@ -39,9 +39,10 @@ final class InvitationTextTest {
   }
 
   @Test
-  void canBeFromPowerShell() throws Exception {
+  void namesUtf16() throws Exception {
     Files.writeString(file, INVITATION, StandardCharsets.UTF_16);
-    assertThat(read("@" + file)).isEqualTo(INVITATION);
+    assertThatThrownBy(() -> read("@" + file))
+        .hasMessageEndingWith("it is UTF-16 or binary. Save it as UTF-8");
   }
 
   @Test

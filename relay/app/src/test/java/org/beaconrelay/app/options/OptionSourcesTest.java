@@ -137,7 +137,6 @@ final class OptionSourcesTest {
         "5m\t# short",
         "\"5m\" # short",
         "'5m'",
-        "\u201C5m\u201D",
         "5m\u00A0",
         "\u00A05m",
         "5m\u200B\r"
@@ -151,14 +150,16 @@ final class OptionSourcesTest {
   }
 
   @Test
-  void takesAFileOfPowerShell() throws IOException {
+  void namesUtf16() throws IOException {
     Path file = folder.resolve("utf16");
     for (Charset charset : List.of(UTF_16, UTF_16LE, UTF_16BE)) {
       Files.writeString(file, "tls=off\r\n", charset);
       assertThat(resolve(Map.of(OptionSet.CONFIG, file.toString()), Map.of()))
-          .containsKey(RelayOptions.TLS);
+          .doesNotContainKey(RelayOptions.TLS);
     }
-    assertThat(problems.lines()).isEmpty();
+    assertThat(problems.lines())
+        .containsOnly(
+            "file " + file + ": cannot be read: it is UTF-16 or binary. Save it as UTF-8");
   }
 
   @Test

@@ -87,7 +87,7 @@ final class InfoHashCommandTest {
         ofStandardInput("hello\n"), "standard input: is not a certificate, neither PEM nor DER");
     assertRefused(
         ofStandardInput(ca.substring(0, 300)),
-        "standard input: is truncated or damaged PEM: it has no line -----END CERTIFICATE-----");
+        "standard input: is truncated or damaged PEM: block 1 has no END line, or is not Base64");
     assertRefused(
         ofStandardInput(ca.replace("CERTIFICATE", "PRIVATE KEY")),
         "standard input: has no certificate, but PRIVATE KEY");

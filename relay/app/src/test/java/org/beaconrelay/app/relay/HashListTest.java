@@ -1,5 +1,6 @@
 package org.beaconrelay.app.relay;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,7 +10,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
-import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -119,12 +119,20 @@ final class HashListTest {
   void takesWhatProgramsPrint(String form) throws Exception {
     String colons = first.toHex().replaceAll("..(?=.)", "$0:");
     for (String digits : List.of(first.toHex(), colons, colons.toUpperCase(Locale.ROOT))) {
-      for (Charset charset : List.of(UTF_8, UTF_16)) {
-        Files.writeString(path, form.formatted(digits) + " # first\r\n", charset);
-        assertThat(read().contains(first)).isTrue();
-      }
+      Files.writeString(path, form.formatted(digits) + " # first\r\n");
+      assertThat(read().contains(first)).isTrue();
       assertThat(Pins.parse(form.formatted(digits))).isEqualTo(first.toHex());
     }
+  }
+
+  @Test
+  void namesUtf16ButTakesAnyComment() throws Exception {
+    String text = first.toHex() + " # Zürich\n";
+    Files.writeString(path, text, ISO_8859_1);
+    assertThat(read().contains(first)).isTrue();
+    Files.writeString(path, text, UTF_16);
+    assertThatThrownBy(this::read)
+        .hasMessage("cannot be read: it is UTF-16 or binary. Save it as UTF-8");
   }
 
   @Test

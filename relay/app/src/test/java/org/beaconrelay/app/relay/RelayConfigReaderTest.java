@@ -88,6 +88,15 @@ final class RelayConfigReaderTest {
                 + " in); off disables it");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"“keys”", "„keys“", "‘keys’", "«keys»"})
+  void makesNoFileWithTypographicQuotesInItsName(String name) {
+    assertThat(problemsOf("--connection-log", name))
+        .singleElement()
+        .asString()
+        .contains("has typographic quotes: write \" or leave them out");
+  }
+
   @Test
   void hasTheDefaultsOfTheSpecification() {
     DescriptorPlan plan = DescriptorPlan.of(20_000, 4);

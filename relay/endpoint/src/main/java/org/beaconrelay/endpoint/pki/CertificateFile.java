@@ -8,9 +8,13 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import org.bouncycastle.util.io.pem.PemObject;
 
 /// Reads files with certificates: one, a chain, or several CAs. They are PEM with any text between
 /// the certificates, and only a chain cannot be DER. Private keys in them are ignored.
+///
+/// The JDK parses each certificate, because an info_hash needs its very bytes, and BouncyCastle
+/// would encode them anew.
 public final class CertificateFile {
   /// The maximum length of a file. A caller has to read at least one byte more to detect a longer
   /// one.
@@ -18,7 +22,6 @@ public final class CertificateFile {
 
   private static final int MAX_AUTHORITIES_BYTES = 4 << 20;
   private static final int MAX_CHAIN = 10;
-  private static final int DER_SEQUENCE = 0x30;
 
   private CertificateFile() {}
 
@@ -32,17 +35,17 @@ public final class CertificateFile {
   /// Like [#read].
   public static X509Certificate parse(byte[] file) throws PkiException {
     FileBytes.check(file, MAX_BYTES, "a certificate");
-    List<PemBlock> blocks = PemBlock.all(file);
+    List<PemObject> blocks = PemFile.blocks(file);
     if (blocks.isEmpty()) {
       return parseDer(file);
     }
-    List<PemBlock> certificates = certificatesOf(blocks);
+    List<PemObject> certificates = certificatesOf(blocks);
     if (certificates.size() > 1) {
       throw new PkiException(
           "has %d certificates. Give a file with only the bridge CA"
               .formatted(certificates.size()));
     }
-    return parseDer(certificates.getFirst().der());
+    return parseDer(certificates.getFirst().getContent());
   }
 
   /// Reads the certificates of CAs, in any order.
@@ -52,16 +55,16 @@ public final class CertificateFile {
   public static List<X509Certificate> readAuthorities(Path file) throws PkiException {
     byte[] content = FileBytes.read(file, MAX_AUTHORITIES_BYTES);
     FileBytes.check(content, MAX_AUTHORITIES_BYTES, "a file of certificates");
-    List<PemBlock> blocks = PemBlock.all(content);
+    List<PemObject> blocks = PemFile.blocks(content);
     return blocks.isEmpty() ? List.of(parseDer(content)) : parseAll(certificatesOf(blocks));
   }
 
   /// @return at least one
-  private static List<PemBlock> certificatesOf(List<PemBlock> blocks) throws PkiException {
-    List<PemBlock> certificates =
-        blocks.stream().filter(block -> block.label().equals(PemBlock.CERTIFICATE)).toList();
+  private static List<PemObject> certificatesOf(List<PemObject> blocks) throws PkiException {
+    List<PemObject> certificates =
+        blocks.stream().filter(block -> block.getType().equals("CERTIFICATE")).toList();
     if (certificates.isEmpty()) {
-      String labels = PemBlock.labels(blocks);
+      String labels = PemFile.labels(blocks);
       throw new PkiException(
           "has no certificate, but "
               + switch (labels) {
@@ -75,10 +78,10 @@ public final class CertificateFile {
     return certificates;
   }
 
-  private static List<X509Certificate> parseAll(List<PemBlock> blocks) throws PkiException {
+  private static List<X509Certificate> parseAll(List<PemObject> blocks) throws PkiException {
     List<X509Certificate> certificates = new ArrayList<>();
-    for (PemBlock block : blocks) {
-      certificates.add(parseDer(block.der()));
+    for (PemObject block : blocks) {
+      certificates.add(parseDer(block.getContent()));
     }
     return List.copyOf(certificates);
   }
@@ -87,7 +90,7 @@ public final class CertificateFile {
   ///
   /// @throws PkiException if it is not exactly one
   public static X509Certificate parseDer(byte[] der) throws PkiException {
-    if (der.length == 0 || der[0] != DER_SEQUENCE) {
+    if (der.length == 0 || der[0] != PemFile.DER_SEQUENCE) {
       throw new PkiException("is not a certificate, neither PEM nor DER");
     }
     ByteArrayInputStream in = new ByteArrayInputStream(der);
@@ -117,14 +120,14 @@ public final class CertificateFile {
   /// Like [#readChain].
   public static List<X509Certificate> parseChain(byte[] file) throws PkiException {
     FileBytes.check(file, MAX_BYTES, "certificates");
-    List<PemBlock> blocks = PemBlock.all(file);
+    List<PemObject> blocks = PemFile.blocks(file);
     if (blocks.isEmpty()) {
       throw new PkiException(
           isDer(file)
               ? "is DER, not PEM; openssl x509 -inform DER -in OLD -out NEW makes it PEM"
               : "is not PEM: there is no -----BEGIN CERTIFICATE----- in it. Export it as PEM");
     }
-    List<PemBlock> certificates = certificatesOf(blocks);
+    List<PemObject> certificates = certificatesOf(blocks);
     if (certificates.size() > MAX_CHAIN) {
       throw new PkiException(
           "has %d certificates, but a chain has at most %d. Give the certificate and its intermediate"

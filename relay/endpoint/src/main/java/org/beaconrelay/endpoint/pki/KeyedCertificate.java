@@ -95,7 +95,7 @@ public record KeyedCertificate(PrivateKey key, List<X509Certificate> chain) {
 
   public static String pemOf(X509Certificate certificate) {
     try {
-      return PemBlock.text(PemBlock.CERTIFICATE, certificate.getEncoded());
+      return PemFile.text("CERTIFICATE", certificate.getEncoded());
     } catch (CertificateEncodingException e) {
       throw new IllegalStateException("the certificate has no DER form", e);
     }
@@ -103,7 +103,7 @@ public record KeyedCertificate(PrivateKey key, List<X509Certificate> chain) {
 
   /// The private key in PEM form: PKCS#8, not encrypted.
   public String keyPem() {
-    return PemBlock.text("PRIVATE KEY", key.getEncoded());
+    return PemFile.text("PRIVATE KEY", key.getEncoded());
   }
 
   /// Hides the key.

@@ -1,6 +1,7 @@
 package org.beaconrelay.endpoint.pki;
 
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -9,19 +10,19 @@ import java.security.interfaces.RSAPrivateKey;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.List;
 import java.util.Set;
-import org.bouncycastle.asn1.ASN1Encodable;
 import org.bouncycastle.asn1.ASN1Integer;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
-import org.bouncycastle.asn1.ASN1Primitive;
 import org.bouncycastle.asn1.ASN1Sequence;
-import org.bouncycastle.asn1.DERNull;
 import org.bouncycastle.asn1.edec.EdECObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
-import org.bouncycastle.asn1.sec.ECPrivateKey;
 import org.bouncycastle.asn1.sec.SECObjectIdentifiers;
 import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
+import org.bouncycastle.openssl.PEMKeyPair;
+import org.bouncycastle.openssl.PEMParser;
+import org.bouncycastle.util.io.pem.PemHeader;
+import org.bouncycastle.util.io.pem.PemObject;
 
 /// A PEM file with one private key: EC, RSA or Ed25519, as PKCS#8 (RFC 5958) or in OpenSSL's
 /// traditional formats (RFC 5915, RFC 8017). Certificates in the file are ignored.
@@ -30,10 +31,6 @@ import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 public final class PrivateKeyFile {
   private static final int MAX_BYTES = 1 << 16;
   private static final int MIN_RSA_BITS = 2048;
-
-  private static final String PKCS8 = "PRIVATE KEY";
-  private static final String SEC1 = "EC PRIVATE KEY";
-  private static final String PKCS1 = "RSA PRIVATE KEY";
 
   /// The curves of TLS 1.3 (RFC 8446, section 4.2.3).
   private static final Set<ASN1ObjectIdentifier> CURVES =
@@ -56,15 +53,15 @@ public final class PrivateKeyFile {
   /// @throws PkiException if it has no supported key
   public static PrivateKey parse(byte[] file) throws PkiException {
     FileBytes.check(file, MAX_BYTES, "a private key");
-    List<PemBlock> blocks = PemBlock.all(file);
+    List<PemObject> blocks = PemFile.blocks(file);
     if (blocks.isEmpty()) {
       throw new PkiException(
           isDer(file)
               ? "is DER, not PEM; openssl pkey -inform DER -in OLD.key -out NEW.key makes it PEM"
               : "is not PEM: there is no -----BEGIN PRIVATE KEY----- in it. Export it as PEM");
     }
-    PemBlock key = theOnly(blocks);
-    if (key.isEncrypted()) {
+    PemObject key = theOnly(blocks);
+    if (isEncrypted(key)) {
       throw new PkiException(
           "is encrypted, which is not supported. Decrypt it:"
               + " openssl pkey -in OLD.key -out NEW.key");
@@ -81,13 +78,13 @@ public final class PrivateKeyFile {
     }
   }
 
-  private static PemBlock theOnly(List<PemBlock> blocks) throws PkiException {
-    List<PemBlock> keys =
-        blocks.stream().filter(block -> block.label().endsWith("PRIVATE KEY")).toList();
+  private static PemObject theOnly(List<PemObject> blocks) throws PkiException {
+    List<PemObject> keys =
+        blocks.stream().filter(block -> block.getType().endsWith("PRIVATE KEY")).toList();
     if (keys.isEmpty()) {
       throw new PkiException(
           "has no private key, but %s; give the file with the key"
-              .formatted(PemBlock.labels(blocks)));
+              .formatted(PemFile.labels(blocks)));
     }
     if (keys.size() > 1) {
       throw new PkiException(
@@ -96,30 +93,27 @@ public final class PrivateKeyFile {
     return keys.getFirst();
   }
 
-  private static PrivateKey toKey(PemBlock block) throws PkiException {
-    byte[] der = block.der();
-    try {
-      PrivateKeyInfo info =
-          switch (block.label()) {
-            case PKCS8 -> PrivateKeyInfo.getInstance(der);
-            case SEC1 -> ofSec1(ECPrivateKey.getInstance(der));
-            case PKCS1 ->
-                new PrivateKeyInfo(
-                    new AlgorithmIdentifier(PKCSObjectIdentifiers.rsaEncryption, DERNull.INSTANCE),
-                    ASN1Primitive.fromByteArray(der));
-            default -> throw unsupported("it is " + block.label());
-          };
-      return toKey(info);
-    } catch (IOException | GeneralSecurityException | RuntimeException e) {
+  private static boolean isEncrypted(PemObject key) {
+    List<?> headers = key.getHeaders();
+    return key.getType().startsWith("ENCRYPTED ")
+        || headers.stream()
+            .anyMatch(header -> ((PemHeader) header).getValue().endsWith("ENCRYPTED"));
+  }
+
+  /// The parser gets only this block, because it fails at others, such as DH PARAMETERS.
+  private static PrivateKey toKey(PemObject block) throws PkiException {
+    String text = PemFile.text(block.getType(), block.getContent());
+    try (PEMParser parser = new PEMParser(new StringReader(text))) {
+      if (!parser.getSupportedTypes().contains(block.getType())) {
+        throw unsupported("it is " + block.getType());
+      }
+      Object key = parser.readObject();
+      return toKey(
+          key instanceof PEMKeyPair pair ? pair.getPrivateKeyInfo() : (PrivateKeyInfo) key);
+    } catch (IOException | GeneralSecurityException | RuntimeException _) {
       // Omits the cause, because parsers quote their input.
       throw new PkiException("is damaged: it has no complete private key");
     }
-  }
-
-  private static PrivateKeyInfo ofSec1(ECPrivateKey key) throws IOException {
-    ASN1Encodable curve = key.getParametersObject();
-    return new PrivateKeyInfo(
-        new AlgorithmIdentifier(X9ObjectIdentifiers.id_ecPublicKey, curve), key);
   }
 
   private static PrivateKey toKey(PrivateKeyInfo info)

@@ -1,36 +1,24 @@
 package org.beaconrelay.endpoint.pki;
 
-import java.nio.charset.Charset;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
-/// The encoding of text files that people save: UTF-8, or UTF-16, which PowerShell writes.
-///
-/// **Thread:** any.
+/// Text files are UTF-8.
 public final class TextEncoding {
-  private static final char BYTE_ORDER_MARK = '\uFEFF';
-
-  /// What [#decode] returns for bytes that are no text.
+  /// What [#decode] returns for other bytes. No hash, token or Base64 has this character, so they
+  /// pass only in a comment, such as the name of a CA in an old bundle.
   public static final char UNKNOWN = '\uFFFD';
 
   private TextEncoding() {}
 
-  /// Decodes a file, without its byte order mark. Accepts every byte.
-  public static String decode(byte[] file) {
-    String text = new String(file, of(file));
-    return !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? text.substring(1) : text;
-  }
-
-  /// Text begins with an ASCII character or a byte order mark.
-  private static Charset of(byte[] file) {
-    if (file.length > 1) {
-      int start = (file[0] & 0xFF) << 8 | (file[1] & 0xFF);
-      if (start == 0xFFFE || (start & 0xFF) == 0) {
-        return StandardCharsets.UTF_16LE;
-      }
-      if (start == 0xFEFF || start >> 8 == 0) {
-        return StandardCharsets.UTF_16BE;
-      }
+  /// Decodes a file, without its byte order mark.
+  ///
+  /// @throws IOException if it has a zero byte, as each line of UTF-16 does
+  public static String decode(byte[] file) throws IOException {
+    String text = new String(file, StandardCharsets.UTF_8);
+    if (text.indexOf(0) >= 0) {
+      throw new IOException("it is UTF-16 or binary. Save it as UTF-8");
     }
-    return StandardCharsets.UTF_8;
+    return text.startsWith("\uFEFF") ? text.substring(1) : text;
   }
 }

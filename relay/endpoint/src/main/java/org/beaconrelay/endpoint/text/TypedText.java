@@ -3,23 +3,18 @@ package org.beaconrelay.endpoint.text;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Text as people type and paste it.
+/// A value may have blanks and quotes around it.
 public final class TypedText {
-  /// Characters that no editor shows, and that come with copied text: a space without width, marks
-  /// of direction, a byte order mark.
-  private static final String INVISIBLE = "\u200B\u200E\u200F\u202A\u2060\uFEFF";
-
   /// The lookahead leaves a list of quoted values alone.
-  private static final Pattern QUOTED =
-      Pattern.compile("(?s)([\"'])(?!.*\\1\\s*,\\s*\\1)(.*)\\1|[“„”‘‚’«](.*)[“”‘’»]");
+  private static final Pattern QUOTED = Pattern.compile("(?s)([\"'])(?!.*\\1\\s*,\\s*\\1)(.*)\\1");
 
   private TypedText() {}
 
-  /// Whether a character looks like nothing: also a no-break space, which some keyboards type.
+  /// Whether Unicode says that a character shows nothing. Nobody would find it in a file.
   public static boolean isBlank(char character) {
     return Character.isWhitespace(character)
         || Character.isSpaceChar(character)
-        || INVISIBLE.indexOf(character) >= 0;
+        || Character.getType(character) == Character.FORMAT;
   }
 
   /// Removes surrounding blanks, and then quotes. No shell does that for `docker run --env-file` or
@@ -35,9 +30,6 @@ public final class TypedText {
     }
     String stripped = text.substring(start, end);
     Matcher quoted = QUOTED.matcher(stripped);
-    if (!quoted.matches()) {
-      return stripped;
-    }
-    return quoted.group(1) == null ? quoted.group(3) : quoted.group(2);
+    return quoted.matches() ? quoted.group(2) : stripped;
   }
 }

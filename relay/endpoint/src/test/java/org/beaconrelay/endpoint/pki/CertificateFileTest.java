@@ -128,7 +128,7 @@ final class CertificateFileTest {
     assertThat(problemOf(ca.certificatePem().repeat(11)))
         .startsWith("has 11 certificates, but a chain has at most 10. Give the certificate");
     assertThat(problemOf(bridge.certificatePem() + ca.certificatePem().substring(0, 300)))
-        .isEqualTo("is truncated or damaged PEM: it has no line -----END CERTIFICATE-----");
+        .isEqualTo("is truncated or damaged PEM: block 2 has no END line, or is not Base64");
     assertThat(problemOf("x".repeat((1 << 20) + 1))).isEqualTo("is too long for certificates");
   }
 }

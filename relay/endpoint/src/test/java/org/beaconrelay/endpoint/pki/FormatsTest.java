@@ -1,7 +1,6 @@
 package org.beaconrelay.endpoint.pki;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -17,9 +17,18 @@ import org.beaconrelay.testing.Needs;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Certificates and keys as editors, shells and other programs write them.
 final class FormatsTest {
+  private static final List<ThrowingReader> READERS =
+      List.of(
+          CertificateFile::readChain,
+          CertificateFile::read,
+          CertificateFile::readAuthorities,
+          PrivateKeyFile::read);
+
   @TempDir private Path folder;
 
   private KeyedCertificate ca;
@@ -50,9 +59,43 @@ final class FormatsTest {
     assertReadable(text -> text.replace("\n", " \t\n") + "\n \n", ISO_8859_1);
     assertReadable(text -> text.stripTrailing(), ISO_8859_1);
     assertReadable(text -> "\uFEFF" + text, UTF_8);
-    assertReadable(text -> "\uFEFF" + text.replace("\n", "\r\n"), UTF_16LE); // PowerShell
+    assertReadable(text -> "# Société\n" + text, ISO_8859_1); // an old bundle
     assertReadable(text -> text.replaceAll("(?m)^", "    "), ISO_8859_1); // from YAML
     assertReadable(text -> text.replace("\n", "\\n"), ISO_8859_1); // from JSON
+    assertReadable(text -> text.replace("\n", "\\r\\n"), ISO_8859_1);
+    assertReadable(text -> text.replace("\n", " "), ISO_8859_1); // from echo $PEM
+  }
+
+  @Test
+  void losesNoBlockOfFilesThatWereJoined() throws Exception {
+    assertReadable(text -> text.replace("-----\n-----BEGIN", "----------BEGIN"), UTF_8);
+    assertReadable(text -> text.replace("-----BEGIN", "\uFEFF-----BEGIN"), UTF_8);
+    String other = PemFile.text("X9.42 DH PARAMETERS", new byte[3]);
+    assertReadable(text -> other + text + other, UTF_8);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"----BEGIN CERTIFICATE-----", "-----BEGIN CERTIFICATE----", ""})
+  void refusesABundleWithADamagedFirstLine(String line) throws Exception {
+    String damaged = ca.certificatePem().replace("-----BEGIN CERTIFICATE-----", line);
+    Path file = Files.writeString(folder.resolve("ca.pem"), bridge.certificatePem() + damaged);
+    assertThatThrownBy(() -> CertificateFile.readAuthorities(file))
+        .hasMessage("is truncated or damaged PEM: a block has no BEGIN line");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-16", "UTF-16LE", "x-UTF-16LE-BOM"})
+  void namesUtf16AlsoBehindUtf8(String charset) throws Exception {
+    String both = bridge.certificatePem() + bridge.keyPem();
+    Path whole = Files.writeString(folder.resolve("whole"), both, Charset.forName(charset));
+    Path appended = Files.writeString(folder.resolve("appended"), both);
+    Files.write(appended, Files.readAllBytes(whole), StandardOpenOption.APPEND); // PowerShell's >>
+    for (ThrowingReader reader : READERS) {
+      for (Path file : List.of(whole, appended)) {
+        assertThatThrownBy(() -> reader.read(file))
+            .hasMessage("is UTF-16 or binary. Save it as UTF-8, or export it as PEM");
+      }
+    }
   }
 
   @Test
@@ -74,12 +117,7 @@ final class FormatsTest {
     openssl.line("pkcs12 -export -in x.pem -inkey x.key -passout pass:x -out x.p12");
     openssl.line("x509 -in x.pem -trustout -out trusted.pem");
     openssl.line("crl2pkcs7 -nocrl -certfile x.pem -out x.p7b");
-    for (ThrowingReader reader :
-        List.<ThrowingReader>of(
-            CertificateFile::readChain,
-            CertificateFile::read,
-            CertificateFile::readAuthorities,
-            PrivateKeyFile::read)) {
+    for (ThrowingReader reader : READERS) {
       assertThatThrownBy(() -> reader.read(folder.resolve("x.p12")))
           .hasMessageStartingWith("is PKCS#12 (.p12, .pfx), not PEM. Convert it: openssl pkcs12 ");
     }

@@ -83,6 +83,13 @@ final class PrivateKeyFileTest {
   }
 
   @Test
+  void readsAnEcKeyWithoutItsPublicKey() throws Exception {
+    openssl.line("ecparam -name prime256v1 -genkey -out whole.key");
+    openssl.line("ec -in whole.key -no_public -out x.key");
+    assertIsTheKeyOfItsCertificate("x.key");
+  }
+
+  @Test
   void readsItsOwnText() throws Exception {
     Files.writeString(file("x.key"), pem());
     assertIsTheKeyOfItsCertificate("x.key");
@@ -186,7 +193,7 @@ final class PrivateKeyFileTest {
     for (int i = "-----BEGIN PRIVATE KEY-----\n".length(); i < last; i++) {
       assertDisclosesNothingOf(body, problemOf(pem.substring(0, i) + end));
       assertThat(problemOf(pem.substring(0, i) + "*" + pem.substring(i + 1)))
-          .isEqualTo("is damaged PEM: its PRIVATE KEY is not Base64");
+          .isEqualTo("is truncated or damaged PEM: block 1 has no END line, or is not Base64");
     }
   }
 

@@ -57,7 +57,7 @@ public final class Credential {
 
   synchronized String read() throws UnusableException {
     String text = fixed != null ? fixed : file != null ? read(file) : "";
-    String token = TypedText.clean(text.strip());
+    String token = TypedText.clean(text);
     if (!TOKEN.matcher(token).matches()) {
       throw new UnusableException(
           this,
@@ -68,16 +68,16 @@ public final class Credential {
   }
 
   private String read(Path from) throws UnusableException {
-    byte[] bytes;
+    String text;
     try (InputStream in = Files.newInputStream(from)) {
-      bytes = in.readNBytes(MAX_FILE_BYTES + 1);
+      byte[] bytes = in.readNBytes(MAX_FILE_BYTES + 1);
+      if (bytes.length > MAX_FILE_BYTES) {
+        throw new IOException("the file is too large for a token");
+      }
+      text = TextEncoding.decode(bytes);
     } catch (IOException e) {
       throw new UnusableException(this, IoProblems.text(e));
     }
-    if (bytes.length > MAX_FILE_BYTES) {
-      throw new UnusableException(this, "the file is too large for a token");
-    }
-    String text = TextEncoding.decode(bytes);
     if (isPipe(from)) {
       fixed = text;
     }

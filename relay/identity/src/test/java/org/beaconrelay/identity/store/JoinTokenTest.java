@@ -40,7 +40,8 @@ final class JoinTokenTest {
   void readsAFileAsPeopleSaveIt(String form) throws IOException {
     String token = jwt("{'aud':'beacon:1'}");
     assertThat(read(form.formatted(token), "UTF-8")).isEqualTo(token);
-    assertThat(read(form.formatted(token), "UTF-16")).isEqualTo(token);
+    assertThatThrownBy(() -> read(form.formatted(token), "UTF-16"))
+        .hasMessageContaining("it is UTF-16 or binary. Save it as UTF-8");
   }
 
   @Test

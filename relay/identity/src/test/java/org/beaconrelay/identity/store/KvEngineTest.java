@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -115,11 +114,9 @@ final class KvEngineTest {
         new StoreLogin.Token(Credential.ofFile("--store-token-file", folder.resolve("token"))));
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "UTF-16LE"})
-  void readsATokenAsEditorsSaveIt(String charset) throws Exception {
-    Files.writeString(
-        folder.resolve("token"), "\uFEFF" + TOKEN + " \r\n", Charset.forName(charset));
+  @Test
+  void readsATokenAsEditorsSaveIt() throws Exception {
+    Files.writeString(folder.resolve("token"), "\uFEFF" + TOKEN + " \r\n");
     assertThat(withToken().read("x")).isEqualTo(new VersionedEntries.Entry(Map.of("a", "b"), 3));
     assertThat(requests).containsOnly(TOKEN);
   }
