@@ -137,12 +137,14 @@ final class RenewalIT {
       rig.bridgeSaid.awaitReady();
       assertThatThrownBy(
               () ->
-                  rig.broker.certify(
-                      invitation(),
-                      relay.trust(),
-                      () -> {
-                        throw new IllegalStateException("a bridge was found");
-                      }))
+                  rig.broker
+                      .enroller()
+                      .certify(
+                          invitation(),
+                          relay.trust(),
+                          () -> {
+                            throw new IllegalStateException("a bridge was found");
+                          }))
           .hasMessage("a bridge was found");
     }
   }
@@ -160,7 +162,7 @@ final class RenewalIT {
             relay.relay().close();
             return new byte[1];
           };
-      assertThatThrownBy(() -> rig.broker.certify(invitation(), relay.trust(), request))
+      assertThatThrownBy(() -> rig.broker.enroller().certify(invitation(), relay.trust(), request))
           .hasMessageMatching("the request got no answer: [a-z ]+");
     }
   }

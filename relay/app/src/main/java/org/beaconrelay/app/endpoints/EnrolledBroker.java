@@ -8,6 +8,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import org.beaconrelay.endpoint.broker.Broker;
+import org.beaconrelay.endpoint.broker.Enroller;
 import org.beaconrelay.endpoint.pki.Validity;
 import org.beaconrelay.identity.IdentityStatus;
 import org.beaconrelay.identity.IdentityStatus.InvitationEnd;
@@ -22,7 +23,7 @@ record EnrolledBroker(Broker broker, BrokerMembership membership) implements Kep
 
   @Override
   public Duration renewalSpread() {
-    return membership.canWait(broker.renewalSpread(), Instant.now());
+    return membership.canWait(broker.enroller().renewalSpread(), Instant.now());
   }
 
   @Override
@@ -43,14 +44,16 @@ record EnrolledBroker(Broker broker, BrokerMembership membership) implements Kep
     membership.renew(
         (shown, request) ->
             mayMove
-                ? broker.certifyOnce(shown, config.trust(), request)
-                : broker.certify(shown, config.trust(), request),
+                ? broker.enroller().certifyOnce(shown, config.trust(), request)
+                : broker.enroller().certify(shown, config.trust(), request),
         InstantSource.system());
   }
 
-  /// See [Broker#probe].
+  /// See [Enroller#probe].
   void probe(EndpointConfig config) throws IOException {
-    broker.probe(config.relays(), config.proxies(), membership.enrolmentIdentity(), config.trust());
+    broker
+        .enroller()
+        .probe(config.relays(), config.proxies(), membership.enrolmentIdentity(), config.trust());
   }
 
   @Override

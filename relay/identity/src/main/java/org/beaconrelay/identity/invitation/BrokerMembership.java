@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** confined to one at a time.
 public final class BrokerMembership {
-  /// Asks a bridge for certificates: see [Broker#certify].
+  /// Asks a bridge for certificates: see [Broker#enroller].
   public interface Bridge {
     byte[] certify(EndpointIdentity shown, Broker.Request request) throws IOException;
   }

@@ -63,7 +63,7 @@ public final class BrokerInProcess implements EndpointObserver, AutoCloseable {
   public void ask(String token) throws IOException {
     membership.setToken(() -> token);
     membership.renew(
-        (shown, request) -> broker.certify(shown, config.endpoint().trust(), request),
+        (shown, request) -> broker.enroller().certify(shown, config.endpoint().trust(), request),
         InstantSource.system());
   }
 

@@ -1,0 +1,94 @@
+package org.beaconrelay.endpoint.broker;
+
+import java.util.Collections;
+import java.util.List;
+import org.beaconrelay.endpoint.broker.plan.BridgeReport;
+import org.beaconrelay.endpoint.broker.plan.BrokerPlan;
+import org.beaconrelay.endpoint.broker.plan.DefaultService;
+import org.beaconrelay.endpoint.dial.OpenTunnel;
+import org.beaconrelay.endpoint.dial.Relays;
+import org.beaconrelay.endpoint.dial.TunnelsByRelay;
+import org.beaconrelay.endpoint.session.MemoryBudget;
+import org.beaconrelay.endpoint.status.BridgeStatus;
+import org.beaconrelay.endpoint.status.EndpointStatus;
+import org.beaconrelay.endpoint.status.EventRecord;
+import org.beaconrelay.endpoint.status.Reachability;
+import org.beaconrelay.protocol.BridgeTag;
+import org.beaconrelay.protocol.Role;
+
+/// Reads the status of a broker from its parts.
+///
+/// **Thread:** any.
+record BrokerStatus(
+    Broker.Settings settings,
+    Relays relays,
+    Reachability bridge,
+    BrokerDialler dialler,
+    BrokerPlan plan,
+    EventRecord events,
+    MemoryBudget memory) {
+  EndpointStatus read(long nowMs) {
+    List<OpenTunnel> tunnels = dialler.tunnels.all();
+    return new EndpointStatus(
+        Role.BROKER,
+        "",
+        relays.status(),
+        List.of(bridge.status()),
+        plan.bridges().stream().map(this::statusOf).toList(),
+        settings.listen().stream().map(Listener::service).distinct().toList(),
+        listenerFault(),
+        Collections::emptySortedMap,
+        tunnels.size(),
+        plan.defersDials(),
+        dialler.tunnels.counts(),
+        dialler.tunnels::countKeyExchanges,
+        events.sessions(plan.sessions(), memory, nowMs, TunnelsByRelay.roundTrips(tunnels)),
+        events.connections(plan.openCallers(), plan.waitingCallers(), settings.maxConnections()),
+        events.outages(),
+        events.problems(),
+        events.last(),
+        dialler.access().endToEnd().expiring());
+  }
+
+  /// Keeps a broker from replacing one whose listener without a name gets a named service.
+  private String listenerFault() {
+    DefaultService service = plan.defaultService();
+    if (service.hasMetOne() || settings.listen().stream().noneMatch(l -> l.service().isEmpty())) {
+      return "";
+    }
+    return plan.bridges().stream()
+        .map(BridgeReport::offer)
+        .filter(service::isMistakenBy)
+        .findFirst()
+        .map(service::explain)
+        .orElse("");
+  }
+
+  /// Whether a listener leads nowhere.
+  boolean lacksService() {
+    List<BridgeStatus> bridges = plan.bridges().stream().map(this::statusOf).toList();
+    return settings.listen().stream()
+        .anyMatch(listener -> EndpointStatus.leadsNowhere(listener.service(), bridges));
+  }
+
+  private BridgeStatus statusOf(BridgeReport bridge) {
+    return new BridgeStatus(
+        bridge.tag() == BridgeTag.UNTAGGED ? "" : BridgeTag.format(bridge.tag()),
+        stateOf(bridge),
+        List.copyOf(bridge.offer().names()),
+        plan.defaultService().leadsTo("", bridge.offer()) ? bridge.offer().resolve("") : null,
+        List.copyOf(bridge.notice().unreachable().names()),
+        bridge.tunnels(),
+        bridge.connections());
+  }
+
+  private static BridgeStatus.State stateOf(BridgeReport bridge) {
+    if (bridge.tunnels() == 0) {
+      return BridgeStatus.State.LOST;
+    }
+    if (bridge.stops()) {
+      return BridgeStatus.State.STOPPING;
+    }
+    return bridge.notice().isFull() ? BridgeStatus.State.FULL : BridgeStatus.State.READY;
+  }
+}

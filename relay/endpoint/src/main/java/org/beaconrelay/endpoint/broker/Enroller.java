@@ -1,0 +1,112 @@
+package org.beaconrelay.endpoint.broker;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.beaconrelay.endpoint.broker.plan.BrokerCommands;
+import org.beaconrelay.endpoint.broker.plan.BrokerPlan;
+import org.beaconrelay.endpoint.broker.plan.EnrolmentPlan;
+import org.beaconrelay.endpoint.broker.plan.TriedBridges;
+import org.beaconrelay.endpoint.dial.HttpProxy;
+import org.beaconrelay.endpoint.enrolment.BrokerEnrolment;
+import org.beaconrelay.endpoint.machine.Events;
+import org.beaconrelay.endpoint.machine.Timeouts;
+import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.endpoint.net.IoLoop;
+import org.beaconrelay.endpoint.net.IoLoops;
+import org.beaconrelay.endpoint.tls.EndpointIdentity;
+import org.beaconrelay.endpoint.tls.RelayTrust;
+
+/// Opens the tunnels in which a broker shows its enrolment certificate. They carry no caller.
+///
+/// **Thread:** any.
+public final class Enroller {
+  private final Broker.Settings settings;
+  private final IoLoops loops;
+  private final IoLoop planLoop;
+  private final DialThreads threads;
+  private final BrokerPlan plan;
+  private final Events events;
+  private final Consumer<String> onNoBridge;
+  private final TriedBridges tried = new TriedBridges();
+  private final RelayProbe probe;
+
+  /// @param onNoBridge see [BrokerCommands#onNoBridge]
+  Enroller(
+      Broker.Settings settings,
+      IoLoops loops,
+      DialThreads threads,
+      BrokerPlan plan,
+      Events events,
+      Consumer<String> onNoBridge) {
+    this.settings = settings;
+    this.loops = loops;
+    this.planLoop = loops.all().getFirst();
+    this.threads = threads;
+    this.plan = plan;
+    this.events = events;
+    this.onNoBridge = onNoBridge;
+    this.probe = new RelayProbe(loops);
+  }
+
+  /// The time over which the bridges can take the renewals of all their brokers; zero for a few.
+  public Duration renewalSpread() {
+    return Duration.ofMillis(plan.spreadMs());
+  }
+
+  /// Asks a bridge for certificates, through a tunnel of its own. Blocks.
+  ///
+  /// @param enrolment an identity with an enrolment certificate
+  /// @param request creates the request when there is a bridge
+  /// @return the answer of the bridge
+  /// @throws org.beaconrelay.endpoint.tunnel.DeniedException if the bridge refuses
+  /// @throws IOException if no bridge answers
+  public byte[] certify(EndpointIdentity enrolment, RelayTrust trust, Broker.Request request)
+      throws IOException {
+    return ask(find(enrolment, trust, settings.waitTimeout().toMillis()), request);
+  }
+
+  /// Like [#certify(EndpointIdentity, RelayTrust, Broker.Request)], but waits only briefly at each
+  /// relay.
+  public byte[] certifyOnce(EndpointIdentity enrolment, RelayTrust trust, Broker.Request request)
+      throws IOException {
+    return ask(find(enrolment, trust, Timeouts.PAIRING_HEAD_START_MS), request);
+  }
+
+  private BrokerEnrolment find(EndpointIdentity enrolment, RelayTrust trust, long timeoutMs)
+      throws IOException {
+    return new EnrolmentDialler(
+            planLoop,
+            threads,
+            Access.of(enrolment, trust, settings, loops),
+            new EnrolmentPlan.Limits(timeoutMs, plan.spreadMs()),
+            tried,
+            events,
+            onNoBridge)
+        .find();
+  }
+
+  private byte[] ask(BrokerEnrolment enrolment, Broker.Request request) throws IOException {
+    try (enrolment) {
+      byte[] answer = enrolment.certify(request.create());
+      planLoop.execute(tried::onSuccess);
+      return answer;
+    }
+  }
+
+  /// Checks that other relay settings lead to a bridge. Callers and [Broker#status] are not
+  /// affected. Blocks.
+  ///
+  /// @param enrolment an identity with an enrolment certificate
+  /// @throws IOException if no bridge has proved its identity at any of these relays
+  public void probe(
+      List<HostPort> relays,
+      Map<HostPort, HttpProxy> proxies,
+      EndpointIdentity enrolment,
+      RelayTrust trust)
+      throws IOException {
+    probe.check(settings.with(relays, proxies, trust, enrolment));
+  }
+}
