@@ -240,10 +240,8 @@ final class CheckBridgesIT {
     Patience.until(WAIT, "no session is left", () -> bridge.status().sessions().open() == 0);
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"V2", "V3"})
-  void reachesServicesThatNeverAnswerOrNeverEnd(TunnelVersion newest) throws Exception {
-    version = newest;
+  @Test
+  void reachesServicesThatNeverAnswerOrNeverEnd() throws Exception {
     TestServer silent = keep(TestServer.handingOver(new LinkedBlockingQueue<>()));
     TestServer endless =
         keep(
@@ -259,17 +257,14 @@ final class CheckBridgesIT {
     assertThat(said.problems()).isEmpty();
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"V2", "V3"})
-  void aConnectionThatWaitsForRoomHasNotReachedTheService(TunnelVersion newest) throws Exception {
-    version = newest;
+  @Test
+  void aConnectionThatWaitsForRoomHasNotReachedTheService() throws Exception {
     maxConnections = 1;
     Bridge bridge = bridge(tcp("a", up));
-    RawPeer other = keep(RawPeer.connect(relay, Role.BROKER, IDENTITIES.broker(), newest.alpn()));
+    RawPeer other = keep(RawPeer.connect(relay, Role.BROKER, IDENTITIES.broker(), version.alpn()));
     other.greet();
     other.send(RawPeer.open(1, 0));
     Patience.until(WAIT, "the bridge is full", () -> bridge.status().connections().open() == 1);
-    version = TunnelVersion.NEWEST;
     bridge(tcp("a", up));
 
     Report report = check(Duration.ofSeconds(2), "a");

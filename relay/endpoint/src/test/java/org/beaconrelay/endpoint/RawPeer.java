@@ -42,7 +42,6 @@ public record RawPeer(Socket link, RawTunnel frames) implements AutoCloseable {
   public static final int RESET = 8;
   public static final int REFUSED = 9;
   public static final int CONFIRM = 10;
-  public static final int ARRIVED = 11;
   public static final int PING = 12;
   public static final int PONG = 13;
   public static final int CLOSE = 14;

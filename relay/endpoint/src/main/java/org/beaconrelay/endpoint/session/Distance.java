@@ -8,7 +8,7 @@ import org.beaconrelay.endpoint.machine.Timeouts;
 ///
 /// **Thread:** the loop of its tunnel.
 public final class Distance {
-  /// Until the first sample, and for ever in `beacon-tunnel/2`.
+  /// Until the first sample.
   public static final long UNKNOWN = Long.MAX_VALUE;
 
   /// The first round trips can all meet a bridge that is busy with handshakes.

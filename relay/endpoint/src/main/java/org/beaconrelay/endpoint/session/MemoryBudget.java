@@ -31,7 +31,6 @@ public final class MemoryBudget {
   final LongAdder drops = new LongAdder();
   final AtomicInteger connections = new AtomicInteger();
   final AtomicInteger peers = new AtomicInteger();
-  final AtomicLong borrowedBytes = new AtomicLong();
 
   private final KernelAccount withoutSession = new KernelAccount(this);
 
@@ -87,10 +86,5 @@ public final class MemoryBudget {
   /// For send queues, and for the receive buffers of connections that are in no session.
   public KernelAccount kernelAccount() {
     return withoutSession;
-  }
-
-  /// What receive windows have borrowed.
-  public long borrowedBytes() {
-    return borrowedBytes.get();
   }
 }

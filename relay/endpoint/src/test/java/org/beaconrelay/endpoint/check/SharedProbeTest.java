@@ -13,15 +13,14 @@ import org.beaconrelay.endpoint.session.ProtocolException;
 import org.beaconrelay.endpoint.tunnel.FrameHeader;
 import org.beaconrelay.endpoint.tunnel.shared.SharedFrame;
 import org.beaconrelay.testing.StaleBytes;
-import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.provider.EnumSource;
 
 final class SharedProbeTest {
-  @ParameterizedTest
-  @EnumSource(names = {"V2", "V3"})
-  void refusesACutFrame(TunnelVersion version) {
-    // In version 3, the probe reads only the first field of CONFIRM.
-    byte[] confirmed = new byte[version == TunnelVersion.V2 ? 2 * Long.BYTES : Long.BYTES];
+  @Test
+  void refusesACutFrame() {
+    // The probe reads only the first field of CONFIRM.
+    byte[] confirmed = new byte[Long.BYTES];
     List<byte[]> frames =
         List.of(
             frame(RawPeer.DENIED, 0, (byte) 1),
@@ -33,7 +32,7 @@ final class SharedProbeTest {
         for (StaleBytes stale : StaleBytes.values()) {
           byte[] earlier = frame(RawPeer.PONG, 0, (Object) stale.bytes(StaleBytes.LENGTH));
           SharedProbe probe =
-              answeredWith(version, RawPeer.join(earlier, RawPeer.cut(frame, length)));
+              answeredWith(RawPeer.join(earlier, RawPeer.cut(frame, length)));
           assertThatThrownBy(() -> probe.connect("db", Duration.ZERO))
               .as("a payload of %d bytes", length)
               .isInstanceOf(ProtocolException.class)
@@ -44,7 +43,7 @@ final class SharedProbeTest {
   }
 
   /// The bridge answers before `connect` begins to wait, so the test needs no second thread.
-  private static SharedProbe answeredWith(TunnelVersion version, byte[] answer) {
+  private static SharedProbe answeredWith(byte[] answer) {
     MemorySocket socket =
         new MemorySocket() {
           private boolean hasAnswered;
@@ -58,7 +57,7 @@ final class SharedProbeTest {
             }
           }
         };
-    SharedProbe probe = new SharedProbe(socket, version);
+    SharedProbe probe = new SharedProbe(socket);
     socket.setHandler(probe);
     return probe;
   }

@@ -63,7 +63,7 @@ final class BuffersTest {
 
   private Connection newConnection(PeerBudget of) {
     of.countConnections(1);
-    return new Connection(1, new byte[0], PromisedFlowControl.INSTANCE, of, 0, 0);
+    return new Connection(1, new byte[0], of, 0);
   }
 
   @Test
@@ -97,14 +97,14 @@ final class BuffersTest {
     assertThat(out.refCnt() + in.refCnt()).isZero();
   }
 
-  /// @return the window after a fast transfer, which then keeps it
+  /// @return the window after a fast transfer
   private long windowAfterTransfer() {
-    PromisedWindow window = new PromisedWindow(peer, 0, 0);
+    ReceiveWindow window = new ReceiveWindow(peer, new ReceiveBuffer(peer), 0);
     for (long taken = 0; taken < 10 * MIB; taken += 1 << 14) {
       window.resize(taken, true, 0);
       window.advertise(taken);
     }
-    return window.advertise(0) - 10 * MIB;
+    return window.advertise(10 * MIB) - 10 * MIB;
   }
 
   @Test
@@ -115,9 +115,8 @@ final class BuffersTest {
 
   @Test
   void pooledConnectionsLeaveAUsefulWindow() {
-    long total = IntStream.range(0, 100).mapToLong(_ -> windowAfterTransfer()).sum();
-    assertThat(total).isLessThan(process.poolBytes);
-    assertThat(windowAfterTransfer()).isGreaterThan(150_000);
+    IntStream.range(0, 100).forEach(_ -> windowAfterTransfer());
+    assertThat(windowAfterTransfer()).isGreaterThan(7 * MIB);
   }
 
   @Test
@@ -139,12 +138,12 @@ final class BuffersTest {
   @Test
   void onlyThePeerThatUsesUpTheMemoryLosesConnections() throws IOException {
     MemoryBudget small = new MemoryBudget(MIB);
-    List<Connection> greedy = fill(new PeerBudget(small, 1_000), 100);
+    List<Connection> greedy = fill(new PeerBudget(small, 1_000), 400);
     List<Connection> modest = fill(new PeerBudget(small, 1_000), 3);
 
     assertThat(greedy).anyMatch(connection -> !connection.isAlive());
     assertThat(modest).hasSize(3).allMatch(Connection::isAlive);
-    assertThat(small.heldBytes()).isLessThanOrEqualTo(MIB + 3L * PromisedWindow.FIRST_BYTES);
+    assertThat(small.heldBytes()).isLessThanOrEqualTo(MIB + 3L * PeerBudget.TIGHT_WINDOW_BYTES);
   }
 
   @Test
@@ -178,17 +177,16 @@ final class BuffersTest {
     public void close() {}
   }
 
-  /// Fills the first windows of connections whose service does not answer.
+  /// Fills the smallest windows of connections whose service does not answer.
   private List<Connection> fill(PeerBudget budget, int count) throws IOException {
     Loop loop = new ManualLoop();
     BridgeSession session =
         new BridgeSession(
-            PromisedFlowControl.INSTANCE,
             loop,
             budget,
             new EventRecord(new RecordingObserver()),
             CounterRanges.PROTOCOL);
-    SessionTunnel tunnel = new SessionTunnel(output, new FixedLimit(output), new HealthyTunnel());
+    SessionTunnel tunnel = new SessionTunnel(output, new CongestionWindow(output, loop::nowMs), new HealthyTunnel());
     List<Connection> all = new ArrayList<>();
     for (int number = 1; number <= count; number++) {
       session.receiveOpen(
@@ -197,7 +195,7 @@ final class BuffersTest {
           (opened, _) -> all.add(opened));
     }
     for (Connection connection : all) {
-      session.receiveData(connection, 1, read(PromisedWindow.FIRST_BYTES));
+      session.receiveData(connection, 1, read(PeerBudget.TIGHT_WINDOW_BYTES));
     }
     return all;
   }

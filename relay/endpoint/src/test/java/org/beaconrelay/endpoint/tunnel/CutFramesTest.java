@@ -2,9 +2,6 @@ package org.beaconrelay.endpoint.tunnel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.beaconrelay.endpoint.RawPeer.frame;
-import static org.beaconrelay.endpoint.machine.TunnelVersion.V1;
-import static org.beaconrelay.endpoint.machine.TunnelVersion.V2;
-import static org.beaconrelay.endpoint.machine.TunnelVersion.V3;
 import static org.beaconrelay.endpoint.tunnel.FramesFuzz.End.IDLE_BROKER;
 import static org.beaconrelay.endpoint.tunnel.FramesFuzz.End.SHARED_BRIDGE;
 import static org.beaconrelay.endpoint.tunnel.FramesFuzz.End.SHARED_BROKER;
@@ -41,10 +38,10 @@ final class CutFramesTest {
   /// @param refusal the message for each length of the payload
   @SuppressWarnings("ArrayRecordComponent") // cases are never compared
   record Case(
-      End end, TunnelVersion version, byte[] before, byte[] frame, IntFunction<String> refusal) {
+      End end, byte[] before, byte[] frame, IntFunction<String> refusal) {
     @Override
     public String toString() {
-      return "%s, %s, type %d".formatted(end, version, frame[0]);
+      return "%s, type %d".formatted(end, frame[0]);
     }
   }
 
@@ -53,126 +50,100 @@ final class CutFramesTest {
     cases.add(
         new Case(
             SINGLE_BRIDGE,
-            V1,
             NOTHING,
             frame(RawTunnel.OPEN, 1, (Object) REQUEST),
             _ -> DAMAGED_REQUEST));
     cases.add(
         new Case(
             IDLE_BROKER,
-            V1,
             NOTHING,
             frame(RawTunnel.SERVICES, 0, (Object) NAME),
             CutFramesTest::ofList));
-    for (TunnelVersion version : List.of(V2, V3)) {
-      addOfBridge(cases, version);
-      addOfBroker(cases, version);
-    }
+    addOfBridge(cases);
+    addOfBroker(cases);
     return cases;
   }
 
-  private static void addOfBridge(List<Case> cases, TunnelVersion version) {
+  private static void addOfBridge(List<Case> cases) {
     byte[] hello = frame(RawPeer.HELLO, 0);
     cases.add(
         new Case(
             SHARED_BRIDGE,
-            version,
             NOTHING,
             frame(RawPeer.HELLO, 0, (Object) new byte[2 * RawPeer.ID_LENGTH]),
             length -> length % RawPeer.ID_LENGTH == 0 ? NONE : damaged(RawPeer.HELLO)));
     cases.add(
         new Case(
             SHARED_BRIDGE,
-            version,
             hello,
             frame(RawPeer.OPEN, 1, 1, 0L, (long) RawPeer.FIRST_LIMIT, 1, (byte) 0, REQUEST),
             length -> length < OPEN_FIELDS_LENGTH ? damaged(RawPeer.OPEN) : DAMAGED_REQUEST));
-    if (version == V3) {
       cases.add(
           new Case(
               SHARED_BRIDGE,
-              V3,
               hello,
               frame(RawPeer.NOTICE, 2, (Object) NAME),
               CutFramesTest::ofList));
-    }
     addOfBoth(
-        cases, SHARED_BRIDGE, version, RawPeer.join(hello, RawPeer.open(1, RawPeer.FIRST_LIMIT)));
+        cases, SHARED_BRIDGE, RawPeer.join(hello, RawPeer.open(1, RawPeer.FIRST_LIMIT)));
   }
 
-  private static void addOfBroker(List<Case> cases, TunnelVersion version) {
+  private static void addOfBroker(List<Case> cases) {
     byte[] hello = frame(RawPeer.HELLO, 0, new byte[RawPeer.ID_LENGTH], (byte) 0);
     byte[] opened = frame(RawPeer.OPENED, 1, 1, 0L, 1L << 16);
     cases.add(
         new Case(
             SHARED_BROKER,
-            version,
             NOTHING,
             frame(RawPeer.SERVICES, 0, (Object) NAME),
             CutFramesTest::ofList));
-    addFixed(cases, SHARED_BROKER, version, NOTHING, hello, frame(RawPeer.DENIED, 0, (byte) 1));
+    addFixed(cases, SHARED_BROKER, NOTHING, hello, frame(RawPeer.DENIED, 0, (byte) 1));
     addFixed(
         cases,
         SHARED_BROKER,
-        version,
         hello,
         opened,
         frame(RawPeer.GONE, 1, 1),
         frame(RawPeer.REFUSED, 1, 0, 0, (byte) 1));
-    if (version == V3) {
       cases.add(
           new Case(
               SHARED_BROKER,
-              V3,
               hello,
               frame(RawPeer.NOTICE, 1, (byte) 1, NAME),
               length -> length == 0 ? "the bridge sent an empty notice" : ofList(length - 1)));
       cases.add(
           new Case(
               SHARED_BROKER,
-              V3,
               hello,
               frame(RawPeer.NOTICE, 3, 4_096, (byte) 1),
               _ -> "the bridge sent a notice that is too short"));
-    }
-    addOfBoth(cases, SHARED_BROKER, version, RawPeer.join(hello, opened));
+    addOfBoth(cases, SHARED_BROKER, RawPeer.join(hello, opened));
   }
 
-  private static void addOfBoth(List<Case> cases, End end, TunnelVersion version, byte[] before) {
+  private static void addOfBoth(List<Case> cases, End end, byte[] before) {
     cases.add(
         new Case(
             end,
-            version,
             before,
             frame(RawPeer.DATA, 1, 0, 0, (byte) 7),
             length -> "the peer sent DATA with a length of " + length));
     addFixed(
         cases,
         end,
-        version,
         before,
         frame(RawPeer.END, 1, 0, 0),
         frame(RawPeer.RESET, 1, 0, 0),
-        frame(RawPeer.CONFIRM, 1, 0L, 1L << 16));
-    if (version == V2) {
-      addFixed(cases, end, V2, before, frame(RawPeer.ARRIVED, 0, 0L));
-    } else {
-      addFixed(
-          cases,
-          end,
-          V3,
-          before,
-          frame(RawPeer.PONG, RawPeer.MARK, 5L),
-          frame(RawPeer.REWIND, 1, 0L, 0L),
-          frame(RawPeer.ABORTING, 1, 0));
-    }
+        frame(RawPeer.CONFIRM, 1, 0L, 1L << 16),
+frame(RawPeer.PONG, RawPeer.MARK, 5L),
+frame(RawPeer.REWIND, 1, 0L, 0L),
+frame(RawPeer.ABORTING, 1, 0));
   }
 
   /// Adds frames whose fields have a fixed length.
   private static void addFixed(
-      List<Case> cases, End end, TunnelVersion version, byte[] before, byte[]... frames) {
+      List<Case> cases, End end, byte[] before, byte[]... frames) {
     for (byte[] frame : frames) {
-      cases.add(new Case(end, version, before, frame, _ -> damaged(frame[0])));
+      cases.add(new Case(end, before, frame, _ -> damaged(frame[0])));
     }
   }
 
@@ -185,7 +156,7 @@ final class CutFramesTest {
   }
 
   private static String refusal(Case of, byte[] frame) {
-    return FramesFuzz.withStaleBytes(of.end(), of.version(), RawPeer.join(of.before(), frame))
+    return FramesFuzz.withStaleBytes(of.end(), RawPeer.join(of.before(), frame))
         .failure();
   }
 

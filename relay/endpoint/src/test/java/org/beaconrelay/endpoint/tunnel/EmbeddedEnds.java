@@ -41,10 +41,10 @@ final class EmbeddedEnds {
   private @Nullable SharedBrokerTunnel broker;
   private boolean hasQuit;
 
-  EmbeddedEnds(MemorySocket socket, TunnelVersion version) {
+  EmbeddedEnds(MemorySocket socket) {
     this.socket = socket;
     this.loop = socket.loop();
-    this.link = new SecuredLink(socket, () -> "relay", version, 1L << 60);
+    this.link = new SecuredLink(socket, () -> "relay", TunnelVersion.V3, 1L << 60);
   }
 
   /// Whether the peer has sent QUIT.
@@ -61,7 +61,7 @@ final class EmbeddedEnds {
 
   SharedBridgeTunnel sharedBridge(BiConsumer<BridgeSession, Connection> connect) {
     BridgeSession served =
-        new BridgeSession(link.flowControl(), loop, budget, events, CounterRanges.PROTOCOL);
+        new BridgeSession(loop, budget, events, CounterRanges.PROTOCOL);
     session = served;
     SharedBridgeTunnel.Member member =
         new SharedBridgeTunnel.Member() {
@@ -96,7 +96,7 @@ final class EmbeddedEnds {
   /// @param callers begin when the bridge has sent its HELLO
   SharedBrokerTunnel sharedBroker(List<LocalSocket> callers) {
     BrokerSession own =
-        new BrokerSession(link.flowControl(), loop, budget, events, CounterRanges.PROTOCOL);
+        new BrokerSession(loop, budget, events, CounterRanges.PROTOCOL);
     session = own;
     SharedBrokerTunnel.Owner owner =
         new SharedBrokerTunnel.Owner() {

@@ -26,7 +26,7 @@ import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
 import org.beaconrelay.testing.StaleBytes;
 import org.jspecify.annotations.Nullable;
 
-/// Whatever a peer sends, a tunnel of any version and role ignores it or ends with a message. It
+/// Whatever a peer sends, a tunnel of any kind and role ignores it or ends with a message. It
 /// throws nothing else, and releases all memory. The bytes behind a frame have no effect.
 ///
 /// The first byte of the input selects the tunnel, and the second the size of the reads.
@@ -40,9 +40,8 @@ public final class FramesFuzz {
   /// Short timers fire between reads, at the same points each time that an input runs.
   private static final Duration READ_INTERVAL = Duration.ofNanos(100_000);
 
-  /// This bit of the first byte makes a shared tunnel speak `beacon-tunnel/3`. It leaves a single
-  /// broker idle.
-  static final int THIRD_VERSION = 4;
+  /// This bit of the first byte leaves a single broker idle.
+  static final int IDLE = 4;
 
   enum End {
     SINGLE_BRIDGE,
@@ -60,33 +59,30 @@ public final class FramesFuzz {
   record Outcome(boolean isOpen, String failure, List<String> sent) {}
 
   private final MemorySocket link = new MemorySocket();
-  private final EmbeddedEnds shared;
+  private final EmbeddedEnds shared = new EmbeddedEnds(link);
   private final List<MemorySocket> applications = new ArrayList<>();
 
-  private FramesFuzz(TunnelVersion version) {
-    this.shared = new EmbeddedEnds(link, version);
-  }
+  private FramesFuzz() {}
 
   public static void fuzzerTestOneInput(byte[] input) {
     if (input.length >= 2) {
       End end = End.values()[input[0] & 3];
-      if (end == End.SINGLE_BROKER && (input[0] & THIRD_VERSION) != 0) {
+      if (end == End.SINGLE_BROKER && (input[0] & IDLE) != 0) {
         end = End.IDLE_BROKER;
       }
-      TunnelVersion version = (input[0] & THIRD_VERSION) == 0 ? TunnelVersion.V2 : TunnelVersion.V3;
       byte[] frames = Arrays.copyOfRange(input, 2, input.length);
-      new FramesFuzz(version).run(end, 1 + (input[1] & 0xFF), frames, frames.length);
-      withStaleBytes(end, version, frames);
+      new FramesFuzz().run(end, 1 + (input[1] & 0xFF), frames, frames.length);
+      withStaleBytes(end, frames);
     }
   }
 
   /// Runs the frames with stale bytes behind each, and fails if these bytes change the outcome.
-  static Outcome withStaleBytes(End end, TunnelVersion version, byte[] frames) {
+  static Outcome withStaleBytes(End end, byte[] frames) {
     int pong = end == End.SHARED_BRIDGE || end == End.SHARED_BROKER ? RawPeer.PONG : RawTunnel.PONG;
     return StaleBytes.sameOutcome(
         stale -> {
           byte[] filled = withFillers(frames, pong, stale);
-          return new FramesFuzz(version)
+          return new FramesFuzz()
               .run(end, Integer.MAX_VALUE, stale.behind(filled, filled.length), filled.length);
         });
   }
@@ -247,18 +243,16 @@ public final class FramesFuzz {
             RawPeer.frame(RawPeer.DATA, 1, 0, 0, 7),
             RawPeer.frame(RawPeer.END, 1, 4, 0)),
         RawPeer.join(
-            new byte[] {(byte) (End.SINGLE_BROKER.ordinal() | THIRD_VERSION), -1},
+            new byte[] {(byte) (End.SINGLE_BROKER.ordinal() | IDLE), -1},
             RawPeer.frame(RawTunnel.SERVICES, 0, (byte) 1, (byte) 'a')),
-        RawPeer.join(
-            new byte[] {(byte) (End.SHARED_BRIDGE.ordinal() | THIRD_VERSION), -1},
+        input(End.SHARED_BRIDGE,
             RawPeer.frame(RawPeer.HELLO, 0),
             RawPeer.open(1, RawPeer.FIRST_LIMIT),
             RawPeer.frame(RawPeer.PONG, RawPeer.MARK, 5L),
             RawPeer.frame(RawPeer.DATA, 1, 0, 0, 7),
             RawPeer.frame(RawPeer.REWIND, 1, 0L, 0L),
             RawPeer.frame(RawPeer.ABORTING, 1, 0)),
-        RawPeer.join(
-            new byte[] {(byte) (End.SHARED_BROKER.ordinal() | THIRD_VERSION), -1},
+        input(End.SHARED_BROKER,
             RawPeer.frame(RawPeer.HELLO, 0, new byte[RawPeer.ID_LENGTH], (byte) 0),
             RawPeer.frame(RawPeer.OPENED, 1, 1, 0L, 1L << 16),
             RawPeer.frame(RawPeer.PING, RawPeer.MARK),

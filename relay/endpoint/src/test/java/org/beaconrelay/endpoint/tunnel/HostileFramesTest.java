@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class HostileFramesTest {
   private static final int ROUNDS = Integer.getInteger("beacon.rounds", Seeded.cases(3_000));
   private static final int FRAMES = 40;
-  private static final int TYPES = 18;
+  private static final int TYPES = 21;
 
   /// Mostly a frame of the right length, with small numbers, so that many of them count.
   private static byte[] frame(Random random) {
@@ -39,7 +39,7 @@ final class HostileFramesTest {
   @ParameterizedTest
   @ValueSource(longs = {Long.MIN_VALUE, -1, Long.MAX_VALUE})
   void noLimitOverflows(long limit) {
-    int end = FramesFuzz.End.SHARED_BRIDGE.ordinal() | FramesFuzz.THIRD_VERSION;
+    int end = FramesFuzz.End.SHARED_BRIDGE.ordinal();
     FramesFuzz.fuzzerTestOneInput(
         RawPeer.join(
             new byte[] {(byte) end, 0},

@@ -52,13 +52,12 @@ final class TunnelDocTest {
     assertThat(link.takeSent()).isEqualTo(example("tunnel-answer"));
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"V2", "V3"})
-  void aBridgeAnswersASharedTunnelAsInTheExample(TunnelVersion version) throws Exception {
+  @Test
+  void aBridgeAnswersASharedTunnelAsInTheExample() throws Exception {
     MemorySocket link = new MemorySocket();
     MemorySocket service = new MemorySocket(link.loop());
     SharedBridgeTunnel tunnel =
-        new EmbeddedEnds(link, version)
+        new EmbeddedEnds(link)
             .sharedBridge((session, connection) -> session.connect(connection, service.asLocal()));
     link.receive(Unpooled.wrappedBuffer(example("tunnel-shared-hello")));
     tunnel.offer(new ServiceOffer(List.of("vault")));
@@ -67,21 +66,16 @@ final class TunnelDocTest {
     int servicesLength = example("tunnel-shared-services").length;
     assertThat(Arrays.copyOf(greeting, servicesLength))
         .isEqualTo(example("tunnel-shared-services"));
-    int markLength = version == TunnelVersion.V2 ? 0 : FrameHeader.LENGTH;
     assertThat(greeting)
         .as("the example leaves out HELLO and the first mark")
-        .hasSize(servicesLength + FrameHeader.LENGTH + 17 + markLength);
+        .hasSize(servicesLength + FrameHeader.LENGTH + 17 + FrameHeader.LENGTH);
 
     link.receive(Unpooled.wrappedBuffer(example("tunnel-shared-request")));
     assertThat(service.takeSent()).asString(US_ASCII).isEqualTo("ping");
     assertThat(service.isOutputShutdown()).isTrue();
     service.receive(withHeadroom("pong"));
     service.endInput();
-    byte[] answer = example("tunnel-shared-answer");
-    if (version == TunnelVersion.V2) { // the bridge chooses a smaller limit for OPENED
-      ByteBuffer.wrap(answer).putLong(FrameHeader.LENGTH + Integer.BYTES + Long.BYTES, 65_536);
-    }
-    assertThat(link.takeSent()).isEqualTo(answer);
+    assertThat(link.takeSent()).isEqualTo(example("tunnel-shared-answer"));
   }
 
   private static ByteBuf withHeadroom(String text) {

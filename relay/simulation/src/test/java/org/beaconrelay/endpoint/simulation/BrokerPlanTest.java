@@ -14,7 +14,6 @@ import org.beaconrelay.endpoint.RawPeer;
 import org.beaconrelay.endpoint.machine.CallerRefusal;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.Timeouts;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.session.CounterRanges;
 import org.beaconrelay.protocol.RejectReason;
 import org.junit.jupiter.api.Test;
@@ -110,18 +109,6 @@ final class BrokerPlanTest {
     broker.setBusyPercent(0);
     finishWhole();
     assertThat(world.handshakes).isOne();
-  }
-
-  @Test
-  void aLargeTransferOfTheSecondVersionGetsATunnelOfItsOwnForItsTime() {
-    world.settings.version = TunnelVersion.V2;
-    world.addBridge();
-    SimBroker broker = world.addBroker();
-    pooled(broker, 30_000);
-    broker.call(Script.sending(1), Script.answering(50 << 20));
-    world.time.run(3_000);
-    assertThat(broker.tunnels()).isEqualTo(2);
-    finishWhole();
   }
 
   @Test

@@ -3,7 +3,6 @@ package org.beaconrelay.endpoint.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.beaconrelay.endpoint.RawPeer.frame;
 
-import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
@@ -11,8 +10,6 @@ import java.util.stream.IntStream;
 import org.beaconrelay.endpoint.RawPeer;
 import org.beaconrelay.endpoint.RawTunnel;
 import org.beaconrelay.endpoint.machine.Timeouts;
-import org.beaconrelay.endpoint.session.CongestionWindow;
-import org.beaconrelay.endpoint.session.TunnelOutput;
 import org.beaconrelay.testing.Seeded;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -407,24 +404,5 @@ final class FlowControlTest {
     bridge.welcome(1, false);
     bridge.send(frame(RawPeer.CONFIRM, 1, 0L, 1L));
     assertThat(bridge.ask()).doesNotContain(RawPeer.DATA);
-  }
-
-  /// The peer confirms each byte, so that the next one is read, but answers no mark.
-  @Test
-  void marksThatAreNotAnsweredDoNotPileUp() {
-    int[] marks = {0};
-    TunnelOutput output =
-        (TunnelOutput)
-            Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {TunnelOutput.class},
-                (_, _, _) -> marks[0]++);
-    CongestionWindow limit = new CongestionWindow(output, () -> 0);
-    while (limit.nextTurnBytes(true) > 0) {
-      limit.onSent(1, true);
-      limit.onPause();
-      limit.probe();
-    }
-    assertThat(marks[0]).isLessThan(100);
   }
 }

@@ -11,15 +11,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The end of a connection arrives when it happens, and not after a timeout.
-@ParameterizedClass(name = "{0}")
-@EnumSource(names = {"V2", "V3"})
 final class LateEndsTest {
   private final World world = new World(1);
   private final SimRelay relay = world.addRelay();
-  @Parameter private TunnelVersion version = TunnelVersion.NEWEST;
 
   private SimBroker start() {
-    world.settings.version = version;
     world.addBridge();
     SimBroker broker = world.addBroker();
     world.time.run(3_000);

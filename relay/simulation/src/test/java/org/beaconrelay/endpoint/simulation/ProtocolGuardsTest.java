@@ -41,17 +41,16 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// What an endpoint does with frames that no honest peer sends, or only in a race.
-@ParameterizedClass
-@EnumSource(names = {"V2", "V3"})
 final class ProtocolGuardsTest {
+  /// How far a broker may send before the first OPENED.
+  private static final int FIRST_WINDOW_BYTES = 1 << 18;
+
   private final World world = new World(1);
 
-  @Parameter private TunnelVersion version = TunnelVersion.NEWEST;
 
   @BeforeEach
   void begin() {
     world.excuses.allowAll();
-    world.settings.version = version;
     world.settings.socketBytes = 1 << 14;
     world.addRelay();
   }
@@ -82,6 +81,8 @@ final class ProtocolGuardsTest {
         wrong("data behind the end", frame(END, 1, 0, 0), data(1, 1, 1)),
         wrong("ended connection 1 twice", frame(END, 1, 0, 0), frame(END, 1, 1, 0)),
         wrong("ended connection 1 twice", frame(RESET, 1, 0, 0), frame(RESET, 1, 1, 0)),
+        wrong("sent RESERVED", frame(11, 0, 0L)),
+        wrong("a mark that was not sent", frame(RawPeer.PONG, RawPeer.MARK, 5L)),
         wrong("a second HELLO", frame(HELLO, 0)));
   }
 
@@ -140,65 +141,24 @@ final class ProtocolGuardsTest {
     assertEnds(broker, bridgeWithCaller(broker), message, frames);
   }
 
-  /// What one version forbids, and the other one allows.
-  static Stream<Arguments> ofOneVersion() {
+  static Stream<Arguments> harmless() {
     byte[][] flood =
         IntStream.range(0, 200).mapToObj(i -> data(1, i << 16, 1 << 16)).toArray(byte[][]::new);
     return Stream.of(
-        forbidden(TunnelVersion.V2, "sent more than it was allowed to", flood),
-        forbidden(TunnelVersion.V2, "bytes that are no frame", frame(RawPeer.REWIND, 1, 0L, 0L)),
-        forbidden(TunnelVersion.V2, "bytes that are no frame", frame(RawPeer.NOTICE, 77, 5L)),
-        forbidden(TunnelVersion.V3, "sent ARRIVED", frame(RawPeer.ARRIVED, 0, 0L)),
-        forbidden(
-            TunnelVersion.V3, "a mark that was not sent", frame(RawPeer.PONG, RawPeer.MARK, 5L)));
-  }
-
-  private static Arguments forbidden(TunnelVersion in, String message, byte[]... frames) {
-    return Arguments.argumentSet(message, in, message, join(frames));
+        Arguments.argumentSet("data beyond the limit", (Object) join(flood)),
+        Arguments.argumentSet("a needless REWIND", (Object) frame(RawPeer.REWIND, 1, 0L, 0L)),
+        Arguments.argumentSet("an unknown NOTICE", (Object) frame(RawPeer.NOTICE, 77, 5L)));
   }
 
   @ParameterizedTest
-  @MethodSource("ofOneVersion")
-  void eachVersionHasItsOwnRules(TunnelVersion forbids, String message, byte[] frames) {
-    SimBridge bridge = world.addBridge();
+  @MethodSource("harmless")
+  void aTunnelOutlastsWhatTheProtocolAllows(byte[] frames) {
+    world.addBridge();
     RawEnd broker = RawEnd.session(world, "a");
     broker.send(open(1, FIRST_LIMIT));
-    if (version == forbids) {
-      assertEnds(bridge, broker, message, frames);
-    } else {
-      broker.send(frames);
-      world.time.run(3_000);
-      assertThat(broker.isEnded()).isFalse();
-    }
-  }
-
-  private TunnelVersion otherVersion() {
-    return version == TunnelVersion.V2 ? TunnelVersion.V3 : TunnelVersion.V2;
-  }
-
-  @Test
-  void aBrokerContinuesNoSessionInAnotherVersion() {
-    world.settings.version = TunnelVersion.NEWEST;
-    world.addBridge();
-    world.settings.version = version;
-    byte[] id = RawEnd.broker(world, SimCertificate.lasting("a")).greet();
-    world.settings.version = otherVersion();
-    assertThat(RawEnd.broker(world, SimCertificate.lasting("a")).greet(id)).isNotEqualTo(id);
-  }
-
-  @Test
-  void aBridgeContinuesNoSessionInAnotherVersion() {
-    world.settings.version = TunnelVersion.NEWEST;
-    SimBroker broker = world.addBroker();
-    world.settings.version = version;
-    bridgeWithCaller(broker).hangUp();
-    world.settings.version = otherVersion();
-    RawEnd.bridge(world, SimCertificate.lasting("bridge")).welcome(1, true);
-    assertThat(broker.problems).anyMatch(problem -> problem.contains("named a wrong session"));
-  }
-
-  private int firstLimit() {
-    return version == TunnelVersion.V2 ? FIRST_LIMIT : 1 << 18;
+    broker.send(frames);
+    world.time.run(3_000);
+    assertThat(broker.isEnded()).isFalse();
   }
 
   @Test
@@ -328,7 +288,7 @@ final class ProtocolGuardsTest {
     broker.call(Script.sending(500_000), Script.sending(0));
     RawEnd.bridge(world, SimCertificate.lasting("bridge")).welcome(1, false);
     assertThat(broker.memory.heldBytes())
-        .isBetween(firstLimit() - 1_024L, 3L * firstLimit() / 2 + 8_192);
+        .isBetween(FIRST_WINDOW_BYTES - 1_024L, 3L * FIRST_WINDOW_BYTES / 2 + 8_192);
   }
 
   /// The shortest read can exceed the credit.
@@ -345,7 +305,7 @@ final class ProtocolGuardsTest {
             .collect(
                 Collectors.toMap(
                     RawTunnel.Frame::number, frame -> frame.payload().length - 8, Integer::sum));
-    assertThat(Collections.max(bytes.values())).isEqualTo(firstLimit());
+    assertThat(Collections.max(bytes.values())).isEqualTo(FIRST_WINDOW_BYTES);
   }
 
   @Test
@@ -353,7 +313,7 @@ final class ProtocolGuardsTest {
     world.settings.socketBytes = 1 << 20;
     SimBroker broker = world.addBroker();
     for (int i = 0; i < 50; i++) {
-      Script caller = Script.sending(firstLimit() + 50_000).idleFor(1 << 30);
+      Script caller = Script.sending(FIRST_WINDOW_BYTES + 50_000).idleFor(1 << 30);
       caller.abortMs = 2_000;
       broker.call(caller, Script.sending(0));
     }
@@ -400,7 +360,7 @@ final class ProtocolGuardsTest {
     broker.call(Script.sending(10 << 20), Script.sending(0));
     RawEnd bridge = bridgeWithCaller(broker);
     bridge.answersMarks = false;
-    int limit = version == TunnelVersion.V2 ? 1 << 20 : 1 << 19;
+    int limit = 1 << 19;
     assertThat(bridge.send(frame(CONFIRM, 1, 0L, Long.MAX_VALUE)))
         .extracting(frame -> frame.payload().length)
         .satisfies(

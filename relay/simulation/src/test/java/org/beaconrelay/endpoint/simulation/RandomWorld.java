@@ -87,7 +87,7 @@ final class RandomWorld {
     }
     for (int i = 0; i < brokers; i++) {
       // Pods can share an identity.
-      chooseVersion();
+      skipDraw();
       world.addBroker(SimCertificate.lasting("identity " + random.nextInt(i + 1)));
     }
     isCrowded = brokers > 3;
@@ -209,12 +209,13 @@ final class RandomWorld {
     return settings.counters.maxTunnelBytes() < Integer.MAX_VALUE;
   }
 
-  private void chooseVersion() {
-    settings.version = time.oneIn(6) ? TunnelVersion.V2 : TunnelVersion.NEWEST;
+  /// Without this draw for each process, the seeds in [RandomWorldsTest] would give other worlds.
+  private void skipDraw() {
+    time.oneIn(6);
   }
 
   private void addBridge() {
-    chooseVersion();
+    skipDraw();
     SimBridge bridge = world.addBridge();
     bridge.connectUs = time.pick(50, 50, 3_000, 400_000);
     bridge.detourUs = time.pick(0, 0, 0, 40_000);
@@ -235,23 +236,17 @@ final class RandomWorld {
     excuses.add(at, causeEndMs, lossMs()).allow(ResetReason.PEER_ENDED, ResetReason.NO_TUNNEL);
   }
 
-  /// With an earlier version, a broker cannot ask for a certain bridge. So with several, a
+  /// At a relay without tags, a broker cannot ask for a certain bridge. So with several, a
   /// connection that needs another tunnel can be lost.
   private void tunnelsChange(Predicate<SimProcess> at, LongSupplier untilMs) {
-    excuseLoss(at.and(this::canMissItsPeer), untilMs);
+    excuseLoss(at.and(_ -> canMissPeers()), untilMs);
   }
 
-  private boolean canMissItsPeer(SimProcess process) {
+  private boolean canMissPeers() {
     return world.bridges.size() > 1
-        && (world.relays.stream().anyMatch(relay -> !relay.knowsTags) || lacksTags(process));
+        && world.relays.stream().anyMatch(relay -> !relay.knowsTags);
   }
 
-  /// Whether the process can have tunnels of an earlier version, which do not name their bridge.
-  private boolean lacksTags(SimProcess process) {
-    return Stream.concat(world.bridges.stream(), world.brokers.stream())
-        .filter(BRIDGES.or(withPeers(process)))
-        .anyMatch(each -> each.newest != TunnelVersion.NEWEST);
-  }
 
   /// These processes may have no working tunnel until this time.
   private void interrupt(Predicate<SimProcess> at, long untilMs) {
@@ -601,10 +596,6 @@ final class RandomWorld {
           .add(concerned, endMs, lossMs())
           .allow(ResetReason.DENIED, ResetReason.PEER_ENDED)
           .allowEndOfTunnel("has expired");
-      // Without a tag, a broker cannot tell that its own bridge has ended the session. It waits.
-      excuses
-          .add(concerned.and(BROKERS).and(this::lacksTags), endMs, lossMs())
-          .allow(ResetReason.NO_TUNNEL);
     }
   }
 

@@ -9,7 +9,6 @@ import java.util.stream.IntStream;
 import org.beaconrelay.endpoint.machine.CallerRefusal;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.Timeouts;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -710,21 +709,6 @@ final class SeveralBridgesTest {
     requests(broker, 150);
 
     assertThat(broker.plan.bridges()).hasSize(2);
-  }
-
-  @Test
-  void aBridgeOfTheSecondVersionSharesTheLoadAndKeepsItsConnections() {
-    world.settings.version = TunnelVersion.V2;
-    world.addBridge();
-    world.settings.version = TunnelVersion.NEWEST;
-    SimBroker broker = start(1);
-    List<Exchange> open = pool(broker, 10, 60_000);
-
-    relay.kill();
-    relay.start();
-
-    assertThat(at(bridge(0), open)).isEqualTo(5);
-    finishWhole();
   }
 
   @Test

@@ -183,12 +183,11 @@ final class SilentBridgeTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"nobody", "broker", "relay"})
+  @ValueSource(strings = {"nobody", "relay"})
   void aKilledBrokerCostsOneLinkUnlessAPeerHasNoTags(String withoutTags) {
     world.excuses.allow(ResetReason.NO_TUNNEL);
     world.addRelay().knowsTags = !withoutTags.equals("relay");
     world.addBridge();
-    world.settings.version = withoutTags.equals("broker") ? TunnelVersion.V2 : TunnelVersion.NEWEST;
     SimBroker broker = world.addBroker();
     broker.call(Script.sending(1).idleFor(FOR_GOOD_MS), Script.answering(1));
     world.time.run(5_000);

@@ -85,7 +85,7 @@ final class SimBridge extends SimProcess implements BridgeCommands {
     this.service = settings.service;
     BridgeLimits limits =
         new BridgeLimits(
-            newest == TunnelVersion.NEWEST ? world.bridges.size() + 1 : BridgeTag.UNTAGGED,
+            world.bridges.size() + 1,
             settings.authorities,
             settings.pool,
             settings.maxConnections,

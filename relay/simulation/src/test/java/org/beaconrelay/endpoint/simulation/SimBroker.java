@@ -11,7 +11,6 @@ import org.beaconrelay.endpoint.broker.plan.Dial;
 import org.beaconrelay.endpoint.broker.plan.EnrolmentPlan;
 import org.beaconrelay.endpoint.broker.plan.HandshakeException;
 import org.beaconrelay.endpoint.broker.plan.TriedBridges;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.tunnel.Call;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
@@ -43,7 +42,7 @@ final class SimBroker extends SimProcess implements BrokerCommands {
             settings.ready,
             settings.maxCallers,
             MAX_HANDSHAKES,
-            newest == TunnelVersion.NEWEST,
+            /* usesTags= */ true,
             /* isInvited= */ true,
             settings.counters);
     this.plan = new BrokerPlan(loops, limits, this, this, memory, time.random.split());

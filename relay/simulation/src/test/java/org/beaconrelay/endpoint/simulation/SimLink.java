@@ -3,8 +3,6 @@ package org.beaconrelay.endpoint.simulation;
 import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
-import java.util.Collections;
-import java.util.List;
 import java.util.function.LongSupplier;
 import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.protocol.BridgeList;
@@ -45,10 +43,7 @@ abstract class SimLink {
 
   /// The protocol that the handshake selects.
   final TunnelVersion version() {
-    if (requireNonNull(counterpart).enrols()) {
-      return TunnelVersion.V1;
-    }
-    return Collections.min(List.of(process.newest, requireNonNull(counterpart).process.newest));
+    return requireNonNull(counterpart).enrols() ? TunnelVersion.V1 : TunnelVersion.V3;
   }
 
   /// Whether it belongs to a search for an enrolment tunnel.

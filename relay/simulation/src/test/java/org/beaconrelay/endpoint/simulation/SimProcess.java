@@ -14,7 +14,6 @@ import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.Moves;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.Route;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.session.MemoryBudget;
 
 /// What a simulated bridge and broker have in common: loops, sockets, memory, and what they report.
@@ -42,7 +41,6 @@ abstract class SimProcess implements Events {
   final List<TcpEnd> backlog = new ArrayList<>();
 
   final MemoryBudget memory;
-  final TunnelVersion newest;
 
   /// The path of a broker to the bridges, through any relay.
   final Line up;
@@ -100,7 +98,6 @@ abstract class SimProcess implements Events {
     this.memory = new MemoryBudget(settings.memoryBytes);
     this.clockStartMs = time.random.nextLong(1L << 40);
     this.lateUs = settings.lateUs;
-    this.newest = settings.version;
     for (int i = 0; i < settings.processors; i++) {
       loops.add(new SimLoop(this));
     }
@@ -237,12 +234,11 @@ abstract class SimProcess implements Events {
 
   void checkAllIsBack() {
     time.require(
-        allocator.usedBytes() == 0 && memory.heldBytes() == 0 && memory.borrowedBytes() == 0,
+        allocator.usedBytes() == 0 && memory.heldBytes() == 0,
         this,
-        "keeps buffers, held and borrowed bytes:",
+        "keeps buffers, and held bytes:",
         allocator.usedBytes(),
-        memory.heldBytes(),
-        memory.borrowedBytes());
+        memory.heldBytes());
     time.require(memory.connections() == 0, this, "keeps connections");
     time.require(memory.creditWaits().open() == 0, this, "counts a wait for credit");
     time.require(sockets.size() == tunnels(), this, "keeps the socket of an application");

@@ -1,6 +1,5 @@
 package org.beaconrelay.endpoint.simulation;
 
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.session.CounterRanges;
 
 /// The options of all processes in a world, and their network. Set them before the first process
@@ -9,9 +8,6 @@ final class WorldSettings {
   int processors = 2;
   long memoryBytes = 128 << 20;
   CounterRanges counters = CounterRanges.PROTOCOL;
-
-  /// The newest protocol of the next process that starts.
-  TunnelVersion version = TunnelVersion.NEWEST;
 
   /// What the next bridge that starts offers.
   String service = SimBridge.SERVICE;

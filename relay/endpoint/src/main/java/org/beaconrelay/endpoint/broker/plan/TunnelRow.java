@@ -101,12 +101,7 @@ final class TunnelRow implements SharedBrokerTunnel.Owner {
   public void onHello(SessionId id, boolean continues, ServiceOffer offer)
       throws ProtocolException {
     SessionRow row = host.find(id);
-    if (row == null
-        ? continues
-        : !continues
-            || !wanted.contains(row)
-            || row.session.flowControl() != link.flowControl()
-            || row.tag != tunnel.tag()) {
+    if (row == null ? continues : !continues || !wanted.contains(row) || row.tag != tunnel.tag()) {
       throw new ProtocolException("the bridge named a wrong session in its HELLO");
     }
     if (row == null) {

@@ -6,13 +6,13 @@ import io.netty.buffer.Unpooled;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-final class RevocableWindowTest {
+final class ReceiveWindowTest {
   private static final int MIB = 1 << 20;
 
   private final MemoryBudget process = new MemoryBudget(128 * MIB);
   private final PeerBudget peer = new PeerBudget(process, 10_000);
   private final ReceiveBuffer buffer = new ReceiveBuffer(peer);
-  private final RevocableWindow window = new RevocableWindow(peer, buffer, 0);
+  private final ReceiveWindow window = new ReceiveWindow(peer, buffer, 0);
 
   /// Lets 1,000 readers of a peer stand still.
   private static void standStill(PeerBudget of, int totalBytes) {
