@@ -29,7 +29,8 @@ public final class BufferTuning {
     /// Twice `net.core.rmem_max`. The kernel's own tuning can go far beyond that.
     int maxSettableBytes();
 
-    /// False before Linux 5.14. [#setLocked] then does nothing.
+    /// False before Linux 5.14. [#setLocked] then does nothing, and the kernel never again tunes a
+    /// buffer that was set because memory was short.
     boolean canUnlock();
 
     void setLocked(boolean locked);

@@ -6,7 +6,13 @@ import org.beaconrelay.endpoint.session.KernelAccount;
 
 /// Limits what the kernel holds unsent for a caller or service (docs/decisions/0042). The rest is
 /// copied, and waits in the process. A few fast readers get a long queue instead, which the budget
-/// counts.
+/// counts: about six readers with the default budget. They keep it if they stall, and others then
+/// cost the copy. It counts for the process and not for a peer, and lowers what all fast readers
+/// may hold in the process.
+///
+/// The FIN waits until a long queue has drained. While a slowed reader drains it, the sender sees
+/// no progress. If that sender resets meanwhile, what its endpoint has not read yet can be
+/// discarded.
 ///
 /// | state | leads to | when |
 /// |---|---|---|
@@ -123,8 +129,10 @@ final class UnsentLimit {
     return isFast;
   }
 
-  /// BBR sets a timer for each packet of a long queue, which can cost more than the copy. Loopback
-  /// has no congestion, so Reno can replace BBR there. On a network, the host's choice stays.
+  /// BBR sets a timer for each packet of a long queue, which can cost up to a third more processor
+  /// time than the copy. Loopback has no congestion, so Reno replaces BBR there for the rest of the
+  /// socket's life, if the host allows it. Some timers can remain. On a network, the host's choice
+  /// stays.
   private boolean tryAvoidingBbr() {
     return !kernel.congestionControl().startsWith("bbr")
         || (kernel.isReaderOnLoopback() && kernel.trySetCongestionControl("reno"));

@@ -75,7 +75,6 @@ final class ReceiveWindow {
     return false;
   }
 
-
   /// Returns the limit for the peer, and records it as sent.
   long advertise(long taken) {
     limit = taken + bytes(taken);

@@ -7,14 +7,12 @@ import io.netty.buffer.Unpooled;
 import java.time.Duration;
 import java.util.List;
 import org.beaconrelay.endpoint.RawPeer;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.MemorySocket;
 import org.beaconrelay.endpoint.session.ProtocolException;
 import org.beaconrelay.endpoint.tunnel.FrameHeader;
 import org.beaconrelay.endpoint.tunnel.shared.SharedFrame;
 import org.beaconrelay.testing.StaleBytes;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.EnumSource;
 
 final class SharedProbeTest {
   @Test
@@ -31,8 +29,7 @@ final class SharedProbeTest {
       for (int length = 0; length < frame.length - FrameHeader.LENGTH; length++) {
         for (StaleBytes stale : StaleBytes.values()) {
           byte[] earlier = frame(RawPeer.PONG, 0, (Object) stale.bytes(StaleBytes.LENGTH));
-          SharedProbe probe =
-              answeredWith(RawPeer.join(earlier, RawPeer.cut(frame, length)));
+          SharedProbe probe = answeredWith(RawPeer.join(earlier, RawPeer.cut(frame, length)));
           assertThatThrownBy(() -> probe.connect("db", Duration.ZERO))
               .as("a payload of %d bytes", length)
               .isInstanceOf(ProtocolException.class)

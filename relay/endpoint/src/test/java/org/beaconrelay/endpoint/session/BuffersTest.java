@@ -182,11 +182,9 @@ final class BuffersTest {
     Loop loop = new ManualLoop();
     BridgeSession session =
         new BridgeSession(
-            loop,
-            budget,
-            new EventRecord(new RecordingObserver()),
-            CounterRanges.PROTOCOL);
-    SessionTunnel tunnel = new SessionTunnel(output, new CongestionWindow(output, loop::nowMs), new HealthyTunnel());
+            loop, budget, new EventRecord(new RecordingObserver()), CounterRanges.PROTOCOL);
+    SessionTunnel tunnel =
+        new SessionTunnel(output, new CongestionWindow(output, loop::nowMs), new HealthyTunnel());
     List<Connection> all = new ArrayList<>();
     for (int number = 1; number <= count; number++) {
       session.receiveOpen(

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.function.IntFunction;
 import org.beaconrelay.endpoint.RawPeer;
 import org.beaconrelay.endpoint.RawTunnel;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.session.ProtocolException;
 import org.beaconrelay.endpoint.tunnel.FramesFuzz.End;
 import org.beaconrelay.endpoint.tunnel.shared.SharedFrame;
@@ -37,8 +36,7 @@ final class CutFramesTest {
   /// @param before the frames that lead to a state in which the tunnel reads `frame`
   /// @param refusal the message for each length of the payload
   @SuppressWarnings("ArrayRecordComponent") // cases are never compared
-  record Case(
-      End end, byte[] before, byte[] frame, IntFunction<String> refusal) {
+  record Case(End end, byte[] before, byte[] frame, IntFunction<String> refusal) {
     @Override
     public String toString() {
       return "%s, type %d".formatted(end, frame[0]);
@@ -78,14 +76,10 @@ final class CutFramesTest {
             hello,
             frame(RawPeer.OPEN, 1, 1, 0L, (long) RawPeer.FIRST_LIMIT, 1, (byte) 0, REQUEST),
             length -> length < OPEN_FIELDS_LENGTH ? damaged(RawPeer.OPEN) : DAMAGED_REQUEST));
-      cases.add(
-          new Case(
-              SHARED_BRIDGE,
-              hello,
-              frame(RawPeer.NOTICE, 2, (Object) NAME),
-              CutFramesTest::ofList));
-    addOfBoth(
-        cases, SHARED_BRIDGE, RawPeer.join(hello, RawPeer.open(1, RawPeer.FIRST_LIMIT)));
+    cases.add(
+        new Case(
+            SHARED_BRIDGE, hello, frame(RawPeer.NOTICE, 2, (Object) NAME), CutFramesTest::ofList));
+    addOfBoth(cases, SHARED_BRIDGE, RawPeer.join(hello, RawPeer.open(1, RawPeer.FIRST_LIMIT)));
   }
 
   private static void addOfBroker(List<Case> cases) {
@@ -105,18 +99,18 @@ final class CutFramesTest {
         opened,
         frame(RawPeer.GONE, 1, 1),
         frame(RawPeer.REFUSED, 1, 0, 0, (byte) 1));
-      cases.add(
-          new Case(
-              SHARED_BROKER,
-              hello,
-              frame(RawPeer.NOTICE, 1, (byte) 1, NAME),
-              length -> length == 0 ? "the bridge sent an empty notice" : ofList(length - 1)));
-      cases.add(
-          new Case(
-              SHARED_BROKER,
-              hello,
-              frame(RawPeer.NOTICE, 3, 4_096, (byte) 1),
-              _ -> "the bridge sent a notice that is too short"));
+    cases.add(
+        new Case(
+            SHARED_BROKER,
+            hello,
+            frame(RawPeer.NOTICE, 1, (byte) 1, NAME),
+            length -> length == 0 ? "the bridge sent an empty notice" : ofList(length - 1)));
+    cases.add(
+        new Case(
+            SHARED_BROKER,
+            hello,
+            frame(RawPeer.NOTICE, 3, 4_096, (byte) 1),
+            _ -> "the bridge sent a notice that is too short"));
     addOfBoth(cases, SHARED_BROKER, RawPeer.join(hello, opened));
   }
 
@@ -134,14 +128,13 @@ final class CutFramesTest {
         frame(RawPeer.END, 1, 0, 0),
         frame(RawPeer.RESET, 1, 0, 0),
         frame(RawPeer.CONFIRM, 1, 0L, 1L << 16),
-frame(RawPeer.PONG, RawPeer.MARK, 5L),
-frame(RawPeer.REWIND, 1, 0L, 0L),
-frame(RawPeer.ABORTING, 1, 0));
+        frame(RawPeer.PONG, RawPeer.MARK, 5L),
+        frame(RawPeer.REWIND, 1, 0L, 0L),
+        frame(RawPeer.ABORTING, 1, 0));
   }
 
   /// Adds frames whose fields have a fixed length.
-  private static void addFixed(
-      List<Case> cases, End end, byte[] before, byte[]... frames) {
+  private static void addFixed(List<Case> cases, End end, byte[] before, byte[]... frames) {
     for (byte[] frame : frames) {
       cases.add(new Case(end, before, frame, _ -> damaged(frame[0])));
     }
@@ -156,8 +149,7 @@ frame(RawPeer.ABORTING, 1, 0));
   }
 
   private static String refusal(Case of, byte[] frame) {
-    return FramesFuzz.withStaleBytes(of.end(), RawPeer.join(of.before(), frame))
-        .failure();
+    return FramesFuzz.withStaleBytes(of.end(), RawPeer.join(of.before(), frame)).failure();
   }
 
   @ParameterizedTest

@@ -60,8 +60,7 @@ final class EmbeddedEnds {
   }
 
   SharedBridgeTunnel sharedBridge(BiConsumer<BridgeSession, Connection> connect) {
-    BridgeSession served =
-        new BridgeSession(loop, budget, events, CounterRanges.PROTOCOL);
+    BridgeSession served = new BridgeSession(loop, budget, events, CounterRanges.PROTOCOL);
     session = served;
     SharedBridgeTunnel.Member member =
         new SharedBridgeTunnel.Member() {
@@ -95,8 +94,7 @@ final class EmbeddedEnds {
 
   /// @param callers begin when the bridge has sent its HELLO
   SharedBrokerTunnel sharedBroker(List<LocalSocket> callers) {
-    BrokerSession own =
-        new BrokerSession(loop, budget, events, CounterRanges.PROTOCOL);
+    BrokerSession own = new BrokerSession(loop, budget, events, CounterRanges.PROTOCOL);
     session = own;
     SharedBrokerTunnel.Owner owner =
         new SharedBrokerTunnel.Owner() {

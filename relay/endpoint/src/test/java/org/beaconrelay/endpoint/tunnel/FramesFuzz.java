@@ -245,14 +245,16 @@ public final class FramesFuzz {
         RawPeer.join(
             new byte[] {(byte) (End.SINGLE_BROKER.ordinal() | IDLE), -1},
             RawPeer.frame(RawTunnel.SERVICES, 0, (byte) 1, (byte) 'a')),
-        input(End.SHARED_BRIDGE,
+        input(
+            End.SHARED_BRIDGE,
             RawPeer.frame(RawPeer.HELLO, 0),
             RawPeer.open(1, RawPeer.FIRST_LIMIT),
             RawPeer.frame(RawPeer.PONG, RawPeer.MARK, 5L),
             RawPeer.frame(RawPeer.DATA, 1, 0, 0, 7),
             RawPeer.frame(RawPeer.REWIND, 1, 0L, 0L),
             RawPeer.frame(RawPeer.ABORTING, 1, 0)),
-        input(End.SHARED_BROKER,
+        input(
+            End.SHARED_BROKER,
             RawPeer.frame(RawPeer.HELLO, 0, new byte[RawPeer.ID_LENGTH], (byte) 0),
             RawPeer.frame(RawPeer.OPENED, 1, 1, 0L, 1L << 16),
             RawPeer.frame(RawPeer.PING, RawPeer.MARK),

@@ -7,18 +7,14 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.MemorySocket;
 import org.beaconrelay.endpoint.tunnel.shared.SharedBridgeTunnel;
 import org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel;
 import org.beaconrelay.testing.MarkdownPage;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /// Compares a tunnel with its example in docs/protocol.md.
 final class TunnelDocTest {

@@ -2,12 +2,8 @@ package org.beaconrelay.endpoint.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The end of a connection arrives when it happens, and not after a timeout.

@@ -28,16 +28,12 @@ import org.beaconrelay.endpoint.RawPeer;
 import org.beaconrelay.endpoint.RawTunnel;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.Timeouts;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// What an endpoint does with frames that no honest peer sends, or only in a race.
@@ -46,7 +42,6 @@ final class ProtocolGuardsTest {
   private static final int FIRST_WINDOW_BYTES = 1 << 18;
 
   private final World world = new World(1);
-
 
   @BeforeEach
   void begin() {

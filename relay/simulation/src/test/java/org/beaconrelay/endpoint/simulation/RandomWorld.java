@@ -7,11 +7,9 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.beaconrelay.endpoint.machine.CallerRefusal;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.Timeouts;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.session.CounterRanges;
 
 /// Fills a [World] from its seed: sizes, limits, applications and faults.
@@ -243,10 +241,8 @@ final class RandomWorld {
   }
 
   private boolean canMissPeers() {
-    return world.bridges.size() > 1
-        && world.relays.stream().anyMatch(relay -> !relay.knowsTags);
+    return world.bridges.size() > 1 && world.relays.stream().anyMatch(relay -> !relay.knowsTags);
   }
-
 
   /// These processes may have no working tunnel until this time.
   private void interrupt(Predicate<SimProcess> at, long untilMs) {

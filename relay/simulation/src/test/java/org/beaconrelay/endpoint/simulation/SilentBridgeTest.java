@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.beaconrelay.endpoint.machine.ResetReason;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.protocol.BridgeTag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
