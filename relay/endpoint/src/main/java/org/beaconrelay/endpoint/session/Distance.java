@@ -43,6 +43,12 @@ public final class Distance {
     return shortestMs;
   }
 
+  /// Whether both its measures say so.
+  boolean isFurtherThan(Distance other) {
+    return Nearest.isFurther(shortestMs, other.shortestMs)
+        && Nearest.isFurther(recentMs(), other.recentMs());
+  }
+
   /// Whether the next sample should follow at once.
   public boolean isDoubtful() {
     return samples < FIRST_SAMPLES && Nearest.isFurther(shortestMs, 0);

@@ -20,6 +20,18 @@ final class ReceiveBuffer {
   private static final int BLOCK_BYTES = 1 << 12;
   private static final int LARGE_BLOCK_BYTES = 1 << 14;
 
+  /// Unless memory is ample, a socket may get this at once, divided among the sockets for which
+  /// data waits.
+  private static final int WRITE_BYTES = 2 << 20;
+
+  private static final int MAX_WRITE_BYTES = 1 << 16;
+
+  /// What a tunnel reads in one turn, so that none of it is copied for a reader that keeps up.
+  private static final int TRANSFER_WRITE_BYTES = 288 << 10;
+
+  /// A reader that has taken this much does not stand still.
+  private static final int TRANSFER_BYTES = 1 << 20;
+
   /// It includes what the socket has not given to the kernel yet.
   final Holding holding;
 
@@ -98,21 +110,33 @@ final class ReceiveBuffer {
     queuedBytes += data.capacity();
   }
 
+  /// Whether the socket gets more data now. After a `false`, [Connection#onWritable] is called.
+  boolean canWrite(LocalSocket to) {
+    return to.canTakeMore() || to.socket().pendingBytes() < writeBytes(to);
+  }
+
+  private long writeBytes(LocalSocket to) {
+    if (!holding.isAmple()) {
+      return Math.min(MAX_WRITE_BYTES, holding.equalPart(WRITE_BYTES));
+    }
+    return to.writtenBytes() < TRANSFER_BYTES ? MAX_WRITE_BYTES : TRANSFER_WRITE_BYTES;
+  }
+
   /// Gives the socket what it takes.
   ///
-  /// @param socket null until it is connected
+  /// @param to null until it is connected
   /// @return the number of bytes that it has taken
-  long deliver(@Nullable SessionSocket socket) {
+  long deliver(@Nullable LocalSocket to) {
     long taken = 0;
-    while (socket != null && !queue.isEmpty() && socket.canTakeMore()) {
+    while (to != null && !queue.isEmpty() && canWrite(to)) {
       ByteBuf data = queue.removeFirst();
       lastWrittenBytes = data.capacity();
       queuedBytes -= lastWrittenBytes;
       taken += data.readableBytes();
       holding.onMoved();
-      socket.local.write(data);
+      to.write(data);
     }
-    long pendingBytes = socket == null ? 0 : socket.pendingBytes();
+    long pendingBytes = to == null ? 0 : to.socket().pendingBytes();
     holding.set(queuedBytes + (pendingBytes == 0 ? 0 : Math.max(pendingBytes, lastWrittenBytes)));
     return taken;
   }

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.beaconrelay.endpoint.RecordingObserver;
-import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.ManualLoop;
 import org.beaconrelay.endpoint.status.EventRecord;
 import org.junit.jupiter.api.Test;
@@ -61,9 +60,13 @@ final class BuffersTest {
     return memory.heapBuffer(HEADROOM + length).setIndex(HEADROOM, HEADROOM + length);
   }
 
-  private Connection newConnection(PeerBudget of) {
-    of.countConnections(1);
-    return new Connection(1, new byte[0], of, 0);
+  private static BridgeSession newSession(PeerBudget budget) {
+    return new BridgeSession(
+        new ManualLoop(), budget, new EventRecord(new RecordingObserver()), CounterRanges.PROTOCOL);
+  }
+
+  private static Connection newConnection(PeerBudget of) {
+    return newSession(of).newConnection(1, new byte[0]);
   }
 
   @Test
@@ -179,12 +182,9 @@ final class BuffersTest {
 
   /// Fills the smallest windows of connections whose service does not answer.
   private List<Connection> fill(PeerBudget budget, int count) throws IOException {
-    Loop loop = new ManualLoop();
-    BridgeSession session =
-        new BridgeSession(
-            loop, budget, new EventRecord(new RecordingObserver()), CounterRanges.PROTOCOL);
+    BridgeSession session = newSession(budget);
     SessionTunnel tunnel =
-        new SessionTunnel(output, new CongestionWindow(output, loop::nowMs), new HealthyTunnel());
+        new SessionTunnel(output, new CongestionWindow(output, () -> 0), new HealthyTunnel());
     List<Connection> all = new ArrayList<>();
     for (int number = 1; number <= count; number++) {
       session.receiveOpen(
