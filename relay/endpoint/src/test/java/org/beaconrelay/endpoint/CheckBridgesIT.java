@@ -35,10 +35,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/// The check of a broker, with several bridges and with each version of the tunnel.
+/// The check of a broker, with several bridges.
 @ExtendWith(LeakCheck.class)
 @Tag("slow")
 final class CheckBridgesIT {
@@ -49,7 +47,6 @@ final class CheckBridgesIT {
   private final RecordingObserver said = new RecordingObserver();
   private List<HostPort> relays = List.of(relay.address());
   private Map<String, String> tlsNames = Map.of();
-  private TunnelVersion version = TunnelVersion.NEWEST;
   private BrokerRules rules = BrokerRules.CERTIFICATE_IS_ENOUGH;
   private int maxConnections = 100;
 
@@ -87,7 +84,7 @@ final class CheckBridgesIT {
                 4,
                 maxConnections)
             .with(IDENTITIES.bridgeIdentity(), rules);
-    Bridge bridge = keep(Bridge.start(settings, said, version));
+    Bridge bridge = keep(Bridge.start(settings, said));
     Patience.until(
         WAIT,
         "the bridge waits",
@@ -224,10 +221,8 @@ final class CheckBridgesIT {
 
   // ---- the tunnel that callers use
 
-  @ParameterizedTest
-  @EnumSource(TunnelVersion.class)
-  void usesTheNewestVersionOfTheBridge(TunnelVersion newest) throws Exception {
-    version = newest;
+  @Test
+  void probesEachServiceAndEndsItsSession() throws Exception {
     Bridge bridge = bridge(tcp("a", up), tcp("b", down));
 
     Report report = check();
@@ -235,7 +230,7 @@ final class CheckBridgesIT {
     assertThat(faults(report)).containsExactly("FAIL service b");
     assertThat(reached(report))
         .singleElement()
-        .matches(line -> line.result().endsWith(newest.alpn()));
+        .matches(line -> line.result().endsWith("beacon-tunnel/3"));
     assertThat(said.problems()).allMatch(problem -> problem.contains(down.toString()));
     Patience.until(WAIT, "no session is left", () -> bridge.status().sessions().open() == 0);
   }
@@ -261,7 +256,8 @@ final class CheckBridgesIT {
   void aConnectionThatWaitsForRoomHasNotReachedTheService() throws Exception {
     maxConnections = 1;
     Bridge bridge = bridge(tcp("a", up));
-    RawPeer other = keep(RawPeer.connect(relay, Role.BROKER, IDENTITIES.broker(), version.alpn()));
+    RawPeer other =
+        keep(RawPeer.connect(relay, Role.BROKER, IDENTITIES.broker(), TunnelVersion.V3.alpn()));
     other.greet();
     other.send(RawPeer.open(1, 0));
     Patience.until(WAIT, "the bridge is full", () -> bridge.status().connections().open() == 1);
