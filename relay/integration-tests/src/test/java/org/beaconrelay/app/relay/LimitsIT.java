@@ -1,12 +1,13 @@
 package org.beaconrelay.app.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.io.PrintStream;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -144,17 +145,37 @@ final class LimitsIT {
     // So that the file is new, however long the start takes.
     Files.setLastModifiedTime(list, FileTime.from(Instant.now().plus(Duration.ofHours(1))));
     int port = StablePorts.next();
+    long startNs = System.nanoTime();
     try (RelayJar relay =
         RelayJar.start(folder, "--allow-hash-file=" + list, "--listen=127.0.0.1:" + port)) {
       relay.awaitLine("start");
       relay.awaitLine("config");
-      Thread.sleep(Duration.ofSeconds(2)); // the job collects its data
-      assertThatThrownBy(() -> new Socket(InetAddress.getLoopbackAddress(), port).close())
-          .isInstanceOf(ConnectException.class);
+      // The warning shows that the relay has looked at ten versions of an unfinished line.
+      try (PrintStream job = new PrintStream(list.toFile(), StandardCharsets.UTF_8)) {
+        Patience.until(
+            PATIENCE,
+            "a warning about the list",
+            () -> {
+              job.append('x').flush();
+              return relay.err().contains("the old list stays in use");
+            });
+      }
+      // The relay waits for 10 s at most, which a stall of this host can use up.
+      assertThat(!listens(port) || Duration.ofNanos(System.nanoTime() - startNs).toSeconds() >= 10)
+          .as("the relay waits for its list")
+          .isTrue();
 
       Files.writeString(list, listed.toHex() + "\n");
       relay.awaitReady();
-      assertThat(mayAnnounce(relay, listed)).isTrue();
+      Patience.until(PATIENCE, "the whole list is in use", () -> mayAnnounce(relay, listed));
+    }
+  }
+
+  private static boolean listens(int port) throws IOException {
+    try (Socket _ = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      return true;
+    } catch (ConnectException _) {
+      return false;
     }
   }
 
