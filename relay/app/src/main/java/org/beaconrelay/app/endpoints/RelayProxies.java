@@ -31,6 +31,12 @@ final class RelayProxies {
     if (proxy.isEmpty()) {
       return Map.of();
     }
+    if (values.isFlag(EndpointOptions.PROXY) && !proxy.get().credentials().isEmpty()) {
+      values.refuse(
+          EndpointOptions.PROXY,
+          "every user of this host can read its login in the process list. Put the URL into the"
+              + " file of --config, or set the variable BEACON_PROXY");
+    }
     String exceptions = variable(values, "NO_PROXY");
     Map<HostPort, HttpProxy> proxies = new HashMap<>();
     for (HostPort relay : relays) {

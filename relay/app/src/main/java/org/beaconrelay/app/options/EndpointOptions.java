@@ -51,7 +51,8 @@ public final class EndpointOptions {
   public static final Option<Optional<HttpProxy>> PROXY =
       ALL.addDerived(RELAY, "proxy", HttpProxies.TYPE.optional(), "variable `HTTPS_PROXY`")
           .help(
-              "HTTP proxy on the way to the relay: `http://USER:PASSWORD@HOST:PORT`, or `off`. The"
+              "HTTP proxy on the way to the relay: `http://USER:PASSWORD@HOST:PORT`, or `off`. A"
+                  + " login is refused on the command line, which other users can read. The"
                   + " default port is 80. The proxy resolves the relay's name. Hosts in the"
                   + " variable `NO_PROXY` are dialled directly.");
 

@@ -52,10 +52,27 @@ final class RelayProxiesTest {
   @Test
   void prefersTheOption() {
     Map<String, String> other = Map.of("HTTPS_PROXY", "http://other:1", "NO_PROXY", "corp.example");
-    OptionValues values = values(URL, other);
-    assertThat(RelayProxies.of(List.of(RELAY, LOCAL), values)).isEqualTo(Map.of(LOCAL, PROXY));
-    assertThat(values.line()).contains(" proxy=http://***@proxy:3128(flag) ");
+    OptionValues values = values("http://proxy:3128", other);
+    assertThat(RelayProxies.of(List.of(RELAY, LOCAL), values))
+        .isEqualTo(Map.of(LOCAL, new HttpProxy(PROXY.address(), "")));
+    assertThat(values.line()).contains(" proxy=http://proxy:3128(flag) ");
+    assertThat(values.problems().lines()).isEmpty();
     assertThat(RelayProxies.of(List.of(RELAY), values("off", other))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({URL, "jane:pw@proxy:3128", "http://token@proxy"})
+  void refusesALoginOnlyOnTheCommandLine(String url) {
+    OptionValues flag = values(url, Map.of());
+    RelayProxies.of(List.of(RELAY), flag);
+    assertThat(flag.problems().lines())
+        .containsExactly(
+            "flag --proxy: every user of this host can read its login in the process list. Put the"
+                + " URL into the file of --config, or set the variable BEACON_PROXY");
+
+    OptionValues variable = values(Map.of("BEACON_PROXY", url));
+    assertThat(RelayProxies.of(List.of(RELAY), variable)).containsKey(RELAY);
+    assertThat(variable.problems().lines()).isEmpty();
   }
 
   @Test

@@ -93,7 +93,7 @@ final class ProxyConnect {
               + " allow Basic authentication";
         }
         yield proxy.credentials().isEmpty()
-            ? "wants a login (407). Write it into the URL: --proxy http://USER:PASSWORD@HOST:PORT"
+            ? "wants a login (407). Set BEACON_PROXY=http://USER:PASSWORD@HOST:PORT"
             : "rejects this user and password (407)";
       }
       case 403, 405 ->

@@ -79,7 +79,8 @@ final class SquidIT {
           ends.assertCarries();
           assertNoPassword(ends);
         }
-        try (EchoThroughEndpoints ends = start(relay, none, "--proxy", right)) {
+        Path config = Files.writeString(folder.resolve("proxy.conf"), "proxy=" + right);
+        try (EchoThroughEndpoints ends = start(relay, none, "--config", config.toString())) {
           ends.assertCarries();
           assertNoPassword(ends);
         }
@@ -87,7 +88,7 @@ final class SquidIT {
           ends.bridge()
               .awaitErr(
                   ("no connection to relay %s:%d (proxy 127.0.0.1:%d): the proxy %s wants a login"
-                          + " (407). Write it into the URL: --proxy http://USER:PASSWORD@HOST:PORT")
+                          + " (407). Set BEACON_PROXY=http://USER:PASSWORD@HOST:PORT")
                       .formatted(RELAY, relay.address().getPort(), port, none));
         }
         try (EchoThroughEndpoints ends = start(relay, right.replace("s%3A", "x"))) {

@@ -774,10 +774,11 @@ final class CheckIT {
     return join(options, further);
   }
 
-  private static String proxyOption(String address) {
+  private static String proxyOption(String address) throws IOException {
     String login = "user:" + PASSWORD;
     SECRETS.add(Base64.getEncoder().encodeToString(login.getBytes(US_ASCII)));
-    return "--proxy=http://%s@%s".formatted(login, address);
+    Path config = Files.createTempFile(folder, "proxy", ".conf");
+    return "--config=" + Files.writeString(config, "proxy=http://%s@%s".formatted(login, address));
   }
 
   /// Starts a proxy that leads to the relay if its status is 200.
