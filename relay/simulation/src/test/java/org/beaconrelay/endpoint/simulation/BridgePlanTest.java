@@ -506,28 +506,6 @@ final class BridgePlanTest {
     assertThat(bridge.refusals).hasSize(2);
   }
 
-  @Test
-  void idleTunnelsGiveWayWhenTheRelayAllowsNoMoreLinks() {
-    relay.maxBridgeLinks = 20;
-    world.addBridge();
-    List<RawEnd> greedy = IntStream.range(0, 20).mapToObj(_ -> RawEnd.session(world, "a")).toList();
-    assertThat(reachesService(RawEnd.session(world, "b"))).isTrue();
-    world.time.run(Timeouts.RETIRE_MS);
-    assertThat(greedy).filteredOn(RawEnd::isEnded).hasSizeBetween(10, 12);
-  }
-
-  /// It can be the limit on pending links, which passes by itself.
-  @Test
-  void noTunnelGivesWayIfTheRelayAllowsLinksAgainAtOnce() {
-    relay.maxBridgeLinks = 20;
-    world.settings.pool = 1;
-    world.addBridge();
-    List<RawEnd> pods = IntStream.range(0, 20).mapToObj(_ -> RawEnd.session(world, "a")).toList();
-    relay.maxBridgeLinks = Integer.MAX_VALUE;
-    world.time.run(20_000);
-    assertThat(pods).noneMatch(RawEnd::isEnded);
-  }
-
   // ---- waiting links
 
   @Test

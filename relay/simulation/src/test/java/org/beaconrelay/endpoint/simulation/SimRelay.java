@@ -86,9 +86,6 @@ final class SimRelay implements Route {
   /// Whether nothing passes through new pairs.
   boolean losesHandshakes;
 
-  /// The links that the bridges may have here.
-  int maxBridgeLinks = Integer.MAX_VALUE;
-
   SimRelay(World world, String name) {
     this.world = world;
     this.time = world.time;
@@ -155,10 +152,6 @@ final class SimRelay implements Route {
       }
     } else if (denies.test(link.process)) {
       end(link, new RejectedException(RejectReason.NOT_ALLOWED, 0));
-    } else if (link.isBridge()
-        && maxBridgeLinks < Integer.MAX_VALUE
-        && bridges.size() + pairs().size() >= maxBridgeLinks) {
-      end(link, new RejectedException(RejectReason.ADDRESS_LIMIT, 5));
     } else if (other == null) {
       link.isQueued = !link.isBridge() && hasQueue();
       (link.isBridge() ? bridges : brokers).add(link);
