@@ -84,15 +84,6 @@ public final class SilentPeer {
     attempts = attemptsNow;
   }
 
-  /// The same as [#update], for programs that were written for an earlier version.
-  ///
-  /// @param nowMs is not used
-  /// @return the TCP_USER_TIMEOUT to set: always 0, which is none
-  public int check(ByteBuffer info, long nowMs) {
-    update(info);
-    return 0;
-  }
-
   /// Whether the peer had been silent for too long at the last check.
   public boolean isDead() {
     return dead;

@@ -57,7 +57,7 @@ final class SilentPeerTest {
       peer.update(info(1, 59_999, sent));
       assertThat(peer.isDead()).isFalse();
     }
-    assertThat(peer.check(info(1, 60_000, 4), 0)).isZero();
+    peer.update(info(1, 60_000, 4));
     assertThat(peer.isDead()).isTrue();
   }
 
