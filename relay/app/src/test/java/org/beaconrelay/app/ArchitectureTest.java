@@ -166,14 +166,14 @@ final class ArchitectureTest {
           entry(LIST, List.of(DIRECTORY, IDENTITY, INVITATION, NET, TUNNEL, MACHINE, TEXT, PKI)),
           entry(
               STORE_CLIENT,
-              List.of(LIST, IDENTITY, INVITATION, TLS, NET, MACHINE, TEXT, PKI, CLIENT, JACKSON)),
+              List.of(LIST, IDENTITY, INVITATION, TLS, NET, MACHINE, TEXT, PKI, CLIENT)),
           entry(
               CHECK,
               List.of(
                   BRIDGE, BROKER, DIAL, TLS, NET, V1, ENROLMENT, SHARED, TUNNEL, SESSION, MACHINE,
                   PKI, CLIENT, PROTOCOL, NETTY)),
           entry(STORE, List.of(OPTIONS, VALUES, STORE_CLIENT, TLS, NET, PKI)),
-          entry(LOG, List.of(LINK, SERVER, BRIDGE, NET, PKI, PROTOCOL, JACKSON, "io.netty.util")),
+          entry(LOG, List.of(LINK, SERVER, BRIDGE, NET, PKI, PROTOCOL, "io.netty.util")),
           entry(
               ADMIN,
               List.of(
@@ -192,9 +192,8 @@ final class ArchitectureTest {
                   ADMISSION,
                   METRICS,
                   PROTOCOL,
-                  PROMETHEUS,
-                  JACKSON)),
-          entry(TERMINAL, List.of(PKI, PICOCLI, JACKSON)),
+                  PROMETHEUS)),
+          entry(TERMINAL, List.of(PKI, PICOCLI)),
           entry(CURVES, List.of(TERMINAL, "com.amazon.corretto.crypto.provider")),
           entry(VERSION, List.of(TERMINAL, TRANSPORT, NETTY, PICOCLI)),
           entry(VALUES, List.of(TERMINAL, CLUSTER, SERVER, SETTINGS, ENDPOINT)),

@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.LongSupplier;
 import org.beaconrelay.endpoint.bridge.AccessEvent;
 import org.beaconrelay.endpoint.pki.Sha256;
+import org.beaconrelay.endpoint.text.JsonText;
 import org.jspecify.annotations.Nullable;
 
 /// Formats the events of an [AccessLog] as JSON, and the lines that say what is missing.
@@ -25,6 +26,9 @@ final class AccessLines implements LineFormat<AccessEvent> {
 
   /// What such a line has left for all that the secret store says.
   private static final int MAX_STORE_BYTES = 250;
+
+  /// The most that a `char` takes in JSON.
+  private static final int ESCAPE_BYTES = 6;
 
   private final LinkLines addresses;
   private final BrokerShares shares;
@@ -53,76 +57,93 @@ final class AccessLines implements LineFormat<AccessEvent> {
   }
 
   @Override
-  public void append(StringBuilder line, AccessEvent event) {
+  public void append(StringBuilder lines, AccessEvent event) {
     shares.release(event);
+    Map<String, Object> line = begin(kind(event), event.timeMs());
+    line.put("broker", cut(event.broker(), MAX_TEXT_BYTES));
+    line.put("certificate", Sha256.of(event.certificate()));
     switch (event.what()) {
-      case AccessEvent.Opened opened -> connection(begin(line, "opened", event), opened);
+      case AccessEvent.Opened opened -> connection(line, opened);
       case AccessEvent.Closed closed -> {
-        connection(begin(line, "closed", event), closed.opened());
-        number(line, "duration_ms", closed.durationMs());
-        number(line, "bytes_to_service", closed.bytesToService());
-        number(line, "bytes_from_service", closed.bytesFromService());
-        text(line, "ending", closed.ending());
+        connection(line, closed.opened());
+        line.put("duration_ms", closed.durationMs());
+        line.put("bytes_to_service", closed.bytesToService());
+        line.put("bytes_from_service", closed.bytesFromService());
+        line.put("ending", closed.ending());
       }
       case AccessEvent.Refused refused -> {
-        request(begin(line, "refused", event), refused.service(), refused.caller());
-        text(line, "reason", refused.reason());
+        request(line, refused.service(), refused.caller());
+        line.put("reason", refused.reason());
       }
       case AccessEvent.Certified certified -> {
-        text(begin(line, "certified", event), "issued", certified.issued());
+        line.put("issued", certified.issued());
         login(line, certified.login());
       }
       case AccessEvent.Denied denied -> {
-        text(begin(line, "denied", event), "reason", denied.reason());
+        line.put("reason", denied.reason());
         if (!denied.detail().isEmpty()) {
-          quote(field(line, "detail"), denied.detail(), MAX_STORE_BYTES);
+          line.put("detail", cut(denied.detail(), MAX_STORE_BYTES));
         }
       }
     }
-    line.append("}\n");
+    lines.append(JsonText.line(line));
   }
 
-  private StringBuilder begin(StringBuilder line, String kind, AccessEvent event) {
-    begin(line, kind, event.timeMs());
-    text(line, "broker", event.broker());
-    text(line, "certificate", Sha256.of(event.certificate()));
-    return line;
+  private static String kind(AccessEvent event) {
+    return switch (event.what()) {
+      case AccessEvent.Opened _ -> "opened";
+      case AccessEvent.Closed _ -> "closed";
+      case AccessEvent.Refused _ -> "refused";
+      case AccessEvent.Certified _ -> "certified";
+      case AccessEvent.Denied _ -> "denied";
+    };
   }
 
-  private StringBuilder begin(StringBuilder line, String kind, long timeMs) {
-    line.append("{\"").append(TIME).append("\":\"").append(LinkLines.time(timeMs)).append('"');
-    text(line, EVENT, kind);
-    text(line, BRIDGE, bridge);
-    return line;
+  private Map<String, Object> begin(String kind, long timeMs) {
+    return JsonText.object(TIME, LinkLines.time(timeMs), EVENT, kind, BRIDGE, bridge);
   }
 
-  private void connection(StringBuilder line, AccessEvent.Opened opened) {
-    text(line, "id", HexFormat.of().toHexDigits(opened.id()));
+  private void connection(Map<String, Object> line, AccessEvent.Opened opened) {
+    line.put("id", HexFormat.of().toHexDigits(opened.id()));
     request(line, opened.service(), opened.caller());
-    field(line, "port").append(opened.port() == 0 ? null : Integer.valueOf(opened.port()));
+    line.put("port", opened.port() == 0 ? null : Integer.valueOf(opened.port()));
   }
 
-  private void request(StringBuilder line, String service, @Nullable InetSocketAddress caller) {
-    text(line, "service", service);
-    text(line, "claimed_caller", caller == null ? null : addresses.address(caller));
+  private void request(
+      Map<String, Object> line, String service, @Nullable InetSocketAddress caller) {
+    line.put("service", cut(service, MAX_TEXT_BYTES));
+    line.put("claimed_caller", caller == null ? null : addresses.address(caller));
   }
 
   /// A field for each part of the metadata that fits, and the number of the others.
-  private static void login(StringBuilder line, SortedMap<String, String> metadata) {
-    int end = line.length() + MAX_STORE_BYTES;
+  private static void login(Map<String, Object> line, SortedMap<String, String> metadata) {
+    int maxBytes = JsonText.line(line).length() + MAX_STORE_BYTES;
     int omitted = 0;
     for (Map.Entry<String, String> part : metadata.entrySet()) {
-      int start = line.length();
-      quote(line.append(','), "login." + part.getKey(), MAX_TEXT_BYTES);
-      quote(line.append(':'), part.getValue(), MAX_TEXT_BYTES);
-      if (line.length() > end) {
-        line.setLength(start);
+      String name = cut("login." + part.getKey(), MAX_TEXT_BYTES);
+      if (line.putIfAbsent(name, cut(part.getValue(), MAX_TEXT_BYTES)) != null) {
+        omitted++; // two names begin alike
+      } else if (JsonText.line(line).length() > maxBytes) {
+        line.remove(name);
         omitted++;
       }
     }
     if (omitted > 0) {
-      number(line, "omitted_fields", omitted);
+      line.put("omitted_fields", omitted);
     }
+  }
+
+  /// Cuts foreign text once it can take so many bytes of a line.
+  private static String cut(String text, int maxBytes) {
+    int bytes = 0;
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (bytes >= maxBytes && !Character.isSurrogatePair(text.charAt(i - 1), c)) {
+        return text.substring(0, i) + "...";
+      }
+      bytes += c >= ' ' && c <= '~' && c != '"' && c != '\\' ? 1 : ESCAPE_BYTES;
+    }
+    return text;
   }
 
   // ---- what is missing
@@ -145,64 +166,28 @@ final class AccessLines implements LineFormat<AccessEvent> {
         sums -> summaries.add(new Summary(timeMs, line(sums, timeMs), 0, untold::remove)));
     long total = dropped.getAsLong();
     if (total > toldDropped) {
-      StringBuilder line = begin(new StringBuilder(), "lost", timeMs);
-      number(line, "lines", total - toldDropped);
-      summaries.add(new Summary(timeMs, line + "}\n", 0, () -> toldDropped = total));
+      Map<String, Object> line = begin("lost", timeMs);
+      line.put("lines", total - toldDropped);
+      summaries.add(new Summary(timeMs, JsonText.line(line), 0, () -> toldDropped = total));
     }
     return summaries;
   }
 
   private String line(BrokerShares.Omitted sums, long timeMs) {
-    StringBuilder line = begin(new StringBuilder(), "omitted", timeMs);
-    text(line, "broker", sums.broker);
-    number(line, "lines", sums.lines);
+    Map<String, Object> line = begin("omitted", timeMs);
+    line.put("broker", cut(sums.broker, MAX_TEXT_BYTES));
+    line.put("lines", sums.lines);
     if (sums.service != null) {
-      text(line, "service", sums.service);
-      number(line, "opened", sums.opened);
-      number(line, "bytes_to_service", sums.bytesToService);
-      number(line, "bytes_from_service", sums.bytesFromService);
+      line.put("service", cut(sums.service, MAX_TEXT_BYTES));
+      line.put("opened", sums.opened);
+      line.put("bytes_to_service", sums.bytesToService);
+      line.put("bytes_from_service", sums.bytesFromService);
     }
-    return line + "}\n";
+    return JsonText.line(line);
   }
 
   @Override
   public int held() {
     return shares.held() + untold.size();
-  }
-
-  // ---- JSON
-
-  private static StringBuilder field(StringBuilder line, String name) {
-    return line.append(",\"").append(name).append("\":");
-  }
-
-  private static void number(StringBuilder line, String name, long value) {
-    field(line, name).append(value);
-  }
-
-  private static void text(StringBuilder line, String name, @Nullable String value) {
-    if (value == null) {
-      field(line, name).append("null");
-    } else {
-      quote(field(line, name), value, MAX_TEXT_BYTES);
-    }
-  }
-
-  /// Escapes all but printable ASCII, so that no name controls a terminal.
-  private static void quote(StringBuilder line, String value, int maxBytes) {
-    int end = line.append('"').length() + maxBytes;
-    for (int i = 0; i < value.length(); i++) {
-      char c = value.charAt(i);
-      if (line.length() >= end && !Character.isLowSurrogate(c)) {
-        line.append("...");
-        break;
-      }
-      if (c >= ' ' && c <= '~' && c != '"' && c != '\\') {
-        line.append(c);
-      } else {
-        line.append("\\u").append(HexFormat.of().toHexDigits(c));
-      }
-    }
-    line.append('"');
   }
 }

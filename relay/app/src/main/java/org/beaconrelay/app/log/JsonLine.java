@@ -1,18 +1,13 @@
 package org.beaconrelay.app.log;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import java.io.IOException;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.beaconrelay.endpoint.text.JsonValue;
 
 /// Parses lines that are one flat JSON object, as in a connection log.
 public final class JsonLine {
-  private static final JsonFactory JSON =
-      JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
-
   private JsonLine() {}
 
   /// Parses the fields of a line in their order.
@@ -20,20 +15,16 @@ public final class JsonLine {
   /// @return the values as text, with `null` as "null"; empty if the line is not a flat JSON object
   public static Map<String, String> parse(CharSequence line) {
     Map<String, String> fields = new LinkedHashMap<>();
-    try (JsonParser json = JSON.createParser(line.toString())) {
-      if (json.nextToken() != JsonToken.START_OBJECT) {
-        return Map.of();
-      }
-      while (json.nextToken() == JsonToken.FIELD_NAME) {
-        String name = json.currentName();
-        if (!json.nextToken().isScalarValue()) {
+    JsonValue object = JsonValue.orNull(line.toString().getBytes(UTF_8));
+    for (Map.Entry<String, JsonValue> field : object.fields().entrySet()) {
+      switch (field.getValue().kind()) {
+        case NULL -> fields.put(field.getKey(), "null");
+        case SCALAR -> fields.put(field.getKey(), field.getValue().text());
+        case ARRAY, OBJECT -> {
           return Map.of();
         }
-        fields.put(name, json.getText());
       }
-      return json.nextToken() == null ? fields : Map.of();
-    } catch (IOException _) {
-      return Map.of();
     }
+    return fields;
   }
 }

@@ -11,8 +11,11 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import org.beaconrelay.endpoint.text.JsonText;
 import org.beaconrelay.protocol.BridgeTag;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.server.link.LinkRecord;
@@ -67,46 +70,33 @@ public final class LinkLines {
 
   /// Appends a line about several links of one source.
   void append(StringBuilder lines, LinkRecord link, long links) {
-    int start = lines.length();
-    char separator = '{';
+    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
     for (LinkField field : link.tag() == BridgeTag.UNTAGGED ? LinkField.ALWAYS : FIELDS) {
-      lines.append(separator).append('"').append(field.key()).append("\":");
-      appendValue(lines, field, link);
-      separator = ',';
+      fields.put(field.key(), value(field, link));
     }
     if (links > 1) {
-      lines.append(",\"").append(LINKS).append("\":").append(links);
+      fields.put(LINKS, links);
     }
-    lines.append("}\n");
-    assert lines.length() - start <= MAX_BYTES : lines.length() - start;
+    String line = JsonText.line(fields);
+    assert line.length() <= MAX_BYTES : line.length();
+    lines.append(line);
   }
 
-  private void appendValue(StringBuilder lines, LinkField field, LinkRecord link) {
-    switch (field) {
-      case PAIR_ID -> append(lines, isPaired(link) ? pairId(link) : null);
-      case ROLE -> append(lines, link.role() == null ? null : word(link.role()));
-      case INFO_HASH -> append(lines, hash(link.infoHash()));
-      case SOURCE -> append(lines, address(link.source()));
-      case DESTINATION -> append(lines, address(link.destination()));
-      case OPENED -> append(lines, time(link.openedMs()));
-      case PAIRED -> append(lines, isPaired(link) ? time(link.pairedMs()) : null);
-      case CLOSED -> append(lines, link.closedMs() == 0 ? null : time(link.closedMs()));
-      case BYTES_FROM -> lines.append(link.bytesFrom());
-      case BYTES_TO -> lines.append(link.bytesTo());
-      case CLOSE_REASON -> append(lines, link.reason() == null ? null : word(link.reason()));
-      case TAG -> append(lines, BridgeTag.format(link.tag()));
-    }
-  }
-
-  /// Appends a JSON string. Values consist of hex digits, addresses, times and words, so they need
-  /// no escaping.
-  private static void append(StringBuilder lines, @Nullable String value) {
-    if (value == null) {
-      lines.append("null");
-    } else {
-      assert value.chars().allMatch(c -> c > ' ' && c < 0x7f && c != '"' && c != '\\') : value;
-      lines.append('"').append(value).append('"');
-    }
+  private @Nullable Object value(LinkField field, LinkRecord link) {
+    return switch (field) {
+      case PAIR_ID -> isPaired(link) ? pairId(link) : null;
+      case ROLE -> link.role() == null ? null : word(link.role());
+      case INFO_HASH -> hash(link.infoHash());
+      case SOURCE -> address(link.source());
+      case DESTINATION -> address(link.destination());
+      case OPENED -> time(link.openedMs());
+      case PAIRED -> isPaired(link) ? time(link.pairedMs()) : null;
+      case CLOSED -> link.closedMs() == 0 ? null : time(link.closedMs());
+      case BYTES_FROM -> link.bytesFrom();
+      case BYTES_TO -> link.bytesTo();
+      case CLOSE_REASON -> link.reason() == null ? null : word(link.reason());
+      case TAG -> BridgeTag.format(link.tag());
+    };
   }
 
   private static boolean isPaired(LinkRecord link) {

@@ -129,6 +129,29 @@ final class AccessLogTest {
   }
 
   @Test
+  void namesThatAreCutAlikeGiveOneField() throws Exception {
+    String name = "x".repeat(200);
+    AccessLog log = log(10, Privacy.FULL);
+    log.accept(
+        event(
+            "eu-1",
+            new AccessEvent.Certified(
+                "0".repeat(64), new TreeMap<>(Map.of(name + 1, "1", name + 2, "2")))));
+    assertThat(finish(log).getFirst())
+        .containsEntry("login." + "x".repeat(94) + "...", "1")
+        .containsEntry("omitted_fields", "1");
+  }
+
+  @Test
+  void halvesOfSurrogatePairsAreCutToo() throws Exception {
+    AccessLog log = log(10, Privacy.FULL);
+    String detail = String.valueOf(Character.MIN_LOW_SURROGATE).repeat(500);
+    log.accept(event("eu-1", new AccessEvent.Denied("too_many_logins", detail)));
+    assertThat(finish(log).getFirst().get("detail")).endsWith("...");
+    assertThat(Files.size(folder.resolve("log"))).isLessThanOrEqualTo(LinkLines.MAX_BYTES);
+  }
+
+  @Test
   void takesNoOtherFile() throws Exception {
     for (String text :
         List.of(

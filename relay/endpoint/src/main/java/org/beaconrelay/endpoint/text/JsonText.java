@@ -3,6 +3,7 @@ package org.beaconrelay.endpoint.text;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.PrettyPrinter;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.core.util.Separators;
@@ -15,8 +16,15 @@ import java.util.Map;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
-/// Writes JSON from maps, collections, strings, numbers, booleans and null.
+/// Writes JSON from maps, collections, strings, numbers, booleans and null, without databind: see
+/// [JsonValue].
 public final class JsonText {
+  private static final JsonFactory JSON = new JsonFactory();
+  private static final JsonFactory ASCII =
+      JsonFactory.builder()
+          .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
+          .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
+          .build();
   private static final DefaultIndenter INDENTER = new DefaultIndenter("  ", "\n");
 
   private JsonText() {}
@@ -34,19 +42,27 @@ public final class JsonText {
   ///
   /// @throws IllegalArgumentException for any other type
   public static String of(Object value) {
-    return write(value, printer());
+    return write(JSON, value, printer());
   }
 
   /// Writes one line.
   ///
   /// @throws IllegalArgumentException for any other type
   public static String compact(Object value) {
-    return write(value, null);
+    return write(JSON, value, null);
   }
 
-  private static String write(Object value, @Nullable PrettyPrinter printer) {
+  /// A line of a log, with its end. It has only printable ASCII, so that no name controls a
+  /// terminal.
+  ///
+  /// @throws IllegalArgumentException for any other type
+  public static String line(Map<String, ?> fields) {
+    return write(ASCII, fields, null).replace("\177", "\\u007f") + "\n"; // JSON allows DEL
+  }
+
+  private static String write(JsonFactory json, Object value, @Nullable PrettyPrinter printer) {
     StringWriter text = new StringWriter();
-    try (JsonGenerator out = new JsonFactory().createGenerator(text)) {
+    try (JsonGenerator out = json.createGenerator(text)) {
       out.setPrettyPrinter(printer);
       write(out, value);
     } catch (IOException e) {

@@ -1,11 +1,13 @@
 package org.beaconrelay.endpoint.text;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class JsonTextTest {
@@ -35,6 +37,18 @@ final class JsonTextTest {
               "none": []
             }\
             """);
+  }
+
+  @Test
+  void aLineHasOnlyPrintableAscii() {
+    StringBuilder all = new StringBuilder("\\\177");
+    IntStream.rangeClosed(0, Character.MAX_VALUE).forEach(c -> all.append((char) c));
+
+    String line = JsonText.line(Map.of("\177\u202e", all.toString()));
+
+    assertThat(line).startsWith("{\"\\u007f\\u202e\":").matches("[ -~]+\n");
+    assertThat(JsonValue.orNull(line.getBytes(US_ASCII)).fieldTexts().values())
+        .containsExactly(all.toString());
   }
 
   @Test

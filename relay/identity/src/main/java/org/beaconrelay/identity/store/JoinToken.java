@@ -1,15 +1,12 @@
 package org.beaconrelay.identity.store;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.beaconrelay.endpoint.text.JsonValue;
 import org.beaconrelay.identity.invitation.BrokerMembership;
 import org.beaconrelay.identity.store.Credential.UnusableException;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 /// **Thread:** confined to one at a time; blocks.
 public final class JoinToken implements BrokerMembership.Token {
   private static final Pattern JWT = Pattern.compile("[\\w-]+\\.([\\w-]+)\\.[\\w-]+");
-  private static final JsonFactory JSON = new JsonFactory();
 
   private final Credential file;
   private final String audience;
@@ -78,27 +74,16 @@ public final class JoinToken implements BrokerMembership.Token {
     if (!parts.matches()) {
       return null;
     }
-    try (JsonParser claims = JSON.createParser(Base64.getUrlDecoder().decode(parts.group(1)))) {
-      return claims.nextToken() == JsonToken.START_OBJECT ? audiencesOf(claims) : null;
-    } catch (IOException | IllegalArgumentException _) {
-      return null; // without the cause, because parsers quote their input
+    JsonValue claims;
+    try {
+      claims = JsonValue.orNull(Base64.getUrlDecoder().decode(parts.group(1)));
+    } catch (IllegalArgumentException _) {
+      return null;
     }
-  }
-
-  private static List<String> audiencesOf(JsonParser claims) throws IOException {
-    List<String> audiences = new ArrayList<>();
-    while (claims.nextToken() == JsonToken.FIELD_NAME) {
-      boolean isAudience = claims.currentName().equals("aud");
-      if (claims.nextToken() == JsonToken.START_ARRAY && isAudience) {
-        while (claims.nextToken() != JsonToken.END_ARRAY) {
-          audiences.add(claims.getText());
-          claims.skipChildren();
-        }
-      } else if (isAudience) {
-        audiences.add(claims.getText());
-      }
-      claims.skipChildren();
+    if (claims.kind() != JsonValue.Kind.OBJECT) {
+      return null;
     }
-    return audiences;
+    JsonValue audience = claims.at("/aud");
+    return audience.kind() == JsonValue.Kind.SCALAR ? List.of(audience.text()) : audience.texts();
   }
 }

@@ -30,7 +30,7 @@ final class LoginLeftovers {
   }
 
   void checkRole(Login login, StoreAnswer issued) {
-    boolean hasPolicies = !issued.fields("/auth/token_policies").isEmpty();
+    boolean hasPolicies = !issued.texts("/auth/token_policies").isEmpty();
     if ((hasPolicies || hasLease(issued)) && reportedRoles.add(login)) {
       warnings.accept(
           "login %s: the token of each join %s%s. %s"

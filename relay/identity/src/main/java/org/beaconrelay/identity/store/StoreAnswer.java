@@ -2,14 +2,11 @@ package org.beaconrelay.identity.store;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.net.http.HttpHeaders;
-import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import org.beaconrelay.endpoint.text.JsonValue;
 import org.beaconrelay.endpoint.text.Quoted;
 import org.beaconrelay.identity.RefusedException;
 import org.beaconrelay.identity.list.StoreOutageException;
@@ -27,15 +24,14 @@ final class StoreAnswer {
   static final int TOO_MANY_REQUESTS = 429;
   private static final int SERVER_ERROR = 500;
   private static final int MAX_ERROR_CHARS = 200;
-  private static final JsonFactory JSON = new JsonFactory();
 
   /// What the HTTP server of Go says at a TLS port.
   private static final String PLAIN_AT_TLS = "Client sent an HTTP request to an HTTPS server";
 
   final int status;
 
-  /// All values but null, by their JSON pointers (RFC 6901).
-  private final Map<String, String> values;
+  /// Without fields if a proxy has answered with HTML.
+  private final JsonValue json;
 
   private final String error;
 
@@ -49,22 +45,22 @@ final class StoreAnswer {
 
   StoreAnswer(int status, HttpHeaders headers, byte[] body, StoreConnection.Request request) {
     this.status = status;
-    this.values = parse(body);
+    this.json = JsonValue.orNull(body);
     boolean wantsTls = status == BAD_REQUEST && new String(body, US_ASCII).startsWith(PLAIN_AT_TLS);
     this.isForeign = !wantsTls && !hasOwnForm(headers);
     String said =
         wantsTls
             ? "it speaks TLS: write https://"
-            : isForeign ? ForeignAnswer.describe(headers, body) : text("/errors/0");
+            : isForeign ? ForeignAnswer.describe(headers, body) : firstError();
     String text = said.replace(request.secret(), "(hidden)").replaceAll("\\s+", " ").strip();
     this.error = Quoted.plain(text.substring(0, Math.min(text.length(), MAX_ERROR_CHARS)));
-    this.echo = request.nonce().echoIn(fields("/warnings").values());
+    this.echo = request.nonce().echoIn(texts("/warnings"));
     this.isLatest = false;
   }
 
   private StoreAnswer(StoreAnswer other) {
     this.status = other.status;
-    this.values = other.values;
+    this.json = other.json;
     this.error = other.error;
     this.isForeign = other.isForeign;
     this.echo = other.echo;
@@ -73,13 +69,15 @@ final class StoreAnswer {
 
   private boolean hasOwnForm(HttpHeaders headers) {
     return status / 100 == 2
-        ? status == NO_CONTENT || hasAny("/")
-        : hasAny("/errors", "/warnings", "/data/")
+        ? status == NO_CONTENT || !json.fieldTexts().isEmpty()
+        : json.at("/errors").kind() == JsonValue.Kind.ARRAY
+            || json.at("/warnings").kind() == JsonValue.Kind.ARRAY
+            || !fields("/data").isEmpty()
             || ForeignAnswer.isRedirectOfStandby(status, headers);
   }
 
-  private boolean hasAny(String... prefixes) {
-    return values.keySet().stream().anyMatch(key -> Stream.of(prefixes).anyMatch(key::startsWith));
+  private String firstError() {
+    return texts("/errors").stream().findFirst().orElse("");
   }
 
   /// See [#isLatest]. An entry without the nonce of its request can still be from a cache.
@@ -87,27 +85,14 @@ final class StoreAnswer {
     return status == OK && echo != Nonce.Echo.OWN ? this : new StoreAnswer(this);
   }
 
-  /// A proxy may answer with HTML. The message of the parser is dropped, because it can quote a
-  /// key.
-  private static Map<String, String> parse(byte[] body) {
-    Map<String, String> values = new HashMap<>();
-    try (JsonParser json = JSON.createParser(body)) {
-      for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
-        if (token.isScalarValue() && token != JsonToken.VALUE_NULL) {
-          values.put(json.getParsingContext().pathAsPointer().toString(), json.getText());
-        } else if (token == JsonToken.END_ARRAY) { // tells `{"errors":[]}` from no JSON
-          values.put(json.getParsingContext().pathAsPointer().toString(), "");
-        }
-      }
-      return values;
-    } catch (IOException _) {
-      return Map.of();
-    }
-  }
-
   /// @return empty if it is missing
   String text(String pointer) {
-    return values.getOrDefault(pointer, "");
+    return json.at(pointer).text();
+  }
+
+  /// The elements of an array.
+  List<String> texts(String pointer) {
+    return json.at(pointer).texts();
   }
 
   long number(String pointer) throws IOException {
@@ -120,18 +105,11 @@ final class StoreAnswer {
 
   /// The fields of an object.
   Map<String, String> fields(String pointer) {
-    Map<String, String> fields = new HashMap<>();
-    values.forEach(
-        (key, value) -> {
-          if (key.startsWith(pointer + "/")) {
-            fields.put(key.substring(pointer.length() + 1), value);
-          }
-        });
-    return fields;
+    return json.at(pointer).fieldTexts();
   }
 
   boolean isConflict() {
-    return status == BAD_REQUEST && text("/errors/0").contains("check-and-set");
+    return status == BAD_REQUEST && firstError().contains("check-and-set");
   }
 
   /// Whether the KV engine has no such entry. A 404 for a namespace or a mount names its cause.
@@ -170,7 +148,7 @@ final class StoreAnswer {
 
   /// Whether a working store has answered, and has accepted the token.
   boolean isExpected() {
-    return (status == OK && !values.isEmpty()) || status == NO_CONTENT || isConflict();
+    return (status == OK && !isForeign) || status == NO_CONTENT || isConflict();
   }
 
   /// Whether another node may do better: this one is sealed, has no leader, or redirects to it.

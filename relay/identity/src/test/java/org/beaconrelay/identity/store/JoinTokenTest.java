@@ -60,7 +60,7 @@ final class JoinTokenTest {
         "{'k':{'aud':'beacon:1'}} | it is not for this bridge",
         "{'aud':[]} | it is not for this bridge",
         "{'aud':['beacon:1','api']} | others would accept it too",
-        "{'aud':'beacon:1','aud':'api'} | others would accept it too",
+        "{'aud':'beacon:1','aud':'api'} | has no JWT",
         "{'aud':['beacon:1' | has no JWT",
         "['beacon:1'] | has no JWT"
       })
