@@ -9,7 +9,8 @@ import contextlib
 import os
 import socket
 import struct
-from collections.abc import Iterator
+import time
+from collections.abc import Callable, Iterator
 
 # Only bounds a run that hangs.
 PATIENCE_S = 60
@@ -22,6 +23,13 @@ TOKEN_BYTES = 8
 def require(holds: bool, problem: str) -> None:
     if not holds:
         raise AssertionError(problem)
+
+
+def wait_until(what: str, holds: Callable[[], bool]) -> None:
+    until_s = time.monotonic() + PATIENCE_S
+    while not holds():
+        require(time.monotonic() < until_s, f"waited in vain for {what}")
+        time.sleep(0.05)
 
 
 class End:
