@@ -9,6 +9,7 @@ import java.net.Socket;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.check.BridgeCheck;
 import org.beaconrelay.endpoint.check.BrokerCheck;
 import org.beaconrelay.endpoint.check.Hop;
@@ -55,6 +56,18 @@ final class OldRelayIT {
     assertThat(PathCheck.run(subject, WAIT).lines(Line.Status.FAIL))
         .singleElement()
         .matches(line -> line.hop() == Hop.PROOF && line.result().contains(TOO_OLD));
+  }
+
+  @Test
+  void aBrokerSaysSoAlthoughItsFirstLinkMayWait() throws Exception {
+    RecordingObserver said = new RecordingObserver();
+    try (Broker broker = Broker.start(EndpointFixture.broker(relays, PLAIN), said);
+        Socket _ = new Socket(broker.address().getAddress(), broker.address().getPort())) {
+      said.awaitProblem(TOO_OLD);
+      assertThat(broker.status().relays())
+          .singleElement()
+          .matches(each -> each.problem().contains(TOO_OLD));
+    }
   }
 
   @Test

@@ -206,7 +206,7 @@ record EndpointReport(
   private static String describe(BridgeStatus bridge) {
     return "%s: %s, connections %d, tunnels %d, services %s"
         .formatted(
-            bridge.tag().isEmpty() ? "earlier version" : bridge.tag(),
+            bridge.tag(),
             word(bridge.state()),
             bridge.connections(),
             bridge.tunnels(),

@@ -73,7 +73,7 @@ record BrokerStatus(
 
   private BridgeStatus statusOf(BridgeReport bridge) {
     return new BridgeStatus(
-        bridge.tag() == BridgeTag.UNTAGGED ? "" : BridgeTag.format(bridge.tag()),
+        BridgeTag.format(bridge.tag()),
         stateOf(bridge),
         List.copyOf(bridge.offer().names()),
         plan.defaultService().leadsTo("", bridge.offer()) ? bridge.offer().resolve("") : null,

@@ -3,9 +3,9 @@ package org.beaconrelay.endpoint.status;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A bridge process, as a broker sees it. All bridges of earlier versions count as one.
+/// A bridge process, as a broker sees it.
 ///
-/// @param tag as the bridge shows it; empty for an earlier version
+/// @param tag as the bridge shows it
 /// @param services those that this broker may use
 /// @param defaultService the one that a listener without a name gets; null if it gets none
 /// @param unreachable those services that the bridge cannot reach

@@ -86,20 +86,11 @@ final class EnrolmentPlanTest {
   }
 
   @Test
-  void relaysWithoutTagsAreTriedOneAfterTheOther() {
-    for (SimRelay relay : addRelays(3)) {
-      relay.knowsTags = false;
-    }
-    for (SimRelay relay : world.relays) {
-      SimBridge bridge = world.addBridge();
-      bridge.issues = false;
-      bridge.plan.onRoutes(List.of(relay));
-    }
-    SimBroker broker = world.addBroker();
-    world.time.run(1_000);
+  void theSearchEndsAtARelayThatIsTooOld() {
+    addRelays(1).getFirst().knowsTags = false;
 
-    assertThat(Stream.generate(() -> enrol(broker, TIMEOUT_MS, 5_000).bridge).limit(3))
-        .containsExactlyInAnyOrderElementsOf(world.bridges);
+    assertThat(enrol(world.addBroker(), TIMEOUT_MS, 5_000).problem)
+        .hasMessageContaining("older than 0.6.0");
   }
 
   @Test

@@ -157,7 +157,7 @@ final class FleetTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void connectionsOutliveALongQueueAlsoAtAnEarlierRelay(boolean listsBusy) {
+  void connectionsOutliveALongQueueAlsoIfNoListShowsIt(boolean listsBusy) {
     world.settings.pool = 32; // so handshakes queue at the bridge too
     relay.listsBusy = listsBusy;
     assertWholeWithin(120_000, queueForASlowBridgeBesideAnother());

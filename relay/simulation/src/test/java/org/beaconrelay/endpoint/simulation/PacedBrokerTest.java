@@ -7,7 +7,6 @@ import java.util.stream.IntStream;
 import org.beaconrelay.endpoint.machine.CallerRefusal;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.Timeouts;
-import org.beaconrelay.protocol.BridgeTag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -190,19 +189,7 @@ final class PacedBrokerTest {
   }
 
   @Test
-  void aConnectionThatQueuesSeeksNoBridgeWithoutATagAtFirst() {
-    Exchange open = openBesideAnotherBridge();
-    open.bridge.plan.onRoutes(List.of());
-    world.time.run(1_000);
-    world.bridges.getLast().kill();
-    cutAllTunnels();
-    world.time.run(Timeouts.MAX_ANSWER_MS - 1_000);
-    assertThat(open.broker.links)
-        .noneMatch(link -> link.tag().equals(BridgeTag.of(BridgeTag.UNTAGGED)));
-  }
-
-  @Test
-  void atAnEarlierRelayAConnectionQueuesForAKilledBridgeForAboutAMinute() {
+  void whileNoListShowsItsQueueAConnectionWaitsForAKilledBridgeForAboutAMinute() {
     world.relays.forEach(relay -> relay.listsBusy = false);
     Exchange open = openBesideAnotherBridge();
     world.excuses.allow(ResetReason.PEER_ENDED);

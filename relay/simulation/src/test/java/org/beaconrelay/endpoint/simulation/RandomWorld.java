@@ -77,7 +77,7 @@ final class RandomWorld {
     settings.pool += brokers / 10; // as the manual advises
     for (int i = time.pick(1, 1, 2, 3); i > 0; i--) {
       SimRelay relay = world.addRelay();
-      relay.knowsTags = !time.oneIn(10);
+      skipDraw();
       relay.detourUs = time.pick(0, 0, 0, 60_000);
     }
     for (int i = time.pick(1, 1, 1, 2, 3, 3); i > 0; i--) {
@@ -207,7 +207,8 @@ final class RandomWorld {
     return settings.counters.maxTunnelBytes() < Integer.MAX_VALUE;
   }
 
-  /// Without this draw for each process, the seeds in [RandomWorldsTest] would give other worlds.
+  /// Without this draw for each process and relay, the seeds in [RandomWorldsTest] would give other
+  /// worlds.
   private void skipDraw() {
     time.oneIn(6);
   }
@@ -234,22 +235,6 @@ final class RandomWorld {
     excuses.add(at, causeEndMs, lossMs()).allow(ResetReason.PEER_ENDED, ResetReason.NO_TUNNEL);
   }
 
-  /// At a relay without tags, a broker cannot ask for a certain bridge. So with several, a
-  /// connection that needs another tunnel can be lost.
-  private void tunnelsChange(Predicate<SimProcess> at, LongSupplier untilMs) {
-    excuseLoss(at.and(_ -> canMissPeers()), untilMs);
-  }
-
-  private boolean canMissPeers() {
-    return world.bridges.size() > 1 && world.relays.stream().anyMatch(relay -> !relay.knowsTags);
-  }
-
-  /// These processes may have no working tunnel until this time.
-  private void interrupt(Predicate<SimProcess> at, long untilMs) {
-    excuses.addOutage(at, untilMs);
-    tunnelsChange(at, () -> untilMs);
-  }
-
   /// A caller that comes now may reach its deadline without a tunnel.
   private void excuseWait(SimBroker broker) {
     long acceptedMs = Math.max(time.nowMs(), broker.stalledUntilMs);
@@ -267,9 +252,6 @@ final class RandomWorld {
     // Many brokers queue for the links of a bridge, and every few callers can need a new session.
     if (isCrowded || hasFewNumbers || waitsAtBroker) {
       excuseWait(broker);
-    }
-    if (hasShortTunnels() || hasFewNumbers) {
-      tunnelsChange(withPeers(broker), exchange::releasedMs);
     }
     if (hasShortTunnels() && hasFewNumbers && settings.bytesPerS == SLOWEST_BYTES_PER_S) {
       // A long transfer can then take every new tunnel, so that an older session gets none.
@@ -406,7 +388,7 @@ final class RandomWorld {
       world.log(
           relay, "cuts a pair; broker, bridge notice: " + List.of(brokerNotices, bridgeNotices));
       relay.cut(time.pick(relay.pairs()), brokerNotices, bridgeNotices);
-      interrupt(ALL, time.nowMs() + (brokerNotices ? 0 : noticeMs()));
+      excuses.addOutage(ALL, time.nowMs() + (brokerNotices ? 0 : noticeMs()));
     }
   }
 
@@ -422,7 +404,7 @@ final class RandomWorld {
         world.log(broker, "loses a tunnel during a HELLO");
         end.cut();
         end.onReset();
-        interrupt(withPeers(broker), time.nowMs());
+        excuses.addOutage(withPeers(broker), time.nowMs());
       }
     }
   }
@@ -459,7 +441,8 @@ final class RandomWorld {
             .mapToLong(each -> usableMs.getOrDefault(each, 0L))
             .min()
             .orElseThrow();
-    interrupt(ALL, Math.max(backMs, time.nowMs() + drainMs + Math.min(unansweredMs, noticeMs())));
+    excuses.addOutage(
+        ALL, Math.max(backMs, time.nowMs() + drainMs + Math.min(unansweredMs, noticeMs())));
     excuseOutage(BROKERS, backMs);
     if (backMs + RECONNECT_MS >= Timeouts.RESUME_MS) {
       excuses.add(ALL, backMs, RECONNECT_MS).allow(ResetReason.NO_TUNNEL, ResetReason.PEER_ENDED);
@@ -479,7 +462,7 @@ final class RandomWorld {
     world.log(broker, "has no path until %d ms".formatted(untilUs / 1_000));
     time.pick(List.of(broker.up, broker.down)).stallUntil(untilUs);
     long endMs = untilUs / 1_000 + Timeouts.BRIDGE_HELLO_MS;
-    interrupt(withPeers(broker), endMs);
+    excuses.addOutage(withPeers(broker), endMs);
     excuseOutage(broker::equals, endMs);
   }
 
@@ -576,10 +559,9 @@ final class RandomWorld {
     if (isLate && process instanceof SimBroker && time.oneIn(2)) {
       process.clockErrorMs = 60_000; // so only the bridge notices the expiry
     }
-    interrupt(ALL, time.nowMs());
+    excuses.addOutage(ALL, time.nowMs());
     long endMs = time.nowMs() + Math.max(validMs, renewalMs);
     Predicate<SimProcess> concerned = withPeers(process);
-    tunnelsChange(concerned, () -> endMs);
     if (isLate) {
       excuses.addOutage(concerned, endMs);
       excuseLoss(concerned, () -> endMs);
@@ -626,7 +608,7 @@ final class RandomWorld {
     int lastsMs = random.nextInt(5_000);
     time.afterMs(lastsMs, () -> process.allocator.failsOneIn = 0);
     excuses.add(process::equals, time.nowMs() + lastsMs, 0).allow(ResetReason.OUT_OF_MEMORY);
-    interrupt(withPeers(process), time.nowMs() + lastsMs);
+    excuses.addOutage(withPeers(process), time.nowMs() + lastsMs);
   }
 
   private void saturate() {

@@ -75,10 +75,10 @@ final class RandomWorldsTest {
     assertThatNoException().isThrownBy(() -> PausedWorld.run(-485726774968219433L));
   }
 
-  /// Rare worlds that need an excuse or time of their own: a session that ends during an outage
-  /// without a tag, two sessions that compete for short tunnels, and a late move to a nearer relay.
+  /// Rare worlds that need an excuse or time of their own: two sessions that compete for short
+  /// tunnels, and a late move to a nearer relay.
   @ParameterizedTest
-  @ValueSource(longs = {-8633857437967689947L, 480091746258367028L, 6312164577499407711L})
+  @ValueSource(longs = {480091746258367028L, 6312164577499407711L})
   void rareWorldsKeepTheInvariants(long seed) {
     assertThatNoException().isThrownBy(() -> RandomWorld.run(seed));
   }

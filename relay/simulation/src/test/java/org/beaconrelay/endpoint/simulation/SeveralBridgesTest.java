@@ -678,51 +678,6 @@ final class SeveralBridgesTest {
     assertThat(world.handshakes).isLessThanOrEqualTo(5);
   }
 
-  // ---- earlier versions
-
-  @Test
-  void aRelayWithoutTagsIsAskedOnce() {
-    relay.knowsTags = false;
-    SimBroker broker = start(2);
-    int dials = world.dials;
-
-    requests(broker, 500);
-
-    assertThat(world.dials).isEqualTo(dials);
-    assertThat(world.living()).allMatch(process -> process.problems.isEmpty());
-    finishWhole();
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"killed", "drained", "unnoticed"})
-  void tagsAreUsedWhenTheRelayHasBeenUpgraded(String how) {
-    relay.knowsTags = false;
-    SimBroker broker = start(2);
-
-    switch (how) {
-      case "killed" -> relay.kill();
-      case "drained" -> relay.drain();
-      default -> world.time.run(Timeouts.UNTAGGED_MS - 10_000);
-    }
-    relay.knowsTags = true;
-    relay.start();
-    requests(broker, 150);
-
-    assertThat(broker.plan.bridges()).hasSize(2);
-  }
-
-  @Test
-  void aBridgeIsFoundThatWaitsWithoutItsTag() {
-    SimBroker broker = start(2);
-    pool(broker, 10, 60_000);
-
-    relay.kill();
-    relay.start();
-    relay.rejectsTagsOfBridges = true;
-
-    finishWhole();
-  }
-
   @Test
   void aCallerWaitsOnIfItsTunnelEndsTogetherWithItsSearch() {
     SimBroker broker = start(1);

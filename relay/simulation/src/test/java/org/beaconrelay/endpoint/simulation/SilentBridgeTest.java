@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.beaconrelay.endpoint.machine.ResetReason;
-import org.beaconrelay.protocol.BridgeTag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// How long connections wait for one of two bridges, and what the wait costs.
 final class SilentBridgeTest {
@@ -166,26 +164,10 @@ final class SilentBridgeTest {
     world.finish();
   }
 
-  // ---- what only peers without tags need
-
   @Test
-  void aBrokerAsksForNoBridgeWithoutATagUnlessThereIsOne() {
-    SimBroker broker = start(1, 1).getFirst().broker;
-    bridge().stall(25_000);
-    assertThat(
-            world.time.runUntil(
-                () ->
-                    broker.links.stream()
-                        .anyMatch(link -> link.tag().equals(BridgeTag.of(BridgeTag.UNTAGGED))),
-                25_000))
-        .isFalse();
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"nobody", "relay"})
-  void aKilledBrokerCostsOneLinkUnlessAPeerHasNoTags(String withoutTags) {
+  void aKilledBrokerCostsOneLink() {
     world.excuses.allow(ResetReason.NO_TUNNEL);
-    world.addRelay().knowsTags = !withoutTags.equals("relay");
+    world.addRelay();
     world.addBridge();
     SimBroker broker = world.addBroker();
     broker.call(Script.sending(1).idleFor(FOR_GOOD_MS), Script.answering(1));
@@ -193,10 +175,6 @@ final class SilentBridgeTest {
     world.dials = 0;
     broker.kill();
     world.time.run(65_000);
-    if (withoutTags.equals("nobody")) {
-      assertThat(world.dials).isOne();
-    } else {
-      assertThat(world.dials).isGreaterThan(90);
-    }
+    assertThat(world.dials).isOne();
   }
 }

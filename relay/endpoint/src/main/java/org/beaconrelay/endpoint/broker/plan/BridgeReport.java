@@ -12,7 +12,7 @@ import org.beaconrelay.endpoint.tunnel.BridgeNotice;
 import org.beaconrelay.endpoint.tunnel.FleetNotice;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 
-/// What a broker has with one bridge process. All bridges without a tag count as one.
+/// What a broker has with one bridge process.
 ///
 /// @param stops whether the bridge takes no more callers
 /// @param needsTunnel whether open connections need a new tunnel: they have no active one, or a

@@ -34,7 +34,7 @@ final class BridgeSearch {
   private boolean isAwaited;
 
   /// The bridge that a relay has chosen last.
-  private int chosenTag = BridgeTag.UNTAGGED;
+  private BridgeTag chosen = BridgeTag.NONE;
 
   /// @param alarm makes the plan reconcile
   BridgeSearch(Dials dials, DialJitter jitter, long waitTimeoutMs, Alarm alarm) {
@@ -80,10 +80,10 @@ final class BridgeSearch {
 
   /// A relay has chosen a bridge for the broker.
   void onChosen(int tag, long nowMs) {
-    if (tag != chosenTag || tag == BridgeTag.UNTAGGED) {
+    if (!chosen.equals(BridgeTag.of(tag))) {
       askSoon(nowMs);
     }
-    chosenTag = tag;
+    chosen = BridgeTag.of(tag);
   }
 
   /// Each list costs a relay a handshake. So the longer nothing has changed, the less often it

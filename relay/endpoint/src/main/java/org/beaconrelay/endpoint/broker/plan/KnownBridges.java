@@ -46,7 +46,7 @@ public final class KnownBridges {
 
   /// The name of a bridge in the debug log, with its tag as `beacon status` shows it.
   static String nameOf(int tag) {
-    return tag == BridgeTag.UNTAGGED ? "a bridge without a tag" : "bridge " + BridgeTag.format(tag);
+    return "bridge " + BridgeTag.format(tag);
   }
 
   static String namesOf(List<Integer> tags) {
@@ -83,8 +83,7 @@ public final class KnownBridges {
   }
 
   void onStop(int tag) {
-    // Other bridges can have no tag, too.
-    row(tag).stops = tag != BridgeTag.UNTAGGED;
+    row(tag).stops = true;
   }
 
   /// Does not ask for a bridge for a while.
