@@ -86,8 +86,7 @@ record EndpointConfig(
     return List.of();
   }
 
-  /// Checks the descriptor limit: each connection takes one socket, or two if the other end is of
-  /// an earlier version and cannot share tunnels.
+  /// Checks the descriptor limit: each connection takes one socket.
   static void checkDescriptors(OptionValues values, int maxConnections, int openFiles) {
     int enoughFor = openFiles - OTHER_DESCRIPTORS;
     String remedy =

@@ -93,7 +93,7 @@ final class RelayChangeIT {
     RelayJar next = processes.startRelay();
     String address = "127.0.0.1:" + next.address().getPort();
     String pin = next.readyLine().certificateSha256();
-    // No bridge is there yet. Earlier versions publish such options.
+    // No bridge is there yet.
     Map<String, String> moved = Map.of("relay", address, "relay-pin", pin);
     bridgeFolder().setRelay(moved);
 
