@@ -176,11 +176,6 @@ final class BridgePlan {
         || !(config.isGiven(EndpointOptions.KEPT_IDENTITY) || config.isGiven(EndpointOptions.CERT));
   }
 
-  /// Whether the list of brokers could outgrow the first format.
-  boolean needsPages() {
-    return hasStore() && sizedFor.fleet().invitations() > StoreSetup.BROKERS_IN_ONE_ENTRY;
-  }
-
   List<Usage> usages(Workload load) {
     Demand demand = demand(load);
     List<Usage> usages = new ArrayList<>();

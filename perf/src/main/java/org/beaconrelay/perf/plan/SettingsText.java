@@ -113,13 +113,6 @@ record SettingsText(CapacityPlan plan) {
               "The chart starts several bridges only if they can share their identity: set"
                   + " bridge.identity.store, or give its volume the mode ReadWriteMany."));
     }
-
-    if (plan.bridges.needsPages()) {
-      blocks.add(
-          paragraph(
-              "An identity in a store needs format 2. If it has format 1, run beacon store"
-                  + " upgrade."));
-    }
     return new Section("Settings of each bridge", blocks);
   }
 

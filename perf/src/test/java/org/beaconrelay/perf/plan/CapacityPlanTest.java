@@ -467,15 +467,15 @@ final class CapacityPlanTest {
   void aSmallFleetNeedsNoSetting() throws Exception {
     assertThat(report("--clusters=10 --requests-per-second=10"))
         .contains("memory: 512Mi", "memory: 384Mi")
-        .doesNotContain("```ini", "options:", "format 2", "sysctl");
+        .doesNotContain("```ini", "options:", "sysctl");
   }
 
   @Test
   void onlyAStoreLimitsTheInvitations() throws Exception {
     String fleet = "--clusters=10 --pods=100 --invitation-per-pod";
-    assertThat(report(fleet)).contains("1,000 of 40,000", "needs format 2");
+    assertThat(report(fleet)).contains("1,000 of 40,000");
     assertThat(report(fleet, config("--bridge-config", "identity=/var/lib/beacon")))
-        .doesNotContain("store: invitations", "format 2");
+        .doesNotContain("store: invitations");
   }
 
   @ParameterizedTest

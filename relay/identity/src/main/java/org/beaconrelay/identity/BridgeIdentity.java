@@ -52,11 +52,11 @@ public abstract class BridgeIdentity {
   public static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
 
-  /// Begins the relay options until a bridge has connected. Earlier versions skip it as a comment.
+  /// Begins the relay options until a bridge has connected.
   private static final String UNTRIED = "# no bridge has connected yet\n";
 
-  /// Follows the id in the certificate of a join invitation. A bridge that knows no logins then
-  /// finds no record for it, and one that does wants a token even if the record has lost its login.
+  /// Follows the id in the certificate of a join invitation. A bridge then wants a token even if
+  /// the record has lost its login.
   private static final String JOIN_MARK = "01";
 
   private static final Pattern MARKED_ID = Pattern.compile(ID.pattern() + JOIN_MARK);
@@ -71,6 +71,7 @@ public abstract class BridgeIdentity {
 
   private final CertificateAuthority authority;
   private volatile long readNs;
+  private volatile ServiceHistory history = ServiceHistory.of("");
 
   protected BridgeIdentity(KeyedCertificate ca, InstantSource clock) throws PkiException {
     this.authority = new CertificateAuthority(ca, clock);
@@ -149,16 +150,14 @@ public abstract class BridgeIdentity {
   /// Call it when this process serves no broker any more.
   public void unregister() throws IOException {}
 
-  /// What an identity without [#hasPages] lacks for an invitation with a login.
-  protected abstract String needOfLogins();
-
-  /// Whether the list may soon have no room for further brokers.
-  public boolean isNearlyFull() {
+  public boolean isInStore() {
     return false;
   }
 
-  /// Whether it is in a store, and that had the second format at the last read.
-  public boolean hasPages() {
+  /// Says it if this process has changed the format of the list since the last call.
+  ///
+  /// @return whether it has
+  public boolean tellOfUpgrade(Messages messages) {
     return false;
   }
 
@@ -195,11 +194,6 @@ public abstract class BridgeIdentity {
     return false;
   }
 
-  /// Whether the part of the list with this broker is so old that it is not served.
-  protected boolean isTooOldFor(InvitedBroker broker) {
-    return isTooOld();
-  }
-
   /// Whether the last read is known to have found the latest list, without a write as its test.
   public boolean isVouchedFor() {
     return true;
@@ -232,6 +226,18 @@ public abstract class BridgeIdentity {
   }
 
   // ---- the bridge
+
+  /// Like [#readOffered], and renews the [#history]. [OfferedServices] calls it after each refresh.
+  final String loadOffered() throws IOException {
+    String text = readOffered();
+    history = ServiceHistory.of(text);
+    return text;
+  }
+
+  /// As it was loaded last. An admission needs it, and must not fail for it.
+  final ServiceHistory history() {
+    return history;
+  }
 
   /// The certificate of the bridge CA in PEM form, without its key.
   public String caPem() {
@@ -328,8 +334,7 @@ public abstract class BridgeIdentity {
   /// Like [#invite(List, SortedSet, boolean, Duration, BiConsumer)] with `reusable`, but a broker
   /// also needs a token that passes the login.
   ///
-  /// @throws PkiException also if earlier bridges could read the records, which would drop the
-  ///   login
+  /// @throws PkiException also if the identity is not in a store, which checks the tokens
   public void inviteToJoin(
       List<String> names,
       SortedSet<String> services,
@@ -337,8 +342,9 @@ public abstract class BridgeIdentity {
       Duration valid,
       BiConsumer<String, Invitation> onSaved)
       throws IOException, PkiException {
-    if (!hasPages()) {
-      throw new PkiException("--login needs " + needOfLogins());
+    if (!isInStore()) {
+      throw new PkiException(
+          "--login needs the identity in OpenBao or Vault: see beacon store import --help");
     }
     invite(names, new Terms(services, true, login, valid), onSaved);
   }
@@ -490,7 +496,7 @@ public abstract class BridgeIdentity {
       throw new PkiException(
           "no bridge has recorded its services yet. Name the services, or upgrade a bridge first");
     }
-    ServiceHistory history = ServiceHistory.of(this);
+    ServiceHistory latest = ServiceHistory.of(readOffered());
     long nowMs = clock.millis();
     changeNamed(
         Set.copyOf(names),
@@ -499,7 +505,7 @@ public abstract class BridgeIdentity {
                 ? broker.withServices(
                     broker
                         .serviceList()
-                        .changedTo(allowed, offered, history.meantBy(broker.serviceList()), nowMs))
+                        .changedTo(allowed, offered, latest.meantBy(broker.serviceList()), nowMs))
                 : broker);
     return requireNamed(names);
   }

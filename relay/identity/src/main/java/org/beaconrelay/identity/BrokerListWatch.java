@@ -186,6 +186,7 @@ public final class BrokerListWatch {
     } else if (ageAtRefusal.isNegative()) {
       ageAtRefusal = identity.age();
     }
+    identity.tellOfUpgrade(messages);
     warnOfUndone();
     tellOfWrites(isRead);
     report(failure, isRead);

@@ -131,7 +131,7 @@ public final class InvitedBrokers implements BrokerRules {
   public Guest admit(X509Certificate certificate) throws IOException {
     InvitedBroker broker = requireAccess(certificate);
     ServiceList list = broker.serviceList();
-    return new Guest(broker.name(), list.allowed(), ServiceHistory.of(identity).meantBy(list));
+    return new Guest(broker.name(), list.allowed(), identity.history().meantBy(list));
   }
 
   private InvitedBroker requireAccess(X509Certificate certificate) throws IOException {
@@ -143,13 +143,13 @@ public final class InvitedBrokers implements BrokerRules {
     if (reason == null && isExpired(broker, certificate)) {
       reason = DenyReason.EXPIRED;
     }
-    if (reason == null && identity.isTooOldFor(broker)) {
+    if (reason == null && identity.isTooOld()) {
       reason = DenyReason.OLD_LIST;
     }
     if (reason != null) {
       throw DeniedException.of(broker.name(), reason);
     }
-    if (identity.hasPages() && !broker.laterFields().isEmpty()) { // it could be a restriction
+    if (identity.isInStore() && !broker.laterFields().isEmpty()) { // it could be a restriction
       throw new IOException(
           "the record of broker %s has a field of a later version. Upgrade Beacon"
               .formatted(broker.name()));

@@ -122,9 +122,10 @@ public final class OfferedServices {
           editor.accept(words);
           return String.join(" ", words) + "\n";
         };
-    String saved = identity.readOffered();
+    String saved = identity.loadOffered();
     if (!change.apply(saved).equals(saved)) { // else it needs no request, and no writable disk
       identity.changeOffered(change);
+      identity.loadOffered();
     }
   }
 

@@ -1,6 +1,5 @@
 package org.beaconrelay.identity;
 
-import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -25,8 +24,8 @@ record ServiceHistory(Map<String, Integer> ranks) {
   /// Further services are not recorded, and so count as later than all of these.
   static final int MAX_SERVICES = 200;
 
-  static ServiceHistory of(BridgeIdentity identity) throws IOException {
-    return parse(OfferedServices.wordsOf(identity.readOffered()).toList());
+  static ServiceHistory of(String offered) {
+    return parse(OfferedServices.wordsOf(offered).toList());
   }
 
   private static ServiceHistory parse(Collection<String> words) {

@@ -52,9 +52,8 @@ public final class Enrolments implements BeforeEachCallback, AfterEachCallback {
   /// Where the identity is.
   public enum Form {
     DIRECTORY,
-    STORE,
     PAGES,
-    /// With pages, at a node that vouches for no read.
+    /// In a store, at a node that vouches for no read.
     STANDBY
   }
 
@@ -71,7 +70,7 @@ public final class Enrolments implements BeforeEachCallback, AfterEachCallback {
     directory = Files.createTempDirectory("bridge");
     if (form != Form.DIRECTORY) {
       store.isStandby = form == Form.STANDBY;
-      StoreSetup.create(store, () -> now, form != Form.STORE);
+      StoreSetup.create(store, () -> now);
       folder = StoredIdentity.open(store, () -> now);
     } else {
       folder = BridgeFolder.openOrCreate(directory, () -> now);

@@ -34,10 +34,7 @@ import org.beaconrelay.identity.invitation.BrokerMembership;
 import org.beaconrelay.identity.invitation.CertificateRequest;
 import org.beaconrelay.identity.invitation.Invitation;
 import org.beaconrelay.identity.invitation.Login;
-import org.beaconrelay.identity.list.MemoryEntries;
 import org.beaconrelay.identity.list.Records;
-import org.beaconrelay.identity.list.StoreSetup;
-import org.beaconrelay.identity.list.StoredIdentity;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.Seeded;
 import org.junit.jupiter.api.BeforeEach;
@@ -200,14 +197,9 @@ final class JoinTest {
     assertDenied(DenyReason.NO_LOGIN, () -> join(invitation, "right"));
   }
 
-  /// Earlier programs take the whole common name for the id.
   @Test
-  void noRecordHasTheNameOfTheInvitationAsItsId() throws Exception {
-    String name = invitation.certificate().getSubjectX500Principal().getName().substring(3);
-    assertThat(site.folder().find(name)).isNull();
+  void theMarkOfALoginLeavesTheNamesOfTheInvitationValid() throws Exception {
     assertThat(invitation.identity().namesFault()).isNull();
-    assertThat(Records.seenByEarlierVersion(site.store))
-        .allMatch(broker -> broker.denied() != null);
   }
 
   @Test
@@ -217,11 +209,7 @@ final class JoinTest {
   }
 
   @Test
-  void needsTheSecondFormat(@TempDir Path folder) throws Exception {
-    MemoryEntries store = new MemoryEntries();
-    StoreSetup.create(store, InstantSource.system(), false);
-    assertThatThrownBy(() -> invite(StoredIdentity.open(store, InstantSource.system()), "shop"))
-        .hasMessageContaining("beacon store upgrade");
+  void needsAStore(@TempDir Path folder) {
     assertThatThrownBy(
             () -> invite(BridgeFolder.openOrCreate(folder, InstantSource.system()), "shop"))
         .hasMessageContaining("beacon store import");

@@ -3,6 +3,8 @@ package org.beaconrelay.identity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +45,7 @@ final class ServiceHistoryTest {
     assertThat(OfferedServices.of(site.another())).hasSameSizeAs(services);
   }
 
-  /// @param services none for all, as in the records of earlier versions
+  /// @param services none for all
   private X509Certificate invite(String... services) throws Exception {
     return site.another()
         .invite("broker", new TreeSet<>(Set.of(services)), true, Duration.ofHours(1))
@@ -57,6 +59,7 @@ final class ServiceHistoryTest {
 
   private Set<String> meant(X509Certificate broker) throws IOException {
     site.folder().refresh();
+    site.folder().loadOffered();
     return site.bridge().admit(broker).earlier();
   }
 
@@ -67,6 +70,18 @@ final class ServiceHistoryTest {
     offerOnly("db");
 
     assertThat(meant(broker)).contains("default:8200");
+  }
+
+  @Test
+  void anAdmissionUsesTheHistoryOfTheLastRefresh() throws Exception {
+    NamedService vault = new NamedService("vault", new ServiceAddress.Unix("/vault"));
+    new OfferedServices(site.folder(), List.of(vault)).publish();
+    X509Certificate broker = invite();
+    Path file = site.directory().resolve("services");
+    Files.deleteIfExists(file);
+    Files.createDirectory(file); // not even root can read that
+
+    assertThat(site.bridge().admit(broker).earlier()).containsExactly("vault");
   }
 
   @Test

@@ -17,7 +17,6 @@ import org.beaconrelay.endpoint.bridge.NamedService;
 import org.beaconrelay.endpoint.bridge.ServiceAddress;
 import org.beaconrelay.endpoint.net.HostPort;
 import org.beaconrelay.identity.invitation.BrokerMembership;
-import org.beaconrelay.identity.list.StoreUpgrade;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -192,9 +191,6 @@ final class ServicesTest {
     if (site.store.entries.isEmpty()) {
       return; // the bridges of a directory confirm nothing
     }
-    StoreUpgrade.run(site.store, () -> site.now);
-    site.store.forgetEarlierBridges();
-    site.folder().refresh();
     site.invite("broker");
     site.folder().register("host/1", () -> true);
     site.folder().refresh();

@@ -15,6 +15,7 @@ import org.beaconrelay.endpoint.net.TokenBucket;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.beaconrelay.identity.invitation.BrokerMembership;
 import org.beaconrelay.identity.invitation.Invitation;
+import org.beaconrelay.identity.list.Records;
 import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// How often brokers can make a bridge write to its store.
 @Tag("slow")
 final class WriteLimitsTest {
-  @RegisterExtension private final Enrolments site = new Enrolments(Enrolments.Form.STORE);
+  @RegisterExtension private final Enrolments site = new Enrolments(Enrolments.Form.PAGES);
   private InvitedBrokers bridge;
 
   @BeforeEach
@@ -96,8 +97,8 @@ final class WriteLimitsTest {
   @Test
   void changesThatWaitShareOneWrite() throws Exception {
     List<FutureTask<InvitedBroker>> changes = new ArrayList<>();
-    for (int i = 0; i < 50; i++) {
-      String id = BridgeIdentity.idOf(site.invite("b" + i).certificate());
+    for (String name : Records.namesOfOnePage(50)) {
+      String id = BridgeIdentity.idOf(site.invite(name).certificate());
       changes.add(new FutureTask<>(() -> site.folder().change(id, b -> b.withSeen(site.now))));
     }
     int writes = site.store.writes;

@@ -102,6 +102,7 @@ abstract class IdentityCommand implements Subcommand {
       terminal.complain("%s: %s%s".formatted(place, IoProblems.text(e), consequence()));
       return ExitCode.FAILURE;
     }
+    identity.tellOfUpgrade(terminal);
     if (identity instanceof BridgeFolder folder && folder.isImported()) {
       String moved =
           "%s: this identity was imported into a store. Give --identity-store or the bridge's --config. To go back to the directory, delete its file 'imported'"

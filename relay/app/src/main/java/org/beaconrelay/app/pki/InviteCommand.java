@@ -80,7 +80,7 @@ public final class InviteCommand extends IdentityCommand {
       converter = LoginName.class,
       description =
           "Let any broker use it whose token passes this JWT or Kubernetes login of the store. The"
-              + " invitation alone then opens nothing. Needs `--identity-store` with format 2.")
+              + " invitation alone then opens nothing. Needs `--identity-store`.")
   private @Nullable Login login;
 
   @Option(
@@ -196,18 +196,8 @@ public final class InviteCommand extends IdentityCommand {
       terminal.inform(
           "a broker also needs a token for the audience " + Login.audienceOf(identity.infoHash()));
     }
-    if (identity.isNearlyFull()) {
-      terminal.warn(
-          "the list of brokers is one entry, which holds about 1,400 brokers in Vault, and 490 in"
-              + " OpenBao. For more, run `beacon store upgrade`: see its --help");
-    }
     if (again && hasValid) {
-      terminal.inform(
-          "the earlier copy still ends at its own time. Give this one to every broker"
-              + (needsToken
-                  ? ""
-                  : ", and restart those of version 0.2.0 or earlier: they do not read their file"
-                      + " again"));
+      terminal.inform("the earlier copy still ends at its own time. Give this one to every broker");
     }
   }
 }

@@ -41,7 +41,7 @@ import picocli.CommandLine.ParseResult;
     header = "Write the keys and the configuration of relays and bridges.",
     description = {
       "The files belong into /etc/beacon of these hosts. With --identity-store, it",
-      "creates the bridge CA there, in format 2, unless there is one. The relays allow",
+      "creates the bridge CA there, unless there is one. The relays allow",
       "only that CA. Existing files are not overwritten.",
       "",
       "It takes the --store-… options of 'beacon bridge', such as --store-ca. Their",
@@ -206,7 +206,7 @@ public final class SetupCommand implements Subcommand {
   private static String createCa(KvEngine store, Terminal terminal) throws PkiException {
     try {
       store.requireVersion2();
-      if (StoreSetup.create(store, InstantSource.system(), true)) {
+      if (StoreSetup.create(store, InstantSource.system())) {
         terminal.inform("created a bridge CA in the store");
       } else {
         terminal.warn("the store has a bridge CA already, which stays. " + NEW_PIN);

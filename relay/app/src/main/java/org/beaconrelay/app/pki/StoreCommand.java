@@ -3,6 +3,7 @@ package org.beaconrelay.app.pki;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.List;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.StoreOptions;
 import org.beaconrelay.app.store.StoreConfig;
@@ -14,7 +15,6 @@ import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.text.IoProblems;
 import org.beaconrelay.identity.directory.BridgeFolder;
 import org.beaconrelay.identity.list.StoreSetup;
-import org.beaconrelay.identity.list.StoreUpgrade;
 import org.beaconrelay.identity.list.StoredIdentity;
 import org.beaconrelay.identity.store.KvEngine;
 import org.jspecify.annotations.Nullable;
@@ -26,18 +26,18 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParseResult;
 
 /// `beacon store create` and `beacon store import DIR` put a bridge's identity into a secret store.
-/// `beacon store upgrade` changes its format.
+/// `beacon store upgrade` changes its format, or tells it that it knows all bridges.
 @Command(
     name = "store",
     header = "Put the identity of a bridge into OpenBao or Vault.",
     description = {
       "Prints its info_hash. It never replaces an identity that is there.",
       "",
-      "An upgrade changes the list of brokers to format 2, which holds 40,000. There",
-      "is no way back, and a bridge of version 0.2.0 then serves no broker.",
-      "First upgrade all bridges, and let them read and update the entries 'brokers',",
-      "'bridges' and 'pages/*'. They can go on running. If the upgrade is",
-      "interrupted, repeat it. It needs --config or --identity-store."
+      "An upgrade changes a list of brokers from format 1 to 2, as a bridge does if its",
+      "token may. Bridges can go on running. It needs --config or --identity-store.",
+      "",
+      "If the list has format 2 already, an upgrade is your word that no bridge still",
+      "uses format 1 or an imported directory. Until then, 'beacon revoke' exits with 1."
     },
     exitCodeList = {"0:it is there", "64:wrong command line", "1:it was not stored"},
     footer = {
@@ -50,7 +50,7 @@ public final class StoreCommand implements Subcommand {
   @Parameters(
       index = "0",
       paramLabel = "create|import|upgrade",
-      description = "Create a new bridge CA, copy the identity in DIR, or change the format.")
+      description = "Create a new bridge CA, copy the identity in DIR, or upgrade the store.")
   private String action;
 
   @Parameters(
@@ -63,9 +63,9 @@ public final class StoreCommand implements Subcommand {
 
   @Option(
       names = "--format",
-      paramLabel = "1|2",
+      paramLabel = "2",
       defaultValue = "2",
-      description = "Format of a new list of brokers. In format 1, bridges confirm no revocation.")
+      description = "Format of a new list of brokers. There is no other.")
   private String format;
 
   @Override
@@ -81,10 +81,8 @@ public final class StoreCommand implements Subcommand {
           arguments.commandSpec().commandLine(),
           "write `beacon store create`, `beacon store import DIR`, or `beacon store upgrade`");
     }
-    if (arguments.hasMatchedOption("--format") && !format.matches(isUpgrade ? "2" : "[12]")) {
-      throw new ParameterException(
-          arguments.commandSpec().commandLine(),
-          isUpgrade ? "an upgrade leads to --format 2 only" : "--format takes 1 or 2");
+    if (!format.equals("2")) {
+      throw new ParameterException(arguments.commandSpec().commandLine(), "--format takes only 2");
     }
     // An upgrade cannot be undone, so its store is never a default.
     OptionValues values =
@@ -104,20 +102,17 @@ public final class StoreCommand implements Subcommand {
     }
     try {
       store.requireVersion2();
-      String result =
-          isUpgrade
-              ? upgrade(store)
-              : directory == null ? create(store) : copy(directory, store, terminal);
-      StoredIdentity identity = StoredIdentity.open(store, InstantSource.system());
-      terminal.print(identity.infoHash());
-      terminal.inform(result);
-      if (identity.hasPages()) {
-        terminal.inform(
-            "the list has format 2. The policy of a bridge needs at least these rights:");
-        store.bridgePolicy().forEach(terminal::inform);
-      } else if (format.equals("2") || identity.isNearlyFull()) {
-        terminal.warn("the list has format 1. To change that, run `beacon store upgrade`");
+      if (!isUpgrade) {
+        terminal.inform(directory == null ? create(store) : copy(directory, store, terminal));
       }
+      StoredIdentity identity = StoredIdentity.open(store, InstantSource.system());
+      // Who changes the format cannot know yet which bridges will follow it.
+      if (!identity.tellOfUpgrade(terminal) && isUpgrade) {
+        forgetEarlierBridges(identity, terminal);
+      }
+      terminal.print(identity.infoHash());
+      terminal.inform("the policy of a bridge needs at least these rights:");
+      store.bridgePolicy().forEach(terminal::inform);
       return ExitCode.OK;
     } catch (IOException e) {
       terminal.complain("%s: %s".formatted(store, IoProblems.text(e)));
@@ -127,22 +122,24 @@ public final class StoreCommand implements Subcommand {
     return ExitCode.FAILURE;
   }
 
-  private static String upgrade(KvEngine store) throws IOException {
-    return StoreUpgrade.run(store, InstantSource.system())
-        ? "upgraded. A bridge of version 0.2.0 serves no broker now"
-        : "the upgrade is complete";
+  private static void forgetEarlierBridges(StoredIdentity identity, Terminal terminal)
+      throws IOException {
+    List<String> known = identity.forgetEarlierBridges();
+    terminal.inform(
+        "the list has format 2. `beacon revoke` waits only for the bridges that report to the store: %s. Stop any other bridge of this identity"
+            .formatted(known.isEmpty() ? "none so far" : String.join(", ", known)));
   }
 
-  private String create(KvEngine store) throws IOException, PkiException {
-    return StoreSetup.create(store, InstantSource.system(), format.equals("2"))
+  private static String create(KvEngine store) throws IOException, PkiException {
+    return StoreSetup.create(store, InstantSource.system())
         ? "created a bridge CA"
         : "there is a bridge CA already, which stays";
   }
 
-  private String copy(Path from, KvEngine store, Terminal terminal)
+  private static String copy(Path from, KvEngine store, Terminal terminal)
       throws IOException, PkiException {
     BridgeFolder folder = BridgeFolder.open(from, InstantSource.system());
-    StoreSetup.copy(folder, store, format.equals("2"));
+    StoreSetup.copy(folder, store);
     try {
       folder.markImported();
     } catch (IOException e) {
@@ -151,6 +148,7 @@ public final class StoreCommand implements Subcommand {
               .formatted(from, IoProblems.text(e)));
     }
     return "copied. Restart the bridges with --identity-store. When their earlier processes have"
-        + " ended, delete the directory: it still has the key";
+        + " ended, say so with `beacon store upgrade`, and delete the directory: it still"
+        + " has the key";
   }
 }

@@ -248,11 +248,6 @@ public final class BridgeFolder extends BridgeIdentity {
   }
 
   @Override
-  protected String needOfLogins() {
-    return "the identity in OpenBao or Vault: see beacon store import --help";
-  }
-
-  @Override
   public long withdrawals() throws IOException {
     return index.withdrawals();
   }

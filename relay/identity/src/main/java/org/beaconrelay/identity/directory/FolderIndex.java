@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The records in the directory of brokers. It reads only the files that have changed, and notices
 /// when a broker loses its access, or gets other services. The files themselves are the signal,
-/// because `beacon revoke` of an earlier version writes nothing else, and neither does a restore.
+/// because a restore writes nothing else.
 ///
 /// **Thread:** any; blocks.
 final class FolderIndex {

@@ -20,15 +20,14 @@ import org.beaconrelay.identity.Timing;
 import org.beaconrelay.identity.list.VersionedEntries.Entry;
 import org.jspecify.annotations.Nullable;
 
-/// The entry `bridges` of the second format, with a field for each process of a bridge. There it
-/// confirms the revocations that it has applied, so that `beacon revoke` can name those that have
-/// not.
+/// The entry `bridges`, with a field for each process of a bridge. There it confirms the
+/// revocations that it has applied, so that `beacon revoke` can name those that have not.
 ///
 /// A field stays until its process leaves. Silence alone proves nothing: a bridge that is cut off
 /// goes on serving. So a field also has the maximum age of the bridge's list, and a bridge counts a
 /// read only while its report [#isInForce]. Together they give the [Bridge#end].
 ///
-/// A bridge that may not write this entry puts its field into the [ListHead], and confirms nothing.
+/// A bridge of 0.6.0 that may not write this entry puts its field into the [ListHead].
 ///
 /// **Thread:** any; blocks.
 final class BridgeRegister {
@@ -66,12 +65,13 @@ final class BridgeRegister {
 
   private static final String OVERFLOW_NAME = "further-bridges-whose-names-are-lost";
 
-  /// Stands for the bridges from before an import or an upgrade, until an operator removes the
-  /// field [#HAS_EARLIER]. They have told the store nothing, so no report can speak for them all.
+  /// Stands for the bridges from before an import or an upgrade, until [#forgetEarlier]. One that
+  /// is cut off tells the store nothing, and can serve for ever. So neither a report nor any time
+  /// can speak for them all.
   static final Bridge EARLIER =
       new Bridge("", "earlier-bridges", Instant.EPOCH, 0, Duration.ZERO, false);
 
-  static final String HAS_EARLIER = "has_earlier_bridges";
+  private static final String HAS_EARLIER = "has_earlier_bridges";
 
   private static final Duration INTERVAL = Duration.ofHours(1);
 
@@ -103,7 +103,6 @@ final class BridgeRegister {
 
   private volatile BooleanSupplier apply = () -> true;
   private volatile @Nullable Report last;
-  private volatile boolean isInHead;
 
   /// When the last write of its field began that has succeeded; null if there is none.
   private volatile @Nullable Long writtenNs;
@@ -120,16 +119,25 @@ final class BridgeRegister {
     this.maxAge = maxAge;
   }
 
-  /// Adds the entry, unless it is there.
+  /// Adds the entry, unless it is there. Call it before the head gets its pages.
   ///
-  /// @param hasEarlier whether bridges may serve already, from a directory or the first format
-  static void create(VersionedEntries store, boolean hasEarlier) throws IOException {
-    if (store.read(ENTRY) == null) {
-      store.write(
-          ENTRY,
-          hasEarlier ? Map.of("format", "2", HAS_EARLIER, "true") : Map.of("format", "2"),
-          0);
+  /// @param hasEarlier whether bridges may serve already, from a directory or from format 1
+  /// @return false if another process has come first
+  static boolean prepare(VersionedEntries store, boolean hasEarlier, StoreTurns.Writer writer)
+      throws IOException {
+    Entry before = store.read(ENTRY);
+    // A store takes no empty entry.
+    Map<String, String> fields =
+        new HashMap<>(before == null ? Map.of("format", "2") : before.fields());
+    if (hasEarlier) {
+      fields.put(HAS_EARLIER, "true");
     }
+    return writer.write(ENTRY, fields, before == null ? 0 : before.version());
+  }
+
+  /// Takes the operator's word that each bridge that serves has a field here.
+  void forgetEarlier() throws IOException {
+    change(fields -> fields.remove(HAS_EARLIER));
   }
 
   /// Whether `beacon revoke` would wait for this process, or it is no bridge. Only then may it rely
@@ -151,11 +159,8 @@ final class BridgeRegister {
   /// Call it when this process serves no broker any more.
   void leave() throws IOException {
     name = null;
-    if (isInHead) {
-      change(StoreSetup.BROKERS, fields -> fields.remove(id));
-    }
     if (last != null) {
-      change(ENTRY, fields -> fields.remove(id));
+      change(fields -> fields.remove(id));
     }
   }
 
@@ -168,47 +173,21 @@ final class BridgeRegister {
   void report(StoredList.Head head, HeadMark mark) throws IOException {
     Report report =
         new Report(clock.instant(), head.entry().version(), head.content().revocations());
-    if (!head.content().hasPages()) {
-      last = null;
-      writtenNs = null;
-    } else if (name != null && (isMarkDue || isDue(report) || isUndone(head))) {
+    if (name != null && (isMarkDue || isDue(report) || isUndone(head))) {
       Report written = apply.getAsBoolean() ? report : report.unconfirmed();
-      write(ENTRY, written.time(), written.version());
+      write(written.time(), written.version());
       last = written;
       checkedHead = Map.of();
       if (isMarkDue) {
         mark.write();
         isMarkDue = false;
       }
-      if (head.entry().fields().containsKey(id)) {
-        change(StoreSetup.BROKERS, fields -> fields.remove(id));
-        isInHead = false;
-      }
     }
   }
 
-  /// Call it if the store refuses what a [#report] needs. It writes if no report is in force.
-  void reportInHead(StoredList.Head head) throws IOException {
-    Instant now = clock.instant();
-    if (name != null
-        && head.content().hasPages()
-        && (!isInForce() || !isReportedLately(head, now))) {
-      isInHead = true;
-      write(StoreSetup.BROKERS, now, 0);
-    }
-  }
-
-  private boolean isReportedLately(StoredList.Head head, Instant now) {
-    Report before = last;
-    return (before != null && isRecent(before.time(), now))
-        || parse(head.entry().fields()).stream()
-            .anyMatch(each -> each.id().equals(id) && isRecent(each.reported(), now));
-  }
-
-  private void write(String entry, Instant now, long version) throws IOException {
+  private void write(Instant now, long version) throws IOException {
     long begunNs = clock.nanoTime();
     change(
-        entry,
         fields -> {
           String own = name;
           isMarkDue |= !fields.containsKey(id);
@@ -286,9 +265,8 @@ final class BridgeRegister {
     return store.run(
         _ -> {
           Entry head = store.read(StoreSetup.BROKERS);
-          VersionedEntries.Copy copy = store.readLatest(ENTRY);
-          Entry entry = StoreTurns.require(ENTRY, copy.entry());
-          return copy.isLatest() || store.confirm(ENTRY, entry) ? merge(head, entry) : null;
+          Entry entry = store.readProven(ENTRY);
+          return entry == null ? null : merge(head, entry);
         });
   }
 
@@ -333,13 +311,13 @@ final class BridgeRegister {
     }
   }
 
-  private void change(String entry, Consumer<Map<String, String>> editor) throws IOException {
+  private void change(Consumer<Map<String, String>> editor) throws IOException {
     store.run(
         writer -> {
-          Entry before = store.read(entry);
+          Entry before = store.read(ENTRY);
           Map<String, String> fields = new HashMap<>(before.fields());
           editor.accept(fields);
-          return writer.write(entry, fields, before.version()) ? fields : null;
+          return writer.write(ENTRY, fields, before.version()) ? fields : null;
         });
   }
 }

@@ -32,9 +32,6 @@ record BrokerList(
 
   private static final int OTHER_BYTES = 16 << 10;
 
-  /// OpenBao takes 1,000 strings in a request by default, and the first format has two for each.
-  private static final int MANY_BROKERS = 400;
-
   static final String INFO_HASH = "info_hash";
   private static final String RELAY = "relay";
   private static final String OFFERED = "services";
@@ -69,6 +66,14 @@ record BrokerList(
     fields.putAll(Map.of(INFO_HASH, infoHash, RELAY, relay));
     brokers.forEach((id, broker) -> fields.put(id, broker.toText()));
     return fields;
+  }
+
+  /// @param entry from which it was read
+  BrokerList requireOf(String ownInfoHash, String entry) throws IOException {
+    if (!infoHash.equals(ownInfoHash)) {
+      throw new IOException("the entry `%s` belongs to another bridge CA".formatted(entry));
+    }
+    return this;
   }
 
   BrokerList withRelay(String text) {
@@ -138,21 +143,15 @@ record BrokerList(
 
   /// Drops the brokers without access if the list is too large. Bridges deny unknown ones too.
   ///
-  /// @param advice what to do if that is not enough
   /// @throws IOException if that is not enough
-  BrokerList withinLimit(Instant now, String advice) throws IOException {
+  BrokerList withinLimit(Instant now) throws IOException {
     BrokerList list = bytes() <= MAX_BYTES ? this : without(broker -> !broker.isActive(now));
     if (list.bytes() > MAX_BYTES) {
       throw new IOException(
-          "the list of brokers would have more than %d KiB in one entry. %s"
-              .formatted(MAX_BYTES >> 10, advice));
+          "the list of brokers would have more than %d KiB in one entry. Revoke those that are not needed, or let several share a reusable invitation"
+              .formatted(MAX_BYTES >> 10));
     }
     return list;
-  }
-
-  /// Whether a store may soon refuse it in the first format.
-  boolean isNearlyFull() {
-    return brokers.size() >= MANY_BROKERS || bytes() > MAX_BYTES / 5 * 4;
   }
 
   long bytes() {

@@ -8,32 +8,20 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.beaconrelay.identity.InvitedBroker;
 
-/// The entry `brokers`, which bridges read every few seconds. In the first format, it has all
-/// brokers. In the second, it has a stamp for each [ListPage], and only the brokers that are on
-/// their way to a page. A record here counts instead of its copy there.
+/// The entry `brokers`, which bridges read every few seconds. It has a stamp for each [ListPage],
+/// and the brokers that are on their way to a page. A record here counts instead of its copy there.
 ///
-/// A program that knows only the first format can still read and rewrite this entry. It drops the
-/// fields that it does not know, but keeps records. So one revoked record marks the format too.
-///
-/// @param stamps for each page, its [ListPage#digestOf] and a random number; empty in the first
-///   format
-/// @param revocations counts them, lockouts and changes of services in the second format. Bridges
-///   confirm each change.
-/// @param isStripped whether an earlier program has dropped the fields of the second format
-/// @param unchecked the ids of the brokers that an earlier program has invited in the second
-///   format. It cannot see whether a page has their names.
-record ListHead(
-    BrokerList list,
-    List<String> stamps,
-    long revocations,
-    boolean isStripped,
-    Set<String> unchecked) {
+/// @param stamps for each page, its [ListPage#digestOf] and a random number. An entry of format 1
+///   has none, so it can be shown like any other. Only [StoreUpgrade] changes such an entry.
+/// @param revocations counts them, lockouts and changes of services. Bridges confirm each change.
+record ListHead(BrokerList list, List<String> stamps, long revocations) {
   /// The store has a format that this program does not know.
   static final class LaterFormatException extends IOException {
     private static final long serialVersionUID = 1L;
@@ -48,7 +36,8 @@ record ListHead(
   private static final String REVOCATIONS = "revocations";
   private static final String SPOILT = "spoilt";
 
-  /// An earlier `beacon brokers` shows this name. No invitation can have it, nor this id.
+  /// A program older than 0.6.0 can drop all fields but the records. Without this one, the head
+  /// would then pass for an empty list of format 1, whose upgrade would empty the pages.
   private static final InvitedBroker MARK =
       new InvitedBroker(
           "f".repeat(32),
@@ -62,20 +51,22 @@ record ListHead(
           null,
           DenyReason.REVOKED);
 
-  /// Turns the relay options into comments. Without any, an earlier `beacon invite` refuses.
-  ///
-  /// An earlier bridge writes its own options, though. So this also begins the name in a record, or
-  /// an invitation of that name would remove a revocation.
-  private static final String HIDDEN = "#2 ";
+  /// Version 0.6.0 writes `#2 ` in front of each relay option, and of each name.
+  private static final Pattern PREFIX = Pattern.compile("(?m)^(name=)?#2 ");
 
   ListHead {
     stamps = List.copyOf(stamps);
-    unchecked = Set.copyOf(unchecked);
   }
 
-  /// In the first format.
-  ListHead(BrokerList list) {
-    this(list, List.of(), 0, false, Set.of());
+  /// @param pages all of them, as the store has them
+  static ListHead of(BrokerList list, List<BrokerList> pages) {
+    return new ListHead(
+        list, pages.stream().map(page -> newStamp(ListPage.digestOf(page))).toList(), 0);
+  }
+
+  /// False for format 1.
+  static boolean hasPages(VersionedEntries.Entry entry) {
+    return entry.fields().containsKey(FORMAT) || entry.fields().containsKey(MARK.id());
   }
 
   /// @throws IOException if it is damaged, or has a later format
@@ -85,79 +76,45 @@ record ListHead(
     if (format != null && !format.equals("2")) {
       throw new LaterFormatException();
     }
-    if (fields.remove(MARK.id()) == null && format == null) {
-      return new ListHead(BrokerList.parse(fields));
+    fields.remove(MARK.id());
+    fields.replaceAll((_, text) -> PREFIX.matcher(text).replaceAll("$1"));
+    List<String> stamps = List.of(Objects.toString(fields.remove(STAMPS), "").split(" "));
+    if (stamps.size() != ListPage.COUNT) { // these fit no page, so a bridge writes new ones
+      stamps = Collections.nCopies(hasPages(entry) ? ListPage.COUNT : 0, "lost-" + entry.version());
     }
-    String stampText = fields.remove(STAMPS);
     String count = fields.remove(REVOCATIONS);
-    List<String> stamps = stampText == null ? List.of() : List.of(stampText.split(" "));
-    boolean isStripped = stamps.size() != ListPage.COUNT;
-    BrokerList shown = BrokerList.parse(fields);
-    BrokerList list = shown.map(broker -> broker.withName(broker.name().replace(HIDDEN, "")));
     return new ListHead(
-        list.withRelay(list.relay().replaceAll("(?m)^" + HIDDEN, "")),
-        isStripped ? Collections.nCopies(ListPage.COUNT, "lost-" + entry.version()) : stamps,
-        count != null && count.matches("\\d{1,18}") ? Long.parseLong(count) : entry.version(),
-        isStripped,
-        shown
-            .without(broker -> broker.denied() != null || broker.name().startsWith(HIDDEN))
-            .brokers()
-            .keySet());
+        BrokerList.parse(fields),
+        stamps,
+        count != null && count.matches("\\d{1,18}") ? Long.parseLong(count) : entry.version());
   }
 
   Map<String, String> toFields() {
-    if (!hasPages()) {
-      return list.toFields();
-    }
-    Map<String, String> fields =
-        list.map(broker -> isUnchecked(broker) ? broker : broker.withName(HIDDEN + broker.name()))
-            .with(MARK)
-            .withRelay(list.relay().replaceAll("(?m)^(?=.)", HIDDEN))
-            .toFields();
+    Map<String, String> fields = list.with(MARK).toFields();
     fields.put(FORMAT, "2");
     fields.put(STAMPS, String.join(" ", stamps));
     fields.put(REVOCATIONS, Long.toString(revocations));
     return fields;
   }
 
-  boolean hasPages() {
-    return !stamps.isEmpty();
-  }
-
-  boolean isUnchecked(InvitedBroker broker) {
-    return broker.denied() == null && unchecked.contains(broker.id());
-  }
-
   ListHead with(BrokerList next) {
-    return new ListHead(next, stamps, revocations, false, unchecked);
+    return new ListHead(next, stamps, revocations);
   }
 
   ListHead withRevocation() {
-    return new ListHead(list, stamps, revocations + 1, false, unchecked);
-  }
-
-  /// In the second format.
-  ///
-  /// @param pages all of them, as the store has them
-  ListHead withPages(List<BrokerList> pages) {
-    return new ListHead(
-        list,
-        pages.stream().map(page -> newStamp(ListPage.digestOf(page))).toList(),
-        0,
-        false,
-        Set.of());
+    return new ListHead(list, stamps, revocations + 1);
   }
 
   /// Makes every bridge read a page again.
   ListHead withStamp(int page, String digest) {
     List<String> next = new ArrayList<>(stamps);
     next.set(page, newStamp(digest));
-    return new ListHead(list, next, revocations, false, unchecked);
+    return new ListHead(list, next, revocations);
   }
 
   /// Means the same, but differs from each earlier head.
   ListHead marked() {
-    return hasPages() ? withStamp(0, stamps.getFirst().split("-", 2)[0]) : this;
+    return withStamp(0, stamps.getFirst().split("-", 2)[0]);
   }
 
   /// With a stamp that fits no content. Each bridge then writes the page, so it either reads a
@@ -172,7 +129,7 @@ record ListHead(
 
   /// Whether the stamp was made for another content. Then the page may have been rolled back.
   boolean contradicts(int page, String digest) {
-    return hasPages() && !isSpoilt(page) && !describes(page, digest);
+    return !isSpoilt(page) && !describes(page, digest);
   }
 
   boolean describes(int page, String digest) {

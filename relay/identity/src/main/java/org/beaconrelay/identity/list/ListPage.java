@@ -3,25 +3,27 @@ package org.beaconrelay.identity.list;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32;
 import org.beaconrelay.endpoint.pki.Sha256;
 import org.beaconrelay.identity.BridgeIdentity;
 import org.beaconrelay.identity.InvitedBroker;
+import org.beaconrelay.identity.list.VersionedEntries.Entry;
+import org.jspecify.annotations.Nullable;
 
-/// The entries `pages/00` to `pages/31` of the second format. A broker's page follows from its
-/// name, so one check-and-set keeps names unique.
+/// The entries `pages/00` to `pages/31`. A broker's page follows from its name, so one
+/// check-and-set keeps names unique.
 ///
 /// All records of a page are one field, because a store's audit log has a hash for each field, and
 /// OpenBao limits their number. A record begins with its id, and ends with an empty line.
 final class ListPage {
   static final int COUNT = 32;
-
-  static final String FULL_ADVICE =
-      "Revoke those that are not needed, or let several share a reusable invitation";
 
   private static final String BROKERS = "brokers";
   private static final int DIGEST_CHARS = 16;
@@ -77,6 +79,37 @@ final class ListPage {
     Map<String, String> fields = new HashMap<>(page.others());
     fields.putAll(Map.of(BrokerList.INFO_HASH, page.infoHash(), BROKERS, text.toString()));
     return fields;
+  }
+
+  static List<BrokerList> split(BrokerList all) {
+    return IntStream.range(0, COUNT)
+        .mapToObj(page -> all.without(broker -> of(broker) != page))
+        .map(part -> new BrokerList(all.infoHash(), "", part.brokers()))
+        .toList();
+  }
+
+  static List<@Nullable Entry> readAll(VersionedEntries store) throws IOException {
+    List<@Nullable Entry> entries = new ArrayList<>();
+    for (int page = 0; page < COUNT; page++) {
+      entries.add(store.read(entryOf(page)));
+    }
+    return entries;
+  }
+
+  /// @param before from [#readAll]
+  /// @return false if another process has written one since
+  static boolean writeAll(
+      StoreTurns.Writer writer, List<@Nullable Entry> before, List<BrokerList> pages)
+      throws IOException {
+    for (int page = 0; page < COUNT; page++) {
+      Entry old = before.get(page);
+      Map<String, String> fields = toFields(pages.get(page));
+      if ((old == null || !old.fields().equals(fields))
+          && !writer.write(entryOf(page), fields, old == null ? 0 : old.version())) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /// Changes with what every bridge has to learn at once: who is invited, until when, who is locked

@@ -167,9 +167,7 @@ final class RecordChanges {
 
   /// Returns null if the record is in the head, or nowhere.
   private @Nullable InvitedBroker findInPage(Change change, ListHead head) {
-    return head.hasPages() && !head.list().brokers().containsKey(change.id())
-        ? list.known.find(change.id())
-        : null;
+    return !head.list().brokers().containsKey(change.id()) ? list.known.find(change.id()) : null;
   }
 
   /// @return whether the record is as the change wants it, so that its page is not needed
@@ -189,9 +187,7 @@ final class RecordChanges {
 
   private static ListHead applyAll(List<Change> changes, ListHead head) {
     ListHead after = head.with(applyAll(changes, head.list()));
-    return head.hasPages() && after.list().changesAccessOfAny(head.list())
-        ? after.withRevocation()
-        : after;
+    return after.list().changesAccessOfAny(head.list()) ? after.withRevocation() : after;
   }
 
   private static BrokerList applyAll(List<Change> changes, BrokerList list) {

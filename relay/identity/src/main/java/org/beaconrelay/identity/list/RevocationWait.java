@@ -12,8 +12,7 @@ import org.beaconrelay.identity.BridgeIdentity;
 import org.beaconrelay.identity.list.BridgeRegister.Bridge;
 import org.beaconrelay.identity.list.StoredIdentity.Confirmations;
 
-/// The end of `beacon revoke` and `beacon change` in a store of the second format: it waits for the
-/// bridges.
+/// The end of `beacon revoke` and `beacon change` in a store: it waits for the bridges.
 record RevocationWait(StoredIdentity identity, Subject subject, Messages messages) {
   /// What bridges have to confirm.
   enum Subject {
@@ -109,8 +108,10 @@ record RevocationWait(StoredIdentity identity, Subject subject, Messages message
     }
     if (bridges.awaited().contains(BridgeRegister.EARLIER)) {
       messages.complain(
-          "a bridge from before the import or upgrade may have missed this. Stop each bridge that is not named here. Then tell the store so, with your mount and path, and repeat this command: bao kv patch -mount=beacon -remove-data=%s identity/%s"
-              .formatted(BridgeRegister.HAS_EARLIER, BridgeRegister.ENTRY));
+          "a bridge from before the import or the upgrade of the store may have missed this. Stop"
+              + " each bridge that is not named here, if there is one. Then say so, once: run"
+              + " `beacon store upgrade` with this store's --config or --identity-store. Then"
+              + " repeat this command");
     }
     return bridges.awaited().isEmpty();
   }

@@ -3,7 +3,6 @@ package org.beaconrelay.identity.list;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -41,14 +40,6 @@ final class SeenTimes {
 
   private static boolean isDue(InvitedBroker broker, Instant minute) {
     return broker.seen() == null || !minute.isBefore(broker.seen().plus(BROKER_INTERVAL));
-  }
-
-  /// For the first format. It reads the head even if there is nothing to write.
-  void writeToHead() throws IOException {
-    Map<String, Instant> seen = new HashMap<>();
-    pages.forEach(page -> seen.putAll(page.unwritten()));
-    list.changeHead(head -> head.with(apply(seen, head.list())));
-    pages.forEach(page -> page.unwritten().entrySet().removeIf(seen.entrySet()::contains));
   }
 
   /// Does nothing if the page was written too recently.

@@ -26,14 +26,10 @@ import org.jspecify.annotations.Nullable;
 /// | `key` | `ca` and `key`: certificate and key of the bridge CA; `origin`: `created` or `imported` |
 /// | `bridge` | `ca` and `info_hash`, for reviewers. Written last: after that, a missing entry was lost |
 /// | `brokers` | a [ListHead] |
-/// | `pages/NN` | in the second format: a [ListPage] |
-/// | `bridges` | in the second format: the [BridgeRegister] |
+/// | `pages/NN` | a [ListPage] |
+/// | `bridges` | the [BridgeRegister] |
 public final class StoreSetup {
-  /// About so many brokers fit into the first format in OpenBao, which takes 1,000 strings in a
-  /// request.
-  public static final int BROKERS_IN_ONE_ENTRY = 490;
-
-  /// About so many fit into the second format.
+  /// About so many brokers fit.
   public static final int BROKERS_IN_PAGES = 40_000;
 
   static final String BROKERS = "brokers";
@@ -45,17 +41,10 @@ public final class StoreSetup {
 
   private StoreSetup() {}
 
-  /// See [#create(VersionedEntries, InstantSource, boolean)], in the first format.
-  public static boolean create(VersionedEntries store, InstantSource clock)
-      throws IOException, PkiException {
-    return create(store, clock, false);
-  }
-
   /// Creates a bridge CA, unless there is one.
   ///
-  /// @param hasPages whether a new list gets the second format, which earlier versions cannot use
   /// @return whether it is new
-  public static boolean create(VersionedEntries store, InstantSource clock, boolean hasPages)
+  public static boolean create(VersionedEntries store, InstantSource clock)
       throws IOException, PkiException {
     if (isFinished(store)) {
       return false;
@@ -66,23 +55,16 @@ public final class StoreSetup {
     KeyedCertificate ca = parseKey(key);
     if (CREATED.equals(key.fields().get(ORIGIN))) { // else the list comes from the directory
       BrokerList empty = new BrokerList(BridgeIdentity.infoHashOf(ca), "", Map.of());
-      addList(store, empty, hasPages ? StoreUpgrade.split(empty) : List.of());
+      addList(store, empty, ListPage.split(empty));
       addPublic(store, ca);
     }
     return isNew;
   }
 
-  /// See [#copy(BridgeFolder, VersionedEntries, boolean)], in the first format.
-  public static void copy(BridgeFolder folder, VersionedEntries store) throws IOException {
-    copy(folder, store, false);
-  }
-
   /// Copies the identity of a directory, which stays as it is.
   ///
-  /// @param hasPages whether the list gets the second format, which earlier versions cannot use
   /// @throws IOException if the store has an identity already, even the same one
-  public static void copy(BridgeFolder folder, VersionedEntries store, boolean hasPages)
-      throws IOException {
+  public static void copy(BridgeFolder folder, VersionedEntries store) throws IOException {
     KeyedCertificate ca = folder.authority().own();
     Instant now = folder.clock.instant();
     BrokerList list =
@@ -93,12 +75,8 @@ public final class StoreSetup {
                     .collect(Collectors.toMap(InvitedBroker::id, broker -> broker)))
             .withOffered(folder.readOffered());
     List<BrokerList> pages = new ArrayList<>();
-    if (hasPages) {
-      for (BrokerList page : StoreUpgrade.split(list)) {
-        pages.add(page.withinLimit(now, ListPage.FULL_ADVICE));
-      }
-    } else {
-      list = list.withinLimit(now, "Add --format 2, which has room for 40,000 brokers");
+    for (BrokerList page : ListPage.split(list)) {
+      pages.add(page.withinLimit(now));
     }
     boolean isFinished = isFinished(store);
     addKey(store, ca, "imported");
@@ -114,23 +92,19 @@ public final class StoreSetup {
     addPublic(store, ca);
   }
 
-  /// @param pages with the brokers of the list; empty for the first format
+  /// @param pages with the brokers of the list
   private static void addList(VersionedEntries store, BrokerList list, List<BrokerList> pages)
       throws IOException {
-    if (pages.isEmpty()) {
-      store.write(BROKERS, list.toFields(), 0);
-      return;
-    }
-    // Several commands can do this at once. Each round that fails leaves one page less to write.
-    for (int round = 0; round <= ListPage.COUNT; round++) {
+    // Several commands can do this at once. Each round that fails leaves one entry less to write.
+    for (int round = 0; round <= ListPage.COUNT + 1; round++) {
       // Pages without a head are left by an earlier attempt, and can lack later revocations.
-      List<VersionedEntries.@Nullable Entry> before = StoreUpgrade.readPages(store);
+      List<VersionedEntries.@Nullable Entry> before = ListPage.readAll(store);
       if (store.read(BROKERS) != null) {
         return;
       }
-      if (StoreUpgrade.writePages(store, before, pages)) {
-        BridgeRegister.create(store, !list.brokers().isEmpty());
-        store.write(BROKERS, new ListHead(list.without(_ -> true)).withPages(pages).toFields(), 0);
+      if (ListPage.writeAll(store::write, before, pages)
+          && BridgeRegister.prepare(store, !list.brokers().isEmpty(), store::write)) {
+        store.write(BROKERS, ListHead.of(list.without(_ -> true), pages).toFields(), 0);
         return;
       }
     }

@@ -101,6 +101,24 @@ final class StoreTurns {
     return store.readLatest(name);
   }
 
+  /// Like [#read(String)], but no cache or standby can hide a write. It may write the entry again,
+  /// unchanged.
+  ///
+  /// @return null if the attempt has to be repeated
+  @Nullable Entry readProven(String name) throws IOException {
+    VersionedEntries.Copy copy = store.readLatest(name);
+    Entry entry = require(name, copy.entry());
+    if (copy.isLatest()) {
+      return entry;
+    }
+    return store.confirm(name, entry) ? new Entry(entry.fields(), entry.version() + 1) : null;
+  }
+
+  /// For entries that may be missing. Use it inside [#run].
+  VersionedEntries entries() {
+    return store;
+  }
+
   /// See [VersionedEntries#confirm].
   boolean confirm(String name, Entry copy) throws IOException {
     return store.confirm(name, copy);

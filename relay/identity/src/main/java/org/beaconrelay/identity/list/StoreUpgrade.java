@@ -1,115 +1,123 @@
 package org.beaconrelay.identity.list;
 
 import java.io.IOException;
-import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.beaconrelay.identity.BridgeIdentity;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.beaconrelay.identity.RefusedException;
 import org.beaconrelay.identity.Revocations;
+import org.beaconrelay.identity.list.StoreTurns.Writer;
 import org.beaconrelay.identity.list.VersionedEntries.Entry;
 import org.jspecify.annotations.Nullable;
 
-/// Changes a store to the second format while bridges and commands use it. The store works after
-/// each write, and a further call continues.
+/// Changes a store from format 1, in which the entry `brokers` has all records, while processes of
+/// version 0.6.0 use it. The store works after each write, and any number of upgrades can overlap.
 ///
-/// 1. It copies the brokers to the pages, which nobody reads yet.
-/// 2. One write of the [ListHead] changes the format. The records that have changed since step 1
+/// 1. It notes in the [BridgeRegister] that bridges may serve which never report.
+/// 2. It copies the brokers to the pages, which nobody reads yet.
+/// 3. One write of the [ListHead] changes the format. The records that have changed since step 2
 ///    stay in the head, where they count instead of their copies.
-/// 3. It moves those to their pages.
-public final class StoreUpgrade {
-  private static final int MAX_ROUNDS = 20;
+///
+/// **Thread:** any; blocks.
+final class StoreUpgrade {
+  private final StoreTurns store;
+  private final String infoHash;
+  private final Revocations revocations;
+  private final AtomicBoolean hasUpgraded = new AtomicBoolean();
 
-  private final VersionedEntries store;
-  private final Revocations revocations = new Revocations();
-  private final StoredList list;
-
-  private StoreUpgrade(VersionedEntries store, InstantSource clock) throws IOException {
+  /// @param revocations those of this process, which a restore to format 1 must not undo
+  StoreUpgrade(StoreTurns store, String infoHash, Revocations revocations) {
     this.store = store;
-    String infoHash = BridgeIdentity.infoHashOf(StoreSetup.readKey(store));
-    this.list = new StoredList(new StoreTurns(store, clock), infoHash, revocations, clock, _ -> {});
+    this.infoHash = infoHash;
+    this.revocations = revocations;
   }
 
-  /// @return false if the store had the second format already
-  public static boolean run(VersionedEntries store, InstantSource clock) throws IOException {
-    return new StoreUpgrade(store, clock).run();
+  /// Whether the store has had format 1 since the last call.
+  boolean takeHasUpgraded() {
+    return hasUpgraded.getAndSet(false);
   }
 
-  private boolean run() throws IOException {
-    boolean hadPages = list.read().content().hasPages();
-    BridgeRegister.create(store, true);
-    for (int round = 0; round < MAX_ROUNDS; round++) {
-      if (!list.head().content().hasPages()) {
-        changeFormat();
-      } else if (list.moveToPages(_ -> true)) {
-        return !hadPages;
+  /// @param head as it was just read
+  /// @return the same if it has pages, or else a later one that has
+  Entry ensurePages(Entry head) throws IOException {
+    if (ListHead.hasPages(head)) {
+      return head;
+    }
+    try {
+      return run();
+    } catch (RefusedException e) {
+      throw new RefusedException(
+          "the list of brokers has format 1, and stays as it is (%s). Its upgrade needs the right `create` on the entries `bridges` and `pages/*`, besides `read` and `update` there and on `brokers`. Grant that, or run `beacon store upgrade` with a token that has it"
+              .formatted(e.getMessage()));
+    }
+  }
+
+  private Entry run() throws IOException {
+    Entry head = store.run(_ -> store.readProven(StoreSetup.BROKERS));
+    if (ListHead.hasPages(head)) { // a standby lags, or another upgrade has come first
+      return head;
+    }
+    listOf(head); // a damaged list causes no write
+    store.run(writer -> BridgeRegister.prepare(store.entries(), true, writer) ? head : null);
+    Entry upgraded = store.run(new Copy());
+    hasUpgraded.set(true);
+    return upgraded;
+  }
+
+  private BrokerList listOf(Entry head) throws IOException {
+    BrokerList list = BrokerList.parse(head.fields()).requireOf(infoHash, StoreSetup.BROKERS);
+    list.brokers().values().forEach(revocations::remember);
+    return list;
+  }
+
+  /// Steps 2 and 3. If a writer comes before step 3, only that is repeated, so a busy list gets its
+  /// upgrade too.
+  private final class Copy implements StoreTurns.Attempt<Entry> {
+    /// What the pages have; null if they are still to be written.
+    private @Nullable BrokerList copied;
+
+    @Override
+    public @Nullable Entry run(Writer writer) throws IOException {
+      // The pages before the head: if another upgrade finishes meanwhile, a write to them fails.
+      List<@Nullable Entry> pages = copied == null ? ListPage.readAll(store.entries()) : List.of();
+      Entry head = store.readProven(StoreSetup.BROKERS);
+      if (head == null || ListHead.hasPages(head)) {
+        return head;
       }
-    }
-    throw new IOException("others keep changing the list of brokers. Try again");
-  }
-
-  private void changeFormat() throws IOException {
-    // The pages before the head: if another upgrade finishes meanwhile, a write to them fails.
-    List<@Nullable Entry> before = readPages(store);
-    ListHead head = list.read().content();
-    if (head.hasPages()) {
-      return;
-    }
-    for (int page = 0; page < ListPage.COUNT; page++) {
-      Entry entry = before.get(page);
-      if (entry != null) { // after a rollback of the head, a page has the later revocations
-        ListPage.parse(page, entry.fields()).brokers().values().forEach(revocations::remember);
+      BrokerList latest = listOf(head);
+      if (copied == null) {
+        copied = copy(latest, pages, writer);
       }
+      return copied == null ? null : changeFormat(head.version(), latest, copied, writer);
     }
-    BrokerList copied = head.list().map(revocations::applyTo);
-    List<BrokerList> pages = split(copied);
-    if (writePages(store, before, pages)) {
-      list.changeHead(
-          latest ->
-              // The copy of a broker that was removed meanwhile would bring it back.
-              latest.hasPages()
-                      || !latest.list().brokers().keySet().containsAll(copied.brokers().keySet())
-                  ? latest
-                  : latest
-                      .with(
-                          latest
-                              .list()
-                              .without(each -> each.equals(copied.brokers().get(each.id()))))
-                      .withPages(pages));
-    }
-  }
 
-  static List<BrokerList> split(BrokerList all) {
-    List<BrokerList> pages = new ArrayList<>();
-    for (int number = 0; number < ListPage.COUNT; number++) {
-      int page = number;
-      BrokerList part = all.without(broker -> ListPage.of(broker) != page);
-      pages.add(new BrokerList(all.infoHash(), "", part.brokers()));
-    }
-    return pages;
-  }
-
-  static List<@Nullable Entry> readPages(VersionedEntries store) throws IOException {
-    List<@Nullable Entry> entries = new ArrayList<>();
-    for (int page = 0; page < ListPage.COUNT; page++) {
-      entries.add(store.read(ListPage.entryOf(page)));
-    }
-    return entries;
-  }
-
-  /// @param before from [#readPages]
-  /// @return false if another process has written one since
-  static boolean writePages(
-      VersionedEntries store, List<@Nullable Entry> before, List<BrokerList> pages)
-      throws IOException {
-    for (int page = 0; page < ListPage.COUNT; page++) {
-      Entry old = before.get(page);
-      Map<String, String> fields = ListPage.toFields(pages.get(page));
-      if ((old == null || !old.fields().equals(fields))
-          && !store.write(ListPage.entryOf(page), fields, old == null ? 0 : old.version())) {
-        return false;
+    /// @return null if another process has come first
+    private @Nullable BrokerList copy(BrokerList all, List<@Nullable Entry> before, Writer writer)
+        throws IOException {
+      for (int page = 0; page < ListPage.COUNT; page++) {
+        Entry entry = before.get(page);
+        if (entry != null) { // after a rollback of the head, a page has the later revocations
+          ListPage.parse(page, entry.fields()).brokers().values().forEach(revocations::remember);
+        }
       }
+      BrokerList list = all.map(revocations::applyTo);
+      return ListPage.writeAll(writer, before, ListPage.split(list)) ? list : null;
     }
-    return true;
+
+    private @Nullable Entry changeFormat(
+        long version, BrokerList latest, BrokerList inPages, Writer writer) throws IOException {
+      if (!latest.brokers().keySet().containsAll(inPages.brokers().keySet())) {
+        copied = null; // the copy of a broker that was removed meanwhile would bring it back
+        return null;
+      }
+      BrokerList changed =
+          latest
+              .map(revocations::applyTo)
+              .without(each -> each.equals(inPages.brokers().get(each.id())));
+      Map<String, String> fields = ListHead.of(changed, ListPage.split(inPages)).toFields();
+      return writer.write(StoreSetup.BROKERS, fields, version)
+          ? new Entry(fields, version + 1)
+          : null;
+    }
   }
 }

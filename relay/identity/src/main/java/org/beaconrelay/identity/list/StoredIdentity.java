@@ -24,7 +24,6 @@ import org.beaconrelay.endpoint.text.Messages;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.beaconrelay.identity.BridgeIdentity;
 import org.beaconrelay.identity.InvitedBroker;
-import org.beaconrelay.identity.RefusedException;
 import org.beaconrelay.identity.list.BridgeRegister.Bridge;
 import org.beaconrelay.identity.list.RevocationWait.Subject;
 import org.jspecify.annotations.Nullable;
@@ -44,11 +43,9 @@ public final class StoredIdentity extends BridgeIdentity {
   /// After this time, a refresh leaves further pages to the next one, which must not be late.
   private static final long UPKEEP_NS = 2_000_000_000;
 
-  private static final String UPGRADE_ADVICE =
-      "`beacon store upgrade` makes room for 40,000 brokers";
-
   private final StoreTurns store;
   private final Duration maxAge;
+  private final StoreUpgrade upgrade;
   private final StoredList list;
   private final RecordChanges changes;
   private final SeenTimes seen;
@@ -66,19 +63,29 @@ public final class StoredIdentity extends BridgeIdentity {
   private volatile long revokedNs;
   private volatile Subject subject = Subject.REVOCATION;
 
-  private StoredIdentity(VersionedEntries entries, InstantSource clock, Duration maxAge)
+  private StoredIdentity(
+      VersionedEntries entries, InstantSource clock, Duration maxAge, boolean mayWrite)
       throws IOException, PkiException {
     super(StoreSetup.readKey(entries), clock);
     this.store = new StoreTurns(entries, clock);
     this.lookupNs = this.clock.nanoTime() - LOOKUP_INTERVAL_NS;
     this.maxAge = maxAge;
-    this.list = new StoredList(store, infoHash(), revocations, clock, this::onRead);
+    this.upgrade = new StoreUpgrade(store, infoHash(), revocations);
+    this.list =
+        new StoredList(
+            store,
+            infoHash(),
+            revocations,
+            clock,
+            this::onRead,
+            mayWrite ? upgrade::ensurePages : head -> head);
     this.changes = new RecordChanges(list, clock);
     this.seen = new SeenTimes(list);
     this.bridges = new BridgeRegister(store, clock, maxAge);
   }
 
-  /// Reads the identity. It never creates one: a wrong mount looks like an empty store.
+  /// Reads the identity. It never creates one: a wrong mount looks like an empty store. A list of
+  /// format 1 gets its [StoreUpgrade], also if a restore brings it back later.
   public static StoredIdentity open(VersionedEntries store, InstantSource clock)
       throws IOException {
     return open(store, clock, Duration.ZERO);
@@ -87,7 +94,7 @@ public final class StoredIdentity extends BridgeIdentity {
   /// @param maxAge see [#isTooOld]; zero for no limit
   public static StoredIdentity open(VersionedEntries store, InstantSource clock, Duration maxAge)
       throws IOException {
-    StoredIdentity identity = openUnread(store, clock, maxAge);
+    StoredIdentity identity = openUnread(store, clock, maxAge, true);
     identity.list.read();
     if (maxAge.isPositive()) { // its age counts from now
       identity.list.mendStamps();
@@ -98,7 +105,7 @@ public final class StoredIdentity extends BridgeIdentity {
   /// For a command that only reads, and whose token may allow no more. See [#isVouchedFor].
   public static StoredIdentity openToRead(VersionedEntries store, InstantSource clock)
       throws IOException {
-    StoredIdentity identity = openUnread(store, clock, Duration.ZERO);
+    StoredIdentity identity = openUnread(store, clock, Duration.ZERO, false);
     identity.list.readAnyCopy();
     return identity;
   }
@@ -111,15 +118,16 @@ public final class StoredIdentity extends BridgeIdentity {
   /// For [#revoke] and what follows it. That needs one page, and reading all can take seconds.
   public static StoredIdentity openToRevoke(VersionedEntries store, InstantSource clock)
       throws IOException {
-    StoredIdentity identity = openUnread(store, clock, Duration.ZERO);
+    StoredIdentity identity = openUnread(store, clock, Duration.ZERO, true);
     identity.list.readOnlyHead();
     return identity;
   }
 
   private static StoredIdentity openUnread(
-      VersionedEntries store, InstantSource clock, Duration maxAge) throws IOException {
+      VersionedEntries store, InstantSource clock, Duration maxAge, boolean mayWrite)
+      throws IOException {
     try {
-      return new StoredIdentity(store, clock, maxAge);
+      return new StoredIdentity(store, clock, maxAge, mayWrite);
     } catch (PkiException e) {
       throw new IOException("the entry `key` " + e.problem(), e);
     }
@@ -130,14 +138,7 @@ public final class StoredIdentity extends BridgeIdentity {
   /// @return the number of brokers in it
   public static int countBrokers(VersionedEntries entries) throws IOException {
     StoreTurns store = new StoreTurns(entries, InstantSource.system());
-    ListHead head =
-        store.run(
-            _ -> {
-              VersionedEntries.Copy copy = store.readLatest(StoreSetup.BROKERS);
-              VersionedEntries.Entry entry = StoreTurns.require(StoreSetup.BROKERS, copy.entry());
-              ListHead content = ListHead.parse(entry);
-              return copy.isLatest() || store.confirm(StoreSetup.BROKERS, entry) ? content : null;
-            });
+    ListHead head = ListHead.parse(store.run(_ -> store.readProven(StoreSetup.BROKERS)));
     Set<String> ids = new HashSet<>(head.list().brokers().keySet());
     for (int page = 0; page < head.stamps().size(); page++) {
       ids.addAll(
@@ -147,13 +148,28 @@ public final class StoredIdentity extends BridgeIdentity {
   }
 
   @Override
-  public boolean hasPages() {
-    return list.head().content().hasPages();
+  public boolean isInStore() {
+    return true;
   }
 
   @Override
-  public boolean isNearlyFull() {
-    return !hasPages() && list.head().list().isNearlyFull();
+  public boolean tellOfUpgrade(Messages messages) {
+    boolean hasUpgraded = upgrade.takeHasUpgraded();
+    if (hasUpgraded) {
+      messages.inform(
+          "the list of brokers was upgraded from format 1 to 2. When all bridges are upgraded too,"
+              + " say so with `beacon store upgrade`. Until then, `beacon revoke` exits with 1");
+    }
+    return hasUpgraded;
+  }
+
+  /// Takes the operator's word that no bridge serves from before an import or a [StoreUpgrade],
+  /// unless it reports to the store.
+  ///
+  /// @return host and process of those that do
+  public List<String> forgetEarlierBridges() throws IOException {
+    bridges.forgetEarlier();
+    return bridges.read().stream().map(Bridge::name).toList();
   }
 
   /// Whether a later version has changed the format. Then no broker is served.
@@ -168,17 +184,12 @@ public final class StoredIdentity extends BridgeIdentity {
   @Override
   public void register(String hostAndProcess, BooleanSupplier apply) {
     bridges.join(hostAndProcess, apply);
-    isJoining = hasPages();
+    isJoining = true;
   }
 
   @Override
   public void unregister() throws IOException {
     bridges.leave();
-  }
-
-  @Override
-  protected String needOfLogins() {
-    return "format 2 of the store: see beacon store upgrade --help";
   }
 
   /// Also writes which brokers were seen, and the report of a bridge that has called [#register].
@@ -194,54 +205,30 @@ public final class StoredIdentity extends BridgeIdentity {
 
   @Override
   protected synchronized void onRead(long begunNs) {
-    if (!isUnreported()) {
+    if (bridges.isInForce()) {
       super.onRead(begunNs);
       isJoining = false;
     }
   }
 
-  private boolean isUnreported() {
-    return hasPages() && !bridges.isInForce();
-  }
-
   private void refreshOnce() throws IOException {
     long begunNs = clock.nanoTime();
-    if (!hasPages()) {
-      seen.writeToHead(); // also reads the list, and writes back what it has lost
-      if (!hasPages()) {
-        report(list.head());
-        return;
-      }
-    }
-    try {
-      refreshPages(begunNs);
-    } catch (RefusedException e) {
-      bridges.reportInHead(list.head());
-      throw e;
-    }
-  }
-
-  private void refreshPages(long begunNs) throws IOException {
     StoredList.Head head = list.read();
     try {
       list.mendStamps(); // first, or the report could confirm a revocation that is missing here
       onRead(begunNs);
-      report(head);
+      bridges.report(head, () -> list.changeHead(ListHead::marked));
     } finally { // a policy without the register must not keep revocations from being written back
       keepUp(begunNs);
     }
   }
 
-  private void report(StoredList.Head head) throws IOException {
-    bridges.report(head, () -> list.changeHead(ListHead::marked));
-  }
-
   private void keepUp(long begunNs) throws IOException {
-    if (list.head().lacksRevocations() || list.head().content().isStripped()) {
+    if (list.head().lacksRevocations()) {
       list.changeHead(head -> head);
     }
-    list.checkNames();
-    for (int left = ListPage.COUNT; left > 0 && hasPages(); left--) {
+    list.moveToPages(broker -> broker.denied() == null); // those that an upgrade has left there
+    for (int left = ListPage.COUNT; left > 0; left--) {
       int page = (upkeepPage + 1) % ListPage.COUNT;
       upkeepPage = page;
       seen.writeToPage(page, clock.instant());
@@ -269,16 +256,6 @@ public final class StoredIdentity extends BridgeIdentity {
   }
 
   @Override
-  protected boolean isTooOldFor(InvitedBroker broker) {
-    return isTooOld() || list.refused.isSuspended(broker);
-  }
-
-  /// Whether some brokers are not served because the store refuses their page.
-  boolean hasSuspendedPages() {
-    return list.refused.hasSuspended();
-  }
-
-  @Override
   protected boolean isRefusal(IOException failure) {
     return !(failure instanceof StoreOutageException);
   }
@@ -288,9 +265,7 @@ public final class StoredIdentity extends BridgeIdentity {
     if (isTooOld()) {
       return "no broker is served" + (isOverMaxAge() ? " (--store-max-age)" : "");
     }
-    return hasSuspendedPages()
-        ? "the brokers of changed pages are not served"
-        : super.effectOfOldList();
+    return super.effectOfOldList();
   }
 
   @Override
@@ -302,17 +277,14 @@ public final class StoredIdentity extends BridgeIdentity {
               ? "Its list is older than --store-max-age, so it serves no broker"
               : "It serves no broker");
     }
-    return hasSuspendedPages()
-        ? why
-            + ". This bridge may have missed a revocation, so it serves no broker of a changed page"
-        : start
-            + "It goes on with the list of brokers that it has read last"
-            + (maxAge.isPositive() ? ", until that is older than --store-max-age" : "");
+    return start
+        + "It goes on with the list of brokers that it has read last"
+        + (maxAge.isPositive() ? ", until that is older than --store-max-age" : "");
   }
 
   @Override
   public long withdrawals() {
-    return list.known.withdrawals() + list.refused.suspensions();
+    return list.known.withdrawals();
   }
 
   // ---- reading
@@ -377,36 +349,21 @@ public final class StoredIdentity extends BridgeIdentity {
         before -> {
           BrokerList after =
               before.map(broker -> names.contains(broker.name()) ? change.apply(broker) : broker);
-          return after.bytes() > before.bytes()
-              ? after.withinLimit(clock.instant(), ListPage.FULL_ADVICE)
-              : after;
+          return after.bytes() > before.bytes() ? after.withinLimit(clock.instant()) : after;
         };
-    StoredList.Head head = list.changeHead(before -> before.with(edit.apply(before.list())));
-    if (head.content().hasPages()) {
-      for (int page : names.stream().map(ListPage::of).distinct().sorted().toList()) {
-        list.changePage(page, edit);
-      }
-      head = list.changeHead(each -> each.hasPages() ? each.withRevocation() : each);
+    list.changeHead(before -> before.with(edit.apply(before.list())));
+    for (int page : names.stream().map(ListPage::of).distinct().sorted().toList()) {
+      list.changePage(page, edit);
     }
     subject = Subject.CHANGE;
-    revokedVersion = head.entry().version();
+    revokedVersion = list.changeHead(ListHead::withRevocation).entry().version();
     revokedNs = clock.nanoTime();
   }
 
   @Override
   public void add(List<InvitedBroker> brokers, Consumer<InvitedBroker> onAdded) throws IOException {
     Instant now = clock.instant();
-    StoredList.Head after =
-        list.changeHead(
-            head ->
-                head.hasPages()
-                    ? head
-                    : head.with(
-                        head.list().withNew(brokers, now).withinLimit(now, UPGRADE_ADVICE)));
-    if (!after.content().hasPages()) {
-      tell(brokers, after.list(), onAdded);
-      return;
-    }
+    list.changeHead(head -> head); // a revocation may have come since the last read
     // Only the page decides whether a name is free.
     Set<String> names = brokers.stream().map(InvitedBroker::name).collect(Collectors.toSet());
     list.moveToPages(broker -> names.contains(broker.name()));
@@ -416,7 +373,7 @@ public final class StoredIdentity extends BridgeIdentity {
     for (Map.Entry<Integer, List<InvitedBroker>> part : byPage.entrySet()) {
       list.changePage(
           part.getKey(),
-          before -> before.withNew(part.getValue(), now).withinLimit(now, ListPage.FULL_ADVICE),
+          before -> before.withNew(part.getValue(), now).withinLimit(now),
           page -> tell(part.getValue(), page, onAdded));
     }
   }
@@ -442,7 +399,7 @@ public final class StoredIdentity extends BridgeIdentity {
 
   // ---- revoking
 
-  /// In both formats, that is one write of the head, where bridges find it with their next request.
+  /// That is one write of the head, where bridges find it with their next request.
   @Override
   public boolean revoke(String name) throws IOException {
     AtomicBoolean isFound = new AtomicBoolean();
@@ -451,17 +408,14 @@ public final class StoredIdentity extends BridgeIdentity {
     StoredList.Head after =
         list.changeHead(
             head -> {
-              List<InvitedBroker> named = new ArrayList<>();
-              if (head.hasPages()) {
-                // Each request here lets other writers come first, so a repetition saves them.
-                BrokerList page = lastPage.get();
-                if (page == null || !head.describes(number, ListPage.digestOf(page))) {
-                  // A mere read could return a page without the latest broker.
-                  page = list.changePage(number, same -> same);
-                  lastPage.set(page);
-                }
-                named.addAll(page.named(name));
+              // Each request here lets other writers come first, so a repetition saves them.
+              BrokerList page = lastPage.get();
+              if (page == null || !head.describes(number, ListPage.digestOf(page))) {
+                // A mere read could return a page without the latest broker.
+                page = list.changePage(number, same -> same);
+                lastPage.set(page);
               }
+              List<InvitedBroker> named = new ArrayList<>(page.named(name));
               named.addAll(head.list().named(name)); // last, because these count
               isFound.set(!named.isEmpty());
               BrokerList revoked =
@@ -471,9 +425,7 @@ public final class StoredIdentity extends BridgeIdentity {
                               named.forEach(
                                   each ->
                                       brokers.put(each.id(), each.withDenied(DenyReason.REVOKED))));
-              return head.hasPages() && isFound.get()
-                  ? head.with(revoked).withRevocation()
-                  : head.with(revoked);
+              return isFound.get() ? head.with(revoked).withRevocation() : head;
             });
     subject = Subject.REVOCATION;
     revokedVersion = after.entry().version();
@@ -483,35 +435,19 @@ public final class StoredIdentity extends BridgeIdentity {
 
   @Override
   public boolean awaitRevocation(String name, Duration atMost, Messages messages) {
-    if (hasPages()) {
-      return new RevocationWait(this, subject, messages).run(name, atMost);
-    }
-    messages.complain(
-        ("broker %s is revoked in the store, but a bridge that cannot read the store still serves"
-                + " it. In format 1, bridges confirm nothing: see `beacon status` at each. After"
-                + " `beacon store upgrade`, this command can tell")
-            .formatted(name));
-    return false;
+    return new RevocationWait(this, subject, messages).run(name, atMost);
   }
 
   @Override
   public boolean awaitChange(Duration atMost, Messages messages) {
-    if (hasPages()) {
-      return new RevocationWait(this, subject, messages).await(atMost);
-    }
-    messages.complain(
-        "the change is saved, but a bridge that cannot read the store still allows the earlier"
-            + " services. In format 1, bridges confirm nothing: see `beacon status` at each. After"
-            + " `beacon store upgrade`, this command can tell");
-    return false;
+    return new RevocationWait(this, subject, messages).await(atMost);
   }
 
   /// @param awaited have not confirmed, and may still serve the broker
   /// @param ended have not confirmed, but no list from before the revocation counts there any more
   record Confirmations(List<Bridge> confirmed, List<Bridge> awaited, List<Bridge> ended) {}
 
-  /// For the second format: reads which bridges have confirmed the last [#revoke] or
-  /// [#changeServices] of this object.
+  /// Reads which bridges have confirmed the last [#revoke] or [#changeServices] of this object.
   Confirmations readConfirmations() throws IOException {
     // The times first: a bridge that has ended can report again, but then reads the revocation.
     Instant now = clock.instant();

@@ -4,8 +4,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -18,14 +16,13 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.beaconrelay.identity.InvitedBroker;
-import org.beaconrelay.identity.RefusedException;
 import org.beaconrelay.identity.Revocations;
 import org.beaconrelay.identity.Timing;
 import org.beaconrelay.identity.list.VersionedEntries.Entry;
 import org.jspecify.annotations.Nullable;
 
-/// Reads and changes the entries with the brokers of a store: the [ListHead], and in the second
-/// format each [ListPage]. All that it reads or writes goes to the [KnownBrokers].
+/// Reads and changes the entries with the brokers of a store: the [ListHead] and each [ListPage].
+/// All that it reads or writes goes to the [KnownBrokers].
 ///
 /// The head has a *stamp* for each page, with a digest of its content. A process polls only the
 /// head, and reads a page when its stamp has changed.
@@ -94,13 +91,13 @@ final class StoredList {
   private static final Duration REREAD_PER_BROKER = Duration.ofMinutes(5);
 
   final KnownBrokers known = new KnownBrokers();
-  final RefusedPages refused = new RefusedPages();
 
   private final StoreTurns store;
   private final String infoHash;
   private final Revocations revocations;
   private final Timing clock;
   private final LongConsumer onRead;
+  private final Change<Entry> upgrade;
   private final Map<Integer, Page> pages = new ConcurrentHashMap<>();
 
   /// The pages that may have a certificate which this process does not know: see [#onAsked].
@@ -116,21 +113,26 @@ final class StoredList {
   private long readNs;
 
   /// @param onRead see `BridgeIdentity.onRead`
+  /// @param upgrade gets each new head before its use: see [StoreUpgrade#ensurePages]
   StoredList(
       StoreTurns store,
       String infoHash,
       Revocations revocations,
       InstantSource clock,
-      LongConsumer onRead) {
+      LongConsumer onRead,
+      Change<Entry> upgrade) {
     this.store = store;
     this.infoHash = infoHash;
     this.revocations = revocations;
     this.clock = Timing.of(clock);
     this.onRead = onRead;
+    this.upgrade = upgrade;
     this.readNs = this.clock.nanoTime();
     this.head =
         new Head(
-            new Entry(Map.of(), 0), new ListHead(new BrokerList(infoHash, "", Map.of())), false);
+            new Entry(Map.of(), 0),
+            ListHead.of(new BrokerList(infoHash, "", Map.of()), List.of()),
+            false);
   }
 
   /// As it was read last.
@@ -160,7 +162,6 @@ final class StoredList {
           }
           Head first = head;
           loadStalePages(reading);
-          refused.onCurrent(first.content());
           onRead(isCurrent() ? latestNs : reading.begunNs());
           return first;
         });
@@ -187,20 +188,8 @@ final class StoredList {
         last = readHead();
       }
       if (isStale(page)) {
-        loadStalePage(page);
+        loadPage(page);
       }
-    }
-  }
-
-  private void loadStalePage(int number) throws IOException {
-    try {
-      loadPage(number);
-    } catch (RefusedException e) {
-      // If the token has just expired, this read throws too, and no broker is cut off.
-      readHead();
-      refused.onRefused(head.content(), this::isStale, known.all());
-      throw new RefusedException(
-          e.getMessage() + ": format 2 also needs `read` and `update` on `bridges` and `pages/*`");
     }
   }
 
@@ -259,9 +248,10 @@ final class StoredList {
     return readNs - thenNs >= 0;
   }
 
-  private void use(Entry entry) throws IOException {
-    if (!entry.equals(head.entry())) {
+  private void use(Entry found) throws IOException {
+    if (!found.equals(head.entry())) {
       try {
+        Entry entry = upgrade.apply(found);
         use(entry, ListHead.parse(entry));
       } catch (ListHead.LaterFormatException e) {
         hasLaterFormat = true;
@@ -282,11 +272,12 @@ final class StoredList {
 
   private boolean isStale(int number) {
     Page page = pages.get(number);
-    return head.content().hasPages() && (page == null || !page.stamp().equals(stampOf(number)));
+    return number < head.content().stamps().size()
+        && (page == null || !page.stamp().equals(stampOf(number)));
   }
 
   private String stampOf(int page) {
-    return head.content().hasPages() ? head.content().stamps().get(page) : "";
+    return head.content().stamps().get(page);
   }
 
   private Page loadPage(int number) throws IOException {
@@ -321,23 +312,17 @@ final class StoredList {
     try {
       return entry == null
           ? null
-          : requireOwn(ListPage.entryOf(number), ListPage.parse(number, entry.fields()));
+          : ListPage.parse(number, entry.fields()).requireOf(infoHash, ListPage.entryOf(number));
     } catch (IOException _) {
       return null; // such damage is the usual reason for a rollback
     }
   }
 
   private void use(Entry entry, ListHead content) throws IOException {
-    BrokerList list = requireOwn(StoreSetup.BROKERS, content.list());
-    // An unchecked broker must not count as the successor of one that has its name.
-    list.without(content::isUnchecked).brokers().values().forEach(revocations::remember);
+    BrokerList list = content.list().requireOf(infoHash, StoreSetup.BROKERS);
+    list.brokers().values().forEach(revocations::remember);
     BrokerList applied = list.map(revocations::applyTo);
     applied.brokers().values().forEach(known::put);
-    if (!content.hasPages()) { // else a broker that has left is known until its page is read
-      known.remove(broker -> !list.brokers().containsKey(broker.id()));
-      pages.clear();
-      refused.onCurrent(content);
-    }
     // After a restore, a record can leave the head without a new stamp.
     head.list().brokers().values().stream()
         .filter(broker -> !list.brokers().containsKey(broker.id()))
@@ -347,7 +332,10 @@ final class StoredList {
 
   /// @param isWritten whether this process has just written it, so that it is surely the latest
   private Page use(int number, Entry entry, BrokerList list, boolean isWritten) throws IOException {
-    requireOwn(ListPage.entryOf(number), list).brokers().values().forEach(revocations::remember);
+    list.requireOf(infoHash, ListPage.entryOf(number))
+        .brokers()
+        .values()
+        .forEach(revocations::remember);
     BrokerList applied = withRevocations(list);
     String digest = ListPage.digestOf(list);
     Page page =
@@ -356,7 +344,7 @@ final class StoredList {
             list,
             digest,
             stampOf(number),
-            isWritten || (head.content().hasPages() && head.content().describes(number, digest)),
+            isWritten || head.content().describes(number, digest),
             !applied.equals(list),
             clock.instant(),
             applied.brokers().values().stream()
@@ -364,25 +352,16 @@ final class StoredList {
                 .map(InvitedBroker::certifiedUntil)
                 .filter(Objects::nonNull)
                 .collect(Collectors.toCollection(TreeSet::new)));
-    if (head.content().hasPages()) {
-      applied.without(this::isInHead).brokers().values().forEach(known::put);
-      if (page.wasLatest()) {
-        known.remove(
-            broker ->
-                !list.brokers().containsKey(broker.id())
-                    && ListPage.of(broker) == number
-                    && !isInHead(broker));
-      }
-      pages.put(number, page);
+    applied.without(this::isInHead).brokers().values().forEach(known::put);
+    if (page.wasLatest()) {
+      known.remove(
+          broker ->
+              !list.brokers().containsKey(broker.id())
+                  && ListPage.of(broker) == number
+                  && !isInHead(broker));
     }
+    pages.put(number, page);
     return page;
-  }
-
-  private BrokerList requireOwn(String entry, BrokerList list) throws IOException {
-    if (!list.infoHash().equals(infoHash)) {
-      throw new IOException("the entry `%s` belongs to another bridge CA".formatted(entry));
-    }
-    return list;
   }
 
   private boolean isInHead(InvitedBroker broker) {
@@ -397,7 +376,7 @@ final class StoredList {
   }
 
   private boolean isStamped(int number, Page page) {
-    return !head.content().hasPages() || head.content().describes(number, page.digest());
+    return head.content().describes(number, page.digest());
   }
 
   private boolean isSettled(int number, Page page) {
@@ -504,9 +483,7 @@ final class StoredList {
     if (!isStamped(number, page)) {
       changeHead(
           content ->
-              !content.hasPages() || content.describes(number, page.digest())
-                  ? content
-                  : stamp(content, number, page));
+              content.describes(number, page.digest()) ? content : stamp(content, number, page));
     }
     return page.list();
   }
@@ -557,69 +534,33 @@ final class StoredList {
     Set<String> ids = after.without(this::isInHead).brokers().keySet();
     if (changesAccess || !before.brokers().keySet().containsAll(ids)) {
       changeHead(
-          content ->
-              content.hasPages()
-                  ? (changesAccess ? content.withRevocation() : content).withSpoiltStamp(number)
-                  : content);
+          content -> (changesAccess ? content.withRevocation() : content).withSpoiltStamp(number));
     }
   }
 
-  /// Moves records from the head to their pages. It does nothing in the first format.
-  ///
-  /// @return whether all have moved; false if one has changed meanwhile
-  boolean moveToPages(Predicate<InvitedBroker> moves) throws IOException {
+  /// Moves records from the head to their pages. One that changes meanwhile stays.
+  void moveToPages(Predicate<InvitedBroker> moves) throws IOException {
     for (int number : inHead(moves).stream().map(ListPage::of).distinct().sorted().toList()) {
       moveToPage(number, moves.and(broker -> ListPage.of(broker) == number));
     }
-    return inHead(moves).isEmpty();
   }
 
   private void moveToPage(int number, Predicate<InvitedBroker> moves) throws IOException {
-    Set<InvitedBroker> dropped = new HashSet<>();
     Page page =
         writePage(
             number,
             list -> {
               readHead(); // after the page, or this could overwrite a record that has moved
-              dropped.clear();
-              dropped.addAll(inHead(moves.and(broker -> hasTakenName(broker, list))));
               return list.edit(
                   brokers ->
-                      inHead(moves.and(broker -> !dropped.contains(broker)))
+                      inHead(moves)
                           .forEach(each -> brokers.put(each.id(), revocations.applyTo(each))));
             });
-    Predicate<InvitedBroker> isDone =
-        each -> dropped.contains(each) || each.equals(page.list().brokers().get(each.id()));
-    changeHead(
-        content ->
-            content.hasPages()
-                ? stamp(content.with(content.list().without(isDone)), number, page)
-                : content);
+    Predicate<InvitedBroker> isDone = each -> each.equals(page.list().brokers().get(each.id()));
+    changeHead(content -> stamp(content.with(content.list().without(isDone)), number, page));
   }
 
-  /// Moves the brokers that an earlier program has invited to their pages, or drops them if their
-  /// names are taken.
-  void checkNames() throws IOException {
-    if (!inHead(this::isUnchecked).isEmpty()) {
-      moveToPages(this::isUnchecked);
-      read(); // forgets those that were dropped
-    }
-  }
-
-  private boolean isUnchecked(InvitedBroker broker) {
-    return head.content().isUnchecked(broker);
-  }
-
-  private boolean hasTakenName(InvitedBroker broker, BrokerList page) {
-    return isUnchecked(broker)
-        && page.edit(all -> all.putAll(head.list().brokers())).named(broker.name()).stream()
-            .anyMatch(other -> !other.id().equals(broker.id()) && other.isActive(clock.instant()));
-  }
-
-  private Collection<InvitedBroker> inHead(Predicate<InvitedBroker> wanted) {
-    ListHead content = head.content();
-    return content.hasPages()
-        ? content.list().brokers().values().stream().filter(wanted).toList()
-        : List.of();
+  private List<InvitedBroker> inHead(Predicate<InvitedBroker> wanted) {
+    return head.list().brokers().values().stream().filter(wanted).toList();
   }
 }

@@ -211,7 +211,7 @@ public final class KvEngine implements VersionedEntries {
     return store.newLogins(warnings);
   }
 
-  /// The least rights of a bridge in the second format, as lines of a policy.
+  /// The least rights of a bridge, as lines of a policy.
   public List<String> bridgePolicy() {
     return Stream.of("key", "brokers", "bridges", "pages/*")
         .map(

@@ -47,13 +47,6 @@ public final class MemoryEntries implements VersionedEntries {
     put(name, new Entry(Map.copyOf(fields), entry(name).version() + 1));
   }
 
-  /// What an operator does after an import or an upgrade.
-  public synchronized void forgetEarlierBridges() {
-    Map<String, String> fields = new HashMap<>(entry("bridges").fields());
-    fields.remove("has_earlier_bridges");
-    replace("bridges", fields);
-  }
-
   private void put(String name, Entry entry) {
     Entry before = entries.put(name, entry);
     if (before != null) {

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The second format of a store.
+/// The head and the pages of a store.
 final class PagedStoreTest {
   private static final String NAME = "site-0";
   private static final String PAGE = ListPage.entryOf(ListPage.of(NAME));
@@ -228,7 +228,7 @@ final class PagedStoreTest {
     InvitedBroker broker = addOne();
     StoredIdentity bridge = open();
     revokeAndFile();
-    assertThat(Records.readAsEarlierVersion(store).brokers()).doesNotContainKey(broker.id());
+    assertThat(Records.inHead(store).brokers()).doesNotContainKey(broker.id());
     bridge.refresh();
     assertThat(find(bridge, broker).denied()).isEqualTo(DenyReason.REVOKED);
     assertThat(bridge.withdrawals()).isEqualTo(1);
@@ -538,13 +538,12 @@ final class PagedStoreTest {
     MemoryEntries target = new MemoryEntries();
     while (!target.entries.containsKey("bridges")) {
       target.writesLeft = 1;
-      assertThatThrownBy(() -> StoreSetup.copy(folder, target, true)).hasMessage("sealed");
+      assertThatThrownBy(() -> StoreSetup.copy(folder, target)).hasMessage("sealed");
     }
     folder.revoke(NAME);
     target.writesLeft = Integer.MAX_VALUE;
-    StoreSetup.copy(folder, target, true);
+    StoreSetup.copy(folder, target);
     StoredIdentity stored = StoredIdentity.open(target, () -> site.now);
-    assertThat(stored.hasPages()).isTrue();
     assertThat(stored.all()).isEqualTo(folder.all());
     assertThat(stored.relay()).isEqualTo(Enrolments.RELAY);
     assertThat(stored.readOffered()).isEqualTo("db db#1\n");

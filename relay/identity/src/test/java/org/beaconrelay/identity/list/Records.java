@@ -4,12 +4,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.beaconrelay.identity.BridgeIdentity;
 import org.beaconrelay.identity.InvitedBroker;
@@ -33,21 +30,18 @@ public final class Records {
     return added;
   }
 
-  /// The entry `brokers` as a version sees it that knows only the first format.
-  static BrokerList readAsEarlierVersion(MemoryEntries store) throws IOException {
-    BrokerList list = BrokerList.parse(store.entry("brokers").fields());
-    return new BrokerList(list.infoHash(), list.relay(), list.brokers(), Map.of());
+  /// The records in the entry `brokers`.
+  static BrokerList inHead(MemoryEntries store) throws IOException {
+    return ListHead.parse(store.entry("brokers")).list();
   }
 
-  /// Such a version drops the fields that it does not know.
-  static void writeAsEarlierVersion(MemoryEntries store, UnaryOperator<BrokerList> change)
-      throws IOException {
-    store.replace("brokers", change.apply(readAsEarlierVersion(store)).toFields());
-  }
-
-  public static Collection<InvitedBroker> seenByEarlierVersion(MemoryEntries store)
-      throws IOException {
-    return readAsEarlierVersion(store).brokers().values();
+  /// Names of equal length that share a page.
+  public static List<String> namesOfOnePage(int count) {
+    return IntStream.iterate(100_000, i -> i + 1)
+        .mapToObj(i -> "id-" + i)
+        .filter(name -> ListPage.of(name) == 0)
+        .limit(count)
+        .toList();
   }
 
   /// The entry with the record of a broker.

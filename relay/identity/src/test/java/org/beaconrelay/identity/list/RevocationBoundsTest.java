@@ -221,18 +221,20 @@ final class RevocationBoundsTest {
     BridgeFolder folder = BridgeFolder.openOrCreate(directory.resolve("identity"), clock);
     Records.add(folder, 1, site.now);
     store.entries.clear();
-    StoreSetup.copy(folder, store, isImport);
-    if (!isImport) {
-      assertThat(revoke(HOUR)).isFalse();
-      StoreUpgrade.run(store, clock);
+    if (isImport) {
+      StoreSetup.copy(folder, store);
+    } else {
+      FirstFormat.create(store, clock);
+      FirstFormat.run(store, clock, identity -> Records.add(identity, 1, site.now));
     }
+    assertThat(revoke(HOUR)).isFalse();
     assertThat(revoke(Duration.ZERO)).isFalse();
     start("a", HOUR).unregister();
     assertThat(revoke(Duration.ZERO)).isFalse();
-    assertThat(messages.problems.toString())
-        .contains("before the import or upgrade", "remove-data");
-    store.forgetEarlierBridges();
-    StoreUpgrade.run(store, clock); // a repetition brings no doubt back
+    assertThat(messages.problems.toString()).contains("before the import", "beacon store upgrade");
+    StoredIdentity bridge = start("b", HOUR);
+    assertThat(StoredIdentity.open(store, clock).forgetEarlierBridges()).containsExactly("b");
+    bridge.unregister();
     assertThat(revoke(Duration.ZERO)).isTrue();
   }
 

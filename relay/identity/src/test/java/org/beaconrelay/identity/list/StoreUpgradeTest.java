@@ -4,38 +4,55 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
-import java.io.StringReader;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Properties;
 import java.util.Random;
 import java.util.TreeMap;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.beaconrelay.identity.BridgeIdentity;
-import org.beaconrelay.identity.Enrolments;
 import org.beaconrelay.identity.InvitedBroker;
+import org.beaconrelay.identity.RecordedMessages;
+import org.beaconrelay.identity.simulation.SimTime;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The change from the first format of a store to the second.
+/// The change of a store from format 1 to 2.
 final class StoreUpgradeTest {
-  @RegisterExtension private final Enrolments site = new Enrolments(Enrolments.Form.STORE);
-  private final MemoryEntries store = site.store;
+  private final MemoryEntries store = new MemoryEntries();
+  private final SimTime time = new SimTime();
 
-  private StoredIdentity open() throws IOException {
-    return StoredIdentity.open(store, () -> site.now);
+  @BeforeEach
+  void create() throws Exception {
+    FirstFormat.create(store, time);
   }
 
-  private boolean upgrade() throws IOException {
-    return StoreUpgrade.run(store, () -> site.now);
+  private StoredIdentity open() throws IOException {
+    return StoredIdentity.open(store, time);
+  }
+
+  private List<InvitedBroker> shown() throws IOException {
+    return StoredIdentity.openToRead(store, time).all();
+  }
+
+  private InvitedBroker inviteInFormat1(String name) throws IOException {
+    time.pass(Duration.ofSeconds(1));
+    InvitedBroker broker = Records.of(name, time.instant());
+    FirstFormat.edit(store, list -> list.withNew(List.of(broker), time.instant()));
+    return broker;
+  }
+
+  /// Lets another process run just before the next write of an entry, which follows so many others.
+  private void beforeWrite(int others, Executable action) {
+    store.beforeWrite = others == 0 ? action : () -> beforeWrite(others - 1, action);
   }
 
   private static @Nullable DenyReason denialOf(BridgeIdentity identity, InvitedBroker broker)
@@ -48,59 +65,42 @@ final class StoreUpgradeTest {
     private static final long serialVersionUID = 1L;
   }
 
-  /// A bridge and a command that change the list, and what it must have then.
+  /// Processes of 0.6.0 that change the list in either format, and what it must have then.
   private final class Load {
-    final StoredIdentity bridge = open();
-    final StoredIdentity command = open();
     final Map<String, InvitedBroker> expected = new TreeMap<>();
-    final Random random;
+    final Random random = new Random(1);
 
-    Load(int seed) throws IOException {
-      random = new Random(seed);
-      Records.add(command, 12, site.now).forEach(broker -> expected.put(broker.name(), broker));
+    Load() throws IOException {
+      for (int i = 0; i < 12; i++) {
+        expected.put("site-" + i, inviteInFormat1("site-" + i));
+      }
     }
 
     void step() throws IOException {
-      site.pass(Duration.ofSeconds(1));
+      time.pass(Duration.ofSeconds(1));
       String name = "site-" + random.nextInt(16);
       InvitedBroker broker = expected.get(name);
-      if (broker == null || broker.denied() != null) {
-        InvitedBroker next = Records.of(name, site.now);
-        command.add(List.of(next), _ -> expected.put(name, next));
-        assertThat(expected).containsEntry(name, next);
-        return;
-      }
-      InvitedBroker revoked = broker.withDenied(DenyReason.REVOKED);
-      switch (random.nextInt(6)) {
-        case 0 -> command.add(List.of(Records.of(name, site.now)), _ -> Assertions.fail(name));
-        case 1 -> {
-          assertThat(command.revoke(name)).isTrue();
-          expected.put(name, revoked);
-        }
-        case 2 -> {
-          if (Records.readAsEarlierVersion(store).brokers().containsKey(broker.id())) {
-            Records.writeAsEarlierVersion(store, list -> list.with(revoked));
-            expected.put(name, revoked);
-          }
-        }
-        default -> {
-          InvitedBroker renewed =
-              broker.withCertificate("key" + random.nextInt(), site.now.plus(Enrolments.LIFETIME));
-          assertThat(bridge.find(broker.id())).isNotNull();
-          assertThat(
-                  bridge.change(
-                      broker.id(),
-                      it -> it.withCertificate(renewed.key(), site.now.plus(Enrolments.LIFETIME))))
-              .isEqualTo(renewed);
-          expected.put(name, renewed);
-        }
+      boolean isFree = broker == null || broker.denied() != null;
+      InvitedBroker next =
+          broker == null || isFree
+              ? Records.of(name, time.instant())
+              : random.nextInt(3) == 0
+                  ? broker.withDenied(DenyReason.REVOKED)
+                  : broker.withCertificate("key" + random.nextInt(), broker.invitedUntil());
+      expected.put(name, next);
+      if (FirstFormat.isIn(store)) {
+        FirstFormat.edit(store, list -> list.without(it -> it.name().equals(name)).with(next));
+      } else if (isFree) {
+        open().add(List.of(next), _ -> {});
+      } else if (next.denied() != null) {
+        open().revoke(name);
+      } else {
+        open().change(next.id(), _ -> next);
       }
     }
 
     void assertNothingIsLost() throws IOException {
-      assertThat(open().all()).isEqualTo(List.copyOf(expected.values()));
-      bridge.refresh();
-      assertThat(bridge.all()).isEqualTo(List.copyOf(expected.values()));
+      assertThat(shown()).isEqualTo(List.copyOf(expected.values()));
     }
   }
 
@@ -151,209 +151,179 @@ final class StoreUpgradeTest {
     for (int writes = 0; writes == formatsAfterKill.size(); writes++) {
       store.entries.clear();
       store.entries.putAll(empty);
-      Load load = new Load(1);
+      Load load = new Load();
       try {
-        StoreUpgrade.run(new Doomed(load, writes, lastWriteArrives), () -> site.now);
+        StoredIdentity.open(new Doomed(load, writes, lastWriteArrives), time).refresh();
       } catch (Killed _) {
-        formatsAfterKill.add(open().hasPages());
+        formatsAfterKill.add(FirstFormat.isIn(store));
       }
       load.assertNothingIsLost();
       for (int i = 0; i < 5; i++) {
         load.step();
       }
       load.assertNothingIsLost();
-      upgrade();
+      StoredIdentity bridge = open();
+      assertThat(bridge.refresh()).containsExactlyInAnyOrderElementsOf(load.expected.values());
       load.assertNothingIsLost();
-      assertThat(load.bridge.hasPages()).isTrue();
-      assertThat(Records.readAsEarlierVersion(store).brokers()).hasSize(1);
+      assertThat(Records.inHead(store).brokers().values()).allMatch(it -> it.denied() != null);
+      assertThat(bridge.bridges().read()).containsExactly(BridgeRegister.EARLIER);
     }
     assertThat(formatsAfterKill).hasSizeGreaterThan(ListPage.COUNT).contains(false, true);
   }
 
   @Test
-  void aBridgeUsesOnlyTheOldEntryUntilThenAndLosesNoBrokerByIt() throws Exception {
-    StoredIdentity bridge = open();
-    bridge.register("bridge", () -> true);
+  void onlyTheProcessThatFindsFormat1TellsOfItAndOnlyOnce() throws Exception {
+    InvitedBroker broker = inviteInFormat1("app");
+    RecordedMessages messages = new RecordedMessages();
+    StoredIdentity first = open();
+    assertThat(first.all()).containsExactly(broker);
+    assertThat(first.tellOfUpgrade(messages)).isTrue();
+    assertThat(first.tellOfUpgrade(messages)).isFalse();
+    int writes = store.writes;
+    assertThat(open().tellOfUpgrade(messages)).isFalse();
+    assertThat(store.writes).isEqualTo(writes);
+  }
+
+  @Test
+  void aCommandThatOnlyReadsLeavesFormat1() throws Exception {
+    InvitedBroker broker = inviteInFormat1("app");
     store.requests.clear();
-    List<InvitedBroker> brokers = Records.add(bridge, 50, site.now);
-    bridge.refresh();
-    assertThat(store.requests).containsOnly("brokers", "!brokers");
-    assertThat(Records.readAsEarlierVersion(store).toFields())
-        .isEqualTo(store.entry("brokers").fields());
-
-    assertThat(upgrade()).isTrue();
-    assertThat(upgrade()).isFalse();
-    assertThat(bridge.refresh()).containsExactlyInAnyOrderElementsOf(brokers);
-    assertThat(bridge.withdrawals()).isZero();
+    assertThat(shown()).containsExactly(broker);
+    assertThat(store.requests).containsExactly("key", "brokers");
   }
 
   @Test
-  void aRefreshOfTheFirstFormatReadsTheListOnce() throws Exception {
-    InvitedBroker broker = Records.add(site.folder(), 1, site.now).getFirst();
-    site.folder().recordSeen(broker.id(), site.now);
-    store.requests.clear();
-    site.folder().refresh();
-    site.folder().refresh();
-    assertThat(store.requests).containsExactly("brokers", "!brokers", "brokers");
+  void theListOfAnotherCaIsNotUpgraded() throws Exception {
+    FirstFormat.edit(store, list -> new BrokerList("other", "", list.brokers()));
+    int writes = store.writes;
+    assertThatThrownBy(this::open).hasMessageContaining("another bridge CA");
+    assertThat(store.writes).isEqualTo(writes);
   }
 
   @Test
-  void anEarlierVersionFindsNoBrokerAndCannotInvite() throws Exception {
-    site.invite("broker");
-    upgrade();
-    BrokerList seen = Records.readAsEarlierVersion(store);
-    assertThat(seen.infoHash()).isEqualTo(site.folder().infoHash());
-    assertThat(seen.brokers().values()).noneMatch(broker -> broker.isActive(site.now));
-    Properties relay = new Properties();
-    relay.load(new StringReader(seen.relay()));
-    assertThat(relay).isEmpty();
-    assertThat(open().relay()).isEqualTo(Enrolments.RELAY);
-  }
+  void theOldCopyOfAStandbyCausesNoSecondUpgrade() throws Exception {
+    InvitedBroker broker = inviteInFormat1("app");
+    VersionedEntries.Entry old = store.entry("brokers");
+    upgradeAndRevoke(broker);
+    InvitedBroker later = Records.add(open(), 1, time.instant()).getFirst();
+    VersionedEntries.Entry latest = store.entries.put("brokers", old);
+    store.isStandby = true;
+    store.beforeWrite = () -> store.entries.put("brokers", latest);
 
-  @Test
-  void aWriteOfAnEarlierVersionUndoesNeitherTheFormatNorARevocation() throws Exception {
-    List<InvitedBroker> brokers = Records.add(site.folder(), 2, site.now);
-    upgrade();
     StoredIdentity bridge = open();
-    StoredIdentity command = open();
-    command.revoke(brokers.getFirst().name());
-    command.fileRevocations();
-    InvitedBroker late = Records.of("late", site.now);
-    Records.writeAsEarlierVersion(store, list -> list.withRelay("relay=a:1\n").with(late));
 
-    assertThat(bridge.refresh()).hasSize(3);
-    assertThat(denialOf(bridge, brokers.getFirst())).isEqualTo(DenyReason.REVOKED);
-    assertThat(store.entry("brokers").fields())
-        .containsEntry("format", "2")
-        .containsEntry("relay", "#2 relay=a:1\n");
-    upgrade();
-    assertThat(open().all()).hasSize(3).contains(late, brokers.getLast());
-  }
-
-  /// As an earlier `beacon invite` does, when an earlier bridge has written its relay options.
-  private InvitedBroker inviteAsEarlierVersion(String name) throws IOException {
-    site.pass(Duration.ofSeconds(1));
-    InvitedBroker broker = Records.of(name, site.now);
-    Records.writeAsEarlierVersion(store, list -> list.withNew(List.of(broker), site.now));
-    return broker;
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void anEarlierVersionCannotTakeTheNameOfABroker(boolean bridgeRuns) throws Exception {
-    InvitedBroker owner = Records.add(site.folder(), 1, site.now).getFirst();
-    upgrade();
-    StoredIdentity bridge = open();
-    inviteAsEarlierVersion(owner.name());
-    InvitedBroker free = inviteAsEarlierVersion("with-free-name");
-    if (bridgeRuns) {
-      assertThat(bridge.refresh()).containsExactlyInAnyOrder(owner, free);
-    } else {
-      open().setRelay(Map.of("relay", "a:1")); // rewrites the head
-      upgrade();
-    }
-    assertThat(open().all()).containsExactly(owner, free);
+    assertThat(bridge.all()).containsExactly(broker.withDenied(DenyReason.REVOKED), later);
+    assertThat(bridge.bridges().read()).isEmpty();
   }
 
   @Test
-  void anEarlierVersionRemovesNoRevocationWithAnInvitation() throws Exception {
-    InvitedBroker revoked = Records.add(site.folder(), 1, site.now).getFirst();
-    upgrade();
-    open().revoke(revoked.name());
-    InvitedBroker next = inviteAsEarlierVersion(revoked.name());
-    open().refresh();
-    assertThat(denialOf(open(), revoked)).isEqualTo(DenyReason.REVOKED);
-    assertThat(denialOf(open(), next)).isNull();
+  void aHeadThatHasOnlyKeptItsRecordsDoesNotPassForFormat1() throws Exception {
+    InvitedBroker broker = inviteInFormat1("app");
+    open();
+    FirstFormat.edit(store, list -> new BrokerList(list.infoHash(), "", list.brokers()));
+    assertThat(open().refresh()).containsExactly(broker);
+    assertThat(store.entry("brokers").fields()).containsEntry("format", "2");
+  }
+
+  @Test
+  void readsTheHeadOfTheLastRelease() throws Exception {
+    InvitedBroker broker = inviteInFormat1("app");
+    open().revoke("app");
+    Map<String, String> head = new HashMap<>(store.entry("brokers").fields());
+    head.put("relay", "#2 relay=a:1\n#2 relay-tls=off\n");
+    head.computeIfPresent(broker.id(), (_, text) -> text.replace("name=", "name=#2 "));
+    store.replace("brokers", head);
+    assertThat(open().relay()).isEqualTo(Map.of("relay", "a:1", "relay-tls", "off"));
+    assertThat(shown()).containsExactly(broker.withDenied(DenyReason.REVOKED));
   }
 
   @Test
   void aCopyDoesNotBringBackABrokerThatAFullListHasDropped() throws Exception {
-    InvitedBroker broker = Records.add(site.folder(), 1, site.now).getFirst();
-    BridgeRegister.create(store, true);
-    store.beforeWrite = () -> Records.writeAsEarlierVersion(store, list -> list.without(_ -> true));
-    upgrade();
+    InvitedBroker broker = inviteInFormat1("app");
+    beforeWrite(1, () -> FirstFormat.edit(store, list -> list.without(_ -> true)));
     assertThat(open().find(broker.id())).isNull();
   }
 
   @Test
-  void aSecondUpgradeAtTheSameTimeOverwritesNothing() throws Exception {
-    InvitedBroker broker = Records.add(site.folder(), 1, site.now).getFirst();
-    BridgeRegister.create(store, true);
-    store.beforeWrite = () -> upgradeAndRevoke(broker);
-    upgrade();
+  void aBusyListCausesNoSecondCopy() throws Exception {
+    beforeWrite(1 + ListPage.COUNT, () -> inviteInFormat1("late"));
+    assertThat(StoredIdentity.openToRevoke(store, time).all()).hasSize(1);
+    assertThat(store.requests).containsOnlyOnce("pages/00");
+  }
+
+  /// The other upgrade comes before the register, the first page, a later one, and the head.
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 9, 1 + ListPage.COUNT})
+  void aSecondUpgradeAtTheSameTimeOverwritesNothing(int writes) throws Exception {
+    InvitedBroker broker = inviteInFormat1("app");
+    beforeWrite(writes, () -> upgradeAndRevoke(broker));
+    assertThat(denialOf(open(), broker)).isEqualTo(DenyReason.REVOKED);
     assertThat(denialOf(open(), broker)).isEqualTo(DenyReason.REVOKED);
   }
 
   private void upgradeAndRevoke(InvitedBroker broker) throws IOException {
-    upgrade();
     StoredIdentity command = open();
+    command.forgetEarlierBridges();
     command.revoke(broker.name());
     command.fileRevocations();
   }
 
+  /// @return a bridge whose upgrade has left the broker `late` in the head
+  private StoredIdentity upgradeWithALateBroker() throws IOException {
+    beforeWrite(1, () -> inviteInFormat1("late"));
+    StoredIdentity bridge = open();
+    assertThat(Records.inHead(store).named("late")).hasSize(1);
+    return bridge;
+  }
+
   @Test
-  void aSecondUpgradeOverwritesNoRecordThatHasMoved() throws Exception {
-    upgrade();
-    InvitedBroker late = Records.of("late", site.now);
-    Records.writeAsEarlierVersion(store, list -> list.with(late));
+  void aSecondBridgeOverwritesNoRecordThatHasMoved() throws Exception {
+    StoredIdentity bridge = upgradeWithALateBroker();
     store.beforeWrite =
         () -> {
-          upgrade();
-          open().change(late.id(), it -> it.withCertificate("next", site.now));
+          String id = open().refresh().iterator().next().id();
+          open().change(id, it -> it.withCertificate("next", time.instant()));
         };
-    upgrade();
-    assertThat(open().all()).extracting(InvitedBroker::key).containsExactly("next");
+    bridge.refresh();
+    assertThat(shown()).extracting(InvitedBroker::key).containsExactly("next");
   }
 
   @Test
   void aRecordThatIsRevokedWhileItMovesStaysRevoked() throws Exception {
-    upgrade();
-    InvitedBroker late = Records.of("late", site.now);
-    Records.writeAsEarlierVersion(store, list -> list.with(late));
+    StoredIdentity bridge = upgradeWithALateBroker();
     store.beforeWrite = () -> open().revoke("late");
-    upgrade();
-    assertThat(denialOf(open(), late)).isEqualTo(DenyReason.REVOKED);
+    bridge.refresh();
+    assertThat(shown()).extracting(InvitedBroker::denied).containsExactly(DenyReason.REVOKED);
   }
 
   @Test
-  void aRollbackToTheFirstFormatUndoesNoRevocation() throws Exception {
-    InvitedBroker broker = Records.add(site.folder(), 1, site.now).getFirst();
+  void aRollbackOfTheHeadToFormat1UndoesNoRevocation() throws Exception {
+    InvitedBroker broker = inviteInFormat1("app");
     Map<String, String> before = store.entry("brokers").fields();
     upgradeAndRevoke(broker);
-    StoredIdentity bridge = open();
 
     store.replace("brokers", before);
+
+    assertThat(denialOf(open(), broker)).isEqualTo(DenyReason.REVOKED);
+    assertThat(open().bridges().read()).containsExactly(BridgeRegister.EARLIER);
+  }
+
+  @Test
+  void aBridgeUpgradesARestoredStoreWithTheRevocationsThatItKnows() throws Exception {
+    InvitedBroker broker = inviteInFormat1("app");
+    InvitedBroker other = inviteInFormat1("other");
+    Map<String, VersionedEntries.Entry> snapshot = Map.copyOf(store.entries);
+    upgradeAndRevoke(broker);
+    StoredIdentity bridge = open();
+    store.entries.clear();
+    store.entries.putAll(snapshot);
+    store.writesLeft = 2 + ListPage.COUNT; // the upgrade itself must have them
+
     bridge.refresh();
-    assertThat(bridge.hasPages()).isFalse();
-    assertThat(denialOf(open(), broker)).isEqualTo(DenyReason.REVOKED);
 
-    store.replace("brokers", before); // and no bridge runs
-    upgrade();
-    assertThat(denialOf(open(), broker)).isEqualTo(DenyReason.REVOKED);
-  }
-
-  @Test
-  void aBridgeWithoutAccessToThePagesKeepsItsBrokersAndLearnsOfRevocations() throws Exception {
-    List<InvitedBroker> brokers = Records.add(site.folder(), 2, site.now);
-    upgrade();
-    open().revoke(brokers.getFirst().name());
-    store.entries.keySet().removeIf(name -> name.startsWith("pages/"));
-    assertThatThrownBy(site.folder()::refresh).hasMessageContaining("`pages/00` is missing");
-    assertThat(denialOf(site.folder(), brokers.getFirst())).isEqualTo(DenyReason.REVOKED);
-    assertThat(denialOf(site.folder(), brokers.getLast())).isNull();
-  }
-
-  @Test
-  void aListThatFillsUpNamesTheUpgrade() throws Exception {
-    StoredIdentity identity = open();
-    Records.add(identity, 399, site.now);
-    assertThat(identity.isNearlyFull()).isFalse();
-    Records.add(identity, 400, site.now);
-    assertThat(identity.isNearlyFull()).isTrue();
-    assertThatThrownBy(() -> Records.add(identity, 1_500, site.now))
-        .hasMessageContaining("beacon store upgrade");
-    upgrade();
-    assertThat(Records.add(identity, 1_500, site.now)).hasSize(1_100);
-    assertThat(identity.isNearlyFull()).isFalse();
+    assertThat(FirstFormat.isIn(store)).isFalse();
+    assertThat(shown()).containsExactly(broker.withDenied(DenyReason.REVOKED), other);
+    assertThat(bridge.all()).isEqualTo(shown());
+    assertThat(bridge.withdrawals()).isZero();
   }
 }

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class StoredIdentityTest {
-  @RegisterExtension private final Enrolments site = new Enrolments(Enrolments.Form.STORE);
+  @RegisterExtension private final Enrolments site = new Enrolments(Enrolments.Form.PAGES);
   private final MemoryEntries store = site.store;
   @TempDir private Path directory;
 
@@ -66,7 +66,11 @@ final class StoredIdentityTest {
   @Test
   void signsNothingForABrokerThatWasRevokedMeanwhile() throws Exception {
     BrokerMembership broker = BrokerMembership.open(null, site.invite("broker"), site.now);
-    store.beforeWrite = () -> another().revoke("broker");
+    store.beforeWrite =
+        () -> {
+          another().revoke("broker");
+          another().fileRevocations();
+        };
     assertThatThrownBy(() -> site.renew(broker)).hasMessageContaining("revoked");
     assertThat(site.log).isEmpty();
   }
@@ -116,11 +120,11 @@ final class StoredIdentityTest {
   void aLaggingNodeUndoesNoRevocation() throws Exception {
     site.invite("revoked");
     site.invite("replaced");
-    VersionedEntries.Entry old = store.entries.get("brokers");
+    Map<String, VersionedEntries.Entry> old = Map.copyOf(store.entries);
     site.folder().revoke("revoked");
     site.folder().revoke("replaced");
     site.invite("replaced");
-    store.entries.put("brokers", old);
+    store.entries.putAll(old);
     ((StoredIdentity) site.folder()).refresh();
     assertThat(site.folder().all())
         .hasSize(2)
@@ -144,8 +148,8 @@ final class StoredIdentityTest {
   void writesOnceAnHourThatBrokersWereSeen() throws Exception {
     List<String> ids =
         List.of(
-            BridgeIdentity.idOf(site.invite("a").certificate()),
-            BridgeIdentity.idOf(site.invite("b").certificate()));
+            BridgeIdentity.idOf(site.invite("site-0").certificate()),
+            BridgeIdentity.idOf(site.invite("site-13").certificate())); // in the same page
     StoredIdentity bridge = another();
     int before = store.writes;
     for (int minute = 0; minute <= 60; minute++) {
@@ -157,9 +161,9 @@ final class StoredIdentityTest {
   }
 
   @Test
-  void aFullListTakesNoBrokerButEveryChange() throws Exception {
+  void aFullPageTakesNoBrokerButEveryChange() throws Exception {
     Instant time = site.now.plusNanos(123_456_789);
-    BrokerList list = new BrokerList(site.folder().infoHash(), "relay=a:1", Map.of());
+    List<String> names = Records.namesOfOnePage(1_456);
     Map<String, InvitedBroker> brokers = new TreeMap<>();
     for (int i = 0; i < 1_455; i++) {
       String id = "%032x".formatted(i);
@@ -167,7 +171,7 @@ final class StoredIdentityTest {
           id,
           new InvitedBroker(
               id,
-              "name-%04d".formatted(i),
+              names.get(i),
               new TreeSet<>(),
               false,
               time,
@@ -177,15 +181,16 @@ final class StoredIdentityTest {
               time,
               null));
     }
-    list = new BrokerList(list.infoHash(), list.relay(), brokers);
-    store.entries.put("brokers", new VersionedEntries.Entry(list.toFields(), 9));
-    assertThatThrownBy(() -> site.invite("one-more")).hasMessageContaining("512 KiB");
+    site.folder().add(List.copyOf(brokers.values()), _ -> {});
+    assertThatThrownBy(() -> site.invite(names.getLast())).hasMessageContaining("512 KiB");
+    BrokerList page = new BrokerList(site.folder().infoHash(), "", brokers);
     Map<String, String> largest =
-        list.map(broker -> broker.withDenied(DenyReason.TWO_KEYS)).toFields();
+        ListPage.toFields(page.map(broker -> broker.withDenied(DenyReason.TWO_KEYS)));
     assertThat(largest.toString().replace("\n", "\\n").length() + 4 * largest.size())
         .isLessThan(BrokerList.MAX_BYTES);
-    assertThat(site.folder().revoke("name-0001")).isTrue();
-    site.invite("one-more");
+    assertThat(site.folder().revoke(names.getFirst())).isTrue();
+    another().fileRevocations();
+    site.invite(names.getLast());
   }
 
   // ---- the first time

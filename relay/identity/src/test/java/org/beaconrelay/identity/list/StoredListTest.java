@@ -28,7 +28,8 @@ final class StoredListTest {
             site.folder().infoHash(),
             new Revocations(),
             () -> site.now,
-            reads::add);
+            reads::add,
+            head -> head);
     list.read();
     return list;
   }

@@ -27,8 +27,8 @@ import org.beaconrelay.identity.OfferedServices;
 import org.beaconrelay.identity.RecordedMessages;
 import org.beaconrelay.identity.invitation.Invitation;
 import org.beaconrelay.identity.invitation.Login;
+import org.beaconrelay.identity.list.FirstFormat;
 import org.beaconrelay.identity.list.StoreSetup;
-import org.beaconrelay.identity.list.StoreUpgrade;
 import org.beaconrelay.identity.list.StoredIdentity;
 import org.beaconrelay.identity.simulation.SimStore.Node;
 
@@ -81,6 +81,10 @@ final class History implements SimStore.Faults {
 
   private Backup backup;
   private boolean wasRestored;
+
+  /// A bridge of 0.6.0 that has read format 1, and is cut off since. It never reports.
+  private boolean hasUnknownBridge;
+
   private boolean hasFaults;
   private int overlap;
   private int processes;
@@ -96,10 +100,18 @@ final class History implements SimStore.Faults {
       throws IOException, PkiException {
     History empty = new History(0, Map.of());
     SimStore.Client client = empty.start("setup");
-    StoreSetup.create(client, empty.time, hasPages);
-    StoredIdentity identity = StoredIdentity.open(client, empty.time);
-    identity.setRelay(Enrolments.RELAY);
-    new OfferedServices(identity, List.of(VAULT)).publish();
+    FirstFormat.Command configure =
+        identity -> {
+          identity.setRelay(Enrolments.RELAY);
+          new OfferedServices(identity, List.of(VAULT)).publish();
+        };
+    if (hasPages) {
+      StoreSetup.create(client, empty.time);
+      configure.run(StoredIdentity.open(client, empty.time));
+    } else {
+      FirstFormat.create(client, empty.time);
+      FirstFormat.run(client, empty.time, configure);
+    }
     return empty.store.snapshot();
   }
 
@@ -108,8 +120,14 @@ final class History implements SimStore.Faults {
   }
 
   void run() throws IOException, PkiException {
-    startBridge();
-    invite();
+    hasUnknownBridge = store.hasFormat1();
+    if (store.hasFormat1()) {
+      inFormat1(this::invite);
+    } else {
+      startBridge();
+      invite(StoredIdentity.open(start("invite"), time));
+      renew(bridges.getFirst(), brokers.getFirst(), false);
+    }
     backUp();
     hasFaults = true;
     for (int i = 0; i < STEPS; i++) {
@@ -169,11 +187,20 @@ final class History implements SimStore.Faults {
     bridges.removeIf(bridge -> bridge.client.isKilled);
     List<SimBridge> idle = bridges.stream().filter(bridge -> !bridge.isBusy).toList();
     try {
+      if (store.hasFormat1() && random.nextInt(3) == 0) {
+        inFormat1(random.nextBoolean() ? this::invite : this::revokeInFormat1);
+        return;
+      }
       switch (random.nextInt(27)) {
-        case 0, 1 -> invite();
+        case 0, 1 -> {
+          invite(StoredIdentity.open(start("invite"), time));
+          if (!bridges.isEmpty() && !happens(4)) {
+            renew(any(bridges), brokers.getLast(), false);
+          }
+        }
         case 2, 3 -> revoke(any(brokers).name);
         case 24, 25, 26 -> change(any(brokers).name, any(SERVICES));
-        case 4 -> StoreUpgrade.run(start("upgrade"), time);
+        case 4 -> upgrade();
         case 5, 6 -> startBridge();
         case 7, 8, 9, 10 -> {
           if (overlap == 0) {
@@ -253,7 +280,34 @@ final class History implements SimStore.Faults {
     }
   }
 
-  private void invite() throws IOException, PkiException {
+  /// A command of 0.6.0, which needs one write.
+  private void inFormat1(FirstFormat.Command command) throws IOException, PkiException {
+    boolean hadFaults = hasFaults;
+    hasFaults = false;
+    try {
+      note("IN FORMAT 1");
+      FirstFormat.run(start("earlier"), time, command);
+    } finally {
+      hasFaults = hadFaults;
+    }
+  }
+
+  private void revokeInFormat1(StoredIdentity command) throws IOException {
+    String name = any(brokers).name;
+    save(command, name, beginRevocation(name));
+  }
+
+  /// `beacon store upgrade`, by an operator who stops the bridges that the store does not know.
+  private void upgrade() throws IOException {
+    StoredIdentity command = StoredIdentity.open(start("upgrade"), time);
+    if (!command.tellOfUpgrade(new RecordedMessages())) {
+      note("the operator's word");
+      hasUnknownBridge = false;
+      command.forgetEarlierBridges();
+    }
+  }
+
+  private void invite(StoredIdentity command) throws IOException, PkiException {
     String name = any(NAMES);
     Duration valid = any(TIMES.subList(1, TIMES.size()));
     SortedSet<String> services = new TreeSet<>(any(SERVICES));
@@ -262,11 +316,10 @@ final class History implements SimStore.Faults {
       earlier.isInnocent &=
           !(wasRestored && earlier.name.equals(name) && earlier.hasInvitationEnded());
     }
-    StoredIdentity command = StoredIdentity.open(start("invite"), time);
     List<Invitation> printed = new ArrayList<>();
     BiConsumer<String, Invitation> print = (_, invitation) -> printed.add(invitation);
     try {
-      if (command.hasPages() && random.nextInt(4) == 0) {
+      if (!store.hasFormat1() && random.nextInt(4) == 0) {
         command.inviteToJoin(List.of(name), services, new Login("pods", "broker"), valid, print);
       } else {
         command.invite(List.of(name), services, random.nextInt(3) == 0, valid, print);
@@ -280,9 +333,6 @@ final class History implements SimStore.Faults {
           brokers.getLast().services.add(changing.get(name));
         }
       }
-    }
-    if (!bridges.isEmpty() && !happens(4)) {
-      renew(any(bridges), brokers.getLast(), false);
     }
   }
 
@@ -331,8 +381,9 @@ final class History implements SimStore.Faults {
     }
     note("changed " + name);
     if (command.awaitChange(Duration.ofMillis(400), new RecordedMessages())) {
+      changed.forEach(broker -> Promises.ofUpgrade(broker, hasUnknownBridge, true));
       for (SimBridge bridge : bridges) {
-        if ((registered.contains(bridge) || bridge.beganWithPages) && !bridge.client.isKilled) {
+        if ((registered.contains(bridge) || !bridge.mayLookSilent) && !bridge.client.isKilled) {
           changed.forEach(broker -> Promises.ofChange(bridge, broker));
         }
       }
@@ -343,26 +394,37 @@ final class History implements SimStore.Faults {
     return brokers.stream().collect(Collectors.toMap(broker -> broker, broker -> broker.saved));
   }
 
-  private void revoke(String name) throws IOException {
+  /// @return the brokers that it has to hit
+  private List<SimBroker> beginRevocation(String name) {
     note("revoke " + name);
     List<SimBroker> named =
         brokers.stream().filter(broker -> broker.name.equals(name) && broker.isListed).toList();
-    List<SimBridge> registered = registered();
     named.forEach(broker -> broker.isInnocent = false);
     revoking.add(name);
-    StoredIdentity command = StoredIdentity.openToRevoke(start("revoke"), time);
+    return named;
+  }
+
+  private boolean save(StoredIdentity command, String name, List<SimBroker> named)
+      throws IOException {
     boolean isFound = command.revoke(name);
     for (SimBroker broker : named) {
       Promises.ofSearch(broker, isFound);
       broker.revokedNs = Math.min(broker.revokedNs, time.nanoTime());
     }
-    if (!isFound) {
+    return isFound;
+  }
+
+  private void revoke(String name) throws IOException {
+    List<SimBroker> named = beginRevocation(name);
+    List<SimBridge> registered = registered();
+    StoredIdentity command = StoredIdentity.openToRevoke(start("revoke"), time);
+    if (!save(command, name, named)) {
       return;
     }
     RecordedMessages report = new RecordedMessages();
     boolean hasSucceeded = command.awaitRevocation(name, Duration.ofMillis(400), report);
     note("revoked " + name);
-    named.forEach(broker -> Promises.ofFormat(broker, command.hasPages(), hasSucceeded));
+    named.forEach(broker -> Promises.ofUpgrade(broker, hasUnknownBridge, hasSucceeded));
     if (!report.problems.toString().contains("Repeat this command")) {
       checkReport(registered, named, report, hasSucceeded);
     }
@@ -376,7 +438,7 @@ final class History implements SimStore.Faults {
       throws IOException {
     hasFaults = false;
     for (SimBridge bridge : List.copyOf(bridges)) {
-      if ((registered.contains(bridge) || bridge.beganWithPages) && !bridge.client.isKilled) {
+      if ((registered.contains(bridge) || !bridge.mayLookSilent) && !bridge.client.isKilled) {
         for (SimBroker broker : revoked) {
           Promises.ofReport(bridge, broker, report, hasSucceeded);
         }
@@ -405,9 +467,9 @@ final class History implements SimStore.Faults {
     note("RESTORE");
     wasRestored = true;
     store.restore(backup.entries());
+    hasUnknownBridge |= store.hasFormat1();
     for (SimBridge bridge : bridges) {
       bridge.mayLookSilent = true;
-      bridge.beganWithPages = false;
       if (!backup.registered().contains(bridge)) {
         bridge.hasReported = false;
       }

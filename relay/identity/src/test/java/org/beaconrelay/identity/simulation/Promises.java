@@ -74,11 +74,15 @@ final class Promises {
     require(isFound || !broker.isListed, broker, "beacon revoke finds an invited broker");
   }
 
-  static void ofFormat(SimBroker broker, boolean hasPages, boolean hasSucceeded) {
-    require(hasPages || !hasSucceeded, broker, "beacon revoke fails where bridges confirm nothing");
+  /// Call it at the end of `beacon revoke` or `beacon change`.
+  static void ofUpgrade(SimBroker broker, boolean hasUnknownBridge, boolean hasSucceeded) {
+    require(
+        !hasUnknownBridge || !hasSucceeded,
+        broker,
+        "no command exits with 0 while a bridge from format 1 may be cut off");
   }
 
-  /// Call it at the end of `beacon revoke` in format 2.
+  /// Call it at the end of `beacon revoke`.
   static void ofReport(
       SimBridge bridge, SimBroker broker, RecordedMessages report, boolean hasSucceeded)
       throws IOException {

@@ -29,14 +29,11 @@ final class SimBridge {
   /// The brokers whose end of access it must have read.
   final Set<SimBroker> knownAsRevoked = new LinkedHashSet<>();
 
-  /// Whether it has read the list in format 2, unless a restore has gone back before that.
+  /// Whether it has refreshed its list, unless a restore has gone back before that.
   boolean hasReported;
 
-  /// Whether the store has had format 2 since its start, without a restore. It then serves no
-  /// broker before its first report.
-  boolean beganWithPages;
-
-  /// Whether a restore may have brought back an old report of it.
+  /// Whether a restore may have brought back an old report of it. Otherwise it has served no broker
+  /// before its first report.
   boolean mayLookSilent;
 
   /// For each broker, the index of the latest list of services that it must have read.
@@ -59,7 +56,6 @@ final class SimBridge {
       throws IOException {
     this.client = client;
     this.maxAge = maxAge;
-    this.beganWithPages = client.hasPages();
     this.identity = StoredIdentity.open(client, time, maxAge);
     this.rules = Enrolments.rulesOf(identity, SimBridge::logIn);
     identity.register(client.name, () -> !isSlow.getAsBoolean() && checkConnections());
@@ -73,9 +69,8 @@ final class SimBridge {
   }
 
   void refresh() throws IOException {
-    boolean hasPages = client.hasPages();
     identity.refresh();
-    hasReported = hasPages;
+    hasReported = true;
   }
 
   void stop() throws IOException {

@@ -25,8 +25,10 @@ final class SimStore {
     CHANGING,
     /// A standby that answers from its copy for ever, and cannot write.
     CUT_OFF,
-    /// The policy of format 1, without pages and register.
-    OLD_POLICY,
+    /// A policy without pages and register.
+    ONE_ENTRY_POLICY,
+    /// A policy without the right `create`.
+    LEAST_POLICY,
     /// Refuses the token.
     REFUSING,
     DOWN
@@ -58,6 +60,11 @@ final class SimStore {
     return states.getLast();
   }
 
+  boolean hasFormat1() {
+    Versions head = snapshot().get("brokers");
+    return head != null && !head.latest().fields().containsKey("format");
+  }
+
   void restore(Map<String, Versions> snapshot) {
     restoredAt = states.size();
     states.add(snapshot);
@@ -81,20 +88,16 @@ final class SimStore {
       faults.note(name + " reaches " + next);
     }
 
-    boolean hasPages() {
-      Entry head = find("brokers", states.size() - 1);
-      return head != null && head.fields().containsKey("format");
-    }
-
     private boolean isActive() {
-      return node == Node.ACTIVE || node == Node.OLD_POLICY;
+      return node == Node.ACTIVE || node == Node.ONE_ENTRY_POLICY || node == Node.LEAST_POLICY;
     }
 
     private void begin(String entry) throws IOException {
       if (isKilled || node == Node.DOWN) {
         throw new StoreOutageException("no answer", null);
       }
-      if (node == Node.REFUSING || (node == Node.OLD_POLICY && entry.matches("bridges|pages/.*"))) {
+      if (node == Node.REFUSING
+          || (node == Node.ONE_ENTRY_POLICY && entry.matches("bridges|pages/.*"))) {
         throw new RefusedException("403");
       }
       if (isActive() || (node != Node.CUT_OFF && copyAt < restoredAt)) {
@@ -171,6 +174,9 @@ final class SimStore {
       begin(entry);
       if (node == Node.CUT_OFF) {
         throw new StoreOutageException("no active node", null);
+      }
+      if (node == Node.LEAST_POLICY && versionOf(entry) == 0) {
+        throw new RefusedException("403");
       }
       if (version != versionOf(entry)) {
         copyAt = Math.min(copyAt + 3, states.size() - 1); // a standby catches up meanwhile

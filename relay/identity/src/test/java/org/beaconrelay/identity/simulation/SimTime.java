@@ -5,7 +5,7 @@ import java.time.Instant;
 import org.beaconrelay.identity.Timing;
 
 /// Time that passes only when a history says so, or a process pauses.
-final class SimTime implements Timing {
+public final class SimTime implements Timing {
   static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
 
   /// All pauses take this long, because their jitter is not seeded.
@@ -13,7 +13,7 @@ final class SimTime implements Timing {
 
   private long nowNs;
 
-  void pass(Duration time) {
+  public void pass(Duration time) {
     nowNs += time.toNanos();
   }
 

@@ -17,10 +17,11 @@ import org.beaconrelay.endpoint.pki.KeyedCertificate;
 import org.beaconrelay.endpoint.pki.SelfSigned;
 import org.beaconrelay.identity.InvitedBroker;
 import org.beaconrelay.identity.InvitedBrokers;
+import org.beaconrelay.identity.RecordedMessages;
 import org.beaconrelay.identity.invitation.Invitation;
+import org.beaconrelay.identity.list.FirstFormat;
 import org.beaconrelay.identity.list.StoreOutageException;
 import org.beaconrelay.identity.list.StoreSetup;
-import org.beaconrelay.identity.list.StoreUpgrade;
 import org.beaconrelay.identity.list.StoredIdentity;
 import org.beaconrelay.testing.StandInStore;
 import org.beaconrelay.testing.StandInStore.Node;
@@ -90,8 +91,8 @@ final class StandbyTest {
   }
 
   /// @return at the active node, with the broker `app`
-  private StoredIdentity create(boolean hasPages) throws Exception {
-    StoreSetup.create(at(ACTIVE), CLOCK, hasPages);
+  private StoredIdentity create() throws Exception {
+    StoreSetup.create(at(ACTIVE), CLOCK);
     StoredIdentity operator = open(ACTIVE);
     operator.setRelay(Map.of("relay", "relay.example:443"));
     invite(operator, "app");
@@ -131,10 +132,9 @@ final class StandbyTest {
 
   // ---- a standby that is cut off
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aStandbyThatIsCutOffKeepsNoListFresh(boolean hasPages) throws Exception {
-    StoredIdentity operator = create(hasPages);
+  @Test
+  void aStandbyThatIsCutOffKeepsNoListFresh() throws Exception {
+    StoredIdentity operator = create();
     StoredIdentity bridge = open(STANDBY);
     assertRefreshes(bridge);
     standby.cut();
@@ -157,7 +157,7 @@ final class StandbyTest {
     "FORWARDING,unknown"
   })
   void aSecondaryClusterNeedsAWriteAsItsProof(Role role, String mode) throws Exception {
-    create(false);
+    create();
     standby.role = role;
     store.health.putAll(Map.of("enterprise", true, "replication_performance_mode", "primary"));
     StoredIdentity bridge = open(STANDBY);
@@ -171,7 +171,7 @@ final class StandbyTest {
 
   @Test
   void norDoesAFormerLeader() throws Exception {
-    create(false);
+    create();
     StoredIdentity bridge = open(ACTIVE);
     active.cut();
     assertStaysOld(bridge);
@@ -179,7 +179,7 @@ final class StandbyTest {
 
   @Test
   void norDoesOneThatForwards() throws Exception {
-    create(false);
+    create();
     standby.role = Role.FORWARDING;
     StoredIdentity bridge = open(STANDBY);
     assertOnlyReads(bridge);
@@ -190,7 +190,7 @@ final class StandbyTest {
   @ParameterizedTest
   @EnumSource(names = {"STANDBY", "FORWARDING"})
   void aBridgeFollowsTheActiveNode(Role other) throws Exception {
-    StoredIdentity operator = create(false);
+    StoredIdentity operator = create();
     standby.role = other;
     standby.cut();
     StoredIdentity bridge = open(STANDBY, ACTIVE);
@@ -202,13 +202,14 @@ final class StandbyTest {
     standby.rejoin();
     standby.role = Role.ACTIVE;
     invite(open(STANDBY), "next");
-    assertOnlyReads(bridge);
+    assertRefreshes(bridge);
     assertThat(served(bridge)).containsExactly("next");
+    assertOnlyReads(bridge);
   }
 
   @Test
   void aBridgeLeavesItBehindALoadBalancer() throws Exception {
-    StoredIdentity operator = create(false);
+    StoredIdentity operator = create();
     Node other = store.start("127.0.0.5", Role.STANDBY);
     store.balance(THIRD, standby, other);
     StoredIdentity bridge = open(THIRD);
@@ -220,7 +221,7 @@ final class StandbyTest {
 
   @Test
   void aBridgeLeavesAStandbyThatForwardsButGetsNoWrites() throws Exception {
-    StoredIdentity operator = create(false);
+    StoredIdentity operator = create();
     store.start(THIRD, Role.STANDBY);
     StoredIdentity bridge = open(STANDBY, THIRD);
     standby.stall();
@@ -231,7 +232,7 @@ final class StandbyTest {
 
   @Test
   void theStateOfOneNodeSaysNothingOfAnother() throws Exception {
-    create(false);
+    create();
     expectsSilence = true;
     KvEngine engine = at(ACTIVE, STANDBY);
     assertThat(engine.readLatest("brokers").isLatest()).isTrue();
@@ -242,7 +243,7 @@ final class StandbyTest {
 
   @Test
   void norDoesThatOfAConnectionThatWasClosed() throws Exception {
-    create(false);
+    create();
     store.balance(THIRD, active, standby);
     store.closesConnections = true;
     standby.cut();
@@ -252,7 +253,7 @@ final class StandbyTest {
   /// OpenBao 2.5.0 says `performance_standby: false` of a standby that answers reads.
   @Test
   void onlyVaultsFreeEditionNeedsNoProof() throws Exception {
-    create(false);
+    create();
     store.health.put("performance_standby", false);
     assertThat(at(STANDBY).readLatest("brokers").isLatest()).isFalse();
     store.health.put("enterprise", false);
@@ -262,7 +263,7 @@ final class StandbyTest {
 
   @Test
   void anEarlierCopyEndsNobodysAccess() throws Exception {
-    StoredIdentity operator = create(false);
+    StoredIdentity operator = create();
     standby.cut();
     invite(operator, "later");
     StoredIdentity bridge = open(ACTIVE, STANDBY);
@@ -274,12 +275,12 @@ final class StandbyTest {
 
   @Test
   void aRevocationDoesNotTrustAnEarlierOneInACopy() throws Exception {
-    StoredIdentity operator = create(false);
+    StoredIdentity operator = create();
     operator.revoke("app");
     standby.cut();
     invite(operator, "app");
     StoredIdentity command = StoredIdentity.openToRevoke(at(STANDBY), CLOCK);
-    assertThatThrownBy(() -> command.revoke("app")).isInstanceOf(StoreOutageException.class);
+    assertThatThrownBy(() -> command.revoke("app")).hasMessageContaining("307");
   }
 
   // ---- a standby that lags
@@ -289,29 +290,32 @@ final class StandbyTest {
   void everyChangeWorksThroughIt(boolean hasPages) throws Exception {
     standby.lag = Duration.ofMillis(150);
     KvEngine engine = at(STANDBY);
-    assertThat(StoreSetup.create(engine, CLOCK, hasPages)).isTrue();
+    if (hasPages) {
+      assertThat(StoreSetup.create(engine, CLOCK)).isTrue();
+    } else {
+      FirstFormat.create(engine, CLOCK);
+    }
     StoredIdentity identity = StoredIdentity.open(engine, CLOCK);
     identity.setRelay(Map.of("relay", "relay.example:443"));
     invite(identity, "app");
     assertThat(identity.revoke("app")).isTrue();
     invite(identity, "app");
-    assertThat(StoreUpgrade.run(engine, CLOCK)).isEqualTo(!hasPages);
+    assertThat(identity.tellOfUpgrade(new RecordedMessages())).isEqualTo(!hasPages);
     assertThat(served(open(STANDBY))).containsExactly("app");
   }
 
   @Test
   void aSecondCreationFindsTheFirst() throws Exception {
     standby.lag = Duration.ofMillis(500);
-    String infoHash = create(false).infoHash();
+    String infoHash = create().infoHash();
     KvEngine engine = at(STANDBY);
-    assertThat(StoreSetup.create(engine, CLOCK, false)).isFalse();
+    assertThat(StoreSetup.create(engine, CLOCK)).isFalse();
     assertThat(StoredIdentity.open(engine, CLOCK).infoHash()).isEqualTo(infoHash);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aBridgeFindsABrokerThatWasJustInvited(boolean hasPages) throws Exception {
-    StoredIdentity operator = create(hasPages);
+  @Test
+  void aBridgeFindsABrokerThatWasJustInvited() throws Exception {
+    StoredIdentity operator = create();
     InvitedBrokers bridge = new InvitedBrokers(open(STANDBY), Duration.ofDays(1), CLOCK, _ -> {});
     standby.lag = Duration.ofMillis(500);
     assertThat(bridge.admit(invite(operator, "new").certificate()).name()).isEqualTo("new");
@@ -319,7 +323,7 @@ final class StandbyTest {
 
   @Test
   void aSilentNodeDoesNotHoldUpABridgeAtAHealthyStandby() throws Exception {
-    create(false);
+    create();
     store.start(THIRD, Role.SILENT);
     expectsSilence = true;
     StoredIdentity bridge =
@@ -329,7 +333,7 @@ final class StandbyTest {
 
   @Test
   void aRestoreIsNotTakenForLag() throws Exception {
-    create(false);
+    create();
     Runnable restore = store.snapshot();
     StoredIdentity atActive = open(ACTIVE);
     invite(atActive, "lost");

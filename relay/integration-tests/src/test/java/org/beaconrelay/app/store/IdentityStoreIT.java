@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -335,17 +336,20 @@ final class IdentityStoreIT {
 
   @Test
   void aRevocationPassesAnExhaustedRateLimitAndOutlivesARollback() throws Exception {
-    succeed("store", "create", "--format=1");
+    succeed("store", "create");
     BeaconProcess bridge = bridgeCommand.startReady();
     processes.startBroker(succeed("invite", "cluster")).awaitReady();
-    String version =
-        find("current_version +(\\d+)", vault("kv metadata get beacon/identity/brokers"));
-    Outcome unconfirmed = run("revoke", "cluster");
-    assertThat(unconfirmed.exitCode()).isOne();
-    assertThat(unconfirmed.err()).contains("is revoked in the store", "beacon store upgrade");
+    Map<String, String> versions = new LinkedHashMap<>();
+    for (String entry : List.of("pages/20", "brokers")) { // that of `cluster`
+      versions.put(entry, versionOf(entry));
+    }
+    succeed("revoke", "cluster", "--wait=60s");
     bridge.awaitErr("denies access to broker cluster: it was revoked");
 
-    vault("kv rollback -version=%s beacon/identity/brokers".formatted(version));
+    for (Map.Entry<String, String> entry : versions.entrySet()) {
+      vault(
+          "kv rollback -version=%s beacon/identity/%s".formatted(entry.getValue(), entry.getKey()));
+    }
     vault(find("\nbao (write sys/quotas/.*)", manual()));
     vault("write sys/quotas/rate-limit/all rate=1 interval=1h");
     Patience.until(PATIENCE, "the limit is used up", () -> probe(port, "/v1/secret/x") == 429);
@@ -353,37 +357,44 @@ final class IdentityStoreIT {
     assertThat(succeed("brokers")).containsPattern("cluster +revoked");
   }
 
+  private String versionOf(String entry) throws Exception {
+    return find("current_version +(\\d+)", vault("kv metadata get beacon/identity/" + entry));
+  }
+
+  private void createInFormat1() throws Exception {
+    String infoHash = succeed("store", "create", "--store-path=identity/other").strip();
+    vault("kv get -format=json -field=data beacon/identity/other/key >key.json");
+    vault("kv put beacon/identity/key @key.json");
+    vault("kv put beacon/identity/brokers relay= info_hash=" + infoHash);
+  }
+
   @Test
   void afterAnUpgradeARevocationNamesABridgeThatHasNotConfirmed() throws Exception {
-    succeed("store", "create", "--format=1");
+    createInFormat1();
     String rights = MarkdownPage.of("docs/identity-store.md").code("hcl").getFirst();
-    Files.writeString(folder.resolve("policy"), rights.replaceAll(".*/(bridges|pages).*", ""));
+    Files.writeString(folder.resolve("policy"), rights);
     vault("policy write bridge policy");
     String least = vault("token create -policy=bridge -field=token");
     Files.writeString(folder.resolve("least"), least);
     BeaconProcess bridge = startAsService("least");
+    bridge.awaitErr("needs the right `create`");
+    assertThat(run("brokers").err()).contains("no broker was invited yet");
+    assertThat(vault("kv list beacon/identity")).doesNotContain("bridges", "pages");
+
+    assertThat(run("store", "upgrade").err())
+        .contains("from format 1 to 2")
+        .contains(rights.lines().map(String::strip).toList());
     bridge.awaitReady();
     assertThat(succeed("invite", "a", "b").lines().map(line -> line.split(" ", 2)[0]))
         .containsExactlyInAnyOrder("a", "b");
 
-    assertThat(run("store", "upgrade").err()).contains(rights.lines().map(String::strip).toList());
-    bridge.awaitErr("format 2 also needs");
-    Outcome withEarlierPolicy = run("revoke", "a", "--wait=1ms");
-    assertThat(withEarlierPolicy.exitCode()).isEqualTo(1);
-    assertThat(withEarlierPolicy.err()).contains("have not confirmed");
-
-    Files.writeString(folder.resolve("policy"), rights);
-    vault("policy write bridge policy");
-    Patience.until(
-        PATIENCE,
-        "the bridge has confirmed",
-        () -> run("revoke", "a", "--wait=1s").err().contains("bridges have confirmed"));
+    String invited = versionOf("pages/03"); // that of `a`
 
     Outcome withEarlierBridges = run("revoke", "a", "--wait=0s");
     assertThat(withEarlierBridges.exitCode()).isOne();
-    String forget = find("bao (kv patch .*)", withEarlierBridges.err());
-    assertThat(manual()).contains(forget);
-    vault(forget);
+    assertThat(withEarlierBridges.err()).contains("beacon store upgrade");
+    assertThat(run("store", "upgrade").err()).containsPattern("report to the store: \\S+/\\d+");
+    succeed("revoke", "a", "--wait=60s");
 
     Files.writeString(folder.resolve("least"), "withdrawn");
     Outcome unconfirmed = run("revoke", "b", "--wait=100ms");
@@ -397,7 +408,7 @@ final class IdentityStoreIT {
     assertThat(bridge.awaitExitCode()).isZero();
     assertThat(run("revoke", "b").err()).contains("no bridge has reported");
 
-    vault("kv rollback -mount=beacon -version=1 identity/pages/03"); // that of `a`
+    vault("kv rollback -mount=beacon -version=%s identity/pages/03".formatted(invited));
     assertThat(succeed("brokers")).containsPattern("a +revoked");
   }
 
