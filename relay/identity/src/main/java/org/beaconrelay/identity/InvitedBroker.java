@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// @param name what the operator calls it
 /// @param services the words of its [ServiceList]
 /// @param reusable whether several brokers can use the invitation
-/// @param invited when it was invited; null in a record of an older version
+/// @param invited when it was invited; null if its record does not say
 /// @param invitedUntil when the invitation ends; for a reusable one, its copy that lasts longest
 /// @param key SHA-256 of the latest public key that got a certificate; empty if none did, or if the
 ///   invitation is reusable
@@ -99,40 +99,12 @@ public record InvitedBroker(
         "");
   }
 
-  public InvitedBroker withName(String newName) {
-    return new InvitedBroker(
-        id,
-        newName,
-        services,
-        reusable,
-        invited,
-        invitedUntil,
-        key,
-        certifiedUntil,
-        seen,
-        denied,
-        login,
-        laterFields);
-  }
-
   public ServiceList serviceList() {
     return new ServiceList(services);
   }
 
   InvitedBroker withServices(ServiceList list) {
-    return new InvitedBroker(
-        id,
-        name,
-        list.words(),
-        reusable,
-        invited,
-        invitedUntil,
-        key,
-        certifiedUntil,
-        seen,
-        denied,
-        login,
-        laterFields);
+    return with(list.words(), invited, invitedUntil, key, certifiedUntil, seen, denied);
   }
 
   /// Whether it was invited before any bridge had recorded its services, and still has no list.
@@ -151,35 +123,11 @@ public record InvitedBroker(
   }
 
   public InvitedBroker withCertificate(String newKey, Instant until) {
-    return new InvitedBroker(
-        id,
-        name,
-        services,
-        reusable,
-        invited,
-        invitedUntil,
-        newKey,
-        until,
-        seen,
-        denied,
-        login,
-        laterFields);
+    return with(services, invited, invitedUntil, newKey, until, seen, denied);
   }
 
   InvitedBroker withInvitedUntil(Instant until) {
-    return new InvitedBroker(
-        id,
-        name,
-        services,
-        reusable,
-        invited,
-        until,
-        key,
-        certifiedUntil,
-        seen,
-        denied,
-        login,
-        laterFields);
+    return with(services, invited, until, key, certifiedUntil, seen, denied);
   }
 
   /// This broker as the successor of others. It counts as invited after those of its name even if
@@ -194,38 +142,26 @@ public record InvitedBroker(
         time = other.invited.plusMillis(1);
       }
     }
-    return new InvitedBroker(
-        id,
-        name,
-        services,
-        reusable,
-        time,
-        invitedUntil,
-        key,
-        certifiedUntil,
-        seen,
-        denied,
-        login,
-        laterFields);
+    return with(services, time, invitedUntil, key, certifiedUntil, seen, denied);
   }
 
   public InvitedBroker withSeen(Instant now) {
-    return new InvitedBroker(
-        id,
-        name,
-        services,
-        reusable,
-        invited,
-        invitedUntil,
-        key,
-        certifiedUntil,
-        now,
-        denied,
-        login,
-        laterFields);
+    return with(services, invited, invitedUntil, key, certifiedUntil, now, denied);
   }
 
   public InvitedBroker withDenied(DenyReason reason) {
+    return with(services, invited, invitedUntil, key, certifiedUntil, seen, reason);
+  }
+
+  /// A copy with all that can change in the life of a record.
+  private InvitedBroker with(
+      SortedSet<String> services,
+      @Nullable Instant invited,
+      Instant invitedUntil,
+      String key,
+      @Nullable Instant certifiedUntil,
+      @Nullable Instant seen,
+      @Nullable DenyReason denied) {
     return new InvitedBroker(
         id,
         name,
@@ -236,7 +172,7 @@ public record InvitedBroker(
         key,
         certifiedUntil,
         seen,
-        reason,
+        denied,
         login,
         laterFields);
   }

@@ -1,7 +1,6 @@
 package org.beaconrelay.app.pki;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.beaconrelay.app.terminal.ExitCode;
@@ -29,7 +28,7 @@ import picocli.CommandLine.Parameters;
       "1:there is no such broker, or it may still have its earlier services"
     },
     footer = {"  beacon change cluster-eu-1 --services vault,db --identity /var/lib/beacon-bridge"})
-public final class ChangeCommand extends IdentityCommand {
+public final class ChangeCommand extends WaitingCommand {
   @Parameters(
       paramLabel = "NAME",
       arity = "1..*",
@@ -45,19 +44,6 @@ public final class ChangeCommand extends IdentityCommand {
           "Every service that the broker may use from now on. `all` includes those that you add"
               + " later.")
   private List<String> services;
-
-  @Option(
-      names = "--wait",
-      paramLabel = "TIME",
-      defaultValue = "10s",
-      converter = RevokeCommand.WaitTime.class,
-      description = "In a store: how long to wait for the bridges.")
-  private Duration wait;
-
-  @Override
-  boolean changes() {
-    return true;
-  }
 
   @Override
   String consequence() {

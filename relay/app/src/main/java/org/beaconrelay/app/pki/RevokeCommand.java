@@ -1,20 +1,15 @@
 package org.beaconrelay.app.pki;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.time.InstantSource;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.Terminal;
-import org.beaconrelay.app.values.BadValueException;
-import org.beaconrelay.app.values.Durations;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.text.IoProblems;
 import org.beaconrelay.identity.BridgeIdentity;
 import org.beaconrelay.identity.list.StoredIdentity;
 import org.beaconrelay.identity.store.KvEngine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `beacon revoke NAME`: locks a broker out.
@@ -24,7 +19,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Closes its connections, and no longer accepts its certificate. A new invitation",
       "lets it in again. The command waits for the bridges. In a store, it names those",
-      "that have not confirmed. With format 1, it cannot know, and exits with 1."
+      "that have not confirmed."
     },
     exitCodeList = {
       "0:no bridge serves the broker any more",
@@ -32,30 +27,9 @@ import picocli.CommandLine.Parameters;
       "1:there is no such broker, or it may still have access"
     },
     footer = {"  beacon revoke cluster-eu-1 --identity /var/lib/beacon-bridge"})
-public final class RevokeCommand extends IdentityCommand {
+public final class RevokeCommand extends WaitingCommand {
   @Parameters(paramLabel = "NAME", description = "A name in the list of `beacon brokers`.")
   private String name;
-
-  @Option(
-      names = "--wait",
-      paramLabel = "TIME",
-      defaultValue = "10s",
-      converter = WaitTime.class,
-      description =
-          "In a store: how long to wait for the bridges. The revocation is saved before that.")
-  private Duration wait;
-
-  static final class WaitTime implements ITypeConverter<Duration> {
-    @Override
-    public Duration convert(String text) throws BadValueException {
-      return Durations.parse(text, Duration.ZERO, Duration.ofDays(1));
-    }
-  }
-
-  @Override
-  boolean changes() {
-    return true;
-  }
 
   @Override
   StoredIdentity open(KvEngine store) throws IOException {
