@@ -136,7 +136,7 @@ public final class EndpointMetrics {
               "beacon_endpoint_round_trip_seconds",
               "relay, tunnel",
               "Latest round trip of each tunnel, including queues. A bridge has the 16 oldest"
-                  + " through each address. Absent for tunnels to version 0.1.0.",
+                  + " through each address.",
               EndpointMetrics::roundTrips),
           counter(
               "beacon_endpoint_problems_total",
