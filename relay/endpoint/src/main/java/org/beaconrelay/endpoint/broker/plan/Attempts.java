@@ -5,17 +5,13 @@ import java.util.Set;
 import org.beaconrelay.endpoint.machine.Alarm;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.session.RefuseReason;
-import org.beaconrelay.endpoint.tunnel.Call;
 import org.jspecify.annotations.Nullable;
 
 /// What the bridges of an event loop have answered to one caller.
 ///
 /// **Thread:** that loop.
 final class Attempts {
-  final Call call;
-
-  /// The end of its `--wait-timeout`.
-  final long deadlineMs;
+  final Caller caller;
 
   /// The tags of the bridges that are not asked again.
   final Set<Integer> refusedBy = new HashSet<>(0);
@@ -38,13 +34,12 @@ final class Attempts {
   /// Whether the broker has looked for further bridges for it.
   boolean hasSearched;
 
-  Attempts(Call call, long deadlineMs) {
-    this.call = call;
-    this.deadlineMs = deadlineMs;
+  Attempts(Caller caller) {
+    this.caller = caller;
   }
 
   String service() {
-    return call.request().service();
+    return caller.request.service();
   }
 
   /// Whether it has waited for room long enough. It still tries the bridges that have some.

@@ -68,29 +68,30 @@ final class BridgeRanking {
   /// The newest session of each bridge that can get the caller, the best first. Even a bridge that
   /// is expected to refuse is asked, because its notice can be out of date. But one with an
   /// unhealthy service would not refuse, so the broker first looks for others.
-  List<Choice> choicesOf(Attempts caller) {
+  List<Choice> choicesOf(Attempts attempts) {
     List<Choice> choices = new ArrayList<>(sessions.size());
     for (SessionRow row : sessions) {
       if (row.canBegin()
-          && !caller.refusedBy.contains(row.tag)
+          && !attempts.refusedBy.contains(row.tag)
           && choices.stream().noneMatch(newer -> newer.row.tag == row.tag)) {
-        Drawback drawback = Drawback.of(row, caller.service());
-        if (drawback == Drawback.NONE && caller.fullAt.contains(row.tag)) {
+        Drawback drawback = Drawback.of(row, attempts.service());
+        if (drawback == Drawback.NONE && attempts.fullAt.contains(row.tag)) {
           drawback = Drawback.FULL;
         }
-        if (drawback != Drawback.SERVICE_UNKNOWN || (!caller.hasWaited && !awaitsService(caller))) {
+        if (drawback != Drawback.SERVICE_UNKNOWN
+            || (!attempts.hasWaited && !awaitsService(attempts))) {
           choices.add(new Choice(row, drawback, false));
         }
       }
     }
-    choices.removeIf(choice -> choice.drawback != Drawback.NONE && caller.isLate(loop.nowMs()));
+    choices.removeIf(choice -> choice.drawback != Drawback.NONE && attempts.isLate(loop.nowMs()));
     Drawback least =
         choices.stream().map(Choice::drawback).min(Comparator.naturalOrder()).orElse(null);
-    boolean maySearch = !caller.hasSearched && loop.nowMs() - fruitlessMs >= Timeouts.LIST_MS;
+    boolean maySearch = !attempts.hasSearched && loop.nowMs() - fruitlessMs >= Timeouts.LIST_MS;
     if (least == null || (least == Drawback.SERVICE_UNREACHABLE && maySearch)) {
       return List.of();
     }
-    markFar(choices, least, nearest.computeIfAbsent(caller.service(), _ -> new Nearest<>()));
+    markFar(choices, least, nearest.computeIfAbsent(attempts.service(), _ -> new Nearest<>()));
     choices.sort(BEST_FIRST);
     return choices;
   }
@@ -119,18 +120,18 @@ final class BridgeRanking {
   }
 
   /// Whether the only bridges with the caller's service have gone lately, so that one can return.
-  boolean awaitsService(Attempts caller) {
+  boolean awaitsService(Attempts attempts) {
     long nowMs = loop.nowMs();
-    return nowMs < caller.deadlineMs
+    return nowMs < attempts.caller.deadlineMs
         && losses.values().stream()
-            .anyMatch(loss -> loss.isRecent(nowMs) && loss.last.offers(caller.service()))
-        && sessions.stream().noneMatch(row -> row.canBegin() && row.offers(caller.service()));
+            .anyMatch(loss -> loss.isRecent(nowMs) && loss.last.offers(attempts.service()))
+        && sessions.stream().noneMatch(row -> row.canBegin() && row.offers(attempts.service()));
   }
 
   /// Ends the caller's search. Returns whether a bridge with an unhealthy service is left for it.
-  boolean fallsBackOnUnhealthy(Attempts caller, long nowMs) {
-    caller.hasSearched = true;
-    if (choicesOf(caller).isEmpty()) {
+  boolean fallsBackOnUnhealthy(Attempts attempts, long nowMs) {
+    attempts.hasSearched = true;
+    if (choicesOf(attempts).isEmpty()) {
       return false;
     }
     fruitlessMs = nowMs;

@@ -1,14 +1,13 @@
 package org.beaconrelay.endpoint.broker.plan;
 
 import static java.util.Comparator.comparingLong;
-import static java.util.Objects.requireNonNull;
 
-import java.util.LinkedHashMap;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableSet;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongPredicate;
@@ -20,8 +19,7 @@ import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.session.LocalSocket;
-import org.beaconrelay.endpoint.tunnel.Call;
-import org.jspecify.annotations.Nullable;
+import org.beaconrelay.endpoint.tunnel.OpenRequest;
 
 /// The callers of a broker. A caller waits first for *room*, a place within `--max-connections`,
 /// and then for a tunnel. One deadline covers both waits.
@@ -34,31 +32,9 @@ final class Callers {
 
   private static final String ADVICE = "Raise --max-connections if you need more";
 
-  /// One caller.
-  static final class Caller {
-    final Call call;
-    final long number;
-    long deadlineMs;
-
-    /// Whether [#awaitSuccessor] has shortened the caller's deadline.
-    boolean awaitsSuccessor;
-
-    /// Whether the caller counts towards `--max-connections`.
-    boolean hasRoom;
-
-    /// Null unless the caller was given to a session.
-    @Nullable LoopRow loop;
-
-    Caller(Call call, long number, long deadlineMs) {
-      this.call = call;
-      this.number = number;
-      this.deadlineMs = deadlineMs;
-    }
-  }
-
   private final BrokerLimits limits;
   private final Events events;
-  private final Map<LocalSocket, Caller> all = new LinkedHashMap<>();
+  private final Set<Caller> all = new LinkedHashSet<>();
   private final SequencedSet<Caller> forRoom = new LinkedHashSet<>();
   private final NavigableSet<Caller> forTunnel =
       new TreeSet<>(
@@ -83,13 +59,16 @@ final class Callers {
     return waiting;
   }
 
-  List<LocalSocket> sockets() {
-    return List.copyOf(all.keySet());
+  /// See [LocalSocket#resetWhenQuiet].
+  void resetQuiet(Duration time) {
+    for (Caller caller : List.copyOf(all)) {
+      caller.local.socket().execute(() -> caller.local.resetWhenQuiet(time));
+    }
   }
 
-  void add(Call call, long nowMs) {
-    Caller caller = new Caller(call, count++, nowMs + limits.waitTimeoutMs());
-    all.put(call.socket(), caller);
+  Caller add(LocalSocket local, OpenRequest request, long nowMs) {
+    Caller caller = new Caller(local, request, count++, nowMs + limits.waitTimeoutMs());
+    all.add(caller);
     if (open.get() < limits.maxConnections()) {
       admit(caller);
     } else if (forRoom.size() >= MAX_WAITING) {
@@ -100,6 +79,7 @@ final class Callers {
       forRoom.add(caller);
       waiting = forRoom.size();
     }
+    return caller;
   }
 
   private void admit(Caller caller) {
@@ -109,10 +89,26 @@ final class Callers {
     forTunnel.add(caller);
   }
 
-  /// Queues a caller again, because a tunnel or session has not started its connection.
-  void takeBack(Call call) {
-    Caller caller = all.get(call.socket());
-    if (caller != null) {
+  /// Gives the callers with room to event loops, the earliest deadline first.
+  ///
+  /// @return whether no caller waits for a tunnel any more
+  boolean giveTo(ActiveLoops loops) {
+    while (!forTunnel.isEmpty()) {
+      LoopRow row = loops.select();
+      if (row == null) {
+        return false;
+      }
+      Caller caller = forTunnel.removeFirst();
+      caller.loop = row;
+      row.callers++;
+      row.sessions.begin(caller);
+    }
+    return true;
+  }
+
+  /// Queues a caller again, because its event loop has lost its last tunnel meanwhile.
+  void takeBack(Caller caller) {
+    if (all.contains(caller)) {
       leaveLoop(caller);
       forTunnel.add(caller);
     }
@@ -126,8 +122,8 @@ final class Callers {
   }
 
   /// Removes a caller whose socket has closed. The caller that has waited longest gets its room.
-  void remove(Call call) {
-    Caller caller = requireNonNull(all.remove(call.socket()));
+  void remove(Caller caller) {
+    all.remove(caller);
     forRoom.remove(caller);
     forTunnel.remove(caller);
     leaveLoop(caller);
@@ -143,12 +139,6 @@ final class Callers {
   /// The number of callers that have room, and wait for a tunnel.
   int withoutTunnel() {
     return forTunnel.size();
-  }
-
-  /// Removes and returns the caller with the earliest deadline. A caller must be waiting for a
-  /// tunnel.
-  Caller next() {
-    return forTunnel.removeFirst();
   }
 
   /// Shortens the wait for a tunnel, because the only bridge stops.
@@ -179,27 +169,22 @@ final class Callers {
             || isHopelessUntil.test(forTunnel.first().deadlineMs))) {
       Caller caller = forTunnel.removeFirst();
       hasRefused |= !caller.awaitsSuccessor;
-      refuse(
-          caller,
+      caller.refuse(
           CallerRefusal.NO_BRIDGE,
           caller.awaitsSuccessor
               ? "the bridge stops, and there was no other one within %d s"
                   .formatted(Timeouts.SUCCESSOR_MS / 1_000)
-              : problem.get());
+              : problem.get(),
+          events);
     }
     return hasRefused;
   }
 
   private void refuseForRoom(Caller caller, String why) {
-    refuse(
-        caller,
+    caller.refuse(
         CallerRefusal.TOO_MANY_CONNECTIONS,
-        "%d are open, and %s. %s".formatted(limits.maxConnections(), why, ADVICE));
-  }
-
-  private void refuse(Caller caller, CallerRefusal reason, String why) {
-    events.onClosed(reason, why);
-    caller.call.socket().socket().reset();
+        "%d are open, and %s. %s".formatted(limits.maxConnections(), why, ADVICE),
+        events);
   }
 
   long deadlineMs() {
@@ -214,6 +199,6 @@ final class Callers {
     forRoom.clear();
     forTunnel.clear();
     waiting = 0;
-    left.forEach(caller -> caller.call.socket().reset(ResetReason.STOPPED));
+    left.forEach(caller -> caller.local.reset(ResetReason.STOPPED));
   }
 }

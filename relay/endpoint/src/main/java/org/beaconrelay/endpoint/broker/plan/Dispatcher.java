@@ -9,10 +9,8 @@ import org.beaconrelay.endpoint.machine.CallerRefusal;
 import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.Timeouts;
-import org.beaconrelay.endpoint.session.LocalSocket;
 import org.beaconrelay.endpoint.session.PeerBudget;
 import org.beaconrelay.endpoint.session.RefuseReason;
-import org.beaconrelay.endpoint.tunnel.Call;
 
 /// Opens a connection for each caller of an event loop, at the first bridge of the [BridgeRanking].
 /// After a refusal it tries the next one, or lets the caller wait while the plan looks for more.
@@ -60,24 +58,24 @@ final class Dispatcher {
     this.withdrawals = new Withdrawals(sessions, budget, alarm);
   }
 
-  /// @param deadlineMs how long the caller may wait for a bridge
   /// @return false if no session can begin a connection
-  boolean begin(Call call, long deadlineMs) {
-    Attempts caller = new Attempts(call, deadlineMs);
-    withdrawals.onCaller(caller.service());
-    if (begin(caller)) {
+  boolean begin(Caller caller) {
+    Attempts attempts = new Attempts(caller);
+    withdrawals.onCaller(attempts.service());
+    if (openAtBestBridge(attempts)) {
       return true;
     }
     boolean waitsHere = sessions.stream().anyMatch(SessionRow::canBegin);
     if (waitsHere) {
-      caller.dueMs = Math.min(loop.nowMs() + searchMs, deadlineMs);
-      queue(caller); // for a bridge that has its service, and can reach it
+      attempts.dueMs = Math.min(loop.nowMs() + searchMs, caller.deadlineMs);
+      queue(attempts); // for a bridge that has its service, and can reach it
     }
     return waitsHere;
   }
 
-  private boolean begin(Attempts caller) {
-    List<BridgeRanking.Choice> choices = ranking.choicesOf(caller);
+  /// @return false if the ranking names no bridge
+  private boolean openAtBestBridge(Attempts attempts) {
+    List<BridgeRanking.Choice> choices = ranking.choicesOf(attempts);
     if (choices.isEmpty()) {
       return false;
     }
@@ -88,18 +86,18 @@ final class Dispatcher {
             && choices.getFirst().drawback() == Drawback.NONE
             && choices.get(1).drawback().compareTo(Drawback.FULL) <= 0
             && !budget.isTight();
-    boolean mayWait = !hasAlternative && !caller.isLate(nowMs);
+    boolean mayWait = !hasAlternative && !attempts.isLate(nowMs);
     events.onDecision(() -> BridgeRanking.explain(choices));
-    caller.begunMs = Math.min(caller.begunMs, nowMs);
+    attempts.begunMs = Math.min(attempts.begunMs, nowMs);
     row.lastCaller = ++count;
     if (mayWait) {
       row.mayWaitUntilMs = nowMs + Timeouts.ROOM_MS;
     }
     row.session.begin(
-        caller.call.socket(),
-        row.defaultService.requestFor(caller.call.request(), row.offer).toBytes(),
+        attempts.caller.local,
+        row.defaultService.requestFor(attempts.caller.request, row.offer).toBytes(),
         mayWait,
-        reason -> onRefused(caller, row, mayWait ? nowMs : Alarm.NEVER, reason));
+        reason -> onRefused(attempts, row, mayWait ? nowMs : Alarm.NEVER, reason));
     if (!row.session.hasNumbers() || (mayWait && row.notice().isFull())) {
       alarm.addDeadline(nowMs);
     }
@@ -109,18 +107,19 @@ final class Dispatcher {
   // ---- after a refusal
 
   /// @param waitingSinceMs [Alarm#NEVER] if the connection was not allowed to wait for room
-  private void onRefused(Attempts caller, SessionRow by, long waitingSinceMs, RefuseReason reason) {
+  private void onRefused(
+      Attempts attempts, SessionRow by, long waitingSinceMs, RefuseReason reason) {
     events.onDecision(() -> "%s has refused a caller: %s".formatted(by, reason.text()));
-    caller.onRefused(by, waitingSinceMs, reason);
-    caller.dueMs = loop.nowMs() + (caller.hasSearched ? 0 : searchMs);
-    queue(caller);
+    attempts.onRefused(by, waitingSinceMs, reason);
+    attempts.dueMs = loop.nowMs() + (attempts.hasSearched ? 0 : searchMs);
+    queue(attempts);
   }
 
-  private void queue(Attempts caller) {
-    caller.heldBytes = caller.call.socket().earlyBytes();
-    budget.hold(caller.heldBytes);
-    caller.hasWaited = true;
-    refused.add(caller);
+  private void queue(Attempts attempts) {
+    attempts.heldBytes = attempts.caller.local.earlyBytes();
+    budget.hold(attempts.heldBytes);
+    attempts.hasWaited = true;
+    refused.add(attempts);
     alarm.addDeadline(loop.nowMs());
   }
 
@@ -132,13 +131,13 @@ final class Dispatcher {
   /// Gives refused callers to other bridges. For those that have tried all, the plan looks for
   /// more.
   void reconcile(long nowMs) {
-    settle(caller -> nowMs >= caller.dueMs && !ranking.awaitsService(caller));
-    for (Attempts caller : refused) {
-      boolean awaitsService = ranking.awaitsService(caller);
+    settle(attempts -> nowMs >= attempts.dueMs && !ranking.awaitsService(attempts));
+    for (Attempts attempts : refused) {
+      boolean awaitsService = ranking.awaitsService(attempts);
       alarm.addDeadline(
           awaitsService
-              ? Math.min(caller.deadlineMs, nowMs + Timeouts.QUICK_RETRY_MS)
-              : caller.dueMs);
+              ? Math.min(attempts.caller.deadlineMs, nowMs + Timeouts.QUICK_RETRY_MS)
+              : attempts.dueMs);
       if (awaitsService && nowMs >= nextAskMs) {
         nextAskMs = nowMs + Timeouts.QUICK_RETRY_MS;
         plan.onServiceMissing();
@@ -154,7 +153,7 @@ final class Dispatcher {
   void onSearchEnd() {
     isSearching = false;
     noteLostServices(loop.nowMs()); // a tunnel can have ended since the last reconcile
-    settle(caller -> !ranking.awaitsService(caller));
+    settle(attempts -> !ranking.awaitsService(attempts));
   }
 
   /// Resets the refused callers, because the broker stops.
@@ -167,37 +166,38 @@ final class Dispatcher {
   private void settle(Predicate<Attempts> givesUp) {
     long nowMs = loop.nowMs();
     refused.removeIf(
-        caller -> {
-          boolean hasChoice = !ranking.choicesOf(caller).isEmpty();
-          if (!hasChoice && !givesUp.test(caller)) {
+        attempts -> {
+          boolean hasChoice = !ranking.choicesOf(attempts).isEmpty();
+          if (!hasChoice && !givesUp.test(attempts)) {
             return false;
           }
-          boolean isLast = !hasChoice && !ranking.fallsBackOnUnhealthy(caller, nowMs);
-          caller.hasSearched |= ranking.hasSearchFailedAt(nowMs); // it has waited for that search
-          budget.hold(-caller.heldBytes);
-          loop.execute(() -> beginAgain(caller, isLast));
+          boolean isLast = !hasChoice && !ranking.fallsBackOnUnhealthy(attempts, nowMs);
+          attempts.hasSearched |= ranking.hasSearchFailedAt(nowMs); // it has waited for that search
+          budget.hold(-attempts.heldBytes);
+          loop.execute(() -> beginAgain(attempts, isLast));
           return true;
         });
   }
 
-  private void beginAgain(Attempts caller, boolean isLast) {
-    LocalSocket socket = caller.call.socket();
-    if (!socket.socket().isOpen()) {
-      return; // the caller has gone
+  private void beginAgain(Attempts attempts, boolean isLast) {
+    if (attempts.caller.hasGone()) {
+      return;
     }
     if (isLast || isClosed) {
-      RefuseReason reason = caller.refusal;
-      events.onClosed(
-          reason == null ? CallerRefusal.NO_BRIDGE : reason.countedAs(), whyRefused(caller));
-      socket.abort();
-    } else if (!begin(caller)) {
-      queue(caller);
+      RefuseReason reason = attempts.refusal;
+      attempts.caller.refuse(
+          reason == null ? CallerRefusal.NO_BRIDGE : reason.countedAs(),
+          whyRefused(attempts),
+          events);
+    } else if (!openAtBestBridge(attempts)) {
+      queue(attempts);
     }
   }
 
-  private String whyRefused(Attempts caller) {
-    RefuseReason reason = caller.refusal;
-    if (caller.service().isEmpty() && (reason == null || reason == RefuseReason.UNKNOWN_SERVICE)) {
+  private String whyRefused(Attempts attempts) {
+    RefuseReason reason = attempts.refusal;
+    if (attempts.service().isEmpty()
+        && (reason == null || reason == RefuseReason.UNKNOWN_SERVICE)) {
       for (SessionRow row : sessions) {
         if (row.defaultService.isMistakenBy(row.offer)) {
           return row.defaultService.explain(row.offer);
