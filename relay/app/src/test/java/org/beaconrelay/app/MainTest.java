@@ -35,6 +35,7 @@ final class MainTest {
         "relay --listen --tls off  | --listen needs a value: --listen HOST:PORT",
         "relay --tls off --tls off | --tls is given more than once",
         "relay off                 | unexpected argument \"off\"",
+        "broker --ready 2          | unknown option \"--ready\"; did you mean --relay?",
         "pki --in x                | unknown option \"--in\"",
         "pki x                     | unexpected argument \"x\"",
         "relay --tls-key           | --tls-key needs a value: --tls-key FILE",

@@ -43,7 +43,6 @@ record BrokerConfig(
   /// @return null if there are problems
   static @Nullable BrokerConfig read(OptionValues values) {
     List<Listener> listen = values.find(BrokerOptions.LISTEN);
-    int ready = values.get(BrokerOptions.READY);
     Duration waitTimeout = values.get(BrokerOptions.WAIT_TIMEOUT);
     boolean isInvited = EndpointConfig.isKept(values);
     BrokerMembership membership = isInvited ? membership(values) : null;
@@ -72,7 +71,7 @@ record BrokerConfig(
                     values.find(BrokerOptions.SOCKET_MODE),
                     values.find(BrokerOptions.SOCKET_GROUP)),
                 waitTimeout,
-                ready,
+                /* ready= */ 1,
                 endpoint.maxConnections(),
                 endpoint.requirePostQuantum()),
             membership);

@@ -55,12 +55,6 @@ public final class BrokerOptions {
               "File with the token of this pod or CI job, for an invitation from `beacon invite"
                   + " --login`. It is read for each certificate. A pipe is read once.");
 
-  public static final Option<Integer> READY =
-      ALL.add(CONNECTIONS, "ready", ValueType.count(1, 1_000), 2)
-          .help(
-              "Unused tunnels that are kept at least. Counts only beside a bridge of the first"
-                  + " build of 0.1.0, which needs a tunnel for each connection.");
-
   public static final Option<Duration> WAIT_TIMEOUT =
       ALL.add(
               TIMES,

@@ -297,7 +297,7 @@ final class EndpointConfigTest {
         .contains(" relay-pin=none relay-ca=java relay-tls=on ")
         .endsWith(
             " listen=127.0.0.1:0(flag) socket-mode=umask socket-group=none invite=none"
-                + " token-file=none ready=2 wait-timeout=30s log-level=info");
+                + " token-file=none wait-timeout=30s log-level=info");
   }
 
   @Test

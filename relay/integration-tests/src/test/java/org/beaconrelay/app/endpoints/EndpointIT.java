@@ -171,7 +171,7 @@ final class EndpointIT {
   void resetsTheConnectionsThatAStopCuts(String how) throws Exception {
     String[] options = {
       "--relay-tls=off",
-      how.equals("idle timeout") ? "--drain-idle-timeout=200ms" : "--ready=1",
+      how.equals("idle timeout") ? "--drain-idle-timeout=200ms" : "--log-level=info",
       "--drain-timeout=off"
     };
     try (RelayJar relay = RelayJar.ready(folder);

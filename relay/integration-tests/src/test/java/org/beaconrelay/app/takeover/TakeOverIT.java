@@ -93,7 +93,7 @@ final class TakeOverIT extends TakeOverFixture {
     startReady("bridge");
     BeaconProcess broker = startReady("broker");
     requests.startThrough(broker.readyLine().address());
-    BeaconProcess wrong = start("broker", "--ready", "no-number");
+    BeaconProcess wrong = start("broker", "--max-connections", "no-number");
     assertThat(wrong.awaitEnd().exitCode()).isNotEqualTo(ExitCode.OK);
     relay = "127.0.0.1:" + StablePorts.next(); // nobody listens there
     BeaconProcess lost = start("broker");

@@ -57,7 +57,7 @@ final class LateEndsTest {
     assertThat(writer.gotReset).isTrue();
   }
 
-  /// With `--ready 0`, the broker has no other reason to dial.
+  /// With `ready` 0, the broker has no other reason to dial.
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
   void aBridgeForgetsAConnectionWhoseLastConfirmationWasLost(int ready) {
