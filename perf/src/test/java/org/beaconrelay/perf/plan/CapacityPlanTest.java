@@ -32,7 +32,7 @@ import picocli.CommandLine;
 /// Reports for a host with round costs.
 final class CapacityPlanTest {
   private static final String PODS =
-      "--pods=5000 --requests-per-second=20000 --port-reuse --replicas=2 --bridges=2";
+      "--brokers=5000 --requests-per-second=20000 --port-reuse --replicas=2 --bridges=2";
 
   @TempDir private Path folder;
   private final List<MeasuredRun> runs = new ArrayList<>();
@@ -152,7 +152,7 @@ final class CapacityPlanTest {
 
   @Test
   void namesTheCheaperLayoutIfBrokersAreMostOfTheCost() throws Exception {
-    assertThat(report("--clusters=20 --pods=250"))
+    assertThat(report("--clusters=20 --brokers=250"))
         .contains("--brokers 2 --connections 125")
         .isEqualTo(report("--clusters=20 --brokers=250"));
     assertThat(report("--clusters=20 --brokers=3")).doesNotContain("most of the cost");
@@ -169,7 +169,7 @@ final class CapacityPlanTest {
   @Test
   void promisesMoreOnlyIfSettingsAreTheCeiling() throws Exception {
     String more = "carry more with higher settings";
-    assertThat(report("--clusters=1 --pods=100 --connections=50")).contains("Yes.", more);
+    assertThat(report("--clusters=1 --brokers=100 --connections=50")).contains("Yes.", more);
     assertThat(report("--messages-per-second=100000 --cores=4 --replicas=2 --memory-mib=512"))
         .contains("at 4 times this load (relay: cores)")
         .doesNotContain(more);
@@ -185,27 +185,28 @@ final class CapacityPlanTest {
 
   @Test
   void aSlowRecoveryIsANo() throws Exception {
-    assertThat(report("--clusters=50 --pods=100 --bridge-cores=1 --bridges=2"))
+    assertThat(report("--clusters=50 --brokers=100 --bridge-cores=1 --bridges=2"))
         .contains("No, not with 2 bridges", "With --bridges 4, the answer is yes")
         .containsPattern("recovery: cores of the bridges \\| 0.59\\d \\| no \\| 51.\\d of 30 s");
   }
 
   @Test
   void aRelayThatHasJustStartedIsSlow() throws Exception {
-    assertThat(report("--clusters=1 --pods=100 --cores=1 --replicas=2"))
+    assertThat(report("--clusters=1 --brokers=100 --cores=1 --replicas=2"))
         .containsPattern("recovery: cores of the relays [^a-z]*yes \\| 6.6\\d* of 30 s");
   }
 
   @Test
   void aFewBrokersDoNotUseAllBridges() throws Exception {
     assertThat(
-            report("--clusters=1 --pods=1 --bridges=33 --requests-per-second=8000 --request-kib=0"))
+            report(
+                "--clusters=1 --brokers=1 --bridges=33 --requests-per-second=8000 --request-kib=0"))
         .containsPattern("bridge: cores [^a-z]*yes \\| 0.15 of 16 cores");
   }
 
   @Test
   void aBridgeNeedsTimeForJavasCompiler() throws Exception {
-    String question = "--pods=1 --bridges=1 --gbit-per-second=0.25 --bridge-cores=";
+    String question = "--brokers=1 --bridges=1 --gbit-per-second=0.25 --bridge-cores=";
     assertThat(report(question + 0.1)).contains("No,", "(bridge: cores)");
     assertThat(report(question + 0.15)).contains("Yes.");
   }
@@ -213,7 +214,7 @@ final class CapacityPlanTest {
   @Test
   void aSmallBridgeGetsSmallerBuffers() throws Exception {
     assertThat(report(PODS)).doesNotContain("buffer-memory");
-    assertThat(report("--clusters=50 --pods=100 --bridge-memory-mib=640"))
+    assertThat(report("--clusters=50 --brokers=100 --bridge-memory-mib=640"))
         .contains("Yes.", "buffer-memory=64MiB");
     assertThat(
             report(
@@ -224,7 +225,7 @@ final class CapacityPlanTest {
 
   @Test
   void callersMayWaitLongerButOpenConnectionsDoNot() throws Exception {
-    assertThat(report("--clusters=50 --pods=100 --bridge-cores=2 --recovery-seconds=60"))
+    assertThat(report("--clusters=50 --brokers=100 --bridge-cores=2 --recovery-seconds=60"))
         .contains("Yes.", "of 60 s", "broker.conf wait-timeout=60s");
     assertThatThrownBy(() -> report(PODS + " --recovery-seconds=61"))
         .hasMessageContaining("open connections can be reset");
@@ -232,7 +233,7 @@ final class CapacityPlanTest {
 
   @Test
   void aHundredThousandPodsGetTheLayoutThatWorks() throws Exception {
-    String fleet = "--clusters=100 --pods=1000 --requests-per-second=20000 --port-reuse";
+    String fleet = "--clusters=100 --brokers=1000 --requests-per-second=20000 --port-reuse";
     assertThat(report(fleet))
         .contains("Yes.", "must dial each replica (--crossing 0)", "bridge: ports to the relay")
         .contains("needs more replicas", "needs more bridges");
@@ -243,13 +244,13 @@ final class CapacityPlanTest {
 
   @Test
   void saysWhyItTakesManyBridges() throws Exception {
-    assertThat(report("--pods=100000"))
+    assertThat(report("--brokers=100000"))
         .contains("Yes.", "(bridge: --max-tunnels-per-broker). Use more invitations");
   }
 
   @Test
   void aMillionPodsNeedSeveralGroups() throws Exception {
-    assertThat(report("--clusters=1000 --pods=1000"))
+    assertThat(report("--clusters=1000 --brokers=1000"))
         .contains("No, not with one group of replicas", "Or divide the load among");
   }
 
@@ -264,7 +265,7 @@ final class CapacityPlanTest {
 
   @Test
   void aSmallFleetGetsTheLayoutOfTheGuideOnTheSmallestNodes() throws Exception {
-    assertThat(sized("--pods=50"))
+    assertThat(sized("--brokers=50"))
         .startsWith("## Answer Yes. Deploy 3 replicas and 2 bridges")
         .containsSubsequence(
             "| relay | 3 | 2 | 1 GiB | 1 Gbit/s | 6 cores, 3 GiB |",
@@ -277,25 +278,26 @@ final class CapacityPlanTest {
 
   @Test
   void bulkDataPassesRelaysBridgesAndBrokers() throws Exception {
-    assertThat(sized("--pods=4 --gbit-per-second=8"))
+    assertThat(sized("--brokers=4 --gbit-per-second=8"))
         .contains(
             "| bridge | 2 | 4 | 1 GiB | 25 Gbit/s |",
             "1.91 of 4 cores",
             "| broker | 4 | 0.72 |",
             "cpu: 720m");
-    assertThat(sized("--pods=4 --gbit-per-second=8 --cores=2 --bridges=2"))
+    assertThat(sized("--brokers=4 --gbit-per-second=8 --cores=2 --bridges=2"))
         .contains("No, not with 2 bridges", "(bridge: cores)");
     assertThat(sized("--gbit-per-second=8"))
         .contains("only for the relays", "The load also takes 1.86 cores at the bridges");
     assertThat(sized("--gbit-per-second=8 --bridges=2 --bridge-cores=1"))
         .contains("No,", "(bridge: cores)");
-    assertThat(sized("--pods=2 --gbit-per-second=20 --cores=2")).contains("No,", "(broker: cores)");
-    assertThat(sized("--pods=1 --gbit-per-second=40")).contains("No,", "(broker: network)");
+    assertThat(sized("--brokers=2 --gbit-per-second=20 --cores=2"))
+        .contains("No,", "(broker: cores)");
+    assertThat(sized("--brokers=1 --gbit-per-second=40")).contains("No,", "(broker: network)");
   }
 
   @Test
   void pairsAndPairingsAreTunnelsOfTheBridges() throws Exception {
-    assertThat(report("--pods=1 --pairs=999 --pairings-per-second=200"))
+    assertThat(report("--brokers=1 --pairs=999 --pairings-per-second=200"))
         .containsPattern("its reserve [^a-z]*yes \\| 1,000 of")
         .containsPattern("bridge: cores [^a-z]*yes \\| 2.05 of 16")
         .containsPattern("per-broker [^y]*yes \\| 1,000 of");
@@ -305,7 +307,7 @@ final class CapacityPlanTest {
 
   @Test
   void countsTheMemoryOfAllBrokers() throws Exception {
-    assertThat(sized("--pods=5000")).contains("| 250 cores, 625 GiB |");
+    assertThat(sized("--brokers=5000")).contains("| 250 cores, 625 GiB |");
   }
 
   // ---- ceilings
@@ -345,17 +347,18 @@ final class CapacityPlanTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "--replicas=2 --cores=2 --pods=9 --bridge-cores=9 --requests-per-second=50000              "
-            + "   | relay: cores",
+        "--replicas=2 --cores=2 --brokers=9 --bridge-cores=9 --requests-per-second=50000           "
+            + "      | relay: cores",
         "--replicas=2 --memory-mib=128 --bridge-memory-mib=4096      | relay: memory",
         "--replicas=2 --open-files=16384                             | relay: descriptors for"
             + " links",
         "--replicas=2 --network-gbit=1                               | relay: network",
-        "--pods=1 --bridges=9 --replicas=10 --network-gbit=1 | broker: network",
-        "--bridge-cores=3 --pods=9                                   | bridge: cores",
+        "--brokers=1 --bridges=9 --replicas=10 --network-gbit=1 | broker: network",
+        "--bridge-cores=3 --brokers=9                                   | bridge: cores",
         "--bridge-memory-mib=256                                     | bridge: memory",
-        "--pods=1 --connections=15000                                | broker: --max-connections",
-        "--pods=1 --round-trip-ms=200 --bridges=3 | broker: --max-connections",
+        "--brokers=1 --connections=15000                                | broker:"
+            + " --max-connections",
+        "--brokers=1 --round-trip-ms=200 --bridges=3 | broker: --max-connections",
         "--clusters=0 --requests-per-second=0 --pairs=1 --messages-per-second=200000 | relay: one"
             + " core for each pair",
         "--bridges=65                                                | relay: waiting links of one"
@@ -364,8 +367,8 @@ final class CapacityPlanTest {
             + " service",
         "--local-ports=4000 --connections=0                          | bridge: ports to the relay",
         "--requests-per-second=1 --round-trip-ms=100                 | recovery: round trips",
-        "--clusters=30000 --pods=1 --round-trip-ms=1 --local-ports=65000 --bridge-cores=64 | store:"
-            + " invitations"
+        "--clusters=30000 --brokers=1 --round-trip-ms=1 --local-ports=65000 --bridge-cores=64 |"
+            + " store: invitations"
       })
   void eachResourceCanBeTheLowestCeiling(String more, String name) throws Exception {
     assertThat(report(PODS + " " + more)).contains("No,", "times this load (" + name);
@@ -409,7 +412,7 @@ final class CapacityPlanTest {
 
   @Test
   void aBrokerHasASecondTunnelOnlyWithASecondAddress() throws Exception {
-    String fleet = "--clusters=1 --pods=1000 --bridges=1 ";
+    String fleet = "--clusters=1 --brokers=1000 --bridges=1 ";
     assertThat(report(fleet + "--replicas=2")).containsPattern("per-address [^a-z]*yes \\| 1,000 ");
     assertThat(report(fleet + "--replicas=2 --crossing=0"))
         .containsPattern("per-address [^a-z]*yes \\| 2,000 ");
@@ -421,7 +424,7 @@ final class CapacityPlanTest {
   @CsvSource({"1, '3,000'", "9, '3,000'", "17, '1,500'", "64, 750"})
   void bridgesShareTheBrokersOnlyIfEachBrokerUsesSome(int bridges, String tunnels)
       throws Exception {
-    assertThat(report("--clusters=30 --pods=100 --bridges=" + bridges))
+    assertThat(report("--clusters=30 --brokers=100 --bridges=" + bridges))
         .containsPattern("its reserve [^a-z]*yes \\| %s of".formatted(tunnels));
   }
 
@@ -472,7 +475,7 @@ final class CapacityPlanTest {
 
   @Test
   void onlyAStoreLimitsTheInvitations() throws Exception {
-    String fleet = "--clusters=10 --pods=100 --invitation-per-pod";
+    String fleet = "--clusters=10 --brokers=100 --invitation-per-pod";
     assertThat(report(fleet)).contains("1,000 of 40,000");
     assertThat(report(fleet, config("--bridge-config", "identity=/var/lib/beacon")))
         .doesNotContain("store: invitations");
@@ -534,7 +537,7 @@ final class CapacityPlanTest {
         "--replicas=11",
         "--recovery-seconds=0",
         "--connections=-1",
-        "--clusters=100000 --pods=100000",
+        "--clusters=100000 --brokers=100000",
         "--calibrate"
       })
   void refusesNonsense(String more) {
