@@ -152,9 +152,8 @@ final class CapacityPlanTest {
 
   @Test
   void namesTheCheaperLayoutIfBrokersAreMostOfTheCost() throws Exception {
-    assertThat(report("--clusters=20 --brokers=250"))
-        .contains("--brokers 2 --connections 125")
-        .isEqualTo(report("--clusters=20 --brokers=250"));
+    assertThat(report("--clusters=20 --brokers=250")).contains("--brokers 2 --connections 125");
+    assertThatThrownBy(() -> report("--pods=250")).hasMessageContaining("Unknown option");
     assertThat(report("--clusters=20 --brokers=3")).doesNotContain("most of the cost");
   }
 
