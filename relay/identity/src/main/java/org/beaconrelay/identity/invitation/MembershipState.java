@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param origin SHA-256 of the public key in the original invitation
 /// @param keys of the certificate, or of the first request
 /// @param nextKeys of a renewal whose answer has not arrived; null if there is none
-/// @param enrolment has the relay options in use. Earlier versions read only these.
+/// @param enrolment has the relay options in use.
 /// @param issuedRelay the latest relay options from the bridge
 record MembershipState(
     String origin,
@@ -29,7 +29,7 @@ record MembershipState(
     Invitation enrolment,
     @Nullable X509Certificate certificate,
     SequencedMap<String, String> issuedRelay) {
-  /// The properties of the next key. Earlier versions ignore them.
+  /// The properties of the next key.
   private static final String NEXT = "next-";
 
   KeyPair requestedKeys() {

@@ -84,7 +84,7 @@ final class ForeignDirectoryTest {
     }
   }
 
-  /// Earlier versions left the list to root.
+  /// A stored directory can have such a list.
   @Test
   void usesAListThatBelongsToRoot() throws Exception {
     Files.setAttribute(identity.resolve("brokers"), "unix:uid", ROOT);
