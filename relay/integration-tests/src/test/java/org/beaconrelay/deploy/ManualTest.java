@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// What holds for all pages.
@@ -32,11 +33,15 @@ final class ManualTest {
 
   @Test
   void onlyThePageOnUpgradesNamesReleasedCommits() throws IOException {
-    List<String> commits =
-        Files.readAllLines(Release.PROJECT.resolve(".ci/releases")).stream()
-            .filter(line -> !line.startsWith("#"))
-            .map(line -> line.substring(0, 7))
-            .toList();
+    List<String> commits;
+    try (Stream<Path> files =
+        Files.list(Release.PROJECT.resolve("relay/integration-tests/src/test/stored"))) {
+      commits =
+          files
+              .filter(Files::isDirectory)
+              .map(folder -> folder.getFileName().toString().split("-", 2)[1].substring(0, 7))
+              .toList();
+    }
 
     assertThat(pagesWith(String.join("|", commits))).isSubsetOf("docs/upgrade.md");
   }
