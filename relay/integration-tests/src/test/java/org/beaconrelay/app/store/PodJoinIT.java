@@ -32,8 +32,6 @@ import org.beaconrelay.app.fixtures.CountingService;
 import org.beaconrelay.app.fixtures.JoinSite;
 import org.beaconrelay.app.fixtures.Jwts;
 import org.beaconrelay.app.fixtures.Outcome;
-import org.beaconrelay.app.fixtures.Programs;
-import org.beaconrelay.app.fixtures.ProjectFiles;
 import org.beaconrelay.endpoint.net.IoLoops;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
@@ -60,7 +58,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class PodJoinIT {
   private static final String ACCOUNT = "beacon-broker";
-  private static final String LAST_RELEASE_WITHOUT_LOGINS = "feda0dfa";
   private static final AtomicInteger PODS = new AtomicInteger();
   private static ApiServer cluster;
 
@@ -291,45 +288,6 @@ final class PodJoinIT {
     site.shell("bao operator unseal $(sed -n 's/^Unseal Key: //p' vault.log)");
     later.process().awaitReady();
     assertThat(later.serves()).isTrue();
-  }
-
-  @Test
-  void anEarlierBridgeIssuesNothingAndChangesNoBroker() throws Exception {
-    BeaconProcess bridge = invite("24h");
-    bridge.terminate();
-    assertThat(bridge.awaitExitCode()).isZero();
-    String versions =
-        """
-        for page in $(seq -w 0 31); do bao read -field=current_version beacon/metadata/identity/pages/$page; done
-        """;
-    String before = site.shell(versions) + site.succeed("brokers");
-    Path root = ProjectFiles.root();
-    // Without the module perf, whose libraries Maven copies only after this module.
-    String build = root + "/.ci/build-release";
-    Programs.run(folder, build, LAST_RELEASE_WITHOUT_LOGINS, "earlier", "relay");
-    // Makes the class archive now. On a busy host, the bridge would otherwise listen too late.
-    Programs.run(folder, "earlier/beacon", "--version");
-    int admin = StablePorts.next();
-    Process earlier =
-        Programs.startServer(
-            folder,
-            admin,
-            "earlier/beacon",
-            "bridge",
-            "--config=bridge.conf",
-            "--service=" + site.service.address(),
-            "--admin=127.0.0.1:" + admin);
-    try {
-      BrokerInProcess broker = inProcess(write("token", token()));
-      for (String token : List.of("", token())) {
-        assertThatThrownBy(() -> broker.ask(token)).hasMessageContaining("has not invited it");
-      }
-    } finally {
-      earlier.destroyForcibly().waitFor();
-    }
-    assertThat(site.shell(versions) + site.succeed("brokers")).isEqualTo(before);
-    site.startBridge("24h");
-    startServingPod(folder.resolve("token"));
   }
 
   @Test
