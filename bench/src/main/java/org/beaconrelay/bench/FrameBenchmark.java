@@ -9,7 +9,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.Buffers;
 import org.beaconrelay.endpoint.net.Descriptor;
 import org.beaconrelay.endpoint.net.IoLoop;
@@ -97,8 +96,7 @@ public class FrameBenchmark extends EndpointRole {
     }
 
     void secure(Role role, EndpointIdentity identity) {
-      EndToEndTls tls =
-          new EndToEndTls(role, identity, InstantSource.system(), false, false, TunnelVersion.V3);
+      EndToEndTls tls = new EndToEndTls(role, identity, InstantSource.system(), false, false);
       socket.startTls(tls.newEngine(Buffers.ALLOCATOR), ByteBuffer.allocate(0));
     }
 

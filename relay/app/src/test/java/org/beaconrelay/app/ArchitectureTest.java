@@ -50,7 +50,7 @@ final class ArchitectureTest {
   private static final String SESSION = ENDPOINT + ".session";
   private static final String TUNNEL = ENDPOINT + ".tunnel";
   private static final String MACHINE = ENDPOINT + ".machine";
-  private static final String V1 = TUNNEL + ".v1";
+
   private static final String ENROLMENT = ENDPOINT + ".enrolment";
   private static final String SHARED = TUNNEL + ".shared";
   private static final String NET = ENDPOINT + ".net";
@@ -152,7 +152,6 @@ final class ArchitectureTest {
           entry(NET, List.of(WATCH, THREADS, TEXT, TUNNEL, SESSION, MACHINE, PROTOCOL, NETTY)),
           entry(TLS, List.of(TEXT, MACHINE, PKI, CLIENT, PROTOCOL, NETTY)),
           entry(STATUS, List.of(SESSION, MACHINE, PROTOCOL)),
-          entry(V1, List.of(NET, SHARED, TUNNEL, SESSION, MACHINE, BUFFERS, "io.netty.util")),
           entry(ENROLMENT, List.of(NET, TUNNEL, SESSION, MACHINE, BUFFERS)),
           entry(DIAL, List.of(STATUS, TLS, NET, SHARED, MACHINE, CLIENT, PROTOCOL, NETTY)),
           entry(ENDPOINT, List.of(STATUS, TLS)),
@@ -170,8 +169,8 @@ final class ArchitectureTest {
           entry(
               CHECK,
               List.of(
-                  BRIDGE, BROKER, DIAL, TLS, NET, V1, ENROLMENT, SHARED, TUNNEL, SESSION, MACHINE,
-                  PKI, CLIENT, PROTOCOL, NETTY)),
+                  BRIDGE, BROKER, DIAL, TLS, NET, ENROLMENT, SHARED, TUNNEL, SESSION, MACHINE, PKI,
+                  CLIENT, PROTOCOL, NETTY)),
           entry(STORE, List.of(OPTIONS, VALUES, STORE_CLIENT, TLS, NET, PKI)),
           entry(LOG, List.of(LINK, SERVER, BRIDGE, NET, PKI, PROTOCOL, "io.netty.util")),
           entry(
@@ -300,7 +299,7 @@ final class ArchitectureTest {
   /// Bridge and broker do not use each other.
   private static List<String> withSharedByRoles(String plan) {
     return List.of(
-        plan, ENDPOINT, THREADS, DIAL, STATUS, TLS, NET, V1, ENROLMENT, SHARED, TUNNEL, SESSION,
+        plan, ENDPOINT, THREADS, DIAL, STATUS, TLS, NET, ENROLMENT, SHARED, TUNNEL, SESSION,
         MACHINE, PKI, CLIENT, PROTOCOL, NETTY);
   }
 

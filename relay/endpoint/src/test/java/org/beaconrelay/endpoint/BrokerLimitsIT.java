@@ -13,14 +13,12 @@ import java.util.List;
 import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.pki.CertificateAuthority;
 import org.beaconrelay.endpoint.pki.KeyedCertificate;
-import org.beaconrelay.endpoint.tunnel.OpenRequest;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// One broker cannot use up what other brokers need to connect.
@@ -28,13 +26,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 final class BrokerLimitsIT {
   private static final KeyedCertificate OTHER = IDENTITIES.ca().issueBroker(Identities.DAY);
-
-  private static KeyedCertificate invitation() {
-    KeyPair keys = CertificateAuthority.newKeys();
-    return new KeyedCertificate(
-        keys.getPrivate(),
-        List.of(IDENTITIES.ca().issueEnrolment("12ab", keys.getPublic(), Identities.DAY)));
-  }
 
   /// All of these belong to one broker.
   private static KeyedCertificate certificate(Duration lifetime) {
@@ -49,22 +40,9 @@ final class BrokerLimitsIT {
     try (RawRig rig = new RawRig()) {
       rig.startBridge(TestServer.start(TestServer::echo), new ChangingRules());
 
-      assertIsCutOff(() -> rig.rawSession(invitation()));
+      assertIsCutOff(() -> rig.rawSession(IDENTITIES.invitation()));
 
       rig.said.awaitProblem("a certificate that is only for enrolment");
-    }
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"", "new-key"})
-  void anInvitationOpensNothing(String service) throws Exception {
-    try (RawRig rig = new RawRig()) {
-      rig.startBridge(TestServer.start(TestServer::echo), new ChangingRules());
-      RawTunnel tunnel = rig.connect(Role.BROKER, invitation(), RawPeer.FIRST_VERSION).frames();
-      tunnel.await(RawTunnel.SERVICES);
-      tunnel.send(RawTunnel.OPEN, 1, new OpenRequest(service, null).toBytes());
-      assertThat(tunnel.receive().type()).isEqualTo(RawTunnel.REFUSED);
-      rig.said.awaitProblem("refused a connection of broker eu-1: the broker has only an");
     }
   }
 
@@ -72,12 +50,12 @@ final class BrokerLimitsIT {
   void limitsTheTunnelsOfAnInvitation() throws Exception {
     try (RawRig rig = new RawRig()) {
       rig.startBridge(TestServer.start(TestServer::echo), new ChangingRules());
-      KeyedCertificate invitation = invitation();
+      KeyedCertificate invitation = IDENTITIES.invitation();
       // Each tunnel ends after 10 s, so a slow machine needs more than 65 to exceed the limit.
       assertIsCutOff(
           () -> {
             for (int i = 0; i < 1_000; i++) {
-              rig.connect(Role.BROKER, invitation, RawPeer.FIRST_VERSION).frames().receive();
+              rig.connect(Role.BROKER, invitation, RawPeer.ENROLMENT_VERSION).frames().receive();
             }
           });
       rig.said.awaitProblem("too many enrolments use its invitation");
@@ -89,7 +67,8 @@ final class BrokerLimitsIT {
     try (RawRig rig = new RawRig()) {
       rig.startBridge(TestServer.start(TestServer::echo), new ChangingRules());
       RawPeer silent = rig.rawBroker(OTHER);
-      RawPeer enrolling = rig.connect(Role.BROKER, invitation(), RawPeer.FIRST_VERSION);
+      RawPeer enrolling =
+          rig.connect(Role.BROKER, IDENTITIES.invitation(), RawPeer.ENROLMENT_VERSION);
 
       silent.assertIsClosed();
       enrolling.assertIsClosed();
@@ -97,7 +76,7 @@ final class BrokerLimitsIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {RawPeer.FIRST_VERSION, RawPeer.SHARED_VERSION})
+  @ValueSource(strings = {RawPeer.ENROLMENT_VERSION, RawPeer.SHARED_VERSION})
   void limitsTheTunnelsOfEachBroker(String protocol) throws Exception {
     try (RawRig rig = new RawRig()) {
       rig.startBridge(TestServer.start(TestServer::echo), new ChangingRules(), 10, 2);
@@ -170,24 +149,6 @@ final class BrokerLimitsIT {
       }
 
       assertThat(rig.rawSession(OTHER).reachesService(1)).isTrue();
-    }
-  }
-
-  @ParameterizedTest
-  @CsvSource({"true, 6", "false, 2"})
-  void limitsUnsharedTunnelsThatHaveSentAnOpen(boolean isConnected, int allowed) throws Exception {
-    try (RawRig rig = new RawRig()) {
-      rig.startBridge(TestServer.start(TestServer::echo), new ChangingRules(), 10, 2);
-      for (int i = 0; i < allowed; i++) {
-        RawTunnel tunnel =
-            rig.connect(Role.BROKER, IDENTITIES.broker(), RawPeer.FIRST_VERSION).frames();
-        tunnel.await(RawTunnel.SERVICES);
-        tunnel.send(RawTunnel.OPEN, 1, isConnected ? new byte[2] : new byte[] {1, 'x', 0});
-        tunnel.send(RawTunnel.DATA, 1, (byte) 1);
-        tunnel.await(isConnected ? RawTunnel.DATA : RawTunnel.REFUSED);
-      }
-
-      assertIsCutOff(rig::rawSession);
     }
   }
 }

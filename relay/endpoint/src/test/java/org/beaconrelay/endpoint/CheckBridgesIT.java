@@ -18,13 +18,13 @@ import org.beaconrelay.endpoint.bridge.BrokerRules;
 import org.beaconrelay.endpoint.bridge.NamedService;
 import org.beaconrelay.endpoint.bridge.ServiceAddress;
 import org.beaconrelay.endpoint.check.BrokerCheck;
+import org.beaconrelay.endpoint.check.Hop;
 import org.beaconrelay.endpoint.check.Line;
 import org.beaconrelay.endpoint.check.Line.Status;
 import org.beaconrelay.endpoint.check.PathCheck;
 import org.beaconrelay.endpoint.check.RelayRoute;
 import org.beaconrelay.endpoint.check.Report;
 import org.beaconrelay.endpoint.check.ServiceNames;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.HostPort;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
@@ -257,7 +257,7 @@ final class CheckBridgesIT {
     maxConnections = 1;
     Bridge bridge = bridge(tcp("a", up));
     RawPeer other =
-        keep(RawPeer.connect(relay, Role.BROKER, IDENTITIES.broker(), TunnelVersion.V3.alpn()));
+        keep(RawPeer.connect(relay, Role.BROKER, IDENTITIES.broker(), RawPeer.SHARED_VERSION));
     other.greet();
     other.send(RawPeer.open(1, 0));
     Patience.until(WAIT, "the bridge is full", () -> bridge.status().connections().open() == 1);
@@ -270,11 +270,26 @@ final class CheckBridgesIT {
   }
 
   @Test
+  void namesABridgeThatIsTooOld() throws Exception {
+    FutureTask<Report> checking = new FutureTask<>(this::check);
+    Thread.ofVirtual().start(checking);
+    RawPeer.assertIsCutOff(
+        () ->
+            keep(RawPeer.connect(relay, Role.BRIDGE, IDENTITIES.bridge(), "")).frames().receive());
+
+    assertThat(checking.get().lines(Status.FAIL))
+        .singleElement()
+        .matches(line -> line.hop() == Hop.END_TO_END)
+        .asString()
+        .contains("the bridge is older than 0.6.0", "Upgrade the bridge");
+  }
+
+  @Test
   void aBridgeThatStopsServesNoCaller() throws Exception {
     FutureTask<Report> checking = new FutureTask<>(this::check);
     Thread.ofVirtual().start(checking);
     RawPeer bridge =
-        keep(RawPeer.connect(relay, Role.BRIDGE, IDENTITIES.bridge(), TunnelVersion.V3.alpn()));
+        keep(RawPeer.connect(relay, Role.BRIDGE, IDENTITIES.bridge(), RawPeer.SHARED_VERSION));
     bridge.await(RawPeer.HELLO);
 
     bridge.send(

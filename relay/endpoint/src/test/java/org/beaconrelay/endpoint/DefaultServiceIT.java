@@ -26,7 +26,6 @@ import org.beaconrelay.endpoint.bridge.ServiceAddress;
 import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.endpoint.broker.SocketAccess;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.AfterEach;
@@ -369,7 +368,7 @@ final class DefaultServiceIT {
   void anEarlierBrokerWithdrawsItsCallersByTheEmptyName() throws Exception {
     startBridge(List.of(tcp("db", db), tcp("", first)), 1);
     RawPeer broker =
-        keep(RawPeer.connect(relay, Role.BROKER, IDENTITIES.broker(), TunnelVersion.V3.alpn()));
+        keep(RawPeer.connect(relay, Role.BROKER, IDENTITIES.broker(), RawPeer.SHARED_VERSION));
     broker.greet();
 
     broker.send(

@@ -128,7 +128,7 @@ final class LyingRelay implements AutoCloseable {
       tls.setWantClientAuth(!asClient);
       SSLParameters parameters = tls.getSSLParameters();
       parameters.setApplicationProtocols(
-          new String[] {RawPeer.SHARED_VERSION, RawPeer.FIRST_VERSION});
+          new String[] {RawPeer.SHARED_VERSION, RawPeer.ENROLMENT_VERSION});
       tls.setSSLParameters(parameters);
       tls.startHandshake();
       if (!asClient) {

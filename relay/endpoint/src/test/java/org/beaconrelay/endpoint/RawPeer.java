@@ -55,7 +55,7 @@ public record RawPeer(Socket link, RawTunnel frames) implements AutoCloseable {
   /// The number of a PING that is a mark.
   public static final int MARK = 2;
 
-  public static final String FIRST_VERSION = "beacon-tunnel/1";
+  public static final String ENROLMENT_VERSION = "beacon-tunnel/1";
   public static final String SHARED_VERSION = "beacon-tunnel/3";
 
   /// The limit that a test gives to a new connection.
@@ -66,6 +66,8 @@ public record RawPeer(Socket link, RawTunnel frames) implements AutoCloseable {
   private static final long START_NS = System.nanoTime();
 
   /// Pairs with an endpoint of the other role, and does the end-to-end handshake.
+  ///
+  /// @param protocol empty to select none, as a bridge does that knows none of those offered
   static RawPeer connect(RelayFixture relay, Role role, KeyedCertificate own, String protocol)
       throws Exception {
     EndpointIdentity identity = EndpointFixture.IDENTITIES.identity(own);
@@ -86,13 +88,14 @@ public record RawPeer(Socket link, RawTunnel frames) implements AutoCloseable {
           new KeyManager[] {own.keyManager()},
           new TrustManager[] {
             new CounterpartCheck(
-                identity.bridgeCa(), role.counterpart(), InstantSource.system(), false)
+                identity.bridgeCa(), role.counterpart(), InstantSource.system(), true)
           },
           null);
       SSLSocket tls = (SSLSocket) context.getSocketFactory().createSocket(link, null, 0, true);
       tls.setUseClientMode(role == Role.BROKER);
       SSLParameters parameters = tls.getSSLParameters();
-      parameters.setApplicationProtocols(new String[] {protocol});
+      parameters.setApplicationProtocols(
+          protocol.isEmpty() ? new String[0] : new String[] {protocol});
       parameters.setNeedClientAuth(true);
       tls.setSSLParameters(parameters);
       tls.startHandshake();

@@ -66,6 +66,21 @@ final class RawRig implements AutoCloseable {
     return own(Broker.start(EndpointFixture.broker(List.of(relay.address()), relay.trust()), said));
   }
 
+  /// A broker that dials only when it is asked for a certificate.
+  Broker startInvitedBroker() throws IOException {
+    Broker.Settings usual = EndpointFixture.broker(List.of(relay.address()), relay.trust());
+    return Broker.start(
+        EndpointFixture.brokerSettings(
+            usual.relays(),
+            usual.trust(),
+            IDENTITIES.identity(IDENTITIES.invitation()),
+            usual.listen(),
+            usual.waitTimeout(),
+            0,
+            1),
+        said);
+  }
+
   Socket call(Broker broker) throws IOException {
     Socket caller = own(new Socket(broker.address().getAddress(), broker.address().getPort()));
     caller.setSoTimeout((int) EndpointFixture.WAIT.toMillis());

@@ -62,7 +62,7 @@ public interface BrokerRules {
   /// Issues a certificate.
   ///
   /// @param certificate which the broker has shown; any but an enrolment certificate is denied
-  /// @param request see [org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel.Services#certify]
+  /// @param request the payload of CERTIFY
   /// @throws DeniedException if it gets none
   /// @throws IOException if none can be issued now
   default Issued certify(X509Certificate certificate, byte[] request) throws IOException {

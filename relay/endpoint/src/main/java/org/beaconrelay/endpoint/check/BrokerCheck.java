@@ -10,9 +10,11 @@ import java.util.stream.Stream;
 import org.beaconrelay.endpoint.check.BridgeHops.Accepted;
 import org.beaconrelay.endpoint.check.Report.Section;
 import org.beaconrelay.endpoint.dial.Replica;
+import org.beaconrelay.endpoint.enrolment.BrokerEnrolment;
 import org.beaconrelay.endpoint.net.ByteStream;
 import org.beaconrelay.endpoint.net.IoLoops;
-import org.beaconrelay.endpoint.net.ServiceProbe;
+import org.beaconrelay.endpoint.net.OpenSockets;
+import org.beaconrelay.endpoint.tls.EndToEndTls;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.protocol.BridgeTag;
@@ -109,10 +111,13 @@ public final class BrokerCheck {
   /// @return null if the broker has no certificate with which to get the offer
   private @Nullable ServiceOffer visit(Replica replica, BridgeTag tag, Lines lines)
       throws BrokenHop {
-    try (Accepted bridge = bridges.open(replica, tag, credentials.identity(), lines)) {
-      if (!credentials.isInvitation()) {
+    if (!credentials.isInvitation()) {
+      try (Accepted bridge = bridges.open(replica, tag, credentials.identity(), lines)) {
         return checkServices(bridge, lines);
       }
+    }
+    BrokerEnrolment enrolment = bridges.beginEnrolment(replica, tag, credentials.identity(), lines);
+    try (enrolment) {
       if (!credentials.mayEnrol()) {
         if (credentials.isOneTimeInvitation()) {
           lines.doubt(
@@ -128,7 +133,9 @@ public final class BrokerCheck {
                 + " out");
         return null;
       }
-      credentials.enrol(bridge);
+      credentials.enrol(enrolment);
+    } finally {
+      OpenSockets.awaitClosed(List.of(enrolment.socket()));
     }
     lines.ok(Hop.ENROLMENT, "the reusable invitation got a certificate, only in memory");
     Lines unshown = new Lines();
@@ -144,7 +151,7 @@ public final class BrokerCheck {
     boolean needsName = settings.invited() == null && bridge.offer().fallsBackOnName();
     ServiceOffer offer = needsName ? bridge.offer().byNameOnly() : bridge.offer();
     lines.ok(Hop.OFFER, offer.names().isEmpty() ? "no service" : offer.toString());
-    String connected = "the bridge has connected, through " + bridge.version().alpn();
+    String connected = "the bridge has connected, through " + EndToEndTls.SHARED_ALPN;
     for (String service : offer.names()) {
       if (services.check(service, () -> connect(bridge.tunnel(), service), connected, lines)
           && bridge.tunnel().isUnhealthy(service)) {
@@ -160,14 +167,14 @@ public final class BrokerCheck {
     return offer;
   }
 
-  private static ByteStream connect(ServiceProbe tunnel, String service) throws BrokenHop {
+  private static ByteStream connect(SharedProbe tunnel, String service) throws BrokenHop {
     try {
       return tunnel.connect(service, SERVICE_TIMEOUT);
-    } catch (ServiceProbe.RefusedException e) {
+    } catch (SharedProbe.RefusedException e) {
       throw new BrokenHop(
           Hop.SERVICE,
           e,
-          switch (e.reason()) {
+          switch (e.reason) {
             case SERVICE_UNREACHABLE ->
                 "Check that the service runs, and its address in --service at the bridge. Run"
                     + " `beacon check` beside the bridge";

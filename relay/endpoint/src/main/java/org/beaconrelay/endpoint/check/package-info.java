@@ -1,8 +1,7 @@
 /// Tests each hop from a broker to the service, or from a bridge to relay and service. Start
 /// reading at [org.beaconrelay.endpoint.check.PathCheck].
 ///
-/// May use: `enrol`, `bridge`, `dial`, `tunnel.v1`, `tunnel.shared`, and what `dial` and
-/// `tunnel.v1` may use.
+/// May use: `bridge`, `broker`, `dial`, `enrolment`, `tunnel.shared`, and what they may use.
 @NullMarked
 package org.beaconrelay.endpoint.check;
 

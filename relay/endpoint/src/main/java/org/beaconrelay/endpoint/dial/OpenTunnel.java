@@ -15,11 +15,11 @@ public final class OpenTunnel {
   private final SecuredLink link;
   private final EndToEndTls.Agreement tls;
 
-  /// Null for `beacon-tunnel/1`.
+  /// Null for an enrolment.
   private volatile @Nullable SharedTunnel shared;
 
   OpenTunnel(Socket socket, Replica replica, EndToEndTls.Agreement tls) {
-    this.link = new SecuredLink(socket, replica, tls.version(), tls.expiry().toEpochMilli());
+    this.link = new SecuredLink(socket, replica, tls.expiry().toEpochMilli());
     this.tls = tls;
   }
 

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** see [LoopSocket].
 public abstract class StreamSocket extends LoopSocket {
+  /// Until the owner sets water marks. Tunnels and connections do so before their first data.
+  private static final int FIRST_HIGH_BYTES = 192 << 10;
+
   static final int FAILED = Readiness.ERROR | Readiness.HANG_UP;
 
   private record WrittenTask(long offset, Runnable task) {}
@@ -33,8 +36,8 @@ public abstract class StreamSocket extends LoopSocket {
 
   private boolean waitsForRoom;
   private boolean hasOutputEnded;
-  private int lowBytes;
-  private int highBytes;
+  private int lowBytes = FIRST_HIGH_BYTES / 3;
+  private int highBytes = FIRST_HIGH_BYTES;
   private boolean isFull;
   private boolean hasWritabilityChanged;
 
@@ -45,8 +48,6 @@ public abstract class StreamSocket extends LoopSocket {
   StreamSocket(IoLoop loop, Descriptor descriptor, long silenceMs) {
     super(loop, descriptor);
     this.silence = new SilenceCheck(this, silenceMs);
-    this.highBytes = isOpen() ? WaterMarks.onOpen() : 0;
-    this.lowBytes = highBytes / 3;
   }
 
   // ---- what a kind of socket adds
@@ -357,7 +358,7 @@ public abstract class StreamSocket extends LoopSocket {
 
   @Override
   void onClose() {
-    WaterMarks.onClose();
+
     output.clear();
     if (onConnected != null) {
       endConnect(new ClosedChannelException());

@@ -4,7 +4,7 @@ import org.beaconrelay.endpoint.machine.Socket;
 import org.beaconrelay.endpoint.session.PeerBudget;
 import org.jspecify.annotations.Nullable;
 
-/// The bridge's end of a tunnel, of either version of the protocol.
+/// The bridge's end of a shared tunnel, or of an enrolment.
 ///
 /// **Thread:** any.
 public interface AcceptedTunnel {
@@ -22,8 +22,7 @@ public interface AcceptedTunnel {
   /// Takes no further connections, because the bridge stops.
   void stop();
 
-  /// Makes new connections use another tunnel. Open connections move too, if the protocol allows
-  /// it.
+  /// Makes new connections use another tunnel. Open connections move too.
   ///
   /// @param relayStops whether this is because the relay stops
   void retire(boolean relayStops);

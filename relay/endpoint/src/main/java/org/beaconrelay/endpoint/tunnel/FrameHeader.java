@@ -3,7 +3,7 @@ package org.beaconrelay.endpoint.tunnel;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
-/// The header of each frame, in both versions of the protocol.
+/// The header of each frame, in shared tunnels and in enrolments.
 ///
 /// ```text
 ///  0                   1                   2                   3

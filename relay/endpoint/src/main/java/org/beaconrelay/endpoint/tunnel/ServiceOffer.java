@@ -29,13 +29,10 @@ public record ServiceOffer(SortedSet<String> names, String defaultName, boolean 
 
   private static final Pattern PORT = Pattern.compile("[0-9]{1,5}|unix");
   private static final String DEFAULT = "default:";
-  private static final String NEW_KEY = "new-key";
-  private static final String TOKEN = "token";
 
-  /// For a tunnel that can only enrol. It has no service, but says that this bridge accepts a new
-  /// key at each renewal, and a token. Earlier versions offer nothing there, and ignore what is
-  /// offered.
-  public static final ServiceOffer ENROLMENT = new ServiceOffer(List.of(NEW_KEY, TOKEN));
+  /// What a bridge sends in an enrolment. These are no services: they say that it accepts a new key
+  /// at each renewal, and a token. A broker asks for no certificate without them.
+  public static final ServiceOffer ENROLMENT = new ServiceOffer(List.of("new-key", "token"));
 
   public ServiceOffer(SortedSet<String> names, String defaultName) {
     this(names, defaultName, false);
@@ -63,16 +60,6 @@ public record ServiceOffer(SortedSet<String> names, String defaultName, boolean 
   /// Whether a bridge could have given this name to a service without one.
   public static boolean isPort(String name) {
     return PORT.matcher(name).matches();
-  }
-
-  /// See [#ENROLMENT].
-  public boolean acceptsNewKey() {
-    return names.contains(NEW_KEY);
-  }
-
-  /// See [#ENROLMENT].
-  public boolean acceptsToken() {
-    return names.contains(TOKEN);
   }
 
   /// What the list of a broker's services calls a default service, such as `default:8200`. No

@@ -63,15 +63,13 @@ public final class UnreadFrames {
 
   /// Updates the budget after a flush.
   ///
-  /// @param otherBytes what the tunnel holds outside its socket
   /// @throws ProtocolException if the budget is exhausted
-  public void update(long otherBytes) throws ProtocolException {
+  public void update() throws ProtocolException {
     if (budget == null) {
       return;
     }
     controlBytes = Math.min(controlBytes, socket.pendingBytes());
-    long bytes =
-        socket.isOpen() ? otherBytes + costBytes(socket) + CONTROL_WEIGHT * controlBytes : 0;
+    long bytes = socket.isOpen() ? costBytes(socket) + CONTROL_WEIGHT * controlBytes : 0;
     boolean grows = bytes > chargedBytes;
     charge(budget, bytes);
     if (grows && bytes > MAX_BYTES_OVER_BUDGET && budget.isExhausted()) {

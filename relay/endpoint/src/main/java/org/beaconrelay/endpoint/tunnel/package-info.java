@@ -1,5 +1,5 @@
-/// What both versions of the protocol between broker and bridge have in common: the header of a
-/// frame, payloads, and how the plans see a tunnel. No I/O.
+/// What shared tunnels and enrolments have in common: the header of a frame, payloads, and how the
+/// plans see a tunnel. No I/O.
 ///
 /// May use: `session`, `machine`, buffers of Netty.
 @NullMarked

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.beaconrelay.endpoint.Identities;
 import org.beaconrelay.endpoint.machine.ManualLoop;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.HostPort;
 import org.beaconrelay.endpoint.net.MemorySocket;
 import org.beaconrelay.endpoint.tls.EndToEndTls;
@@ -19,10 +18,7 @@ import org.junit.jupiter.api.Test;
 final class TunnelsByRelayTest {
   private static final EndToEndTls.Agreement TLS =
       new EndToEndTls.Agreement(
-          TunnelVersion.V3,
-          Identities.make().broker().certificate(),
-          Instant.EPOCH,
-          EndToEndTls.POST_QUANTUM);
+          Identities.make().broker().certificate(), Instant.EPOCH, EndToEndTls.POST_QUANTUM);
 
   private final ManualLoop loop = new ManualLoop();
   private final TunnelsByRelay tunnels = new TunnelsByRelay();

@@ -29,7 +29,6 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import org.beaconrelay.endpoint.Identities;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.LinkEnd.Event;
 import org.beaconrelay.endpoint.pki.OwnKeyManager;
 import org.beaconrelay.endpoint.tls.CounterpartCheck;
@@ -78,7 +77,7 @@ final class LinkSocketTest {
   private Descriptor listener;
 
   private static EndToEndTls tls(Role role, EndpointIdentity identity) {
-    return new EndToEndTls(role, identity, InstantSource.system(), false, false, TunnelVersion.V3);
+    return new EndToEndTls(role, identity, InstantSource.system(), false, false);
   }
 
   @BeforeEach

@@ -112,7 +112,7 @@ final class LocalSocketTest {
   void aClosedSocketLeavesNoTimer() {
     side.attach(tunnel);
     side.resetWhenQuiet(Duration.ofHours(1));
-    side.closeAfterAnswer();
+
     side.expectReset();
     assertThat(socket.loop().hasTimers()).isTrue();
 

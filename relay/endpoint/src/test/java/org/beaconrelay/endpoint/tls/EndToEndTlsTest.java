@@ -18,7 +18,6 @@ import javax.net.ssl.TrustManager;
 import org.beaconrelay.endpoint.Identities;
 import org.beaconrelay.endpoint.RelayFixture;
 import org.beaconrelay.endpoint.dial.LinkDialler;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.Buffers;
 import org.beaconrelay.endpoint.net.ErrorText;
 import org.beaconrelay.endpoint.net.HostPort;
@@ -79,12 +78,7 @@ final class EndToEndTlsTest {
 
   private EndToEndTls bridge(boolean requirePostQuantum) {
     return new EndToEndTls(
-        Role.BRIDGE,
-        IDENTITIES.bridgeIdentity(),
-        now::get,
-        false,
-        requirePostQuantum,
-        TunnelVersion.V1);
+        Role.BRIDGE, IDENTITIES.bridgeIdentity(), now::get, false, requirePostQuantum);
   }
 
   @Test
@@ -102,8 +96,7 @@ final class EndToEndTlsTest {
   @Test
   void agreesOnPostQuantumKeys() throws Exception {
     EndToEndTls broker =
-        new EndToEndTls(
-            Role.BROKER, IDENTITIES.brokerIdentity(), now::get, false, false, TunnelVersion.V1);
+        new EndToEndTls(Role.BROKER, IDENTITIES.brokerIdentity(), now::get, false, false);
     for (boolean require : new boolean[] {false, true}) {
       SSLEngine client = broker.newEngine(Buffers.ALLOCATOR);
       connect(client, bridge(require).newEngine(Buffers.ALLOCATOR));

@@ -2,16 +2,13 @@ package org.beaconrelay.endpoint.tunnel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.beaconrelay.endpoint.RawPeer.frame;
-import static org.beaconrelay.endpoint.tunnel.FramesFuzz.End.IDLE_BROKER;
 import static org.beaconrelay.endpoint.tunnel.FramesFuzz.End.SHARED_BRIDGE;
 import static org.beaconrelay.endpoint.tunnel.FramesFuzz.End.SHARED_BROKER;
-import static org.beaconrelay.endpoint.tunnel.FramesFuzz.End.SINGLE_BRIDGE;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 import org.beaconrelay.endpoint.RawPeer;
-import org.beaconrelay.endpoint.RawTunnel;
 import org.beaconrelay.endpoint.session.ProtocolException;
 import org.beaconrelay.endpoint.tunnel.FramesFuzz.End;
 import org.beaconrelay.endpoint.tunnel.shared.SharedFrame;
@@ -45,18 +42,6 @@ final class CutFramesTest {
 
   static List<Case> cases() {
     List<Case> cases = new ArrayList<>();
-    cases.add(
-        new Case(
-            SINGLE_BRIDGE,
-            NOTHING,
-            frame(RawTunnel.OPEN, 1, (Object) REQUEST),
-            _ -> DAMAGED_REQUEST));
-    cases.add(
-        new Case(
-            IDLE_BROKER,
-            NOTHING,
-            frame(RawTunnel.SERVICES, 0, (Object) NAME),
-            CutFramesTest::ofList));
     addOfBridge(cases);
     addOfBroker(cases);
     return cases;

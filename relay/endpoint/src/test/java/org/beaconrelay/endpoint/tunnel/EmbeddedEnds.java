@@ -10,7 +10,6 @@ import org.beaconrelay.endpoint.dial.SharedTunnelHandler;
 import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.ResetReason;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.MemorySocket;
 import org.beaconrelay.endpoint.session.BridgeSession;
 import org.beaconrelay.endpoint.session.BrokerSession;
@@ -44,7 +43,7 @@ final class EmbeddedEnds {
   EmbeddedEnds(MemorySocket socket) {
     this.socket = socket;
     this.loop = socket.loop();
-    this.link = new SecuredLink(socket, () -> "relay", TunnelVersion.V3, 1L << 60);
+    this.link = new SecuredLink(socket, () -> "relay", 1L << 60);
   }
 
   /// Whether the peer has sent QUIT.

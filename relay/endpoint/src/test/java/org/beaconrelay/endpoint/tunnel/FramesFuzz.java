@@ -13,21 +13,15 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.beaconrelay.endpoint.RawPeer;
-import org.beaconrelay.endpoint.RawTunnel;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.MemorySocket;
 import org.beaconrelay.endpoint.session.LocalSocket;
 import org.beaconrelay.endpoint.session.ProtocolException;
-import org.beaconrelay.endpoint.session.RefuseReason;
-import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
 import org.beaconrelay.endpoint.tunnel.shared.SharedBridgeTunnel;
-import org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel;
-import org.beaconrelay.endpoint.tunnel.v1.BrokerTunnel;
 import org.beaconrelay.testing.StaleBytes;
 import org.jspecify.annotations.Nullable;
 
-/// Whatever a peer sends, a tunnel of any kind and role ignores it or ends with a message. It
-/// throws nothing else, and releases all memory. The bytes behind a frame have no effect.
+/// Whatever a peer sends, a tunnel of either role ignores it or ends with a message. It throws
+/// nothing else, and releases all memory. The bytes behind a frame have no effect.
 ///
 /// The first byte of the input selects the tunnel, and the second the size of the reads.
 public final class FramesFuzz {
@@ -40,16 +34,9 @@ public final class FramesFuzz {
   /// Short timers fire between reads, at the same points each time that an input runs.
   private static final Duration READ_INTERVAL = Duration.ofNanos(100_000);
 
-  /// This bit of the first byte leaves a single broker idle.
-  static final int IDLE = 4;
-
   enum End {
-    SINGLE_BRIDGE,
-    SINGLE_BROKER,
     SHARED_BRIDGE,
-    SHARED_BROKER,
-    /// A single broker without a connection: only then does it read SERVICES.
-    IDLE_BROKER
+    SHARED_BROKER
   }
 
   /// What a tunnel has done with its input.
@@ -66,10 +53,7 @@ public final class FramesFuzz {
 
   public static void fuzzerTestOneInput(byte[] input) {
     if (input.length >= 2) {
-      End end = End.values()[input[0] & 3];
-      if (end == End.SINGLE_BROKER && (input[0] & IDLE) != 0) {
-        end = End.IDLE_BROKER;
-      }
+      End end = End.values()[input[0] & 1];
       byte[] frames = Arrays.copyOfRange(input, 2, input.length);
       new FramesFuzz().run(end, 1 + (input[1] & 0xFF), frames, frames.length);
       withStaleBytes(end, frames);
@@ -78,10 +62,9 @@ public final class FramesFuzz {
 
   /// Runs the frames with stale bytes behind each, and fails if these bytes change the outcome.
   static Outcome withStaleBytes(End end, byte[] frames) {
-    int pong = end == End.SHARED_BRIDGE || end == End.SHARED_BROKER ? RawPeer.PONG : RawTunnel.PONG;
     return StaleBytes.sameOutcome(
         stale -> {
-          byte[] filled = withFillers(frames, pong, stale);
+          byte[] filled = withFillers(frames, stale);
           return new FramesFuzz()
               .run(end, Integer.MAX_VALUE, stale.behind(filled, filled.length), filled.length);
         });
@@ -89,13 +72,13 @@ public final class FramesFuzz {
 
   /// A tunnel collects all frames in one buffer. So a longer PONG in front of each frame leaves its
   /// payload, which the tunnel ignores, behind that frame.
-  private static byte[] withFillers(byte[] frames, int pong, StaleBytes stale) {
+  private static byte[] withFillers(byte[] frames, StaleBytes stale) {
     ByteBuf in = Unpooled.wrappedBuffer(frames);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     while (in.isReadable(FrameHeader.LENGTH)) {
       int length = in.getUnsignedMedium(in.readerIndex() + 1);
       byte[] filling = stale.bytes(Math.min(length + StaleBytes.LENGTH, MAX_FILLER_BYTES));
-      out.writeBytes(RawPeer.frame(pong, 0, (Object) filling));
+      out.writeBytes(RawPeer.frame(RawPeer.PONG, 0, (Object) filling));
       out.writeBytes(
           ByteBufUtil.getBytes(
               in.readSlice(Math.min(FrameHeader.LENGTH + length, in.readableBytes()))));
@@ -165,25 +148,6 @@ public final class FramesFuzz {
   /// @return why the tunnel has ended
   private Supplier<@Nullable Throwable> start(End end) {
     return switch (end) {
-      case SINGLE_BRIDGE -> {
-        BridgeTunnel tunnel =
-            new BridgeTunnel(
-                link, Runnable::run, (_, _, answer) -> answer.onConnected(newApplication()));
-        link.setHandler(tunnel);
-        tunnel.chargeTo(shared.budget);
-        yield tunnel::failure;
-      }
-      case SINGLE_BROKER, IDLE_BROKER -> {
-        BrokerTunnel tunnel =
-            new BrokerTunnel(
-                new SecuredLink(link, () -> "relay", TunnelVersion.V1, Long.MAX_VALUE),
-                new Indifferent());
-        link.setHandler(tunnel);
-        if (end == End.SINGLE_BROKER) {
-          tunnel.begin(new Call(newApplication(), new OpenRequest("", null)));
-        }
-        yield tunnel::failure;
-      }
       case SHARED_BRIDGE -> {
         SharedBridgeTunnel tunnel =
             shared.sharedBridge(
@@ -201,35 +165,9 @@ public final class FramesFuzz {
     };
   }
 
-  private static final class Indifferent implements BrokerTunnel.Owner {
-    @Override
-    public void onIdle(BrokerTunnel tunnel) {}
-
-    @Override
-    public void onNotStarted(Call call) {}
-
-    @Override
-    public void onRefused(RefuseReason reason) {}
-
-    @Override
-    public void onProblem(String problem) {}
-
-    @Override
-    public void onEnd(BrokerTunnel tunnel) {}
-  }
-
-  /// A short connection for each tunnel, and a request for certificates.
+  /// A short connection for each end, in the order of [End], and then the rarer frames.
   public static List<byte[]> seeds() {
     return List.of(
-        input(
-            End.SINGLE_BRIDGE,
-            RawPeer.frame(RawTunnel.OPEN, 1, (Object) new byte[2]),
-            RawPeer.frame(RawTunnel.DATA, 1, 7),
-            RawPeer.frame(RawTunnel.END, 1)),
-        input(
-            End.SINGLE_BROKER,
-            RawPeer.frame(RawTunnel.DATA, 1, 7),
-            RawPeer.frame(RawTunnel.END, 1)),
         input(
             End.SHARED_BRIDGE,
             RawPeer.frame(RawPeer.HELLO, 0),
@@ -242,9 +180,6 @@ public final class FramesFuzz {
             RawPeer.frame(RawPeer.OPENED, 1, 1, 0L, 1L << 16),
             RawPeer.frame(RawPeer.DATA, 1, 0, 0, 7),
             RawPeer.frame(RawPeer.END, 1, 4, 0)),
-        RawPeer.join(
-            new byte[] {(byte) (End.SINGLE_BROKER.ordinal() | IDLE), -1},
-            RawPeer.frame(RawTunnel.SERVICES, 0, (byte) 1, (byte) 'a')),
         input(
             End.SHARED_BRIDGE,
             RawPeer.frame(RawPeer.HELLO, 0),
@@ -255,6 +190,7 @@ public final class FramesFuzz {
             RawPeer.frame(RawPeer.ABORTING, 1, 0)),
         input(
             End.SHARED_BROKER,
+            RawPeer.frame(RawPeer.SERVICES, 0, (byte) 1, (byte) 'a'),
             RawPeer.frame(RawPeer.HELLO, 0, new byte[RawPeer.ID_LENGTH], (byte) 0),
             RawPeer.frame(RawPeer.OPENED, 1, 1, 0L, 1L << 16),
             RawPeer.frame(RawPeer.PING, RawPeer.MARK),
@@ -262,8 +198,7 @@ public final class FramesFuzz {
             RawPeer.frame(RawPeer.NOTICE, 1, (byte) 1, (byte) 1, (byte) 'a'),
             RawPeer.frame(RawPeer.NOTICE, 2, (byte) 1, (byte) 'a'),
             RawPeer.frame(RawPeer.NOTICE, 3, 4_096, (byte) 1),
-            RawPeer.frame(RawPeer.NOTICE, 9)),
-        input(End.SINGLE_BRIDGE, RawPeer.frame(RawTunnel.CERTIFY, 0, 7)));
+            RawPeer.frame(RawPeer.NOTICE, 9)));
   }
 
   private static byte[] input(End end, byte[]... frames) {

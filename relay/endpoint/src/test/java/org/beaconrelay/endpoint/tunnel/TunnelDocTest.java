@@ -6,47 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.beaconrelay.endpoint.net.MemorySocket;
 import org.beaconrelay.endpoint.tunnel.shared.SharedBridgeTunnel;
-import org.beaconrelay.endpoint.tunnel.v1.BridgeTunnel;
 import org.beaconrelay.testing.MarkdownPage;
 import org.junit.jupiter.api.Test;
 
 /// Compares a tunnel with its example in docs/protocol.md.
 final class TunnelDocTest {
-  @Test
-  void aBridgeAnswersAsInTheExample() throws Exception {
-    List<OpenRequest> requests = new ArrayList<>();
-    MemorySocket link = new MemorySocket();
-    MemorySocket service = new MemorySocket(link.loop());
-    BridgeTunnel tunnel =
-        new BridgeTunnel(
-            link,
-            Runnable::run,
-            (request, _, answer) -> {
-              requests.add(request);
-              answer.onConnected(service.asLocal());
-            });
-    link.setHandler(tunnel);
-
-    tunnel.offer(new ServiceOffer(List.of("vault")));
-    link.loop().runTasks();
-    assertThat(link.takeSent()).isEqualTo(example("tunnel-services"));
-
-    link.receive(Unpooled.wrappedBuffer(example("tunnel-request")));
-    assertThat(requests)
-        .containsExactly(new OpenRequest("vault", new InetSocketAddress("10.1.2.3", 50_000)));
-    assertThat(service.takeSent()).asString(US_ASCII).isEqualTo("ping");
-    assertThat(service.isOutputShutdown()).isTrue();
-
-    service.receive(withHeadroom("pong"));
-    service.endInput();
-    assertThat(link.takeSent()).isEqualTo(example("tunnel-answer"));
-  }
 
   @Test
   void aBridgeAnswersASharedTunnelAsInTheExample() throws Exception {

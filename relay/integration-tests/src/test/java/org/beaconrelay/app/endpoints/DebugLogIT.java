@@ -113,7 +113,7 @@ final class DebugLogIT {
     assertThat(log)
         .containsSubsequence(
             "dials relay %s for any bridge".formatted(relay),
-            "has a tunnel to %s through relay %s: beacon-tunnel/3".formatted(first, relay),
+            "has a tunnel to %s through relay %s: ".formatted(first, relay),
             "gives a caller to %s (ready, connections: 0)".formatted(first),
             "the tunnel to " + first,
             "gives a caller to " + second,
@@ -134,8 +134,7 @@ final class DebugLogIT {
       assertThat(log)
           .containsSubsequence(
               "relay %s has paired a link".formatted(relay),
-              "admits broker shop through relay %s: beacon-tunnel/3, services: app"
-                  .formatted(relay),
+              "admits broker shop through relay %s: services: app".formatted(relay),
               "broker shop begins a session",
               "refuses a connection of broker shop to the service \"billing\": the broker may not"
                   + " use this service")

@@ -44,7 +44,6 @@ import org.beaconrelay.app.prove.PinnedTls;
 import org.beaconrelay.endpoint.dial.DialledLink;
 import org.beaconrelay.endpoint.dial.LinkDialler;
 import org.beaconrelay.endpoint.dial.Replica;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.net.HostPort;
 import org.beaconrelay.endpoint.net.IoLoops;
 import org.beaconrelay.endpoint.net.LinkHandler;
@@ -396,8 +395,7 @@ final class CheckIT {
             new EndpointIdentity(ca.certificate(), wrong.chain(), wrong.key()),
             InstantSource.system(),
             false,
-            false,
-            TunnelVersion.V1);
+            false);
     IoLoops loops = IoLoops.start("false-bridge");
     try (DialledLink link =
         new LinkDialler(

@@ -111,20 +111,6 @@ final class BridgePlanTest {
     assertThat(broker.isEnded()).isTrue();
   }
 
-  /// Such a tunnel does not ask for its own replacement.
-  @Test
-  void aTunnelOfTheFirstVersionRetiresBeforeItsCertificateExpires() {
-    SimBridge bridge = world.addBridge();
-    bridge.meetsEarlierBroker = true;
-    SimCertificate expiring = expiringIn(Timeouts.EXPIRY_MARGIN_MS + 2 * Timeouts.SWEEP_MS);
-    RawEnd.broker(world, expiring);
-    RawEnd.broker(world, SimCertificate.lasting("a"));
-    world.time.run(Timeouts.SWEEP_MS);
-    assertThat(bridge.retiredSingles).isEmpty();
-    world.time.run(2 * Timeouts.SWEEP_MS);
-    assertThat(bridge.retiredSingles).containsExactly(expiring);
-  }
-
   /// The tunnel stays open for a moment, because the broker does not read the DENIED.
   @Test
   void aTunnelThatWasDeniedContinuesNoSession() {
@@ -150,10 +136,14 @@ final class BridgePlanTest {
   }
 
   @Test
-  void anEnrolmentCertificateGetsNoSession() {
-    SimBridge bridge = world.addBridge();
-    assertThat(RawEnd.broker(world, new SimCertificate("a", true, 1 << 30)).greet()).isEmpty();
-    assertSays(bridge, "only for enrolment");
+  void anEnrolmentGetsNoSessionAndEndsInTime() {
+    world.addBridge();
+    RawEnd broker = RawEnd.broker(world, new SimCertificate("a", true, 1 << 30));
+    assertThat(broker.greet()).isEmpty();
+    world.time.run(Timeouts.MAX_ANSWER_MS / 2);
+    assertThat(broker.isEnded()).isFalse();
+    world.time.run(Timeouts.MAX_ANSWER_MS / 2);
+    assertThat(broker.isEnded()).isTrue();
   }
 
   @Test
@@ -188,7 +178,7 @@ final class BridgePlanTest {
     assertThat(bridge.resets).containsExactly(ResetReason.DENIED);
   }
 
-  /// Asks as a tunnel of `beacon-tunnel/1` does: without a session, which could have ended first.
+  /// Asks without a session, which could have ended first.
   private List<RefuseReason> askDirectly(SimBridge bridge, int times) {
     List<RefuseReason> refusals = new ArrayList<>();
     Answer answer =

@@ -419,20 +419,12 @@ final class FullBridgeTest {
   @Test
   void oneInvitationCannotUseUpTheReserve() {
     addBrokers(WITHOUT_RESERVE);
-    bridge.meetsEarlierBroker = true;
+
     for (int i = 0; i < MAX_TUNNELS - WITHOUT_RESERVE; i++) {
       RawEnd.broker(world, new SimCertificate("greedy", true, SimCertificate.FOREVER_MS));
     }
 
     assertThat(relay.pairs()).hasSize(WITHOUT_RESERVE + RESERVE_OF_ONE_BROKER);
-  }
-
-  @Test
-  void tunnelsOfEarlierBrokersLeaveTheReserveToo() {
-    bridge.meetsEarlierBroker = true;
-    IntStream.range(0, WITHOUT_RESERVE + 1)
-        .forEach(i -> RawEnd.broker(world, SimCertificate.lasting("broker " + i)));
-    assertThat(bridge.checked).filteredOn(guest -> guest.isAdmitted()).hasSize(WITHOUT_RESERVE);
   }
 
   @Test

@@ -21,7 +21,6 @@ import org.beaconrelay.endpoint.bridge.plan.TunnelLimit;
 import org.beaconrelay.endpoint.bridge.plan.WaitingLink;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.Socket;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.endpoint.session.LocalSocket;
 import org.beaconrelay.endpoint.session.PeerBudget;
 import org.beaconrelay.endpoint.tunnel.AcceptedTunnel;
@@ -53,12 +52,6 @@ final class SimBridge extends SimProcess implements BridgeCommands {
 
   /// The time from reading a record that allows a broker, until the plan is told.
   long allowUs;
-
-  /// Whether its handshakes select `beacon-tunnel/1`. Such a tunnel carries nothing.
-  boolean meetsEarlierBroker;
-
-  /// The certificates of those tunnels that it has told to retire.
-  final Set<SimCertificate> retiredSingles = new HashSet<>();
 
   private final ServiceOffer offer;
 
@@ -223,20 +216,7 @@ final class SimBridge extends SimProcess implements BridgeCommands {
     };
   }
 
-  private final class IdleTunnel implements AcceptedTunnel {
-    private final Socket socket;
-    private final SimCertificate broker;
-
-    IdleTunnel(Socket socket, SimCertificate broker) {
-      this.socket = socket;
-      this.broker = broker;
-    }
-
-    @Override
-    public Socket socket() {
-      return socket;
-    }
-
+  private record IdleEnrolment(Socket socket) implements AcceptedTunnel {
     @Override
     public void chargeTo(PeerBudget budget) {}
 
@@ -250,9 +230,7 @@ final class SimBridge extends SimProcess implements BridgeCommands {
     public void stop() {}
 
     @Override
-    public void retire(boolean relayStops) {
-      retiredSingles.add(broker);
-    }
+    public void retire(boolean relayStops) {}
 
     @Override
     public boolean isIdle() {
@@ -329,10 +307,9 @@ final class SimBridge extends SimProcess implements BridgeCommands {
           () -> {
             TunnelSocket socket = new TunnelSocket(process, loop, end);
             SimCertificate broker = requireNonNull(counterpart).certificate();
-            TunnelVersion version = meetsEarlierBroker ? TunnelVersion.V1 : version();
-            SecuredLink link = new SecuredLink(socket, relay, version, expiresWallMs);
-            if (version == TunnelVersion.V1) {
-              waiting.onSingleTunnel(link, broker, _ -> new IdleTunnel(socket, broker));
+            SecuredLink link = new SecuredLink(socket, relay, expiresWallMs);
+            if (broker.enrols()) {
+              waiting.onEnrolment(link, broker, _ -> new IdleEnrolment(socket));
             } else {
               socket.start(waiting.onSharedTunnel(link, broker));
             }

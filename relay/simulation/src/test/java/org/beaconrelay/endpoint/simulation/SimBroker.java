@@ -204,11 +204,6 @@ final class SimBroker extends SimProcess implements BrokerCommands {
     }
 
     @Override
-    boolean enrols() {
-      return search != null;
-    }
-
-    @Override
     public void cancel() {
       if (!isPaired) {
         close();
@@ -277,7 +272,7 @@ final class SimBroker extends SimProcess implements BrokerCommands {
       loop.run(
           () -> {
             TunnelSocket socket = new TunnelSocket(process, loop, end);
-            SecuredLink link = new SecuredLink(socket, relay, version(), expiresWallMs);
+            SecuredLink link = new SecuredLink(socket, relay, expiresWallMs);
             socket.start(dial.onSharedTunnel(link, _ -> state = "", () -> {}));
           });
       world.onHello.accept(SimBroker.this);

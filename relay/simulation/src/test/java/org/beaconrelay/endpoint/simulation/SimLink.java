@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
 import java.util.function.LongSupplier;
-import org.beaconrelay.endpoint.machine.TunnelVersion;
 import org.beaconrelay.protocol.BridgeList;
 import org.beaconrelay.protocol.BridgeTag;
 import org.jspecify.annotations.Nullable;
@@ -39,16 +38,6 @@ abstract class SimLink {
   /// The certificate that this link shows in the handshake.
   SimCertificate certificate() {
     return certificate;
-  }
-
-  /// The protocol that the handshake selects.
-  final TunnelVersion version() {
-    return requireNonNull(counterpart).enrols() ? TunnelVersion.V1 : TunnelVersion.V3;
-  }
-
-  /// Whether it belongs to a search for an enrolment tunnel.
-  boolean enrols() {
-    return false;
   }
 
   abstract boolean isBridge();

@@ -33,7 +33,7 @@ final class BrokerQuota {
   private static final int MAX_UNFINISHED = 4 * MAX_QUEUED;
 
   /// Tunnels that take no further caller have a higher limit: a retiring one ends only when its
-  /// successor is there, and a broker that cannot share tunnels needs one for each connection.
+  /// successor is there.
   private static final int TOTAL_FACTOR = 3;
 
   final PeerBudget budget;
@@ -86,8 +86,8 @@ final class BrokerQuota {
 
   private boolean takesCallers(AcceptedTunnel tunnel) {
     return tunnel instanceof SharedBridgeTunnel shared
-        ? !shared.isRetiring() && !requireNonNull(tunnels.get(tunnel)).isExpiring()
-        : tunnel.isIdle();
+        && !shared.isRetiring()
+        && !requireNonNull(tunnels.get(tunnel)).isExpiring();
   }
 
   void removeTunnel(AcceptedTunnel tunnel) {

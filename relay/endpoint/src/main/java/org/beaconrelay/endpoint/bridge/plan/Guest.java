@@ -121,10 +121,6 @@ public final class Guest {
     return requireNonNull(quota);
   }
 
-  boolean isShared() {
-    return link.version().isShared();
-  }
-
   /// The present key of its process. A renewal changes it, and the session's newest tunnel has it.
   Object key() {
     return (session == null ? this : session.guest).credentials.key();

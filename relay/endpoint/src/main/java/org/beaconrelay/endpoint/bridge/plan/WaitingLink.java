@@ -109,10 +109,10 @@ public final class WaitingLink {
     return tunnel;
   }
 
-  /// The handshake has selected `beacon-tunnel/1`. Call it on the loop of the link.
+  /// The broker has shown an enrolment certificate. Call it on the loop of the link.
   ///
-  /// @param newTunnel creates the tunnel, which asks its guest about each connection
-  public <T extends AcceptedTunnel> T onSingleTunnel(
+  /// @param newTunnel creates the tunnel, for the guest that it gets
+  public <T extends AcceptedTunnel> T onEnrolment(
       SecuredLink link, Credentials broker, Function<Guest, T> newTunnel) {
     Guest guest = pool.owner.newGuest(link, authority(), broker);
     T tunnel = newTunnel.apply(guest);

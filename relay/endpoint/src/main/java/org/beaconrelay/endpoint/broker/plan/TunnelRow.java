@@ -111,10 +111,7 @@ final class TunnelRow implements SharedBrokerTunnel.Owner {
       return;
     }
     events.onDecision(
-        () ->
-            "has a tunnel to %s: %s, %s"
-                .formatted(
-                    this, link.version().alpn(), continues ? "same session" : "new session"));
+        () -> "has a tunnel to %s: %s".formatted(this, continues ? "same session" : "new session"));
     host.noteAnswer(wanted.subList(0, continues ? wanted.indexOf(row) : wanted.size()), row);
     endGreeting();
     session = row;
