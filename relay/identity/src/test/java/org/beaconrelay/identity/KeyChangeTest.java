@@ -31,8 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// A broker changes its key at each renewal, so that the bridge notices a copy. Some bridges are of
-/// an earlier version, which locks out every second key.
+/// A broker changes its key at each renewal, so that the bridge notices a copy.
 ///
 /// `-Dbeacon.rounds=1000` tries more histories.
 @ExtendWith(Seeded.class)
