@@ -15,7 +15,8 @@
   <properties>
     <unit.forks>2</unit.forks>
     <!-- Tracks every buffer for BufferLeaks, and records only where it was allocated. -->
-    <test.moduleArgs>-Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Djunit.jupiter.extensions.autodetection.enabled=true</test.moduleArgs>
+    <!-- The memory budget follows from the direct memory, and a test has to fill an eighth of that. -->
+    <test.moduleArgs>-XX:MaxDirectMemorySize=1g -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Djunit.jupiter.extensions.autodetection.enabled=true</test.moduleArgs>
     <!-- BridgeBrokerIT and EndingsIT take longest. -->
     <it.order>alphabetical</it.order>
   </properties>
