@@ -9,6 +9,7 @@ import java.net.Socket;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.beaconrelay.endpoint.bridge.Bridge;
 import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.check.BridgeCheck;
 import org.beaconrelay.endpoint.check.BrokerCheck;
@@ -56,6 +57,17 @@ final class OldRelayIT {
     assertThat(PathCheck.run(subject, WAIT).lines(Line.Status.FAIL))
         .singleElement()
         .matches(line -> line.hop() == Hop.PROOF && line.result().contains(TOO_OLD));
+  }
+
+  @Test
+  void aBridgeSaysSoAndIsNotReady() throws Exception {
+    RecordingObserver said = new RecordingObserver();
+    try (Bridge bridge =
+        Bridge.start(EndpointFixture.bridge(relays, PLAIN, relay.address(), 1), said)) {
+      said.awaitProblem(TOO_OLD);
+      assertThat(said.isReady()).isFalse();
+      assertThat(bridge.status().waitingLinks()).isZero();
+    }
   }
 
   @Test

@@ -11,7 +11,6 @@ import org.beaconrelay.endpoint.broker.plan.Dial;
 import org.beaconrelay.endpoint.broker.plan.EnrolmentPlan;
 import org.beaconrelay.endpoint.broker.plan.HandshakeException;
 import org.beaconrelay.endpoint.broker.plan.TriedBridges;
-import org.beaconrelay.endpoint.tunnel.Call;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.shared.SecuredLink;
 import org.beaconrelay.protocol.BridgeList;
@@ -42,7 +41,6 @@ final class SimBroker extends SimProcess implements BrokerCommands {
             settings.ready,
             settings.maxCallers,
             MAX_HANDSHAKES,
-            /* usesTags= */ true,
             /* isInvited= */ true,
             settings.counters);
     this.plan = new BrokerPlan(loops, limits, this, this, memory, time.random.split());
@@ -68,7 +66,7 @@ final class SimBroker extends SimProcess implements BrokerCommands {
         () -> {
           backlog.remove(end.peer());
           ApplicationSocket socket = new ApplicationSocket(this, loop, end.peer());
-          plan.onCaller(new Call(socket.local, exchange.request()));
+          plan.onCaller(socket.local, exchange.request());
           time.afterMs(settings.waitTimeoutMs + DEADLINE_SLACK_MS, () -> checkServed(socket));
         });
     exchange.caller.start(end);

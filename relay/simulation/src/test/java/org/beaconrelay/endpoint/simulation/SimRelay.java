@@ -29,9 +29,6 @@ final class SimRelay implements Route {
   /// For this long, a list names a bridge that has served a queue.
   private static final long BUSY_MS = 10_000;
 
-  /// The brokers that a relay of an earlier version lets wait.
-  private static final int EARLIER_MAX_WAITING = 256;
-
   enum State {
     UP,
     /// It rejects new links, and keeps its pairs.
@@ -65,18 +62,11 @@ final class SimRelay implements Route {
   /// If not null, the relay rejects each broker with this.
   @Nullable RejectedException rejection;
 
-  /// False for a relay of an earlier version.
+  /// False for a relay that is too old.
   boolean knowsTags = true;
 
-  /// False for a relay of an earlier version: it serves the newest broker first, and displaces the
-  /// oldest.
-  boolean keepsBrokers = true;
-
-  /// False for a relay of 0.3.0.
+  /// False if a load balancer gives the requests for lists to a replica without the queue.
   boolean listsBusy = true;
-
-  /// As if bridges met a replica of an earlier version, and brokers one of this version.
-  boolean rejectsTagsOfBridges;
 
   long listDelayMs;
 
@@ -128,10 +118,9 @@ final class SimRelay implements Route {
   private void admit(SimLink link) {
     SequencedSet<SimLink> others = link.isBridge() ? brokers : bridges;
     SimLink other =
-        (link.isBridge() && keepsBrokers ? others : others.reversed())
+        (link.isBridge() ? others : others.reversed())
             .stream().filter(link::suits).findFirst().orElse(null);
-    if ((!knowsTags || (rejectsTagsOfBridges && link.isBridge()))
-        && !link.tag().equals(BridgeTag.NONE)) {
+    if (!knowsTags && !link.tag().equals(BridgeTag.NONE)) {
       end(link, new RejectedException(RejectReason.BAD_FLAGS, 0));
     } else if (!link.isBridge() && rejection != null) {
       end(link, rejection);
@@ -155,9 +144,6 @@ final class SimRelay implements Route {
     } else if (other == null) {
       link.isQueued = !link.isBridge() && hasQueue();
       (link.isBridge() ? bridges : brokers).add(link);
-      if (!keepsBrokers && brokers.size() > EARLIER_MAX_WAITING) {
-        end(brokers.removeFirst(), new RejectedException(RejectReason.HASH_LIMIT, 1));
-      }
       link.receive(link::onWaiting);
       if (link.waitMs() > 0) {
         time.afterMs(link.waitMs(), () -> onWaitTimeout(link));
@@ -172,7 +158,7 @@ final class SimRelay implements Route {
   }
 
   private boolean hasQueue() {
-    return keepsBrokers && brokers.size() + world.settings.unseenBrokers >= QUEUE_LENGTH;
+    return brokers.size() + world.settings.unseenBrokers >= QUEUE_LENGTH;
   }
 
   private Stream<Integer> busyTags() {

@@ -5,8 +5,7 @@ import org.beaconrelay.protocol.BridgeTag;
 
 /// The limits and settings of a [BridgePlan].
 ///
-/// @param tag of this process: see [BridgeTag]. With [BridgeTag#UNTAGGED], it acts as an earlier
-///   version.
+/// @param tag of this process: see [BridgeTag]
 /// @param authorities the number of bridge CAs
 /// @param pool waiting links for each relay and bridge CA
 /// @param maxConnections concurrent connections to services
