@@ -12,7 +12,7 @@ import org.beaconrelay.endpoint.bridge.plan.Guest;
 import org.beaconrelay.endpoint.bridge.plan.Refusal;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.net.PlainSocket;
-import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.LocalLeg;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
 
@@ -30,8 +30,8 @@ final class AccessEvents implements AccessListener {
   }
 
   @Override
-  public void onOpened(Guest guest, String service, OpenRequest request, LocalSocket socket) {
-    InetSocketAddress own = ((PlainSocket) socket.socket()).localAddress();
+  public void onOpened(Guest guest, String service, OpenRequest request, LocalLeg leg) {
+    InetSocketAddress own = ((PlainSocket) leg.socket()).localAddress();
     int port = own == null ? 0 : own.getPort();
     AccessEvent.Opened opened =
         new AccessEvent.Opened(
@@ -41,18 +41,17 @@ final class AccessEvents implements AccessListener {
         certificateOf(guest); // not the guest, which keeps its tunnel in memory
     long openedNs = System.nanoTime();
     add(name, certificate, opened);
-    socket.socket().whenClosed(() -> add(name, certificate, closed(opened, openedNs, socket)));
+    leg.socket().whenClosed(() -> add(name, certificate, closed(opened, openedNs, leg)));
   }
 
-  private static AccessEvent.Closed closed(
-      AccessEvent.Opened opened, long openedNs, LocalSocket socket) {
-    ResetReason reason = socket.resetReason();
-    String ending = socket.hasCompleted() ? "completed" : reason == null ? "reset" : word(reason);
+  private static AccessEvent.Closed closed(AccessEvent.Opened opened, long openedNs, LocalLeg leg) {
+    ResetReason reason = leg.resetReason();
+    String ending = leg.hasCompleted() ? "completed" : reason == null ? "reset" : word(reason);
     return new AccessEvent.Closed(
         opened,
         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - openedNs),
-        socket.writtenBytes(),
-        socket.readBytes(),
+        leg.writtenBytes(),
+        leg.readBytes(),
         ending);
   }
 

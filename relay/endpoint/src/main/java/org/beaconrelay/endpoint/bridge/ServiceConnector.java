@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.net.IoLoop;
 import org.beaconrelay.endpoint.net.IoLoops;
-import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.LocalLeg;
 import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.beaconrelay.endpoint.status.EventRecord;
 import org.beaconrelay.endpoint.status.PeerStatus;
@@ -81,8 +81,7 @@ final class ServiceConnector {
   }
 
   /// See [BridgeCommands#connect].
-  void connect(
-      String name, OpenRequest request, Loop loop, Consumer<@Nullable LocalSocket> result) {
+  void connect(String name, OpenRequest request, Loop loop, Consumer<@Nullable LocalLeg> result) {
     ServiceDialler service = requireNonNull(services.get(name));
     Runnable connect = () -> connect(service, request, (IoLoop) loop, result);
     if (service.hasToResolve() || service.proxyHeader() != null) {
@@ -96,7 +95,7 @@ final class ServiceConnector {
       ServiceDialler service,
       OpenRequest request,
       IoLoop loop,
-      Consumer<@Nullable LocalSocket> result) {
+      Consumer<@Nullable LocalLeg> result) {
     CallerProxyHeader proxyHeader = service.proxyHeader();
     InetSocketAddress shownCaller =
         proxyHeader == null ? null : proxyHeader.check(request.caller());

@@ -2,13 +2,13 @@
 /// socket of a caller or service ends. State machines without I/O, threads and clock.
 ///
 /// ```text
-/// LocalSocket -> Connection -> SendStream -> SessionTunnel -> TunnelOutput
-/// LocalSocket <- ReceiveStream <- Connection <- Session <- the frames of a tunnel
+/// LocalLeg -> Connection -> SendStream -> SessionTunnel -> TunnelOutput
+/// LocalLeg <- ReceiveStream <- Connection <- Session <- the frames of a tunnel
 /// ```
 ///
 /// | subject | begin with | its parts |
 /// |---|---|---|
-/// | the socket of a caller or service | `LocalSocket` | |
+/// | the socket of a caller or service | `LocalLeg` | |
 /// | one connection | `Connection` | `SendStream`, `SendBuffer`, `ReceiveStream`, `ReceiveBuffer` |
 /// | all connections to a peer | `Session` | `DelayedConfirms`, `Moves` |
 /// | starting each once | `BridgeSession` | `NumberRanges` |

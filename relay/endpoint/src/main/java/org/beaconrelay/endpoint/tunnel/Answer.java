@@ -1,6 +1,6 @@
 package org.beaconrelay.endpoint.tunnel;
 
-import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.LocalLeg;
 import org.beaconrelay.endpoint.session.RefuseReason;
 
 /// Receives the result of an attempt to connect to a service.
@@ -16,7 +16,7 @@ public interface Answer {
   }
 
   /// @param service connected, and not reading yet
-  void onConnected(LocalSocket service);
+  void onConnected(LocalLeg service);
 
   void onRefused(RefuseReason reason);
 }

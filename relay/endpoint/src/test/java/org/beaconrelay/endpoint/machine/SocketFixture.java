@@ -1,7 +1,7 @@
 package org.beaconrelay.endpoint.machine;
 
 import java.util.function.BooleanSupplier;
-import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.LocalLeg;
 
 /// One connection for [SocketContract]: the socket under test, and the application at its far end.
 public interface SocketFixture {
@@ -31,7 +31,7 @@ public interface SocketFixture {
   }
 
   /// Connected, but not attached.
-  LocalSocket local();
+  LocalLeg local();
 
   Remote remote();
 

@@ -16,7 +16,7 @@ import org.beaconrelay.endpoint.RecordingObserver;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.ManualLoop;
 import org.beaconrelay.endpoint.machine.Socket;
-import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.LocalLeg;
 import org.beaconrelay.endpoint.status.EventRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +28,7 @@ public class MemorySocket implements Socket {
   private final List<Runnable> closeTasks = new ArrayList<>();
   private final List<Loop.Scheduled> timers = new ArrayList<>();
   private @Nullable LinkHandler handler;
-  private @Nullable LocalSocket local;
+  private @Nullable LocalLeg local;
   private boolean isOpen = true;
   private boolean isReading = true;
   private boolean isOutputShutdown;
@@ -50,8 +50,8 @@ public class MemorySocket implements Socket {
   }
 
   /// Makes it the socket of a caller or service.
-  public LocalSocket asLocal() {
-    LocalSocket created = new LocalSocket(this, new EventRecord(new RecordingObserver()));
+  public LocalLeg asLocal() {
+    LocalLeg created = new LocalLeg(this, new EventRecord(new RecordingObserver()));
     whenClosed(created::onClosed);
     local = created;
     return created;

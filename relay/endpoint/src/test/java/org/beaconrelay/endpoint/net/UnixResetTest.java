@@ -27,7 +27,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.LocalLeg;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.Seeded;
 import org.junit.jupiter.api.AfterEach;
@@ -49,17 +49,17 @@ final class UnixResetTest {
   private final Path folder;
   private ServerSocketChannel listener;
   private Tunnel tunnel;
-  private LocalSocket local;
+  private LocalLeg local;
   private SocketChannel service;
 
   UnixResetTest(@TempDir Path folder) {
     this.folder = folder;
   }
 
-  private static final class Tunnel implements LocalSocket.Peer {
+  private static final class Tunnel implements LocalLeg.Peer {
     final ByteArrayOutputStream received = new ByteArrayOutputStream();
     final AtomicInteger wakeUps = new AtomicInteger();
-    volatile int creditBytes = LocalSocket.UNLIMITED;
+    volatile int creditBytes = LocalLeg.UNLIMITED;
     volatile boolean hasEnded;
 
     @Override
@@ -236,7 +236,7 @@ final class UnixResetTest {
   }
 
   private void pauseReading(Duration time) {
-    LocalSocket paused = local;
+    LocalLeg paused = local;
     loop.execute(() -> paused.setCredit(0));
     paused.socket().schedule(time, () -> paused.setCredit(1));
   }

@@ -15,7 +15,7 @@ import org.beaconrelay.endpoint.session.BridgeSession;
 import org.beaconrelay.endpoint.session.BrokerSession;
 import org.beaconrelay.endpoint.session.Connection;
 import org.beaconrelay.endpoint.session.CounterRanges;
-import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.LocalLeg;
 import org.beaconrelay.endpoint.session.MemoryBudget;
 import org.beaconrelay.endpoint.session.PeerBudget;
 import org.beaconrelay.endpoint.session.Session;
@@ -92,7 +92,7 @@ final class EmbeddedEnds {
   }
 
   /// @param callers begin when the bridge has sent its HELLO
-  SharedBrokerTunnel sharedBroker(List<LocalSocket> callers) {
+  SharedBrokerTunnel sharedBroker(List<LocalLeg> callers) {
     BrokerSession own = new BrokerSession(loop, budget, events, CounterRanges.PROTOCOL);
     session = own;
     SharedBrokerTunnel.Owner owner =

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.beaconrelay.endpoint.RawPeer;
 import org.beaconrelay.endpoint.net.MemorySocket;
-import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.LocalLeg;
 import org.beaconrelay.endpoint.session.ProtocolException;
 import org.beaconrelay.endpoint.tunnel.shared.SharedBridgeTunnel;
 import org.beaconrelay.testing.StaleBytes;
@@ -140,7 +140,7 @@ public final class FramesFuzz {
     }
   }
 
-  private LocalSocket newApplication() {
+  private LocalLeg newApplication() {
     applications.add(new MemorySocket(link.loop()));
     return applications.getLast().asLocal();
   }

@@ -22,7 +22,7 @@ import org.beaconrelay.endpoint.bridge.plan.LinkPool;
 import org.beaconrelay.endpoint.machine.CallerRefusal;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.Timeouts;
-import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.LocalLeg;
 import org.beaconrelay.endpoint.session.RefuseReason;
 import org.beaconrelay.endpoint.tunnel.Answer;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
@@ -189,7 +189,7 @@ final class BridgePlanTest {
           }
 
           @Override
-          public void onConnected(LocalSocket service) {}
+          public void onConnected(LocalLeg service) {}
 
           @Override
           public void onRefused(RefuseReason reason) {

@@ -21,7 +21,7 @@ import org.beaconrelay.endpoint.bridge.plan.TunnelLimit;
 import org.beaconrelay.endpoint.bridge.plan.WaitingLink;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.Socket;
-import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.LocalLeg;
 import org.beaconrelay.endpoint.session.PeerBudget;
 import org.beaconrelay.endpoint.tunnel.AcceptedTunnel;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
@@ -165,7 +165,7 @@ final class SimBridge extends SimProcess implements BridgeCommands {
 
   @Override
   public void connect(
-      String service, OpenRequest request, Loop on, Consumer<@Nullable LocalSocket> result) {
+      String service, OpenRequest request, Loop on, Consumer<@Nullable LocalLeg> result) {
     SimLoop loop = (SimLoop) on;
     connects++;
     if (request.caller() == null) {
@@ -193,7 +193,7 @@ final class SimBridge extends SimProcess implements BridgeCommands {
   }
 
   /// The callers of a [RawEnd] get a service that neither reads nor writes.
-  private LocalSocket connectToSilentService(SimLoop loop) {
+  private LocalLeg connectToSilentService(SimLoop loop) {
     TcpEnd end = connectApplication(settings.serviceDelayUs);
     silentServices.add(end);
     return new ApplicationSocket(this, loop, end.peer()).local;

@@ -10,7 +10,7 @@ import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.SocketContract;
 import org.beaconrelay.endpoint.machine.SocketFixture;
 import org.beaconrelay.endpoint.machine.SocketFixture.End;
-import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.LocalLeg;
 
 /// The contract on the simulation's model of a TCP socket.
 final class SimSocketContractTest extends SocketContract {
@@ -30,7 +30,7 @@ final class SimSocketContractTest extends SocketContract {
     private static final int TIMEOUT_MS = 1_000;
 
     private final SimProcess process;
-    private final LocalSocket local;
+    private final LocalLeg local;
     private final Remote remote;
 
     Fixture(SimProcess process) {
@@ -45,7 +45,7 @@ final class SimSocketContractTest extends SocketContract {
     }
 
     @Override
-    public LocalSocket local() {
+    public LocalLeg local() {
       return local;
     }
 

@@ -1,7 +1,7 @@
 package org.beaconrelay.endpoint.bridge.plan;
 
 import java.util.SortedMap;
-import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.LocalLeg;
 import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
 
@@ -12,8 +12,8 @@ public interface AccessListener {
   AccessListener IGNORED = new AccessListener() {};
 
   /// @param service a name in the bridge's offer
-  /// @param socket has carried no data yet; this is its loop
-  default void onOpened(Guest guest, String service, OpenRequest request, LocalSocket socket) {}
+  /// @param leg has carried no data yet; this is its loop
+  default void onOpened(Guest guest, String service, OpenRequest request, LocalLeg leg) {}
 
   default void onRefused(Guest guest, OpenRequest request, Refusal reason) {}
 

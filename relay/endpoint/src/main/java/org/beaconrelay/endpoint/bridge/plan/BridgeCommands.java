@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.beaconrelay.endpoint.machine.Loop;
-import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.LocalLeg;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +39,5 @@ public interface BridgeCommands {
   ///
   /// @param service a name in the bridge's [ServiceOffer]
   /// @param result gets the socket on `loop`, or null if the attempt has failed
-  void connect(
-      String service, OpenRequest request, Loop loop, Consumer<@Nullable LocalSocket> result);
+  void connect(String service, OpenRequest request, Loop loop, Consumer<@Nullable LocalLeg> result);
 }

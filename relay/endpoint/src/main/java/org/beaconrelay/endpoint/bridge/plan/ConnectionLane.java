@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.beaconrelay.endpoint.machine.Timeouts;
-import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.LocalLeg;
 import org.jspecify.annotations.Nullable;
 
 /// The connections of one broker in the [ConnectionQueue], counted for each of its processes. It
@@ -38,7 +38,7 @@ final class ConnectionLane {
     long displacesMs;
 
     /// Null until the service is connected, and after the connection was displaced.
-    @Nullable LocalSocket socket;
+    @Nullable LocalLeg leg;
 
     /// The connection that has displaced this one, and starts when this one is closed.
     @Nullable Entry successor;
@@ -177,7 +177,7 @@ final class ConnectionLane {
 
   private static @Nullable Entry newestWithSocket(Member member) {
     for (Entry entry : member.open.reversed()) {
-      if (entry.socket != null) {
+      if (entry.leg != null) {
         return entry;
       }
     }

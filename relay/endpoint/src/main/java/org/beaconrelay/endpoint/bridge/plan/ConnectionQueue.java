@@ -19,7 +19,7 @@ import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Loop;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.Timeouts;
-import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.LocalLeg;
 import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.jspecify.annotations.Nullable;
 
@@ -80,10 +80,10 @@ final class ConnectionQueue {
     return open.get();
   }
 
-  List<LocalSocket> sockets() {
+  List<LocalLeg> legs() {
     return lanes.values().stream()
         .flatMap(ConnectionLane::open)
-        .map(entry -> entry.socket)
+        .map(entry -> entry.leg)
         .filter(Objects::nonNull)
         .toList();
   }
@@ -279,10 +279,10 @@ final class ConnectionQueue {
   }
 
   private void displace(Entry entry, String why) {
-    LocalSocket socket = requireNonNull(entry.socket);
-    entry.socket = null;
+    LocalLeg leg = requireNonNull(entry.leg);
+    entry.leg = null;
     events.onProblem("closed a connection: %s. %s".formatted(why, ADVICE));
-    socket.socket().execute(() -> socket.reset(ResetReason.DISPLACED));
+    leg.socket().execute(() -> leg.reset(ResetReason.DISPLACED));
   }
 
   private void reportFull(String consequence) {
@@ -340,10 +340,10 @@ final class ConnectionQueue {
   }
 
   private static void resetIfForbidden(Entry entry) {
-    LocalSocket socket = entry.socket;
-    if (entry.isForbidden && socket != null) {
-      entry.socket = null;
-      socket.socket().execute(() -> socket.reset(ResetReason.DENIED));
+    LocalLeg leg = entry.leg;
+    if (entry.isForbidden && leg != null) {
+      entry.leg = null;
+      leg.socket().execute(() -> leg.reset(ResetReason.DENIED));
     }
   }
 
@@ -395,8 +395,8 @@ final class ConnectionQueue {
     }
     calls.connect(
         entry.request,
-        socket -> {
-          entry.socket = socket;
+        leg -> {
+          entry.leg = leg;
           resetIfForbidden(entry);
         },
         () -> leave(entry));

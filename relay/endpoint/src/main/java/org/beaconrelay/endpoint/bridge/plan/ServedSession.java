@@ -7,7 +7,7 @@ import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.beaconrelay.endpoint.session.BridgeSession;
 import org.beaconrelay.endpoint.session.Connection;
-import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.LocalLeg;
 import org.beaconrelay.endpoint.session.RefuseReason;
 import org.beaconrelay.endpoint.tunnel.Answer;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
@@ -136,7 +136,7 @@ final class ServedSession {
             }
 
             @Override
-            public void onConnected(LocalSocket service) {
+            public void onConnected(LocalLeg service) {
               session.connect(connection, service);
             }
 

@@ -3,7 +3,7 @@ package org.beaconrelay.endpoint.bridge.plan;
 import java.util.function.Consumer;
 import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Loop;
-import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.LocalLeg;
 
 /// Connects to services. It tells the result of each request to the broker, the counters and the
 /// access log.
@@ -24,24 +24,24 @@ final class ServiceCalls {
 
   /// @param onConnected gets the socket to the service
   /// @param onEnd runs when the attempt has failed, or that socket is closed
-  void connect(Guest.Request request, Consumer<LocalSocket> onConnected, Runnable onEnd) {
+  void connect(Guest.Request request, Consumer<LocalLeg> onConnected, Runnable onEnd) {
     String service = request.service();
     commands.connect(
         service,
         request.open(),
         request.loop(),
-        socket -> { // on the loop of the request
-          if (socket == null) {
+        leg -> { // on the loop of the request
+          if (leg == null) {
             loop.execute(onEnd);
             report(request, Refusal.UNREACHABLE);
             request.answer().onRefused(Refusal.UNREACHABLE.told);
             return;
           }
           events.onOpened();
-          listener.onOpened(request.guest(), service, request.open(), socket);
-          loop.execute(() -> onConnected.accept(socket));
-          socket.socket().whenClosed(() -> loop.execute(onEnd));
-          request.answer().onConnected(socket);
+          listener.onOpened(request.guest(), service, request.open(), leg);
+          loop.execute(() -> onConnected.accept(leg));
+          leg.socket().whenClosed(() -> loop.execute(onEnd));
+          request.answer().onConnected(leg);
         });
   }
 

@@ -3,7 +3,7 @@ package org.beaconrelay.endpoint.broker.plan;
 import org.beaconrelay.endpoint.machine.CallerRefusal;
 import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.Loop;
-import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.LocalLeg;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// **Thread:** the loop of its socket. The [Callers] keep their fields on the loop of the plan, and
 /// change the deadline only while the socket is there.
 final class Caller {
-  final LocalSocket local;
+  final LocalLeg local;
   final OpenRequest request;
 
   /// The order of arrival.
@@ -31,7 +31,7 @@ final class Caller {
   /// Null unless it was given to an event loop.
   @Nullable LoopRow loop;
 
-  Caller(LocalSocket local, OpenRequest request, long number, long deadlineMs) {
+  Caller(LocalLeg local, OpenRequest request, long number, long deadlineMs) {
     this.local = local;
     this.request = request;
     this.number = number;

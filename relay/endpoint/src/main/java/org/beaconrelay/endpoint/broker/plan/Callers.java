@@ -18,7 +18,7 @@ import org.beaconrelay.endpoint.machine.CallerRefusal;
 import org.beaconrelay.endpoint.machine.Events;
 import org.beaconrelay.endpoint.machine.ResetReason;
 import org.beaconrelay.endpoint.machine.Timeouts;
-import org.beaconrelay.endpoint.session.LocalSocket;
+import org.beaconrelay.endpoint.session.LocalLeg;
 import org.beaconrelay.endpoint.tunnel.OpenRequest;
 
 /// The callers of a broker. A caller waits first for *room*, a place within `--max-connections`,
@@ -59,14 +59,14 @@ final class Callers {
     return waiting;
   }
 
-  /// See [LocalSocket#resetWhenQuiet].
+  /// See [LocalLeg#resetWhenQuiet].
   void resetQuiet(Duration time) {
     for (Caller caller : List.copyOf(all)) {
       caller.local.socket().execute(() -> caller.local.resetWhenQuiet(time));
     }
   }
 
-  Caller add(LocalSocket local, OpenRequest request, long nowMs) {
+  Caller add(LocalLeg local, OpenRequest request, long nowMs) {
     Caller caller = new Caller(local, request, count++, nowMs + limits.waitTimeoutMs());
     all.add(caller);
     if (open.get() < limits.maxConnections()) {

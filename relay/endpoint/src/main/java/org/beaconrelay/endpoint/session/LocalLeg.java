@@ -12,12 +12,15 @@ import org.beaconrelay.endpoint.machine.Socket;
 import org.beaconrelay.endpoint.machine.Timeouts;
 import org.jspecify.annotations.Nullable;
 
-/// The connection outside the tunnel: from a caller to the broker, or from the bridge to the
-/// service. It forwards data, FIN and reset unchanged in both directions. Until the peer's FIN has
-/// arrived, every way to close the socket sends a reset, also the death of the process.
+/// The leg of a connection outside the tunnel: from a caller to the broker, or from the bridge to
+/// the service. It owns that socket, and is apart from its [Connection] because a refused caller
+/// goes on in another one.
+///
+/// It forwards data, FIN and reset unchanged in both directions. Until the peer's FIN has arrived,
+/// every way to close the socket sends a reset, also the death of the process.
 ///
 /// **Thread:** the loop of its socket, which is also the tunnel's.
-public final class LocalSocket {
+public final class LocalLeg {
   /// The credit of a socket that may be read without limit.
   public static final int UNLIMITED = Integer.MAX_VALUE;
 
@@ -52,7 +55,7 @@ public final class LocalSocket {
       return true;
     }
 
-    /// Who is charged for the socket's receive buffer; null outside a session.
+    /// Who is charged for the socket's receive buffer; null for the process as a whole.
     default @Nullable KernelAccount kernelAccount() {
       return null;
     }
@@ -78,7 +81,7 @@ public final class LocalSocket {
   private @Nullable ResetReason resetReason;
 
   /// The socket is not read until [#attach].
-  public LocalSocket(Socket socket, Events events) {
+  public LocalLeg(Socket socket, Events events) {
     this.socket = socket;
     this.events = events;
     socket.setReading(false);

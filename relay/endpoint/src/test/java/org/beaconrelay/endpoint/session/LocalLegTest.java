@@ -23,14 +23,14 @@ import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.Test;
 
 /// How a socket ends, in virtual time.
-final class LocalSocketTest {
+final class LocalLegTest {
   private final MemorySocket socket = new MemorySocket();
-  private final LocalSocket side = socket.asLocal();
+  private final LocalLeg side = socket.asLocal();
   private final List<String> sent = new ArrayList<>();
   private boolean hasPath = true;
 
-  private final LocalSocket.Peer tunnel =
-      new LocalSocket.Peer() {
+  private final LocalLeg.Peer tunnel =
+      new LocalLeg.Peer() {
         @Override
         public void sendData(ByteBuf data) {
           data.release();
@@ -49,7 +49,7 @@ final class LocalSocketTest {
 
         @Override
         public int creditBytes() {
-          return LocalSocket.UNLIMITED;
+          return LocalLeg.UNLIMITED;
         }
 
         @Override
