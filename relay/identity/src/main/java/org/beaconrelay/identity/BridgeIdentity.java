@@ -71,7 +71,7 @@ public abstract class BridgeIdentity {
 
   private final CertificateAuthority authority;
   private volatile long readNs;
-  private volatile ServiceHistory history = ServiceHistory.of("");
+  private volatile @Nullable ServiceHistory history;
 
   protected BridgeIdentity(KeyedCertificate ca, InstantSource clock) throws PkiException {
     this.authority = new CertificateAuthority(ca, clock);
@@ -234,9 +234,15 @@ public abstract class BridgeIdentity {
     return text;
   }
 
-  /// As it was loaded last. An admission needs it, and must not fail for it.
-  final ServiceHistory history() {
-    return history;
+  /// As it was loaded last, so that an admission reads nothing.
+  ///
+  /// @throws IOException if it could never be loaded. Without it, a listener without a name could
+  ///   get another service than before.
+  final ServiceHistory history() throws IOException {
+    if (history == null) {
+      loadOffered();
+    }
+    return Objects.requireNonNull(history);
   }
 
   /// The certificate of the bridge CA in PEM form, without its key.

@@ -1,6 +1,7 @@
 package org.beaconrelay.identity;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -82,6 +83,16 @@ final class ServiceHistoryTest {
     Files.createDirectory(file); // not even root can read that
 
     assertThat(site.bridge().admit(broker).earlier()).containsExactly("vault");
+  }
+
+  @Test
+  void aHistoryThatCouldNeverBeReadIsNotTakenForAnEmptyOne() throws Exception {
+    X509Certificate broker = invite();
+    Files.createDirectory(site.directory().resolve("services"));
+
+    assertThatIOException()
+        .isThrownBy(() -> site.bridge().admit(broker))
+        .withMessageContaining("services");
   }
 
   @Test
