@@ -4,8 +4,8 @@ import org.beaconrelay.endpoint.session.ProtocolException;
 
 /// Why a bridge does not serve a broker. The texts are for the operators of both.
 ///
-/// Add new reasons at the end. An endpoint of an earlier version cannot read them: do not write
-/// them to the list of brokers, which bridges of several versions can share.
+/// Add new reasons at the end. The last release cannot read them: do not write them to the list of
+/// brokers, which its bridges share with today's.
 public enum DenyReason {
   UNKNOWN(
       "the bridge has not invited it, or has lost its list of brokers. It needs a new invitation"),

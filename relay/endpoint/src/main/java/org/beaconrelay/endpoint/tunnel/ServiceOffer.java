@@ -14,9 +14,8 @@ import java.util.stream.Collectors;
 import org.beaconrelay.endpoint.session.ProtocolException;
 
 /// The names of the services that a bridge offers: the payload of SERVICES. On the wire, each is
-/// its length (1 byte) and the name. An empty name follows that of the default service. Earlier
-/// brokers take it for one more service, and so ask for it, too. An only service comes twice if it
-/// has to be asked for by its name.
+/// its length (1 byte) and the name. An empty name follows that of the default service. An only
+/// service comes twice if it has to be asked for by its name.
 ///
 /// @param defaultName the one of `names` that a broker gets if it names none; empty if there is no
 ///   such service
@@ -94,7 +93,7 @@ public record ServiceOffer(SortedSet<String> names, String defaultName, boolean 
                 names.stream()
                     .filter(name -> allowed.contains(name) || allowed.contains(listed(name)))
                     .collect(Collectors.toSet()));
-    // An only service needs no mark, and the status of an earlier broker would count two.
+    // An only service needs no mark.
     return limited.names.size() == 1 ? new ServiceOffer(limited.names) : limited;
   }
 

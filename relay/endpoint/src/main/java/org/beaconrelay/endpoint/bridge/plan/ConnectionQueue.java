@@ -307,11 +307,7 @@ final class ConnectionQueue {
     }
     for (Entry waiter : lane.waitingOf(guest.session)) {
       Guest.Request request = waiter.request;
-      // A broker of an earlier version calls the default service by the empty name.
-      boolean isMeant =
-          services.names().contains(request.service())
-              || services.names().contains(request.open().service());
-      if (isMeant) {
+      if (services.names().contains(request.service())) {
         take(waiter);
         calls.refuse(request, Refusal.TOO_MANY);
       }
