@@ -11,7 +11,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.security.cert.X509Certificate;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.beaconrelay.endpoint.bridge.Bridge;
@@ -21,17 +20,15 @@ import org.beaconrelay.endpoint.bridge.ServiceAddress;
 import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.testing.Patience;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A broker whose services change while it is connected.
 @Tag("slow")
-final class ChangedServicesIT {
+final class ChangedServicesIT extends ClosesParts {
   private static final int VAULT = 0;
   private static final int DB = 1;
 
-  private final List<AutoCloseable> parts = new ArrayList<>();
   private final RelayFixture relay = keep(RelayFixture.withoutProof());
   private final TestServer vault = keep(TestServer.start(TestServer::echo));
   private final TestServer db = keep(TestServer.start(TestServer::echo));
@@ -57,18 +54,6 @@ final class ChangedServicesIT {
       };
 
   ChangedServicesIT() throws Exception {}
-
-  private <T extends AutoCloseable> T keep(T part) {
-    parts.add(part);
-    return part;
-  }
-
-  @AfterEach
-  void stop() throws Exception {
-    for (AutoCloseable part : parts.reversed()) {
-      part.close();
-    }
-  }
 
   private Bridge startBridge(int maxConnections) throws Exception {
     Bridge.Settings settings =
@@ -97,7 +82,7 @@ final class ChangedServicesIT {
             IDENTITIES.brokerIdentity(),
             List.of(new Listener(anyPort, "vault"), new Listener(anyPort, "db")),
             WAIT,
-            1,
+            /* dialsAhead= */ true,
             10);
     return keep(Broker.start(settings, new RecordingObserver()));
   }

@@ -6,7 +6,6 @@ import static org.beaconrelay.endpoint.EndpointFixture.WAIT;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,7 +30,6 @@ import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.StablePorts;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -39,8 +37,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// The check of a broker, with several bridges.
 @ExtendWith(LeakCheck.class)
 @Tag("slow")
-final class CheckBridgesIT {
-  private final List<AutoCloseable> parts = new ArrayList<>();
+final class CheckBridgesIT extends ClosesParts {
   private final RelayFixture relay = keep(RelayFixture.withoutProof());
   private final HostPort up = keep(TestServer.start(TestServer::readAll)).address();
   private final HostPort down = new HostPort("127.0.0.1", StablePorts.next());
@@ -51,18 +48,6 @@ final class CheckBridgesIT {
   private int maxConnections = 100;
 
   CheckBridgesIT() throws Exception {}
-
-  private <T extends AutoCloseable> T keep(T part) {
-    parts.add(part);
-    return part;
-  }
-
-  @AfterEach
-  void stop() throws Exception {
-    for (AutoCloseable part : parts.reversed()) {
-      part.close();
-    }
-  }
 
   private static NamedService tcp(String name, HostPort address) {
     return new NamedService(name, new ServiceAddress.Tcp(address));

@@ -27,11 +27,12 @@ final class ConnectionLimitIT {
 
   private static EndpointFixture start(RelayFixture relay, TestServer service, Duration waitTimeout)
       throws IOException {
-    return start(relay, service, waitTimeout, 0);
+    return start(relay, service, waitTimeout, false);
   }
 
   private static EndpointFixture start(
-      RelayFixture relay, TestServer service, Duration waitTimeout, int ready) throws IOException {
+      RelayFixture relay, TestServer service, Duration waitTimeout, boolean dialsAhead)
+      throws IOException {
     Broker.Settings usual = EndpointFixture.broker(List.of(relay.address()), relay.trust());
     return EndpointFixture.of(
         EndpointFixture.bridge(List.of(relay.address()), relay.trust(), service.address(), 2),
@@ -41,7 +42,7 @@ final class ConnectionLimitIT {
             usual.identity(),
             usual.listen(),
             waitTimeout,
-            ready,
+            dialsAhead,
             1));
   }
 
@@ -100,7 +101,7 @@ final class ConnectionLimitIT {
   void aCallerIsResetAfterTheWaitTimeout() throws Exception {
     try (RelayFixture relay = RelayFixture.start(false);
         TestServer service = TestServer.start(TestServer::echo);
-        EndpointFixture rig = start(relay, service, Duration.ofSeconds(2), 1);
+        EndpointFixture rig = start(relay, service, Duration.ofSeconds(2), true);
         Socket first = callThroughReadyTunnel(rig)) {
       assertCarries(first);
       try (Socket late = rig.call()) {
@@ -212,7 +213,7 @@ final class ConnectionLimitIT {
             broker.identity(),
             broker.listen(),
             broker.waitTimeout(),
-            0,
+            /* dialsAhead= */ false,
             2 * MAX_WAITING));
   }
 }

@@ -11,7 +11,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -28,17 +27,15 @@ import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.endpoint.broker.SocketAccess;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.Patience;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A service without a name beside named ones.
 @Tag("slow")
-final class DefaultServiceIT {
+final class DefaultServiceIT extends ClosesParts {
   private static final int FIRST = 1;
   private static final int DB = 2;
 
-  private final List<AutoCloseable> parts = new ArrayList<>();
   private final RelayFixture relay = keep(RelayFixture.withoutProof());
   private final TestServer first = keep(saying(FIRST));
   private final TestServer db = keep(saying(DB));
@@ -51,18 +48,6 @@ final class DefaultServiceIT {
   private boolean isInvited = true;
 
   DefaultServiceIT() throws Exception {}
-
-  private <T extends AutoCloseable> T keep(T part) {
-    parts.add(part);
-    return part;
-  }
-
-  @AfterEach
-  void stop() throws Exception {
-    for (AutoCloseable part : parts.reversed()) {
-      part.close();
-    }
-  }
 
   private static TestServer saying(int number) throws IOException {
     return TestServer.start(
@@ -117,7 +102,7 @@ final class DefaultServiceIT {
             Stream.of(services).map(name -> new Listener(anyPort, name)).toList(),
             SocketAccess.DEFAULT,
             wait,
-            1,
+            /* dialsAhead= */ true,
             10,
             false);
     return keep(Broker.start(settings, brokerSaid));

@@ -105,7 +105,7 @@ public final class EndpointFixture implements AutoCloseable {
       EndpointIdentity identity,
       List<Listener> listen,
       Duration waitTimeout,
-      int ready,
+      boolean dialsAhead,
       int maxConnections) {
     return new Broker.Settings(
         relays,
@@ -116,7 +116,7 @@ public final class EndpointFixture implements AutoCloseable {
         listen,
         SocketAccess.DEFAULT,
         waitTimeout,
-        ready,
+        dialsAhead,
         maxConnections,
         false);
   }
@@ -133,7 +133,7 @@ public final class EndpointFixture implements AutoCloseable {
         IDENTITIES.brokerIdentity(),
         List.of(new Listener(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), "")),
         WAIT,
-        0,
+        /* dialsAhead= */ false,
         1_000);
   }
 

@@ -175,7 +175,7 @@ final class FalseBridgeIT {
                       usual.identity(),
                       usual.listen(),
                       waitTimeout,
-                      0,
+                      /* dialsAhead= */ false,
                       1),
                   said);
           Socket caller = call(broker)) {

@@ -76,7 +76,7 @@ final class RawRig implements AutoCloseable {
             IDENTITIES.identity(IDENTITIES.invitation()),
             usual.listen(),
             usual.waitTimeout(),
-            0,
+            /* dialsAhead= */ false,
             1),
         said);
   }

@@ -132,7 +132,7 @@ final class RenewalIT {
                     IDENTITIES.brokerIdentity(),
                     EndpointFixture.broker(List.of(), relay.trust()).listen(),
                     Duration.ofSeconds(1),
-                    0,
+                    /* dialsAhead= */ false,
                     1))) {
       rig.bridgeSaid.awaitReady();
       assertThatThrownBy(
@@ -186,7 +186,7 @@ final class RenewalIT {
                         new Listener(
                             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), "")),
                     EndpointFixture.WAIT,
-                    0,
+                    /* dialsAhead= */ false,
                     1_000));
         Socket caller = rig.call()) {
       assertAnswers(caller);

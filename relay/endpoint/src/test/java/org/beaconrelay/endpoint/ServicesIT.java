@@ -64,7 +64,7 @@ final class ServicesIT {
         EndpointFixture.IDENTITIES.brokerIdentity(),
         List.of(listeners),
         EndpointFixture.WAIT,
-        0,
+        /* dialsAhead= */ false,
         10);
   }
 

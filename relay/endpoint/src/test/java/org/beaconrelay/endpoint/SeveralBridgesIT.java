@@ -8,7 +8,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -19,29 +18,15 @@ import org.beaconrelay.endpoint.bridge.ServiceAddress;
 import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.testing.Patience;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A broker with two bridges, through a real relay. The simulation has the details.
-final class SeveralBridgesIT {
-  private final List<AutoCloseable> parts = new ArrayList<>();
+final class SeveralBridgesIT extends ClosesParts {
   private final RelayFixture relay = keep(RelayFixture.start(true));
   private final RecordingObserver brokerSaid = new RecordingObserver();
 
   SeveralBridgesIT() throws Exception {}
-
-  private <T extends AutoCloseable> T keep(T part) {
-    parts.add(part);
-    return part;
-  }
-
-  @AfterEach
-  void stop() throws Exception {
-    for (AutoCloseable part : parts.reversed()) {
-      part.close();
-    }
-  }
 
   /// A service that answers with its number, and then with what it gets.
   private TestServer service(int number) throws IOException {
@@ -82,7 +67,7 @@ final class SeveralBridgesIT {
                     EndpointFixture.IDENTITIES.brokerIdentity(),
                     Stream.of(services).map(name -> new Listener(anyPort, name)).toList(),
                     EndpointFixture.WAIT,
-                    1,
+                    /* dialsAhead= */ true,
                     100),
                 brokerSaid));
     Patience.until(

@@ -38,7 +38,7 @@ final class StatusIT {
         usual.identity(),
         usual.listen(),
         waitTimeout,
-        1,
+        /* dialsAhead= */ true,
         usual.maxConnections());
   }
 

@@ -60,7 +60,7 @@ final class TrustIT {
         identity,
         settings.listen(),
         settings.waitTimeout(),
-        settings.ready(),
+        settings.dialsAhead(),
         settings.maxConnections());
   }
 

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 final class TunnelPoolIT {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-  private static Broker.Settings broker(RelayFixture relay, int ready, EndpointIdentity identity) {
+  private static Broker.Settings broker(
+      RelayFixture relay, boolean dialsAhead, EndpointIdentity identity) {
     Broker.Settings settings = EndpointFixture.broker(List.of(relay.address()), relay.trust());
     return EndpointFixture.brokerSettings(
         settings.relays(),
@@ -27,16 +28,16 @@ final class TunnelPoolIT {
         identity,
         settings.listen(),
         settings.waitTimeout(),
-        ready,
+        dialsAhead,
         settings.maxConnections());
   }
 
   private static EndpointFixture start(
-      RelayFixture relay, TestServer service, int ready, EndpointIdentity brokerIdentity)
+      RelayFixture relay, TestServer service, boolean dialsAhead, EndpointIdentity brokerIdentity)
       throws IOException {
     return EndpointFixture.of(
         EndpointFixture.bridge(List.of(relay.address()), relay.trust(), service.address(), 2),
-        broker(relay, ready, brokerIdentity));
+        broker(relay, dialsAhead, brokerIdentity));
   }
 
   private static void assertCarries(EndpointFixture rig) throws IOException {
@@ -53,7 +54,7 @@ final class TunnelPoolIT {
     try (RelayFixture relay = RelayFixture.start(true);
         TestServer service = TestServer.start(TestServer::echo);
         EndpointFixture rig =
-            start(relay, service, 0, EndpointFixture.IDENTITIES.brokerIdentity())) {
+            start(relay, service, false, EndpointFixture.IDENTITIES.brokerIdentity())) {
       for (int i = 0; i < 20; i++) {
         assertCarries(rig);
         Patience.until(PATIENCE, "the bridge is idle", () -> rig.bridge.openConnections() == 0);
@@ -70,7 +71,7 @@ final class TunnelPoolIT {
     EndpointIdentity expiring = all.identity(all.ca().issueBroker(Duration.ofSeconds(20)));
     try (RelayFixture relay = RelayFixture.start(true);
         TestServer service = TestServer.start(TestServer::echo);
-        EndpointFixture rig = start(relay, service, 1, expiring)) {
+        EndpointFixture rig = start(relay, service, true, expiring)) {
       assertCarries(rig);
       Patience.until(PATIENCE, "another tunnel", () -> relay.pairs() > 1);
     }

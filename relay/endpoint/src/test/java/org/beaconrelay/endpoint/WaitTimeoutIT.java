@@ -27,7 +27,13 @@ final class WaitTimeoutIT {
     Broker.Settings usual = EndpointFixture.broker(relays, new RelayTrust.Plain());
     return Broker.start(
         EndpointFixture.brokerSettings(
-            usual.relays(), usual.trust(), usual.identity(), usual.listen(), WAIT, 0, 1),
+            usual.relays(),
+            usual.trust(),
+            usual.identity(),
+            usual.listen(),
+            WAIT,
+            /* dialsAhead= */ false,
+            1),
         said);
   }
 

@@ -41,7 +41,7 @@ final class WrongRelayIT {
         settings.identity(),
         settings.listen(),
         Duration.ofSeconds(1),
-        settings.ready(),
+        settings.dialsAhead(),
         settings.maxConnections());
   }
 

@@ -72,7 +72,7 @@ record DemoEndpoints(
         List.of(new Listener(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), "")),
         SocketAccess.DEFAULT,
         TIMEOUT,
-        0,
+        /* dialsAhead= */ false,
         1,
         false);
   }

@@ -71,7 +71,7 @@ record BrokerConfig(
                     values.find(BrokerOptions.SOCKET_MODE),
                     values.find(BrokerOptions.SOCKET_GROUP)),
                 waitTimeout,
-                /* ready= */ 1,
+                /* dialsAhead= */ true,
                 endpoint.maxConnections(),
                 endpoint.requirePostQuantum()),
             membership);

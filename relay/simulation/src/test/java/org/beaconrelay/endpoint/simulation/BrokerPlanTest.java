@@ -490,7 +490,7 @@ final class BrokerPlanTest {
   void theCauseIsReportedAlsoIfTheCallerCouldNotWaitForIt() {
     world.excuses.allow(CallerRefusal.NO_BRIDGE);
     world.settings.waitTimeoutMs = 10;
-    world.settings.ready = 0;
+    world.settings.dialsAhead = false;
     relay.rejection = new RejectedException(RejectReason.NOT_ALLOWED, 0);
     SimBroker broker = world.addBroker();
     awaitReset(request(broker));

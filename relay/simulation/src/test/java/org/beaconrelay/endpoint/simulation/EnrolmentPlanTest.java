@@ -19,7 +19,7 @@ final class EnrolmentPlanTest {
   private final World world = new World(1);
 
   EnrolmentPlanTest() {
-    world.settings.ready = 0; // so the broker dials nothing else
+    world.settings.dialsAhead = false; // so the broker dials nothing else
   }
 
   private List<SimRelay> addRelays(int count) {

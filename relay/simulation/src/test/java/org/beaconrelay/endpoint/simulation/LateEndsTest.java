@@ -57,11 +57,11 @@ final class LateEndsTest {
     assertThat(writer.gotReset).isTrue();
   }
 
-  /// With `ready` 0, the broker has no other reason to dial.
+  /// A broker that does not dial ahead has no other reason to dial.
   @ParameterizedTest
-  @ValueSource(ints = {0, 1})
-  void aBridgeForgetsAConnectionWhoseLastConfirmationWasLost(int ready) {
-    world.settings.ready = ready;
+  @ValueSource(booleans = {false, true})
+  void aBridgeForgetsAConnectionWhoseLastConfirmationWasLost(boolean dialsAhead) {
+    world.settings.dialsAhead = dialsAhead;
     SimBroker broker = start();
     Exchange exchange = broker.call(Script.sending(1), Script.answering(1).idleFor(500));
     assertThat(world.time.runUntil(exchange::isWhole, 3_000)).isTrue();

@@ -165,7 +165,7 @@ final class RandomWorld {
     settings.rmemMaxBytes = time.pick(212_992, 4 << 20);
     settings.callerDelayUs = time.pick(20, 20, 1_000, 10_000);
     settings.serviceDelayUs = time.pick(20, 20, 1_000, 10_000);
-    settings.ready = time.pick(0, 1, 1);
+    settings.dialsAhead = time.pick(List.of(false, true, true));
     settings.pool = time.pick(1, 2, 4);
     settings.revokes = time.oneIn(3);
     settings.counters =

@@ -247,7 +247,7 @@ final class SeveralBridgesTest {
 
   @Test
   void aRefusedCallerGetsATunnelAlsoIfNoneIsKeptReady() {
-    world.settings.ready = 0;
+    world.settings.dialsAhead = false;
     world.lookupUs = 500_000; // the search for another bridge takes this long
     SimBroker broker = start(1);
     bridge(0).setService(false);

@@ -38,7 +38,7 @@ final class SimBroker extends SimProcess implements BrokerCommands {
     BrokerLimits limits =
         new BrokerLimits(
             settings.waitTimeoutMs,
-            settings.ready,
+            settings.dialsAhead,
             settings.maxCallers,
             MAX_HANDSHAKES,
             /* isInvited= */ true,

@@ -216,7 +216,7 @@ final class World {
     for (SimBroker broker : brokers) {
       boolean isServed =
           hasBridge && broker.isAlive() && !revokedMs.containsKey(broker.certificate.subject());
-      long least = isServed && settings.ready > 0 ? each : 0;
+      long least = isServed && settings.dialsAhead ? each : 0;
       long tunnels = broker.tunnels();
       time.require(least <= tunnels && tunnels <= most, broker, "has", tunnels, "tunnels");
     }

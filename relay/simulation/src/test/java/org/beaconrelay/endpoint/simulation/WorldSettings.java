@@ -41,7 +41,7 @@ final class WorldSettings {
   long serviceDelayUs = Line.LOOPBACK_US;
 
   long waitTimeoutMs = 30_000;
-  int ready = 1;
+  boolean dialsAhead = true;
   int maxCallers = 10_000;
   int authorities = 1;
   int pool = 4;
@@ -62,7 +62,7 @@ final class WorldSettings {
   @Override
   public String toString() {
     return ("processors=%d memory=%d %s late=%d us delay=%d us bytes/s=%d socket=%d wait=%d ms"
-            + " ready=%d callers=%d pool=%d connections=%d revokes=%s unseen=%d"
+            + " ahead=%s callers=%d pool=%d connections=%d revokes=%s unseen=%d"
             + " tunes=%s caller=%d us service=%d us")
         .formatted(
             processors,
@@ -73,7 +73,7 @@ final class WorldSettings {
             bytesPerS,
             socketBytes,
             waitTimeoutMs,
-            ready,
+            dialsAhead,
             maxCallers,
             pool,
             maxConnections,
