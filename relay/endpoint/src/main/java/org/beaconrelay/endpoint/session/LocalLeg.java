@@ -71,7 +71,6 @@ public final class LocalLeg {
   private Output output = Output.OPEN;
   private boolean outputBroken;
   private boolean wasReset;
-
   private boolean expectsReset;
   private long reads;
   private long writes;
@@ -186,7 +185,6 @@ public final class LocalLeg {
     } else if (peer == null) {
       early.add(data); // its tunnel has just let go of it
     } else {
-
       reads++;
       peer.sendData(data);
     }
@@ -274,7 +272,6 @@ public final class LocalLeg {
 
   /// @param data released by this method
   public void write(ByteBuf data) {
-
     writes++;
     if (outputBroken) {
       data.release();
@@ -329,12 +326,6 @@ public final class LocalLeg {
     afterSilence(Timeouts.LAST_DATA_MS, this::outputProgress, () -> true, socket::close);
   }
 
-  /// The same, because of this endpoint.
-  public void abort(ResetReason reason) {
-    count(reason);
-    abort();
-  }
-
   private void resetWhenSent(long pauseMs) {
     if (!socket.resetDiscardsQueue() || socket.kernelBytes() == 0) {
       socket.reset();
@@ -380,16 +371,12 @@ public final class LocalLeg {
 
   /// Resets the socket and the connection at once, because of this endpoint. Idempotent.
   public void reset(ResetReason reason) {
-    count(reason);
-    resetBoth();
-  }
-
-  private void count(ResetReason reason) {
     if (socket.isOpen()) {
       resetReason = resetReason == null ? reason : resetReason;
       events.onReset(reason);
       events.onDecision(() -> "resets a connection: " + reason.text());
     }
+    resetBoth();
   }
 
   private void resetBoth() {

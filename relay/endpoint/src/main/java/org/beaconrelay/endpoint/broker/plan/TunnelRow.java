@@ -33,7 +33,6 @@ final class TunnelRow implements SharedBrokerTunnel.Owner {
   private final Events events;
   private final List<SessionRow> wanted;
   private final Dial dial;
-  private final SecuredLink link;
   private final Consumer<ServiceOffer> onAccepted;
   private final Runnable onParked;
 
@@ -58,7 +57,6 @@ final class TunnelRow implements SharedBrokerTunnel.Owner {
     this.events = host.events;
     this.wanted = host.wanted();
     this.dial = dial;
-    this.link = link;
     this.onAccepted = onAccepted;
     this.onParked = onParked;
     this.helloDueMs = loop.nowMs() + Math.max(Timeouts.BRIDGE_HELLO_MS, dial.greetingMs());
@@ -105,7 +103,7 @@ final class TunnelRow implements SharedBrokerTunnel.Owner {
       throw new ProtocolException("the bridge named a wrong session in its HELLO");
     }
     if (row == null) {
-      row = host.add(id, tunnel.tag(), link);
+      row = host.add(id, tunnel.tag());
     } else if (row.state == SessionRow.State.ENDED) {
       tunnel.close();
       return;
