@@ -304,7 +304,7 @@ class ProtocolDocTest {
             "proof-signature-in-tls"));
 
     assertThat(page.hexNames())
-        .filteredOn(name -> !name.matches("(tunnel|enrolment)-.*")) // TunnelDocTest has them
+        .filteredOn(name -> !name.matches("(tunnel|enrolment)-.*")) // the endpoint tests those
         .containsExactlyInAnyOrderElementsOf(checked);
   }
 
