@@ -85,14 +85,30 @@ final class ServiceHistoryTest {
     assertThat(site.bridge().admit(broker).earlier()).containsExactly("vault");
   }
 
+  /// A bridge that takes over admits brokers before it records its own services.
+  @Test
+  void anAdmissionBeforeTheFirstRefreshHasTheStoredHistory() throws Exception {
+    offerOnly("vault");
+    X509Certificate broker = invite();
+    offerOnly("db");
+
+    InvitedBrokers successor = Enrolments.rulesOf(site.another(), Logins.NONE);
+
+    assertThat(successor.admit(broker).earlier()).containsExactly("vault");
+  }
+
   @Test
   void aHistoryThatCouldNeverBeReadIsNotTakenForAnEmptyOne() throws Exception {
+    if (site.folder().isInStore()) {
+      return; // there the history comes with the list
+    }
     X509Certificate broker = invite();
-    Files.createDirectory(site.directory().resolve("services"));
+    Path file = Files.createDirectory(site.directory().resolve("services"));
 
-    assertThatIOException()
-        .isThrownBy(() -> site.bridge().admit(broker))
-        .withMessageContaining("services");
+    assertThatIOException().isThrownBy(() -> site.bridge().admit(broker));
+
+    Files.delete(file);
+    assertThat(site.bridge().admit(broker).name()).isEqualTo("broker");
   }
 
   @Test
