@@ -18,8 +18,6 @@ import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// One broker cannot use up what other brokers need to connect.
 @ExtendWith(LeakCheck.class)
@@ -75,13 +73,12 @@ final class BrokerLimitsIT {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {RawPeer.ENROLMENT_VERSION, RawPeer.SHARED_VERSION})
-  void limitsTheTunnelsOfEachBroker(String protocol) throws Exception {
+  @Test
+  void limitsTheTunnelsOfEachBroker() throws Exception {
     try (RawRig rig = new RawRig()) {
       rig.startBridge(TestServer.start(TestServer::echo), new ChangingRules(), 10, 2);
       for (int i = 0; i < 2; i++) {
-        rig.connect(Role.BROKER, IDENTITIES.broker(), protocol).frames().receive();
+        rig.connect(Role.BROKER, IDENTITIES.broker(), RawPeer.SHARED_VERSION).frames().receive();
       }
 
       assertIsCutOff(rig::rawSession);

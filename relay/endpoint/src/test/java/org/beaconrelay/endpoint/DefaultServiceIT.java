@@ -25,6 +25,7 @@ import org.beaconrelay.endpoint.bridge.ServiceAddress;
 import org.beaconrelay.endpoint.broker.Broker;
 import org.beaconrelay.endpoint.broker.Listener;
 import org.beaconrelay.endpoint.broker.SocketAccess;
+import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 import org.beaconrelay.protocol.Role;
 import org.beaconrelay.testing.Patience;
 import org.junit.jupiter.api.Tag;
@@ -350,7 +351,7 @@ final class DefaultServiceIT extends ClosesParts {
   }
 
   @Test
-  void anEarlierBrokerWithdrawsItsCallersByTheEmptyName() throws Exception {
+  void aBrokerWithdrawsTheCallersOfTheDefaultServiceByItsPort() throws Exception {
     startBridge(List.of(tcp("db", db), tcp("", first)), 1);
     RawPeer broker =
         keep(RawPeer.connect(relay, Role.BROKER, IDENTITIES.broker(), RawPeer.SHARED_VERSION));
@@ -359,7 +360,7 @@ final class DefaultServiceIT extends ClosesParts {
     broker.send(
         RawPeer.open(1, 0),
         RawPeer.open(2, 0),
-        RawPeer.frame(RawPeer.NOTICE, 2, (byte) 0, (byte) 2, (byte) 'd', (byte) 'b'));
+        RawPeer.frame(RawPeer.NOTICE, 2, new ServiceOffer(List.of(port)).toBytes()));
 
     assertThat(broker.await(RawPeer.REFUSED).number()).isEqualTo(2);
   }

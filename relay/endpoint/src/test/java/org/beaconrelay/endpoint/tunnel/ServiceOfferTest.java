@@ -9,7 +9,7 @@ import java.util.TreeSet;
 import org.beaconrelay.endpoint.session.ProtocolException;
 import org.junit.jupiter.api.Test;
 
-/// The default service on the wire, where earlier brokers read a set of names.
+/// The default service on the wire.
 final class ServiceOfferTest {
   private static final ServiceOffer OFFER =
       new ServiceOffer(new TreeSet<>(List.of("1", "8", "d")), "8");
@@ -26,7 +26,7 @@ final class ServiceOfferTest {
   }
 
   @Test
-  void anOnlyServiceIsOfferedAsByEarlierBridges() {
+  void anOnlyServiceHasNoMark() {
     assertThat(OFFER.limitedTo(Set.of("8")).toBytes()).containsExactly(1, '8');
   }
 
@@ -41,7 +41,7 @@ final class ServiceOfferTest {
   }
 
   @Test
-  void aNoticeNamesTheDefaultAsEarlierBrokersKnowIt() {
+  void aNoticeKeepsTheMarkOfTheDefault() {
     assertThat(OFFER.only(Set.of("8")).toBytes()).containsExactly(1, '8', 0);
     assertThat(OFFER.only(Set.of("d")).toBytes()).containsExactly(1, 'd');
   }
