@@ -26,7 +26,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParseResult;
 
 /// `beacon store create` and `beacon store import DIR` put a bridge's identity into a secret store.
-/// `beacon store upgrade` changes its format, or tells it that it knows all bridges.
+/// `beacon store upgrade` changes its format, and `beacon store confirm` tells it that it knows all
+/// bridges.
 @Command(
     name = "store",
     header = "Put the identity of a bridge into OpenBao or Vault.",
@@ -36,8 +37,8 @@ import picocli.CommandLine.ParseResult;
       "An upgrade changes a list of brokers from format 1 to 2, as a bridge does if its",
       "token may. Bridges can go on running. It needs --config or --identity-store.",
       "",
-      "If the list has format 2 already, an upgrade is your word that no bridge still",
-      "uses format 1 or an imported directory. Until then, 'beacon revoke' exits with 1."
+      "After an import or upgrade, confirm that no bridge still uses the directory or",
+      "format 1. Until then, 'beacon revoke' exits with 1."
     },
     exitCodeList = {"0:it is there", "64:wrong command line", "1:it was not stored"},
     footer = {
@@ -49,8 +50,8 @@ import picocli.CommandLine.ParseResult;
 public final class StoreCommand implements Subcommand {
   @Parameters(
       index = "0",
-      paramLabel = "create|import|upgrade",
-      description = "Create a new bridge CA, copy the identity in DIR, or upgrade the store.")
+      paramLabel = "ACTION",
+      description = "`create` a bridge CA, `import` the identity in DIR, `upgrade` or `confirm`.")
   private String action;
 
   @Parameters(
@@ -76,17 +77,18 @@ public final class StoreCommand implements Subcommand {
   @Override
   public int run(ParseResult arguments, Terminal terminal) {
     boolean isUpgrade = action.equals("upgrade") && directory == null;
-    if (!isUpgrade && !action.equals(directory == null ? "create" : "import")) {
+    boolean isConfirmation = action.equals("confirm") && directory == null;
+    if (!isUpgrade && !isConfirmation && !action.equals(directory == null ? "create" : "import")) {
       throw new ParameterException(
           arguments.commandSpec().commandLine(),
-          "write `beacon store create`, `beacon store import DIR`, or `beacon store upgrade`");
+          "write `beacon store create`, `import DIR`, `upgrade` or `confirm`");
     }
     if (!format.equals("2")) {
       throw new ParameterException(arguments.commandSpec().commandLine(), "--format takes only 2");
     }
-    // An upgrade cannot be undone, so its store is never a default.
+    // Neither can be undone, so their store is never a default.
     OptionValues values =
-        isUpgrade
+        isUpgrade || isConfirmation
             ? StoreFlags.read(arguments, terminal)
             : StoreFlags.readOrPackaged(arguments, terminal);
     KvEngine store = StoreConfig.ofCommand(values);
@@ -102,13 +104,14 @@ public final class StoreCommand implements Subcommand {
     }
     try {
       store.requireVersion2();
-      if (!isUpgrade) {
+      if (!isUpgrade && !isConfirmation) {
         terminal.inform(directory == null ? create(store) : copy(directory, store, terminal));
       }
       StoredIdentity identity = StoredIdentity.open(store, InstantSource.system());
-      // Who changes the format cannot know yet which bridges will follow it.
-      if (!identity.tellOfUpgrade(terminal) && isUpgrade) {
-        forgetEarlierBridges(identity, terminal);
+      boolean hasUpgraded = identity.tellOfUpgrade(terminal);
+      if (isConfirmation) {
+        // Right after an upgrade, the store cannot know yet which bridges will follow it.
+        return hasUpgraded ? ExitCode.FAILURE : confirm(identity, terminal);
       }
       terminal.print(identity.infoHash());
       terminal.inform("the policy of a bridge needs at least these rights:");
@@ -122,12 +125,12 @@ public final class StoreCommand implements Subcommand {
     return ExitCode.FAILURE;
   }
 
-  private static void forgetEarlierBridges(StoredIdentity identity, Terminal terminal)
-      throws IOException {
+  private static int confirm(StoredIdentity identity, Terminal terminal) throws IOException {
     List<String> known = identity.forgetEarlierBridges();
     terminal.inform(
-        "the list has format 2. `beacon revoke` waits only for the bridges that report to the store: %s. Stop any other bridge of this identity"
+        "`beacon revoke` now waits only for the bridges that report to the store: %s. Stop any other bridge of this identity"
             .formatted(known.isEmpty() ? "none so far" : String.join(", ", known)));
+    return ExitCode.OK;
   }
 
   private static String create(KvEngine store) throws IOException, PkiException {
@@ -148,7 +151,7 @@ public final class StoreCommand implements Subcommand {
               .formatted(from, IoProblems.text(e)));
     }
     return "copied. Restart the bridges with --identity-store. When their earlier processes have"
-        + " ended, say so with `beacon store upgrade`, and delete the directory: it still"
+        + " ended, say so with `beacon store confirm`, and delete the directory: it still"
         + " has the key";
   }
 }

@@ -110,7 +110,7 @@ record RevocationWait(StoredIdentity identity, Subject subject, Messages message
       messages.complain(
           "a bridge from before the import or the upgrade of the store may have missed this. Stop"
               + " each bridge that is not named here, if there is one. Then say so, once: run"
-              + " `beacon store upgrade` with this store's --config or --identity-store. Then"
+              + " `beacon store confirm` with this store's --config or --identity-store. Then"
               + " repeat this command");
     }
     return bridges.awaited().isEmpty();

@@ -158,7 +158,7 @@ public final class StoredIdentity extends BridgeIdentity {
     if (hasUpgraded) {
       messages.inform(
           "the list of brokers was upgraded from format 1 to 2. When all bridges are upgraded too,"
-              + " say so with `beacon store upgrade`. Until then, `beacon revoke` exits with 1");
+              + " say so with `beacon store confirm`. Until then, `beacon revoke` exits with 1");
     }
     return hasUpgraded;
   }

@@ -231,7 +231,7 @@ final class RevocationBoundsTest {
     assertThat(revoke(Duration.ZERO)).isFalse();
     start("a", HOUR).unregister();
     assertThat(revoke(Duration.ZERO)).isFalse();
-    assertThat(messages.problems.toString()).contains("before the import", "beacon store upgrade");
+    assertThat(messages.problems.toString()).contains("before the import", "beacon store confirm");
     StoredIdentity bridge = start("b", HOUR);
     assertThat(StoredIdentity.open(store, clock).forgetEarlierBridges()).containsExactly("b");
     bridge.unregister();

@@ -297,7 +297,7 @@ final class History implements SimStore.Faults {
     save(command, name, beginRevocation(name));
   }
 
-  /// `beacon store upgrade`, by an operator who stops the bridges that the store does not know.
+  /// `beacon store confirm`, by an operator who stops the bridges that the store does not know.
   private void upgrade() throws IOException {
     StoredIdentity command = StoredIdentity.open(start("upgrade"), time);
     if (!command.tellOfUpgrade(new RecordedMessages())) {

@@ -390,10 +390,11 @@ final class IdentityStoreIT {
 
     String invited = versionOf("pages/03"); // that of `a`
 
+    succeed("store", "upgrade"); // a repetition confirms nothing
     Outcome withEarlierBridges = run("revoke", "a", "--wait=0s");
     assertThat(withEarlierBridges.exitCode()).isOne();
-    assertThat(withEarlierBridges.err()).contains("beacon store upgrade");
-    assertThat(run("store", "upgrade").err()).containsPattern("report to the store: \\S+/\\d+");
+    assertThat(withEarlierBridges.err()).contains("beacon store confirm");
+    assertThat(run("store", "confirm").err()).containsPattern("report to the store: \\S+/\\d+");
     succeed("revoke", "a", "--wait=60s");
 
     Files.writeString(folder.resolve("least"), "withdrawn");
