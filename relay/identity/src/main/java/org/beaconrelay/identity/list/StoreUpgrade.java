@@ -80,7 +80,9 @@ final class StoreUpgrade {
     public @Nullable Entry run(Writer writer) throws IOException {
       // The pages before the head: if another upgrade finishes meanwhile, a write to them fails.
       List<@Nullable Entry> pages = copied == null ? ListPage.readAll(store.entries()) : List.of();
-      Entry head = store.readProven(StoreSetup.BROKERS);
+      // Step 3 is its own proof. A standby that lags would reject it after each write for a proof.
+      Entry head =
+          copied == null ? store.readProven(StoreSetup.BROKERS) : store.read(StoreSetup.BROKERS);
       if (head == null || ListHead.hasPages(head)) {
         return head;
       }
