@@ -95,9 +95,9 @@ final class ForeignTextTest {
   @Test
   void theConfigLineHasNoControlCharacters() {
     Outcome outcome =
-        Outcome.of("relay", "--check-config", "--identity=" + folder + "/\u009b\u202e");
+        Outcome.of("relay", "--check-config", "--identity=" + folder + "/\u009b\u202ea");
     assertHarmless(outcome.out());
-    assertThat(outcome.out()).contains("/\\u{9b}\\u{202e}\"(flag)");
+    assertThat(outcome.out()).contains("/\\u{9b}\\u{202e}a\"(flag)");
   }
 
   @Test

@@ -120,8 +120,10 @@ final class FleetPaceTest {
   void brokersThatQueueDialNoFurtherRelayAtFirst() {
     addBrokers();
     world.time.run(9_000);
-    assertThat(world.dials).isLessThan(3 * BROKERS / 2);
+    assertThat(world.dials - world.lists).isLessThan(3 * BROKERS / 2);
     world.time.run(15_000);
-    assertThat(world.dials).isEqualTo(3 * BROKERS);
+    assertThat(world.dials - world.lists).isEqualTo(3 * BROKERS);
+    world.time.run(60_000);
+    assertThat(world.lists).as("once at each relay").isLessThanOrEqualTo(3 * BROKERS);
   }
 }
