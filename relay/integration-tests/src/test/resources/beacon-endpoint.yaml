@@ -52,7 +52,7 @@ broker-with-options:
   <<: *broker
   replicas: 1
   drainSeconds: 5
-  options: { ready: 10, max-connections: 2000, wait-timeout: 5s }
+  options: { max-connections: 2000, wait-timeout: 5s }
 bridge-with-proxy:
   bridge: { beacon: { address: "relay.example.com:443" }, services: ["openbao.openbao:8200"] }
   proxy: { secret: egress }

@@ -87,7 +87,7 @@ final class ReleaseIT {
   void hashOfTheImageCoversItsOptions() throws Exception {
     unpackImage();
     String root = "usr/lib/beacon";
-    assertThat(folder.resolve("beacon").toRealPath()).hasParent(folder.resolve(root + "/lib"));
+    assertThat(folder.resolve(root + "/lib/image.options")).isRegularFile();
     assertThat(run(root + "/runtime/bin/java", "-jar", root + "/lib/beacon.jar", "version"))
         .contains(hashLineOf(root));
   }
