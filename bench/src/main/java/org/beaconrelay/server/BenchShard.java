@@ -60,6 +60,7 @@ final class BenchShard implements EventLoop {
             usual.crypto(),
             usual.totalRates(),
             usual.surveys(),
+            usual.pseudonyms(),
             usual.offers());
     Router router = new Router();
     shard = new Shard(tools, router, this);

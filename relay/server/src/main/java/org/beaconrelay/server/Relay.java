@@ -21,6 +21,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.logging.LogManager;
 import java.util.stream.Collectors;
+import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.server.link.CloseReason;
 import org.beaconrelay.server.link.LinkObserver;
 import org.beaconrelay.server.link.LinkRecord;
@@ -348,6 +349,25 @@ public final class Relay implements AutoCloseable {
 
   private long closedCount() {
     return shards.stream().mapToLong(shard -> shard.closed().sum()).sum();
+  }
+
+  /// The bridge CAs that move the most bytes, and the sum of all others. Its time grows with the
+  /// bridge CAs, not with their pairs, and it delays no event loop.
+  ///
+  /// @param limit the most bridge CAs to list
+  /// @param atMost how long to wait for each answer of a shard
+  public CaRanking busiestCas(int limit, Duration atMost)
+      throws TimeoutException, InterruptedException {
+    List<CaRanking.Source> sources = new ArrayList<>();
+    for (Shard shard : shards) {
+      sources.add((from, rows) -> ask(shard, atMost, () -> shard.traffic(from, rows)));
+    }
+    return CaRanking.of(sources, limit);
+  }
+
+  /// What stands for a bridge CA in [#busiestCas].
+  public long pseudonym(InfoHash infoHash) {
+    return tools.pseudonyms().of(infoHash);
   }
 
   /// Passes to a consumer, once, the record of every link that is open now and still open at its

@@ -23,6 +23,8 @@ import org.beaconrelay.server.admission.Admission;
 import org.beaconrelay.server.admission.LinkBudget;
 import org.beaconrelay.server.admission.Refusal;
 import org.beaconrelay.server.link.AccessRules;
+import org.beaconrelay.server.link.CaAccounts;
+import org.beaconrelay.server.link.CaTraffic;
 import org.beaconrelay.server.link.CloseReason;
 import org.beaconrelay.server.link.Link;
 import org.beaconrelay.server.link.LinkList;
@@ -68,8 +70,8 @@ import org.jspecify.annotations.Nullable;
 final class Shard implements Acceptor.Handler, LinkOwner {
   private static final Logger LOGGER = System.getLogger(Shard.class.getName());
 
-  /// The interval for removing the accounts of source addresses without links. Their token buckets
-  /// are full again after a second.
+  /// The interval for removing the accounts of source addresses without links, whose token buckets
+  /// are full again after a second, and those of bridge CAs without pairs.
   private static final long FORGET_NS = 1_000_000_000L;
 
   private final Router router;
@@ -93,7 +95,8 @@ final class Shard implements Acceptor.Handler, LinkOwner {
   private final Balancer balancer;
   private final SplittableRandom pairIds = new SplittableRandom(new SecureRandom().nextLong());
   private final @Nullable RemotePairing remote;
-  private final Deadline forgetDue = new Deadline(this::forgetSources);
+  private final CaAccounts cas = new CaAccounts(this::forgetLater);
+  private final Deadline forgetDue = new Deadline(this::forget);
   private final Turns turns;
 
   /// The questions that the next [#census] answers, and whether one is under way.
@@ -140,7 +143,9 @@ final class Shard implements Acceptor.Handler, LinkOwner {
     this.openingTools =
         new OpeningTools(
             io, settings, access, relay.proofVerifier(), relay.crypto(), counters, timings);
-    this.pairTools = new PairTools(linkTools, splices, timeouts, access, () -> load.addPairs(-1));
+    this.pairTools =
+        new PairTools(
+            linkTools, splices, timeouts, access, relay.pseudonyms(), cas, () -> load.addPairs(-1));
     this.brake = new AcceptBrake(admission, relay.crypto(), settings.limits().maxPending());
     this.remote =
         offers == null
@@ -377,7 +382,7 @@ final class Shard implements Acceptor.Handler, LinkOwner {
   private void place(Pair pair) {
     Link bridge = pair.bridgeLink();
     if (bridge != null && admission.release(bridge, bridge.ageNs(), System.nanoTime())) {
-      forgetSourcesLater();
+      forgetLater();
     }
     Shard target = router.forPair(this);
     target.load.addPairs(1);
@@ -444,20 +449,21 @@ final class Shard implements Acceptor.Handler, LinkOwner {
   public void onClosed(Link link, CloseReason reason) {
     assert isOwnThread();
     if (admission.leave(link, System.nanoTime())) {
-      forgetSourcesLater();
+      forgetLater();
     }
     closed.increment(reason); // first, so that a concurrent census notices the change
     budget.close();
   }
 
-  private void forgetSourcesLater() {
+  private void forgetLater() {
     if (!forgetDue.isScheduled()) {
       io.deadlines().schedule(forgetDue, FORGET_NS);
     }
   }
 
-  private void forgetSources() {
-    if (admission.forget(System.nanoTime())) {
+  private void forget() {
+    boolean hasCas = cas.forget(io.deadlines().nowNs());
+    if (admission.forget(System.nanoTime()) || hasCas) {
       io.deadlines().schedule(forgetDue, FORGET_NS);
     }
   }
@@ -598,6 +604,12 @@ final class Shard implements Acceptor.Handler, LinkOwner {
   /// Grows while a [#census] is under way. Any thread.
   long countedLinks() {
     return countedLinks.get();
+  }
+
+  /// See [CaAccounts#read].
+  List<CaTraffic> traffic(long from, int atMost) {
+    assert isOwnThread();
+    return cas.read(from, atMost, io.deadlines().nowNs());
   }
 
   /// Starts a walk over the open links. Call [#endWalk] afterwards.

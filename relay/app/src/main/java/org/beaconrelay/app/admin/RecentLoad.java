@@ -3,6 +3,7 @@ package org.beaconrelay.app.admin;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
+import org.beaconrelay.app.admin.RelayTraffic.Strain;
 import org.beaconrelay.server.LoopStatus;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,7 @@ final class RecentLoad {
     }
   }
 
-  private record Reading(long atNs, List<LoopStatus> loops) {}
+  private record Reading(long atNs, List<LoopStatus> loops, long rateWaits, long pipeWaits) {}
 
   private static final long SECOND_NS = 1_000_000_000;
 
@@ -29,21 +30,28 @@ final class RecentLoad {
   private @Nullable Reading older;
   private @Nullable Reading newer;
   private List<Load> loads = List.of();
+  private @Nullable Strain strain;
 
   /// @param nanoTime monotonic clock
   RecentLoad(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
   }
 
-  /// @param loops totals that were read just now
-  synchronized void add(List<LoopStatus> loops) {
-    Reading now = new Reading(nanoTime.getAsLong(), loops);
+  /// Takes totals that were read just now.
+  synchronized void add(List<LoopStatus> loops, long rateWaits, long pipeWaits) {
+    Reading now = new Reading(nanoTime.getAsLong(), loops, rateWaits, pipeWaits);
     if (newer == null || now.atNs - newer.atNs >= WINDOW_NS) {
       older = newer;
       newer = now;
     }
     if (older != null) {
       loads = between(older, now);
+      long elapsedNs = now.atNs - older.atNs;
+      strain =
+          new Strain(
+              loads.stream().mapToInt(Load::cpuPercent).max().orElseThrow(),
+              Math.ceilDiv((rateWaits - older.rateWaits) * SECOND_NS, elapsedNs),
+              Math.ceilDiv((pipeWaits - older.pipeWaits) * SECOND_NS, elapsedNs));
     }
   }
 
@@ -64,5 +72,10 @@ final class RecentLoad {
   /// One for each loop; empty until there are two readings that are 5 s apart.
   synchronized List<Load> loads() {
     return loads;
+  }
+
+  /// Null while [#loads] is empty.
+  synchronized @Nullable Strain strain() {
+    return strain;
   }
 }

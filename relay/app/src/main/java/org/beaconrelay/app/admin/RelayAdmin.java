@@ -8,6 +8,7 @@ import java.util.concurrent.TimeoutException;
 import org.beaconrelay.endpoint.threads.Failures;
 import org.beaconrelay.server.Census;
 import org.beaconrelay.server.Relay;
+import org.beaconrelay.server.metrics.Counter;
 import org.jspecify.annotations.Nullable;
 
 /// The admin port of a relay.
@@ -36,11 +37,24 @@ public final class RelayAdmin extends ServiceAdmin {
   private @Nullable Census counts() throws InterruptedException {
     try {
       Census census = relay.counts(SelfAudit.TIMEOUT);
-      load.add(census.loops());
+      load.add(census.loops(), relay.count(Counter.RATE_WAITS), relay.count(Counter.PIPE_WAITS));
       return census;
     } catch (TimeoutException _) {
       return null;
     }
+  }
+
+  /// The busiest bridge CAs, and what shows whether the relay is the limit. It keeps no state, so
+  /// any number of readers can ask at any interval.
+  ///
+  /// @param limit the most bridge CAs to list
+  /// @throws TimeoutException if an event loop does not respond
+  public RelayTraffic traffic(int limit) throws TimeoutException, InterruptedException {
+    return RelayTraffic.of(
+        relay.busiestCas(limit, SelfAudit.TIMEOUT),
+        relay,
+        facts.settings().access().allowedHashes(),
+        load.strain());
   }
 
   /// Starts to answer requests, and to audit the relay regularly.

@@ -17,7 +17,9 @@ final class RecentLoadTest {
   private List<Load> at(int second, int cpuSeconds, long bytes) {
     nowNs = second * SECOND_NS;
     load.add(
-        List.of(new LoopStatus(0, 0, 0, 0), new LoopStatus(2, 1, bytes, cpuSeconds * SECOND_NS)));
+        List.of(new LoopStatus(0, 0, 0, 0), new LoopStatus(2, 1, bytes, cpuSeconds * SECOND_NS)),
+        0,
+        0);
     return load.loads();
   }
 
@@ -41,6 +43,18 @@ final class RecentLoadTest {
     at(0, 0, 0);
     assertThat(at(5, 5, 5000)).endsWith(new Load(1, 1000));
     assertThat(at(10, 5, 5000)).endsWith(new Load(0, 0));
+  }
+
+  @Test
+  void showsTheBusiestLoopAndEvenASingleWait() {
+    at(0, 0, 0);
+    assertThat(load.strain()).isNull();
+    nowNs = 5 * SECOND_NS;
+    load.add(
+        List.of(new LoopStatus(0, 0, 0, SECOND_NS), new LoopStatus(0, 0, 0, 4 * SECOND_NS)),
+        500,
+        1);
+    assertThat(load.strain()).isEqualTo(new RelayTraffic.Strain(80, 100, 1));
   }
 
   @Test

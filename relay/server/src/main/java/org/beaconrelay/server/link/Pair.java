@@ -27,6 +27,7 @@ public final class Pair implements Splice.Listener {
   private final SilenceWatch silence;
   private final Deadline deadline = new Deadline(this::onDeadline);
   private PairTools tools;
+  private CaAccount account;
   private long halfClosedNs;
   private boolean isBridgeCounted;
 
@@ -38,6 +39,7 @@ public final class Pair implements Splice.Listener {
     this.broker = broker;
     this.splice = new Splice(tools.splices().engine(), this, bridge, broker, Deadlines.clockNs());
     this.silence = new SilenceWatch(tools.io().syscalls(), tools.timeouts().user(), bridge, broker);
+    this.account = tools.accounts().enter(tools.pseudonyms().of(infoHash));
     tools.splices().onPairOpened();
   }
 
@@ -98,6 +100,11 @@ public final class Pair implements Splice.Listener {
     countingEnd().link().beforeChange();
   }
 
+  @Override
+  public void onMoved(long toBrokerBytes, long toBridgeBytes, long nowNs) {
+    account.add(toBrokerBytes, toBridgeBytes, nowNs);
+  }
+
   // ---- moving to another shard
 
   /// See [Splice#holdWhenEmpty].
@@ -120,6 +127,7 @@ public final class Pair implements Splice.Listener {
     broker.leave();
     tools.io().deadlines().cancel(deadline);
     splice.leave();
+    tools.accounts().leave(account, Deadlines.clockNs());
     tools.splices().onPairLeft(splice.deliveredBytes());
   }
 
@@ -128,6 +136,7 @@ public final class Pair implements Splice.Listener {
   public void join(PairTools shard) {
     tools = shard;
     splice.moveTo(shard.splices().engine(), Deadlines.clockNs());
+    account = shard.accounts().enter(account.pseudonym);
     shard.splices().onPairArrived(splice.deliveredBytes());
     bridge.join(shard.links());
     broker.join(shard.links());
@@ -203,6 +212,7 @@ public final class Pair implements Splice.Listener {
 
   private void finish() {
     tools.io().deadlines().cancel(deadline);
+    tools.accounts().leave(account, Deadlines.clockNs());
     tools.splices().onPairEnded(splice.deliveredBytes());
     tools.onEnded().run();
   }

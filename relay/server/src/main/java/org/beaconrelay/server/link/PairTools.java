@@ -11,6 +11,8 @@ public record PairTools(
     ShardSplices splices,
     TimeoutSettings timeouts,
     AccessRules access,
+    CaPseudonyms pseudonyms,
+    CaAccounts accounts,
     Runnable onEnded) {
   public ShardIo io() {
     return links.io();

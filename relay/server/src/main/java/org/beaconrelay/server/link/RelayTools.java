@@ -34,6 +34,7 @@ public record RelayTools(
     CryptoThreads crypto,
     TotalRates totalRates,
     Surveys surveys,
+    CaPseudonyms pseudonyms,
     @Nullable Offers offers) {
 
   public static RelayTools create(RelaySettings settings, @Nullable LinkObserver observer) {
@@ -54,6 +55,7 @@ public record RelayTools(
         new CryptoThreads(settings.engine().eventLoops()),
         TotalRates.of(limits),
         new Surveys(),
+        new CaPseudonyms(),
         settings.hops() == null ? null : new Offers());
   }
 

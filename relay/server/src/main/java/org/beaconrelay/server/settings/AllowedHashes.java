@@ -1,5 +1,6 @@
 package org.beaconrelay.server.settings;
 
+import java.util.Map;
 import org.beaconrelay.protocol.InfoHash;
 
 /// The info_hashes that links may announce. The set can change at run time.
@@ -13,5 +14,10 @@ public interface AllowedHashes {
   /// [#contains] is.
   default boolean mayStay(InfoHash infoHash) {
     return contains(infoHash);
+  }
+
+  /// The names that the operator has given to some of them.
+  default Map<InfoHash, String> names() {
+    return Map.of();
   }
 }

@@ -15,6 +15,9 @@ public final class Splice {
     /// Bytes may move now.
     default void beforeRun() {}
 
+    /// Bytes were delivered.
+    default void onMoved(long toBrokerBytes, long toBridgeBytes, long nowNs) {}
+
     /// One flow has ended and its FIN was passed on. At most once.
     void onHalfClosed(long nowNs);
 
@@ -164,6 +167,7 @@ public final class Splice {
     if (movedBytes > 0) {
       lastMovedNs = nowNs;
       engine.meter().onMoved(this, movedBytes);
+      listener.onMoved(toBrokerBytes, toBridgeBytes, nowNs);
       if (toBrokerBytes > 0) {
         toBridge.onReverseTraffic();
       }
