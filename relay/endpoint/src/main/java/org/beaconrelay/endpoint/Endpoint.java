@@ -6,6 +6,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import org.beaconrelay.endpoint.status.EndpointStatus;
+import org.beaconrelay.endpoint.status.OpenConnections;
+import org.beaconrelay.endpoint.status.Traffic;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.endpoint.tls.RelayTrust;
 
@@ -29,6 +31,16 @@ public interface Endpoint extends AutoCloseable {
   default EndpointStatus freshStatus(Duration atMost) throws InterruptedException {
     return status();
   }
+
+  /// What it has carried, with each connected broker by name. A broker that has left can be
+  /// forgotten: its counts then move to [Traffic#OTHER].
+  Traffic traffic();
+
+  /// The same with a bounded number of brokers by name. No row ever goes, and no count ever falls.
+  Traffic trafficForMetrics();
+
+  /// @param limit the most rows, at least 0
+  OpenConnections connections(int limit);
 
   /// Looks for missing services without the jitter of a fleet. Repeat it while you wait for them.
   ///

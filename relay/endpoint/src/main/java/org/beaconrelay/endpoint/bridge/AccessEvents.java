@@ -30,7 +30,8 @@ final class AccessEvents implements AccessListener {
   }
 
   @Override
-  public void onOpened(Guest guest, String service, OpenRequest request, LocalLeg leg) {
+  public void onOpened(
+      Guest guest, String service, OpenRequest request, LocalLeg leg, long connectNs) {
     InetSocketAddress own = ((PlainSocket) leg.socket()).localAddress();
     int port = own == null ? 0 : own.getPort();
     AccessEvent.Opened opened =
@@ -56,7 +57,7 @@ final class AccessEvents implements AccessListener {
   }
 
   @Override
-  public void onRefused(Guest guest, OpenRequest request, Refusal reason) {
+  public void onRefused(Guest guest, String service, OpenRequest request, Refusal reason) {
     add(
         guest.name(),
         certificateOf(guest),

@@ -4,10 +4,25 @@ import java.security.cert.X509Certificate;
 import javax.security.auth.x500.X500Principal;
 import org.beaconrelay.endpoint.bridge.plan.Credentials;
 import org.beaconrelay.endpoint.dial.OpenTunnel;
+import org.beaconrelay.endpoint.status.Traffic;
 import org.beaconrelay.protocol.EnrolmentMark;
 
 /// The certificate that a broker has shown in the handshake of a tunnel.
 record ShownCertificate(X509Certificate certificate, OpenTunnel tunnel) implements Credentials {
+  /// Bounds the memory and the scrapes that the subjects of certificates take.
+  private static final int MAX_NAME_CHARS = 200;
+
+  /// The name under which its traffic counts. A subject has a `=`, so it is never [Traffic#OTHER].
+  ///
+  /// @param name see [BrokerRules.Guest#name]
+  String countedAs(String name) {
+    String whole =
+        name.isEmpty() || name.equals(Traffic.OTHER)
+            ? certificate.getSubjectX500Principal().getName()
+            : name;
+    return whole.length() <= MAX_NAME_CHARS ? whole : whole.substring(0, MAX_NAME_CHARS);
+  }
+
   @Override
   public String subject() {
     return certificate.getSubjectX500Principal().getName(X500Principal.CANONICAL);

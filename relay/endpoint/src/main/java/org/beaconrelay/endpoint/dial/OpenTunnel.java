@@ -40,7 +40,7 @@ public final class OpenTunnel {
   }
 
   /// -1 if none was measured.
-  long roundTripMs() {
+  public long roundTripMs() {
     SharedTunnel tunnel = shared;
     return tunnel == null ? -1 : tunnel.roundTripMs();
   }

@@ -15,6 +15,12 @@ public interface Loop {
   /// The time of a monotonic clock, which all loops of a process share.
   long nowMs();
 
+  /// When this loop last woke up, on the clock of [#nowMs]. It costs no read of a clock. Call it on
+  /// the loop.
+  default long turnNs() {
+    return nowMs() * 1_000_000;
+  }
+
   /// The wall-clock time since 1970, for certificates. It can jump.
   long wallMs();
 

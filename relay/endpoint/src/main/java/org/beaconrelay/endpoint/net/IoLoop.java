@@ -52,6 +52,7 @@ public final class IoLoop implements Loop {
   private boolean waits;
   private long waitStartNs;
   private long idleNs;
+  private long wokeNs = System.nanoTime();
 
   /// The thread starts with the first task.
   IoLoop(ThreadFactory threads) {
@@ -100,6 +101,11 @@ public final class IoLoop implements Loop {
   }
 
   @Override
+  public long turnNs() {
+    return wokeNs - START_NS;
+  }
+
+  @Override
   public long wallMs() {
     return System.currentTimeMillis();
   }
@@ -113,7 +119,8 @@ public final class IoLoop implements Loop {
   void endWait() {
     if (waits) {
       waits = false;
-      idleNs += System.nanoTime() - waitStartNs;
+      wokeNs = System.nanoTime();
+      idleNs += wokeNs - waitStartNs;
     }
   }
 

@@ -66,6 +66,7 @@ public final class LocalLeg {
   private final Queue<ByteBuf> early = new ArrayDeque<>(0);
   private final Runnable flushTask = this::flush;
   private @Nullable Peer peer;
+  private Meter meter = Meter.NONE;
   private boolean isFlushDue;
   private boolean inputEnded;
   private Output output = Output.OPEN;
@@ -89,6 +90,16 @@ public final class LocalLeg {
 
   public Socket socket() {
     return socket;
+  }
+
+  /// Call it before the socket has carried data.
+  public void reportTo(Meter to) {
+    meter = to;
+  }
+
+  /// See [Meter#onRefused].
+  public void countRefusal() {
+    meter.onRefused();
   }
 
   /// The bytes that were read from the socket.
@@ -180,6 +191,7 @@ public final class LocalLeg {
   /// @param data see [Peer#sendData]
   public void onData(ByteBuf data) {
     readBytes += data.readableBytes();
+    meter.onRead(data.readableBytes());
     if (inputEnded) {
       data.release();
     } else if (peer == null) {
@@ -199,6 +211,7 @@ public final class LocalLeg {
 
   /// A read has found the end of the stream. That also happens after a reset.
   public void onInputEnd() {
+    meter.onReadEnd();
     endInput(!wasReset);
   }
 
@@ -277,6 +290,7 @@ public final class LocalLeg {
       data.release();
     } else {
       writtenBytes += data.readableBytes();
+      meter.onWritten(data.readableBytes());
       socket.write(data);
     }
   }
@@ -297,6 +311,7 @@ public final class LocalLeg {
   /// The peer has sent everything.
   public void end() {
     output = Output.ENDING;
+    meter.onWriteEnd();
     socket.whenWritten(
         () -> {
           output = Output.SHUT;

@@ -1,6 +1,6 @@
 /// What an endpoint tells its operator: events, counters, and what can be reached.
 ///
-/// May use: `machine`, `protocol`.
+/// May use: `session`, `machine`, `protocol`.
 @NullMarked
 package org.beaconrelay.endpoint.status;
 

@@ -13,9 +13,12 @@ public interface AccessListener {
 
   /// @param service a name in the bridge's offer
   /// @param leg has carried no data yet; this is its loop
-  default void onOpened(Guest guest, String service, OpenRequest request, LocalLeg leg) {}
+  /// @param connectNs how long it took to connect, with the lookup of the service's name
+  default void onOpened(
+      Guest guest, String service, OpenRequest request, LocalLeg leg, long connectNs) {}
 
-  default void onRefused(Guest guest, OpenRequest request, Refusal reason) {}
+  /// @param service what the request means; the bridge may have no service of this name
+  default void onRefused(Guest guest, String service, OpenRequest request, Refusal reason) {}
 
   /// @param issued SHA-256 of the new certificate
   /// @param login what the secret store has said of the broker's token; empty without one

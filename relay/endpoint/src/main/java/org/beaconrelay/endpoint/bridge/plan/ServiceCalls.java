@@ -26,6 +26,7 @@ final class ServiceCalls {
   /// @param onEnd runs when the attempt has failed, or that socket is closed
   void connect(Guest.Request request, Consumer<LocalLeg> onConnected, Runnable onEnd) {
     String service = request.service();
+    long beganNs = loop.turnNs();
     commands.connect(
         service,
         request.open(),
@@ -38,7 +39,8 @@ final class ServiceCalls {
             return;
           }
           events.onOpened();
-          listener.onOpened(request.guest(), service, request.open(), leg);
+          long connectNs = Math.max(0, request.loop().turnNs() - beganNs);
+          listener.onOpened(request.guest(), service, request.open(), leg, connectNs);
           loop.execute(() -> onConnected.accept(leg));
           leg.socket().whenClosed(() -> loop.execute(onEnd));
           request.answer().onConnected(leg);
@@ -66,6 +68,10 @@ final class ServiceCalls {
   private void report(Guest.Request request, Refusal reason) {
     events.onDecision(() -> reason.explain(request.guest().toString(), request.open()));
     events.onRefused(reason.told.countedAs());
-    listener.onRefused(request.guest(), request.open(), reason);
+    listener.onRefused(
+        request.guest(),
+        request.guest().access.meaningOf(request.open().service()),
+        request.open(),
+        reason);
   }
 }

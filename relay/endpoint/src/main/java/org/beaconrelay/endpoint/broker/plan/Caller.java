@@ -52,6 +52,7 @@ final class Caller {
   /// @param why for the operator
   void refuse(CallerRefusal reason, String why, Events events) {
     events.onClosed(reason, why);
+    local.countRefusal();
     local.socket().reset();
   }
 }

@@ -1,0 +1,72 @@
+package org.beaconrelay.endpoint.bridge;
+
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import org.beaconrelay.endpoint.bridge.plan.AccessListener;
+import org.beaconrelay.endpoint.bridge.plan.Guest;
+import org.beaconrelay.endpoint.bridge.plan.Refusal;
+import org.beaconrelay.endpoint.net.HostPort;
+import org.beaconrelay.endpoint.net.PlainSocket;
+import org.beaconrelay.endpoint.session.LocalLeg;
+import org.beaconrelay.endpoint.status.TrafficLedger;
+import org.beaconrelay.endpoint.tunnel.DeniedException;
+import org.beaconrelay.endpoint.tunnel.OpenRequest;
+
+/// Enters connections and refusals in the [TrafficLedger], and passes everything on to the access
+/// log. So both have the same events.
+///
+/// **Thread:** any.
+final class TrafficEvents implements AccessListener {
+  private final TrafficLedger ledger;
+  private final AccessListener next;
+
+  /// Saves a system call for each connection.
+  private final Map<String, Integer> ports = new HashMap<>();
+
+  TrafficEvents(TrafficLedger ledger, List<NamedService> services, AccessListener next) {
+    this.ledger = ledger;
+    this.next = next;
+    for (NamedService service : services) {
+      if (service.address() instanceof ServiceAddress.Tcp(HostPort target)) {
+        ports.put(service.offeredName(), target.port());
+      }
+    }
+  }
+
+  @Override
+  public void onOpened(
+      Guest guest, String service, OpenRequest request, LocalLeg leg, long connectNs) {
+    InetSocketAddress own = ((PlainSocket) leg.socket()).localAddress();
+    ledger.onConnected(
+        nameOf(guest),
+        service,
+        connectNs,
+        leg,
+        own == null ? 0 : own.getPort(),
+        ports.getOrDefault(service, 0));
+    next.onOpened(guest, service, request, leg, connectNs);
+  }
+
+  @Override
+  public void onRefused(Guest guest, String service, OpenRequest request, Refusal reason) {
+    ledger.onRefused(nameOf(guest), service);
+    next.onRefused(guest, service, request, reason);
+  }
+
+  @Override
+  public void onCertified(Guest guest, String issued, SortedMap<String, String> login) {
+    next.onCertified(guest, issued, login);
+  }
+
+  @Override
+  public void onDenied(Guest guest, DeniedException denial) {
+    next.onDenied(guest, denial);
+  }
+
+  private static String nameOf(Guest guest) {
+    return ((ShownCertificate) guest.credentials()).countedAs(guest.name());
+  }
+}

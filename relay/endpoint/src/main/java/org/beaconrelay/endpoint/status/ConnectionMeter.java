@@ -1,0 +1,153 @@
+package org.beaconrelay.endpoint.status;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.beaconrelay.endpoint.machine.Socket;
+import org.beaconrelay.endpoint.session.Meter;
+import org.jspecify.annotations.Nullable;
+
+/// Adds what one connection carries to the accounts of its service and broker, and times the
+/// service's first byte. It reads no clock: its loop knows when the turn began.
+///
+/// | state | leads to | when |
+/// |---|---|---|
+/// | SILENT | WAITING | the caller sends |
+/// | SILENT | OVER | the service sends or ends, or the caller is refused |
+/// | WAITING | OVER | the service sends: a sample. It or the socket ends: no answer. A refusal |
+///
+/// **Thread:** the loop of the socket, except where a method says otherwise.
+final class ConnectionMeter implements Meter {
+  private enum State {
+    SILENT,
+    WAITING,
+    OVER
+  }
+
+  private final Socket socket;
+  private final ServiceAccount service;
+
+  /// Null at a broker, whose socket leads to the caller.
+  private final @Nullable Account broker;
+
+  private final int localPort;
+  private final int remotePort;
+  private final long openedNs;
+  private final AtomicLong toServiceBytes = new AtomicLong();
+  private final AtomicLong fromServiceBytes = new AtomicLong();
+  private volatile State state = State.SILENT;
+
+  /// When the caller sent its first byte. It is written before the state becomes WAITING.
+  private long askedNs;
+
+  ConnectionMeter(
+      Socket socket,
+      ServiceAccount service,
+      @Nullable Account broker,
+      int localPort,
+      int remotePort) {
+    this.socket = socket;
+    this.service = service;
+    this.broker = broker;
+    this.localPort = localPort;
+    this.remotePort = remotePort;
+    this.openedNs = socket.loop().turnNs();
+  }
+
+  @Override
+  public void onRead(int bytes) {
+    if (broker == null) {
+      onCallerSent(bytes);
+    } else {
+      onServiceSent(bytes);
+    }
+  }
+
+  @Override
+  public void onWritten(int bytes) {
+    if (broker == null) {
+      onServiceSent(bytes);
+    } else {
+      onCallerSent(bytes);
+    }
+  }
+
+  @Override
+  public void onReadEnd() {
+    if (broker != null) {
+      endWait();
+    }
+  }
+
+  @Override
+  public void onWriteEnd() {
+    if (broker == null) {
+      endWait();
+    }
+  }
+
+  @Override
+  public void onRefused() {
+    state = State.OVER;
+    service.refused.incrementAndGet();
+  }
+
+  private void onCallerSent(int bytes) {
+    toServiceBytes.lazySet(toServiceBytes.get() + bytes);
+    service.toServiceBytes.addAndGet(bytes);
+    if (broker != null) {
+      broker.toServiceBytes.addAndGet(bytes);
+    }
+    if (state == State.SILENT) {
+      askedNs = socket.loop().turnNs();
+      state = State.WAITING;
+    }
+  }
+
+  private void onServiceSent(int bytes) {
+    long nowNs = socket.loop().turnNs();
+    fromServiceBytes.lazySet(fromServiceBytes.get() + bytes);
+    service.onSent(bytes, nowNs);
+    if (broker != null) {
+      broker.fromServiceBytes.addAndGet(bytes);
+    }
+    if (state != State.OVER) {
+      if (state == State.WAITING) {
+        service.onAnswered(Math.max(0, nowNs - askedNs)); // the socket can have changed its loop
+      }
+      state = State.OVER;
+    }
+  }
+
+  /// No answer can come any more.
+  void endWait() {
+    if (state == State.WAITING) {
+      service.onUnanswered();
+    }
+    state = State.OVER;
+  }
+
+  /// [Traffic#NO_TIME] if the caller does not wait. Any thread.
+  long waitedMs(long nowNs) {
+    return state == State.WAITING ? msSince(askedNs, nowNs) : Traffic.NO_TIME;
+  }
+
+  /// Any thread.
+  OpenConnections.Row read(long nowNs) {
+    return new OpenConnections.Row(
+        broker == null ? "" : broker.name,
+        service.name,
+        msSince(openedNs, nowNs),
+        toServiceBytes.get(),
+        fromServiceBytes.get(),
+        waitedMs(nowNs),
+        localPort,
+        remotePort);
+  }
+
+  /// @param thenNs can be [Traffic#NO_TIME], or later than `nowNs`, which was read first
+  static long msSince(long thenNs, long nowNs) {
+    return thenNs == Traffic.NO_TIME
+        ? Traffic.NO_TIME
+        : TimeUnit.NANOSECONDS.toMillis(Math.max(0, nowNs - thenNs));
+  }
+}

@@ -1,0 +1,61 @@
+package org.beaconrelay.endpoint.status;
+
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// The traffic of one service, and how it answers.
+///
+/// **Thread:** any.
+final class ServiceAccount extends Account {
+  final Set<ConnectionMeter> connections = ConcurrentHashMap.newKeySet();
+  final Durations.Recorder connect = new Durations.Recorder();
+  private final Durations.Recorder firstByte = new Durations.Recorder();
+  private final AtomicLong lastByteNs = new AtomicLong(Traffic.NO_TIME);
+  private final AtomicLong unanswered = new AtomicLong();
+  private final AtomicLong longestAnsweredNs = new AtomicLong(Traffic.NO_TIME);
+
+  ServiceAccount(String name) {
+    super(name);
+  }
+
+  /// The service has sent bytes.
+  void onSent(int bytes, long nowNs) {
+    fromServiceBytes.addAndGet(bytes);
+    lastByteNs.lazySet(nowNs);
+    unanswered.lazySet(0);
+  }
+
+  void onAnswered(long waitedNs) {
+    firstByte.record(waitedNs);
+    longestAnsweredNs.accumulateAndGet(waitedNs, Math::max);
+  }
+
+  void onUnanswered() {
+    unanswered.incrementAndGet();
+  }
+
+  Traffic.ServiceRow read(long nowNs) {
+    int waiting = 0;
+    long oldestMs = 0;
+    for (ConnectionMeter connection : connections) {
+      long waitedMs = connection.waitedMs(nowNs);
+      waiting += waitedMs == Traffic.NO_TIME ? 0 : 1;
+      oldestMs = Math.max(oldestMs, waitedMs);
+    }
+    long longestNs = longestAnsweredNs.get();
+    return new Traffic.ServiceRow(
+        name,
+        counts(),
+        open.get(),
+        connect.read(),
+        firstByte.read(),
+        new Traffic.Waits(
+            waiting,
+            oldestMs,
+            ConnectionMeter.msSince(lastByteNs.get(), nowNs),
+            unanswered.get(),
+            longestNs == Traffic.NO_TIME ? longestNs : TimeUnit.NANOSECONDS.toMillis(longestNs)));
+  }
+}

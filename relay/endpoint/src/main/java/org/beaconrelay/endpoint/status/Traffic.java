@@ -1,0 +1,86 @@
+package org.beaconrelay.endpoint.status;
+
+import static java.util.Comparator.comparingLong;
+
+import java.util.Comparator;
+import java.util.List;
+
+/// What a bridge or broker has carried since its start, by name. Open connections count.
+///
+/// The figures are read one after the other. So the sums of the two lists can differ by what has
+/// moved meanwhile.
+///
+/// @param brokers in no order; empty at a broker
+/// @param services in the order of the options
+public record Traffic(List<BrokerRow> brokers, List<ServiceRow> services) {
+  /// The name of the row for all brokers without a row of their own, and for refusals of services
+  /// that the bridge does not have. No broker or service can have this name.
+  public static final String OTHER = "(other)";
+
+  /// At a broker: the service of the listeners that name none.
+  public static final String DEFAULT_SERVICE = "(default)";
+
+  /// In place of a time that there is no value for.
+  public static final long NO_TIME = -1;
+
+  /// Totals, which only grow.
+  ///
+  /// @param toServiceBytes what callers have sent
+  /// @param fromServiceBytes what services have sent
+  /// @param opened connections to a service; at a broker, callers, also those that it then refuses
+  public record Counts(long toServiceBytes, long fromServiceBytes, long opened, long refused) {
+    public static final Counts ZERO = new Counts(0, 0, 0, 0);
+
+    /// The bytes of both directions.
+    public long bytes() {
+      return toServiceBytes + fromServiceBytes;
+    }
+
+    public Counts plus(Counts other) {
+      return new Counts(
+          toServiceBytes + other.toServiceBytes,
+          fromServiceBytes + other.fromServiceBytes,
+          opened + other.opened,
+          refused + other.refused);
+    }
+
+    public Counts minus(Counts other) {
+      return new Counts(
+          toServiceBytes - other.toServiceBytes,
+          fromServiceBytes - other.fromServiceBytes,
+          opened - other.opened,
+          refused - other.refused);
+    }
+  }
+
+  /// All processes that have one name.
+  ///
+  /// @param name as in the access log: that of its invitation, or the subject of its certificate.
+  ///   It is foreign text.
+  /// @param open its open connections
+  /// @param tunnels 0 if it is not connected
+  /// @param roundTripMs the longest of the latest round trips of its tunnels, or [#NO_TIME]
+  public record BrokerRow(String name, Counts counts, int open, int tunnels, long roundTripMs) {
+    /// By their bytes since the start, and then by name.
+    public static final Comparator<BrokerRow> BUSIEST_FIRST =
+        comparingLong((BrokerRow row) -> -row.counts.bytes()).thenComparing(BrokerRow::name);
+  }
+
+  /// @param open its open connections
+  /// @param connect the times to connect to it; empty at a broker
+  /// @param firstByte the times from a caller's first byte to the service's first. There is none if
+  ///   the service speaks first.
+  public record ServiceRow(
+      String name, Counts counts, int open, Durations connect, Durations firstByte, Waits waits) {}
+
+  /// Whether a service answers. A caller *waits* from its first byte until the service's first.
+  ///
+  /// @param callers those that wait now
+  /// @param oldestMs how long the first of them has waited; 0 if none waits
+  /// @param silentMs the time since the service's last byte on any connection, or [#NO_TIME]
+  /// @param unanswered the callers whose wait has ended without an answer since that byte: by their
+  ///   reset, or by a FIN or reset of the service. Refused callers do not count.
+  /// @param longestAnsweredMs the longest wait that has ended with an answer, or [#NO_TIME]
+  public record Waits(
+      int callers, long oldestMs, long silentMs, long unanswered, long longestAnsweredMs) {}
+}
