@@ -1,5 +1,6 @@
 package org.beaconrelay.app.takeover;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntSupplier;
 import org.beaconrelay.app.supervisor.ServiceState.Earlier;
@@ -38,6 +40,7 @@ final class EarlierProcesses {
   private static final int ENDPOINT_HUNG_AFTER_CHECKS = 50;
 
   private final Path directory;
+  private final AtomicBoolean hasWarned = new AtomicBoolean();
 
   /// Read once, because that takes a file descriptor.
   private final Instant ownStart = ProcessHandle.current().info().startInstant().orElseThrow();
@@ -57,7 +60,7 @@ final class EarlierProcesses {
     try {
       write(PREFIX + pid, "");
     } catch (IOException e) {
-      warn(terminal, e);
+      terminal.warn("beacon status cannot show the earlier process: " + IoProblems.text(e));
     }
   }
 
@@ -83,9 +86,12 @@ final class EarlierProcesses {
     try {
       write(PREFIX + pid, String.valueOf(connections.getAsInt()));
     } catch (IOException e) {
-      // Without its file, it is not taken for one that hangs.
-      if (directory.resolve(PREFIX + pid).toFile().delete()) {
-        warn(terminal, e);
+      // The file has to stay, or no later process would stop this one. A new time shows that it
+      // does
+      // not hang, and takes no descriptor or disk space.
+      File file = directory.resolve(PREFIX + pid).toFile();
+      if (file.setLastModified(System.currentTimeMillis()) && !hasWarned.getAndSet(true)) {
+        terminal.warn("beacon status cannot count the connections here: " + IoProblems.text(e));
       }
     }
   }
@@ -94,10 +100,6 @@ final class EarlierProcesses {
     Path first = directory.resolve("." + name);
     Files.writeString(first, text);
     Files.move(first, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-  }
-
-  private static void warn(Terminal terminal, IOException problem) {
-    terminal.warn("beacon status cannot show the earlier process: " + IoProblems.text(problem));
   }
 
   /// Kills the processes that no longer report. systemd does not watch them, and bridges would wait
@@ -131,6 +133,9 @@ final class EarlierProcesses {
 
   private Optional<Earlier> read(long pid, Path file) {
     ProcessHandle self = ProcessHandle.current();
+    if (pid == self.pid()) {
+      return Optional.empty(); // it is being replaced, and the next process needs this file
+    }
     try {
       ProcessHandle process = ProcessHandle.of(pid).orElse(null);
       Instant started = process == null ? null : process.info().startInstant().orElse(null);

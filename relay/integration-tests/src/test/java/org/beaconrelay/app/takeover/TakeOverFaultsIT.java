@@ -385,11 +385,6 @@ final class TakeOverFaultsIT extends TakeOverFixture {
     return gate;
   }
 
-  private void limitDescriptors(BeaconProcess process, int limit) throws Exception {
-    String pid = "--pid=" + process.figures().pid();
-    Programs.run(folder, Tools.find("prlimit"), pid, "--nofile=%d:".formatted(limit));
-  }
-
   /// The numbers of the threads with this name.
   private static List<String> threads(BeaconProcess process, String name) {
     File[] all = new File("/proc/%d/task".formatted(process.figures().pid())).listFiles();

@@ -12,9 +12,11 @@ import java.util.List;
 import org.beaconrelay.app.fixtures.BeaconProcess;
 import org.beaconrelay.app.fixtures.EndpointFiles;
 import org.beaconrelay.app.fixtures.Processes;
+import org.beaconrelay.app.fixtures.Programs;
 import org.beaconrelay.app.fixtures.SteadyRequests;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.testing.StablePorts;
+import org.beaconrelay.testing.Tools;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -85,6 +87,11 @@ abstract class TakeOverFixture {
     BeaconProcess process = start(role, more);
     process.awaitReady();
     return process;
+  }
+
+  final void limitDescriptors(BeaconProcess process, int limit) throws Exception {
+    String pid = "--pid=" + process.figures().pid();
+    Programs.run(folder, Tools.find("prlimit"), pid, "--nofile=%d:".formatted(limit));
   }
 
   static void assertEnds(BeaconProcess process) throws InterruptedException {

@@ -14,6 +14,7 @@ import org.beaconrelay.app.fixtures.BeaconProcess;
 import org.beaconrelay.app.fixtures.CountingService;
 import org.beaconrelay.identity.OfferedServices;
 import org.beaconrelay.identity.directory.BridgeFolder;
+import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.StablePorts;
 import org.junit.jupiter.api.AfterEach;
@@ -74,6 +75,23 @@ final class WithdrawnAccessIT extends TakeOverFixture {
 
       replace("broker", "--listen", other.substring(1)).awaitErr("the change of --listen");
       assertEnds(first);
+      assertThat(CountingService.answers(open, 1)).isFalse();
+    }
+  }
+
+  @Test
+  @Needs("prlimit")
+  void aProcessWithoutAFreeDescriptorEndsToo() throws Exception {
+    replace("bridge", "--service", service.address());
+    BeaconProcess first = replace("broker");
+    try (Socket open = call()) {
+      replace("broker");
+      limitDescriptors(first, 3);
+      first.awaitErr("Too many open files");
+
+      BeaconProcess last = replace("broker", "--listen", "127.0.0.1:" + StablePorts.next());
+      assertThat(last.err()).contains(STOPPING + " " + pidOf(first));
+      first.awaitExitCode();
       assertThat(CountingService.answers(open, 1)).isFalse();
     }
   }
