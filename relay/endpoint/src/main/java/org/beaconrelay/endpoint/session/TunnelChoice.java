@@ -31,7 +31,8 @@ final class TunnelChoice {
 
   /// For a connection without a tunnel, one that retires or has expired is better than none.
   ///
-  /// @param isNew whether the connection has yet to begin, which needs valid certificates
+  /// @param isNew true for a connection that has not begun. It needs a tunnel with valid
+  ///   certificates.
   @Nullable SessionTunnel bestOrAny(boolean isNew) {
     SessionTunnel best = best();
     if (best != null) {
