@@ -12,6 +12,11 @@
 
   <name>Beacon Relay: integration tests</name>
 
+  <properties>
+    <!-- For KillAtTimeout. -->
+    <test.moduleArgs>-Djunit.jupiter.extensions.autodetection.enabled=true</test.moduleArgs>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.beaconrelay</groupId>
