@@ -3,8 +3,10 @@ package org.beaconrelay.endpoint;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeoutException;
 import org.beaconrelay.endpoint.status.EndpointStatus;
 import org.beaconrelay.endpoint.status.OpenConnections;
 import org.beaconrelay.endpoint.status.Traffic;
@@ -53,6 +55,12 @@ public interface Endpoint extends AutoCloseable {
   ///
   /// @throws InterruptedException if the thread is interrupted while it waits
   boolean responds(Duration atMost) throws InterruptedException;
+
+  /// For each event loop, a clock that stands still while the loop waits for work.
+  ///
+  /// @throws TimeoutException if a loop does not respond in time
+  /// @throws InterruptedException if the thread is interrupted while it waits
+  List<Long> loopBusyMs(Duration atMost) throws TimeoutException, InterruptedException;
 
   int openConnections();
 

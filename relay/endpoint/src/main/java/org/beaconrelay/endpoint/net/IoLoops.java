@@ -3,9 +3,11 @@ package org.beaconrelay.endpoint.net;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -46,6 +48,16 @@ public final class IoLoops {
   /// Whether every loop runs a task in time.
   public boolean respond(Duration atMost) throws InterruptedException {
     return onEach(IoLoop::execute).await(atMost.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /// [IoLoop#busyMs] of each loop.
+  public List<Long> busyMs(Duration atMost) throws TimeoutException, InterruptedException {
+    List<CompletableFuture<Long>> readings =
+        all.stream().map(loop -> loop.submit(loop::busyMs)).toList();
+    if (!respond(atMost)) { // a loop runs its tasks in order
+      throw new TimeoutException("an event loop does not respond");
+    }
+    return readings.stream().map(CompletableFuture::join).toList();
   }
 
   /// @param step has to run its second argument when it is done
