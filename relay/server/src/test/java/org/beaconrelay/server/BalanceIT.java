@@ -169,6 +169,10 @@ final class BalanceIT {
           bulk.stream().map(pair -> new Flood(pair.bridge(), pair.broker())).toList();
       awaitApart(relay, floods);
       System.out.printf("apart after %d moves%n", relay.relay().count(Counter.PAIRS_MOVED));
+      Patience.until(
+          PATIENCE,
+          "each pair counts once for its bridge CA",
+          () -> relay.busiestCas(1).busiest().getFirst().pairs() == pairs.size());
 
       List<Long> sent = new ArrayList<>();
       for (Flood flood : floods) {

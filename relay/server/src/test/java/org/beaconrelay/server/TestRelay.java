@@ -132,6 +132,14 @@ final class TestRelay implements AutoCloseable {
     return List.copyOf(records);
   }
 
+  CaRanking busiestCas(int limit) {
+    try {
+      return relay.busiestCas(limit, PATIENCE);
+    } catch (TimeoutException | InterruptedException e) {
+      throw new AssertionError("an event loop is stuck", e);
+    }
+  }
+
   /// Stops the relay and resets all open links.
   void stop() {
     stopped = true;
@@ -157,6 +165,9 @@ final class TestRelay implements AutoCloseable {
             .isEmpty();
         assertThat(relay.status().waitingLinks()).as("waiting links").isZero();
         assertThat(relay.status().leasedPipes()).as("leased pipes").isZero();
+        assertThat(busiestCas(Integer.MAX_VALUE).busiest())
+            .as("bridge CAs")
+            .allMatch(ca -> ca.pairs() == 0);
         assertThat(relay.pendingLinks()).as("pending links").isZero();
       }
       long closed = Arrays.stream(CloseReason.values()).mapToLong(relay::closedCount).sum();

@@ -8,19 +8,26 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.function.ToLongFunction;
 import org.beaconrelay.app.log.LinkLines;
+import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.server.Relay;
+import org.beaconrelay.server.link.CaPseudonyms;
 import org.beaconrelay.server.link.LinkRecord;
 
 /// `/disclose`: everything that this process knows about its links (docs/evidence.md, rule 6), as
 /// JSON with one link per line, and the number of connection log records that are not written yet.
 ///
-/// The response is streamed while the shards report their links.
+/// `/pseudonyms`: a line with pseudonym and info_hash for each bridge CA of these links.
+///
+/// Each response is streamed while the shards report their links.
 ///
 /// **Thread:** any.
 final class DisclosurePage {
@@ -56,10 +63,30 @@ final class DisclosurePage {
     this.timeout = timeout;
   }
 
-  /// Answers 503 if no slot becomes free in time, not a response that is cut off later.
   Response answer() throws InterruptedException {
+    return stream("application/json", this::write);
+  }
+
+  Response pseudonyms(ToLongFunction<InfoHash> pseudonyms) throws InterruptedException {
+    Set<InfoHash> seen = new HashSet<>();
+    return stream(
+        Response.TEXT,
+        out ->
+            forEachLink(
+                link -> {
+                  InfoHash ca = link.infoHash();
+                  if (ca != null && seen.add(ca)) {
+                    write(
+                        out,
+                        CaPseudonyms.format(pseudonyms.applyAsLong(ca)) + " " + ca.toHex() + "\n");
+                  }
+                }));
+  }
+
+  /// Answers 503 if no slot becomes free in time, not a response that is cut off later.
+  private Response stream(String type, Response.Writer body) throws InterruptedException {
     return slots.tryAcquire(timeout.toMillis(), TimeUnit.MILLISECONDS)
-        ? Response.stream("application/json", this::write, slots::release)
+        ? Response.stream(type, body, slots::release)
         : Response.text(503, "too many requests for this page: try again later")
             .with("Retry-After", RETRY_AFTER_S);
   }
@@ -71,15 +98,20 @@ final class DisclosurePage {
             .getBytes(US_ASCII));
     LinkLines lines = LinkLines.inFull();
     StringBuilder line = new StringBuilder();
+    forEachLink(
+        link -> {
+          lines.append(line, link);
+          write(out, line);
+          line.setLength(0);
+          line.append(','); // before every further link
+        });
+    // Read after the links: a link that closes meanwhile may be counted twice, but never missed.
+    out.write(("],\"unwritten_records\":" + unwritten.getAsInt() + "}\n").getBytes(US_ASCII));
+  }
+
+  private void forEachLink(Consumer<LinkRecord> consumer) throws IOException {
     try {
-      links.forEach(
-          timeout,
-          link -> {
-            lines.append(line, link);
-            write(out, line);
-            line.setLength(0);
-            line.append(','); // before every further link
-          });
+      links.forEach(timeout, consumer);
     } catch (UncheckedIOException e) {
       throw e.getCause();
     } catch (TimeoutException e) {
@@ -88,8 +120,6 @@ final class DisclosurePage {
       Thread.currentThread().interrupt();
       throw new IOException("the relay is stopping", e);
     }
-    // Read after the links: a link that closes meanwhile may be counted twice, but never missed.
-    out.write(("],\"unwritten_records\":" + unwritten.getAsInt() + "}\n").getBytes(US_ASCII));
   }
 
   private static void write(OutputStream out, CharSequence line) {

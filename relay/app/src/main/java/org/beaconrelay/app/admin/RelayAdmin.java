@@ -5,17 +5,20 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
 import org.beaconrelay.endpoint.threads.Failures;
 import org.beaconrelay.server.Census;
 import org.beaconrelay.server.Relay;
 import org.beaconrelay.server.metrics.Counter;
-import org.jspecify.annotations.Nullable;
 
 /// The admin port of a relay.
 ///
 /// **Thread:** any.
 public final class RelayAdmin extends ServiceAdmin {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
+
+  /// In status and metrics. All others are one row.
+  static final int LISTED_CAS = 10;
 
   private final Relay relay;
   private final RelayFacts facts;
@@ -29,18 +32,23 @@ public final class RelayAdmin extends ServiceAdmin {
     this.facts = facts;
     this.audit = new SelfAudit(relay::census);
     this.failures = new RecentFailures(relay::closedCount, InstantSource.system());
-    add("/disclose", new DisclosurePage(relay::forEachLink, facts.log()::unwritten)::answer);
+    DisclosurePage disclosure = new DisclosurePage(relay::forEachLink, facts.log()::unwritten);
+    add("/disclose", disclosure::answer);
+    add("/pseudonyms", () -> disclosure.pseudonyms(relay::pseudonym));
     add("/explain", new TrustReport(relay, facts)::answer);
   }
 
-  /// @return null if an event loop does not respond
-  private @Nullable Census counts() throws InterruptedException {
+  private Census counts() throws TimeoutException, InterruptedException {
+    Census census = relay.counts(SelfAudit.TIMEOUT);
+    load.add(census.loops(), relay.count(Counter.RATE_WAITS), relay.count(Counter.PIPE_WAITS));
+    return census;
+  }
+
+  private void keepLoadRecent() throws InterruptedException {
     try {
-      Census census = relay.counts(SelfAudit.TIMEOUT);
-      load.add(census.loops(), relay.count(Counter.RATE_WAITS), relay.count(Counter.PIPE_WAITS));
-      return census;
+      counts();
     } catch (TimeoutException _) {
-      return null;
+      // The audit reports a loop that hangs.
     }
   }
 
@@ -70,7 +78,7 @@ public final class RelayAdmin extends ServiceAdmin {
         failures.lastHour();
         audit.run();
         if (!audit.isStuck()) {
-          counts(); // keeps the load of the loops recent
+          keepLoadRecent();
         }
         Thread.sleep(INTERVAL);
       }
@@ -101,29 +109,32 @@ public final class RelayAdmin extends ServiceAdmin {
 
   @Override
   Response metrics() throws InterruptedException {
-    Census census = counts();
-    return census == null
-        ? Response.text(503, "an event loop does not respond")
-        : process().page(RelayMetrics.ALL, new RelayMetrics(relay, census, facts, audit));
+    return answer(
+        (census, traffic) ->
+            process()
+                .page(RelayMetrics.ALL, new RelayMetrics(relay, census, traffic, facts, audit)));
   }
 
   @Override
   Response json() throws InterruptedException {
-    Census census = counts();
-    return census == null
-        ? Response.text(503, "an event loop does not respond")
-        : report(census).json(audit, failures, service());
+    return answer((census, traffic) -> report(census, traffic).json(audit, failures, service()));
   }
 
   @Override
   Response text() throws InterruptedException {
-    Census census = counts();
-    return census == null
-        ? Response.text(503, EVENT_LOOP_HANGS)
-        : report(census).text(failures, service());
+    return answer((census, traffic) -> report(census, traffic).text(failures, service()));
   }
 
-  private RelayReport report(Census census) {
-    return new RelayReport(relay, facts, census, load.loads(), notReadyReasons());
+  private Response answer(BiFunction<Census, RelayTraffic, Response> page)
+      throws InterruptedException {
+    try {
+      return page.apply(counts(), traffic(LISTED_CAS));
+    } catch (TimeoutException _) {
+      return Response.text(503, EVENT_LOOP_HANGS);
+    }
+  }
+
+  private RelayReport report(Census census, RelayTraffic traffic) {
+    return new RelayReport(relay, facts, census, traffic, load.loads(), notReadyReasons());
   }
 }

@@ -19,7 +19,8 @@ import org.beaconrelay.server.metrics.Counter;
 import org.beaconrelay.server.metrics.Timing;
 
 /// The metrics of a relay, in addition to [ProcessMetrics], and what they are read from.
-public record RelayMetrics(Relay relay, Census census, RelayFacts facts, SelfAudit audit) {
+public record RelayMetrics(
+    Relay relay, Census census, RelayTraffic traffic, RelayFacts facts, SelfAudit audit) {
   public static final List<Metric<RelayMetrics>> ALL =
       List.of(
           count("beacon_links_opened_total", "Accepted links.", Counter.LINKS_OPENED),
@@ -93,6 +94,17 @@ public record RelayMetrics(Relay relay, Census census, RelayFacts facts, SelfAud
                   Stream.of(
                       new Sample(now.relay.count(Counter.BYTES_TO_BRIDGE), "to_bridge"),
                       new Sample(now.relay.count(Counter.BYTES_TO_BROKER), "to_broker"))),
+          gauge(
+              "beacon_ca_pairs",
+              "ca, name",
+              "Open pairs of the %d busiest bridge CAs, and of the rest as other. ca is a pseudonym, and name is the same unless --allow-hash-file gives one."
+                  .formatted(RelayAdmin.LISTED_CAS),
+              now -> now.cas().map(ca -> new Sample(ca.pairs(), ca.pseudonym(), ca.title()))),
+          gauge(
+              "beacon_ca_bytes_per_second",
+              "ca, name, direction",
+              "Their delivered bytes per second in the last 2 to 4 s.",
+              now -> now.cas().flatMap(RelayMetrics::rates)),
           counter(
               "beacon_spliced_bytes_total",
               "Bytes moved inside the kernel, which never entered the memory of this process.",
@@ -252,6 +264,16 @@ public record RelayMetrics(Relay relay, Census census, RelayFacts facts, SelfAud
               now -> now.audit.failures()),
           count(
               "beacon_bugs_total", "Links closed because of a defect in the relay.", Counter.BUGS));
+
+  private Stream<RelayTraffic.Row> cas() {
+    return Stream.concat(traffic.busiest().stream(), Stream.of(traffic.rest()));
+  }
+
+  private static Stream<Sample> rates(RelayTraffic.Row ca) {
+    return Stream.of(
+        new Sample(ca.toBridgeBytesPerSecond(), ca.pseudonym(), ca.title(), "to_bridge"),
+        new Sample(ca.toBrokerBytesPerSecond(), ca.pseudonym(), ca.title(), "to_broker"));
+  }
 
   private Stream<Sample> eachLoop(ToDoubleFunction<LoopStatus> value) {
     List<LoopStatus> loops = census.loops();

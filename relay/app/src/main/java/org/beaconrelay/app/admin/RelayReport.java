@@ -27,13 +27,19 @@ import org.beaconrelay.server.metrics.Counter;
 import org.beaconrelay.server.metrics.Histogram;
 import org.beaconrelay.server.metrics.Timing;
 import org.beaconrelay.server.settings.EngineSettings;
+import org.jspecify.annotations.Nullable;
 
 /// The status of a relay, for programs and for people. It has no links.
 ///
 /// @param loads one for each event loop; empty if they are not measured yet
 /// @param reasons why it is not ready; empty if it is
 record RelayReport(
-    Relay relay, RelayFacts facts, Census census, List<Load> loads, List<String> reasons) {
+    Relay relay,
+    RelayFacts facts,
+    Census census,
+    RelayTraffic traffic,
+    List<Load> loads,
+    List<String> reasons) {
   private static final int LOOPS_PER_LINE = 8;
 
   // ---- for programs
@@ -53,6 +59,10 @@ record RelayReport(
             links(),
             "pairs",
             pairs(),
+            "bridge_cas",
+            bridgeCas(),
+            "strain",
+            strain(),
             "busiest_source",
             object("links", relay.mostLinksOfOneSource(), "limit", facts.maxLinksPerSource()),
             "loops",
@@ -114,6 +124,41 @@ record RelayReport(
         "opened", relay.count(Counter.PAIRS_OPENED),
         "closed", relay.count(Counter.PAIRS_CLOSED),
         "moves", relay.count(Counter.PAIRS_MOVED));
+  }
+
+  private Map<String, Object> bridgeCas() {
+    return object(
+        "busiest",
+        traffic.busiest().stream()
+            .map(
+                ca ->
+                    withTraffic(
+                        object(
+                            "pseudonym",
+                            ca.pseudonym(),
+                            "name",
+                            ca.name().isEmpty() ? null : ca.name()),
+                        ca))
+            .toList(),
+        "other",
+        withTraffic(object("cas", traffic.restCas()), traffic.rest()));
+  }
+
+  private static Map<String, Object> withTraffic(Map<String, Object> fields, RelayTraffic.Row ca) {
+    fields.put("pairs", ca.pairs());
+    fields.put("to_broker_bytes_per_second", ca.toBrokerBytesPerSecond());
+    fields.put("to_bridge_bytes_per_second", ca.toBridgeBytesPerSecond());
+    return fields;
+  }
+
+  private @Nullable Map<String, Object> strain() {
+    RelayTraffic.Strain strain = traffic.strain();
+    return strain == null
+        ? null
+        : object(
+            "busiest_loop_cpu_percent", strain.busiestLoopCpuPercent(),
+            "rate_waits_per_second", strain.rateWaitsPerSecond(),
+            "pipe_waits_per_second", strain.pipeWaitsPerSecond());
   }
 
   private Map<String, Object> loop(int number) {
@@ -276,8 +321,9 @@ record RelayReport(
     text.add(
             "listens on",
             relay.addresses().stream().map(Addresses::format).collect(Collectors.joining(", ")))
-        .add("pairs", "%d open".formatted(census.pairs()))
-        .add(
+        .add("pairs", "%d open".formatted(census.pairs()));
+    addBridgeCas(text);
+    text.add(
             "links",
             "%d waiting, %d open of at most %d"
                 .formatted(
@@ -289,7 +335,30 @@ record RelayReport(
       text.add("certificate", "sha256 " + pin);
     }
     addLoops(text);
+    RelayTraffic.Strain strain = traffic.strain();
+    if (strain != null) {
+      text.add(
+          "pairs wait",
+          "%d times per second for a byte rate limit, %d for a pipe"
+              .formatted(strain.rateWaitsPerSecond(), strain.pipeWaitsPerSecond()));
+    }
     return text.answer();
+  }
+
+  private void addBridgeCas(StatusText text) {
+    traffic.busiest().forEach(ca -> text.add("bridge CA", line(ca.title(), ca)));
+    if (traffic.restCas() > 0) {
+      text.add("bridge CAs", line(traffic.restCas() + " more", traffic.rest()));
+    }
+  }
+
+  private static String line(String title, RelayTraffic.Row ca) {
+    return "%s: pairs %d, to brokers %s/s, to bridges %s/s"
+        .formatted(
+            title,
+            ca.pairs(),
+            StatusText.size(ca.toBrokerBytesPerSecond()),
+            StatusText.size(ca.toBridgeBytesPerSecond()));
   }
 
   private String busiestSource() {

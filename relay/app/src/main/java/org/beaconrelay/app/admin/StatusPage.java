@@ -32,6 +32,7 @@ final class StatusPage {
           "attention.js",
           "loops.js",
           "links.js",
+          "cas.js",
           "polling.js");
 
   /// Built at the first request, and not by a class initialiser, whose failure ends the process.

@@ -3,12 +3,14 @@ package org.beaconrelay.app.admin;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Locale;
 import org.beaconrelay.app.supervisor.ServiceState;
 import org.beaconrelay.endpoint.text.Quoted;
 
 /// `/status.txt`: a short status for people, which `beacon status` prints.
 final class StatusText {
   private static final int NAME_WIDTH = 15;
+  private static final int BITS_PER_UNIT = 10;
 
   private final StringBuilder text = new StringBuilder();
 
@@ -39,6 +41,15 @@ final class StatusText {
   /// Formats a time, in UTC.
   static String time(Instant instant) {
     return instant.truncatedTo(ChronoUnit.SECONDS).toString();
+  }
+
+  /// Formats a measured size, such as `512 B` or `20.3 MiB`.
+  static String size(long bytes) {
+    int unit = (Long.SIZE - 1 - Long.numberOfLeadingZeros(bytes)) / BITS_PER_UNIT;
+    double value = (double) bytes / (1L << (BITS_PER_UNIT * unit));
+    return unit == 0
+        ? bytes + " B"
+        : String.format(Locale.ROOT, "%.1f %ciB", value, "KMGTPE".charAt(unit - 1));
   }
 
   Response answer() {

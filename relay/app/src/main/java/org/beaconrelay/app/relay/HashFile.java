@@ -6,25 +6,37 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.app.values.Pins;
 import org.beaconrelay.app.values.Sizes;
 import org.beaconrelay.endpoint.pki.TextEncoding;
 import org.beaconrelay.endpoint.text.IoProblems;
+import org.beaconrelay.endpoint.text.Quoted;
 import org.beaconrelay.endpoint.text.TypedText;
 import org.beaconrelay.protocol.InfoHash;
 
 /// The file of `--allow-hash-file`: one info_hash per line, as [Pins] reads them; `#` starts a
 /// comment. Errors name only the line number, because the line may contain most of an info_hash.
+///
+/// A comment that begins with `name=` names its info_hash in status and metrics. Other comments
+/// were not written to be shown.
 record HashFile(Path path) {
   /// About 250,000 info_hashes.
   static final int MAX_BYTES = 16 << 20;
 
   private static final char COMMENT = '#';
+
+  /// A longer name is cut, so none is a whole info_hash.
+  private static final Pattern NAME = Pattern.compile("#\\s*name=(\\S{1,40})");
+
+  record Content(Set<InfoHash> hashes, Map<InfoHash, String> names) {}
 
   /// Differs after each change of the file.
   Map<String, Object> version() {
@@ -44,18 +56,24 @@ record HashFile(Path path) {
   }
 
   /// @throws BadValueException if the file cannot be read, or has an invalid line
-  Set<InfoHash> read() throws BadValueException {
+  Content read() throws BadValueException {
     List<String> lines = lines();
     Set<InfoHash> hashes = new HashSet<>();
+    Map<InfoHash, String> names = new HashMap<>();
     for (int i = 0; i < lines.size(); i++) {
       String line = lines.get(i);
       int comment = line.indexOf(COMMENT);
       String hex = TypedText.clean(comment < 0 ? line : line.substring(0, comment));
       if (!hex.isEmpty()) {
-        hashes.add(parse(hex, i + 1));
+        InfoHash hash = parse(hex, i + 1);
+        hashes.add(hash);
+        Matcher name = NAME.matcher(comment < 0 ? "" : line.substring(comment));
+        if (name.lookingAt()) {
+          names.put(hash, Quoted.line(name.group(1)));
+        }
       }
     }
-    return Set.copyOf(hashes);
+    return new Content(Set.copyOf(hashes), Map.copyOf(names));
   }
 
   private List<String> lines() throws BadValueException {

@@ -44,6 +44,7 @@ final class HashList implements AllowedHashes {
   private final HashFile file;
   private final Duration delay;
   private volatile Hashes hashes;
+  private volatile Map<InfoHash, String> names;
 
   /// A clock that runs only while the file is valid. Otherwise a job that empties the file and then
   /// writes one wrong line would end all links.
@@ -63,7 +64,9 @@ final class HashList implements AllowedHashes {
     this.file = new HashFile(path);
     this.delay = delay;
     this.version = file.version();
-    this.reported = file.read();
+    HashFile.Content content = file.read();
+    this.names = content.names();
+    this.reported = content.hashes();
     this.hashes = new Hashes(reported, Map.of());
   }
 
@@ -80,6 +83,11 @@ final class HashList implements AllowedHashes {
   public boolean mayStay(InfoHash infoHash) {
     Hashes now = hashes;
     return now.listed().contains(infoHash) || now.absentSinceNs().containsKey(infoHash);
+  }
+
+  @Override
+  public Map<InfoHash, String> names() {
+    return names;
   }
 
   /// The number of info_hashes in the file.
@@ -138,7 +146,9 @@ final class HashList implements AllowedHashes {
   private void readAgain() throws BadValueException {
     version = file.version();
     isValid = false;
-    Set<InfoHash> listed = file.read();
+    HashFile.Content content = file.read();
+    names = content.names();
+    Set<InfoHash> listed = content.hashes();
     Map<InfoHash, Long> absent = new HashMap<>(hashes.absentSinceNs());
     absent.keySet().removeIf(listed::contains);
     for (InfoHash earlier : hashes.listed()) {

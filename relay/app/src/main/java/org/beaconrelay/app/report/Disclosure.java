@@ -115,8 +115,8 @@ record Disclosure(String at, List<Map<LinkField, String>> links, long unwrittenR
   private List<String> whatElse() {
     if (unwrittenRecords == 0) {
       return List.of(
-          "This is everything that the relay knows about links.",
-          "It keeps nothing about closed ones.");
+          "This is everything that the relay knows about open links.",
+          "Closed ones stay for 5 s in the byte rates of their bridge CA.");
     }
     return List.of(
         "This is everything that the relay knows about open links.",

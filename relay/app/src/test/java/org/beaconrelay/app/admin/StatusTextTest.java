@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.beaconrelay.app.supervisor.ServiceState;
 import org.junit.jupiter.api.Test;
 
@@ -19,5 +20,11 @@ final class StatusTextTest {
         .body()
         .writeTo(text);
     assertThat(text.toString(UTF_8)).contains("São Paulo\\u{a}ready          yes\\u{1b}[2J");
+  }
+
+  @Test
+  void roundsAMeasuredSize() {
+    assertThat(LongStream.of(0, 1023, 1024, 21_286_093, Long.MAX_VALUE).mapToObj(StatusText::size))
+        .containsExactly("0 B", "1023 B", "1.0 KiB", "20.3 MiB", "8.0 EiB");
   }
 }

@@ -69,6 +69,20 @@ final class HashListTest {
     return list.watch(terminal);
   }
 
+  @Test
+  void takesNamesOnlyFromCommentsThatGiveOne() throws Exception {
+    write(
+        "# name=nobody",
+        first.toHex() + " # name=shop since May",
+        second.toHex() + " # bank, name=x");
+    HashList list = read();
+    assertThat(list.names()).isEqualTo(Map.of(first, "shop"));
+
+    write(first.toHex() + "#name=a\u001bb", second.toHex() + " # name=" + "x".repeat(64));
+    list.look(0, terminal, () -> removals++);
+    assertThat(list.names()).isEqualTo(Map.of(first, "a\\u{1b}b", second, "x".repeat(40)));
+  }
+
   private void pass(HashList list, Duration time) {
     for (long looks = time.dividedBy(Removals.INTERVAL); looks > 0; looks--) {
       nowNs += Removals.INTERVAL.toNanos();

@@ -146,8 +146,8 @@ final class DisclosureTest {
         .containsExactly(
             AT + ": 0 links open: 0 of pairs, 0 waiting, 0 others",
             "",
-            "This is everything that the relay knows about links.",
-            "It keeps nothing about closed ones.");
+            "This is everything that the relay knows about open links.",
+            "Closed ones stay for 5 s in the byte rates of their bridge CA.");
   }
 
   @Test

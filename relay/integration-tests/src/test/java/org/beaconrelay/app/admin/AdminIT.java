@@ -334,6 +334,8 @@ final class AdminIT {
               "port",
               "result",
               "loop",
+              "ca",
+              "name",
               "le");
     }
   }
@@ -441,7 +443,7 @@ final class AdminIT {
     Path log = folder.resolve("fifo");
     Programs.run(folder, Tools.find("mkfifo"), "-m", "600", log.toString());
     try (RelayJar relay = relay("--connection-log", log.toString())) {
-      assertThat(disclose(relay).out()).endsWith("\nIt keeps nothing about closed ones.\n");
+      assertThat(disclose(relay).out()).endsWith(" in the byte rates of their bridge CA.\n");
       TestPair.open(relay.address()).close();
       awaitUnwritten(relay, 2);
       assertThat(disclose(relay).out())

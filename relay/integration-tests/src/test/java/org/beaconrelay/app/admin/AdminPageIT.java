@@ -113,6 +113,11 @@ final class AdminPageIT {
             "document.querySelector('[data-whole^=\"%s\"]').click()".formatted(infoHash.toHex()));
         assertThat(text(browser, "links")).contains("Frankfurt " + infoHash.toHex());
 
+        assertThat(text(browser, "cas"))
+            .matches(
+                "(?s)ca-\\w{10} info_hash %s…\\w{4}\t1\t0 B/s\t.*"
+                    .formatted(pair.infoHash().toHex().substring(0, 8)));
+
         browser.reload();
         browser.await("document.getElementById('links')?.innerText.includes('Frankfurt')");
         browser.evaluate(
@@ -222,6 +227,15 @@ final class AdminPageIT {
         open.add(TestPair.open(relay.address()));
       }
       try (Browser browser = show(relay)) {
+        assertThat(text(browser, "cas").lines())
+            .hasSize(11)
+            .last()
+            .asString()
+            .startsWith("590 more\t590\t");
+        assertThat(text(browser, "cas")).doesNotContain("info_hash");
+        browser.evaluate("document.getElementById('identify').click()");
+        browser.await("document.getElementById('cas').innerText.includes('info_hash')");
+
         browser.evaluate("document.getElementById('disclose').click()");
         browser.await("document.querySelectorAll('#links tr:not(.group)').length === " + pairs);
         assertThat(

@@ -51,7 +51,8 @@ final class AdminPeersIT {
       bridge.awaitErr("connected to relay");
 
       for (String port : List.of(":9443", ":9444", ":9445")) {
-        for (String path : List.of("/", "/status", "/status.txt", "/disclose", "/explain")) {
+        for (String path :
+            List.of("/", "/status", "/status.txt", "/disclose", "/pseudonyms", "/explain")) {
           assertThat(get(networks, near + port + path)).startsWith("HTTP/1.1 403 ");
         }
         assertThat(get(networks, near + port + "/livez")).startsWith("HTTP/1.1 200 ");

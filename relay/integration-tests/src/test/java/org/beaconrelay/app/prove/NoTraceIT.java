@@ -183,6 +183,10 @@ final class NoTraceIT {
           Duration.ofMinutes(1), "all links are closed", () -> sockets(relay) <= socketsBefore + 1);
       relay.awaitDescriptors(before + TOLERATED_PIPE_DESCRIPTORS);
       assertThat(classesOfLinks(relay)).isEmpty();
+      Patience.until(
+          Duration.ofMinutes(1),
+          "no account of a bridge CA is left",
+          () -> hasOnlyTheSumOfEachShard(relay));
       assertThat(threadNames(relay)).isNotEmpty();
       assertNoTrace(traffic, "threads", String.join("\n", threadNames(relay)));
     }
@@ -217,6 +221,21 @@ final class NoTraceIT {
         .filter(columns -> columns.length >= 4 && columns[3].matches(OF_LINKS))
         .map(columns -> columns[3])
         .collect(Collectors.toSet());
+  }
+
+  /// Each shard has one account that belongs to no bridge CA.
+  private boolean hasOnlyTheSumOfEachShard(BeaconProcess relay) {
+    try {
+      return jdkTool("jcmd", folder, pid(relay), "GC.class_histogram")
+              .lines()
+              .filter(line -> line.matches(".*\\.link\\.CaAccounts?"))
+              .map(line -> line.strip().split(" +", -1)[1])
+              .distinct()
+              .count()
+          == 1;
+    } catch (Exception e) {
+      throw new AssertionError(e);
+    }
   }
 
   private static List<String> threadNames(BeaconProcess relay) throws IOException {

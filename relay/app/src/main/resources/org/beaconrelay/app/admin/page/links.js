@@ -4,6 +4,8 @@ const shownWhole = new Set(); // info_hashes
 const names = JSON.parse(localStorage.getItem("names") || "{}"); // by info_hash; the relay never gets them
 let disclosed = { links: [], unwritten_records: 0 };
 
+const shortHash = infoHash => infoHash.slice(0, 8) + "…" + infoHash.slice(-4);
+
 // Returns one entry for each pair, and one for each unpaired link.
 function connections(links) {
   const pairs = Map.groupBy(links, link => link.pair_id ?? link);
@@ -52,7 +54,7 @@ function groupRow(infoHash, members) {
   head.colSpan = 5;
   head.scope = "rowgroup";
   if (infoHash) {
-    const hash = shownWhole.has(infoHash) ? infoHash : infoHash.slice(0, 8) + "…" + infoHash.slice(-4);
+    const hash = shownWhole.has(infoHash) ? infoHash : shortHash(infoHash);
     if (names[infoHash]) head.append(element("span", names[infoHash]), " ");
     head.append(button(hash, "whole", infoHash, `info_hash ${hash}: show it in full or in short`), " ");
     head.append(button(names[infoHash] ? "Rename" : "Name", "name", infoHash, `Name info_hash ${hash}`), " ");

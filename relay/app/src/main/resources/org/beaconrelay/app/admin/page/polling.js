@@ -3,11 +3,13 @@ const POLL_MS = 2000;
 const HIDDEN_POLLS = 10; // a hidden page asks this much less often
 const FEW_LINKS = 1000; // with more, the reader must press the button
 
-async function ask(path) {
+async function get(path) {
   const response = await fetch(path, { cache: "no-store" });
   if (!response.ok) throw new Error(`${path}: status ${response.status}`);
-  return response.json();
+  return response;
 }
+
+const ask = async path => (await get(path)).json();
 
 let asking = false;
 let skipped = 0;
@@ -19,11 +21,17 @@ async function poll() {
   try {
     const now = await ask("/status");
     remember(now);
-    [showState, showAttention, showTiles, showReplicas, drawAll, showLimits, showLoops, showEnds, showTimes, showSeen, showSelf].forEach(show => show(now));
+    [showState, showAttention, showCas, showTiles, showReplicas, drawAll, showLimits, showLoops, showEnds, showTimes, showSeen, showSelf].forEach(show => show(now));
     const few = now.links.open <= FEW_LINKS;
     $("links-ask").hidden = few;
     setText("disclose", `Show all ${number(now.links.open)} links`);
+    const isUnknown = now.bridge_cas.busiest.some(ca => ca.pairs > 0 && !infoHashes.has(ca.pseudonym));
+    $("identify").hidden = few || !isUnknown;
     if (few) await discloseNow();
+    if (few && isUnknown) {
+      await askInfoHashes();
+      showCas(now);
+    }
     document.documentElement.dataset.polls = String(1 + Number(document.documentElement.dataset.polls || 0));
   } catch (problem) {
     showLost(problem.message);
@@ -38,6 +46,7 @@ $("pause").addEventListener("click", () => {
   poll();
 });
 $("disclose").addEventListener("click", () => discloseNow().catch(problem => showLost(problem.message)));
+$("identify").addEventListener("click", () => askInfoHashes().then(poll, problem => showLost(problem.message)));
 document.addEventListener("visibilitychange", poll);
 setInterval(poll, POLL_MS);
 poll();
