@@ -36,7 +36,9 @@ record TrustReport(Relay relay, RelayFacts facts) {
     | --- | --- | --- | --- | --- |
     %s
     %s
-    Metrics are counts and totals over all links, without addresses or hashes.
+    Metrics are counts and totals over all links, without addresses or hashes. Status and \
+    metrics also have the pairs and current byte rates of the busiest bridge CAs, under pseudonyms \
+    or your names for them. The relay forgets these about 5 s after the last pair of a CA.
 
     ## Never visible
 

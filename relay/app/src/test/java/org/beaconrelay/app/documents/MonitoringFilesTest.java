@@ -106,6 +106,27 @@ final class MonitoringFilesTest {
     assertThat(names()).containsAll(metrics(panels()));
   }
 
+  /// Grafana tells panels apart by their ids, and the results of a panel by theirs.
+  @Test
+  void dashboardHasUniqueIds() throws IOException {
+    List<String> ids = new ArrayList<>();
+    try (JsonParser json =
+        new JsonFactory().createParser(String.join("\n", ProjectFiles.lines(DASHBOARD)))) {
+      while (json.nextValue() != null) {
+        String path = json.getParsingContext().pathAsPointer().toString();
+        if (path.matches("(/panels/\\d+)+/id")) {
+          ids.add("panel " + json.getText());
+        } else if (path.endsWith("/refId")) {
+          ids.add(path.replaceFirst("\\d+/refId$", "") + json.getText());
+        }
+      }
+    }
+    assertThat(ids)
+        .contains("panel 1")
+        .anyMatch(id -> id.endsWith("/targets/B"))
+        .doesNotHaveDuplicates();
+  }
+
   /// Add a new metric of the relay to the dashboard, or to this list.
   @Test
   void dashboardShowsMostMetrics() throws IOException {
