@@ -34,6 +34,7 @@ import org.beaconrelay.endpoint.text.Messages;
 import org.beaconrelay.endpoint.tls.EndpointIdentity;
 import org.beaconrelay.identity.invitation.Invitation;
 import org.beaconrelay.identity.invitation.Login;
+import org.beaconrelay.identity.invitation.OptionsReport;
 import org.jspecify.annotations.Nullable;
 
 /// The identity of a bridge: the bridge CA with its key, the invited brokers, and how they reach
@@ -388,6 +389,7 @@ public abstract class BridgeIdentity {
               null,
               null,
               terms.login(),
+              OptionsReport.NONE,
               ""));
       unsaved.put(name, invitation);
     }

@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.beaconrelay.identity.invitation.Login;
+import org.beaconrelay.identity.invitation.OptionsReport;
 import org.jspecify.annotations.Nullable;
 
 /// What a bridge remembers of a broker that it has invited.
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// @param seen when it was last connected, to the minute; null if never
 /// @param denied why it is locked out; null if it is not
 /// @param login that the token of each of its brokers has to pass; null if it needs no token
+/// @param optionsReport the [OptionsReport] of its latest request for a certificate
 /// @param laterFields lines that a later version has added. They are written back as they are.
 public record InvitedBroker(
     String id,
@@ -45,12 +47,17 @@ public record InvitedBroker(
     @Nullable Instant seen,
     @Nullable DenyReason denied,
     @Nullable Login login,
+    String optionsReport,
     String laterFields) {
   /// How long after its certificate has expired a broker can still get a new one.
   static final Duration MAX_ABSENCE = Duration.ofDays(90);
 
   /// A broker that stays connected is seen once an hour, and a store gets that half an hour later.
   private static final Duration SEEN_LATELY = Duration.ofHours(2);
+
+  /// A comment, because version 0.6.0 refuses a record with a further field. It drops a comment
+  /// when it writes, so no report outlives a renewal there.
+  private static final String REPORT = "#relay=";
 
   private static final int VERSION_AT = 12;
   private static final char AWAITING = '8';
@@ -96,6 +103,7 @@ public record InvitedBroker(
         seen,
         denied,
         null,
+        OptionsReport.NONE,
         "");
   }
 
@@ -174,7 +182,41 @@ public record InvitedBroker(
         seen,
         denied,
         login,
+        optionsReport,
         laterFields);
+  }
+
+  InvitedBroker withOptionsReport(String report) {
+    return new InvitedBroker(
+        id,
+        name,
+        services,
+        reusable,
+        invited,
+        invitedUntil,
+        key,
+        certifiedUntil,
+        seen,
+        denied,
+        login,
+        report,
+        laterFields);
+  }
+
+  /// Whether it uses the relay options that bridges hand out: `current`, `old`, `own` or `unknown`.
+  ///
+  /// @param current the [OptionsReport] of those options; null if they are in doubt
+  public String relayState(@Nullable String current, Instant now) {
+    if (current == null
+        || reusable
+        || optionsReport.equals(OptionsReport.NONE)
+        || !state(now).equals("enrolled")) {
+      return "unknown";
+    }
+    if (optionsReport.equals(current)) {
+      return "current";
+    }
+    return optionsReport.equals(OptionsReport.OWN) ? OptionsReport.OWN : OptionsReport.OLD;
   }
 
   /// Whether it can use the bridge: now, after enrolment, or when it is back.
@@ -225,6 +267,7 @@ public record InvitedBroker(
                 orEmpty(seen),
                 orEmpty(denied))
         + (login == null ? "" : "login=%s\n".formatted(login))
+        + (optionsReport.equals(OptionsReport.NONE) ? "" : REPORT + optionsReport + "\n")
         + laterFields;
   }
 
@@ -255,6 +298,7 @@ public record InvitedBroker(
           instant(values.getProperty("seen")),
           denied.isEmpty() ? null : DenyReason.valueOf(denied),
           login == null ? null : Login.parse(login),
+          optionsReportOf(text),
           FIELDS.containsAll(values.keySet()) ? "" : laterFieldsOf(text));
     } catch (PkiException | RuntimeException e) { // a value is missing or has another form
       throw new IOException(
@@ -262,6 +306,14 @@ public record InvitedBroker(
               .formatted(id),
           e);
     }
+  }
+
+  private static String optionsReportOf(String text) {
+    return text.lines()
+        .filter(line -> line.startsWith(REPORT))
+        .map(line -> line.substring(REPORT.length()))
+        .findFirst()
+        .orElse(OptionsReport.NONE);
   }
 
   private static String laterFieldsOf(String text) {

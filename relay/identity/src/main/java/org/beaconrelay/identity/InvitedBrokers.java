@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -28,6 +29,7 @@ import org.beaconrelay.endpoint.tunnel.DeniedException;
 import org.beaconrelay.endpoint.tunnel.DenyReason;
 import org.beaconrelay.identity.invitation.CertificateRequest;
 import org.beaconrelay.identity.invitation.IssuedCertificates;
+import org.beaconrelay.identity.invitation.OptionsReport;
 import org.beaconrelay.protocol.EnrolmentMark;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** any; blocks.
 public final class InvitedBrokers implements BrokerRules {
-  /// New keys that a broker can bring in without a pause. Each one is a write.
+  /// New keys and options reports that a broker can bring in without a pause. Each one is a write.
   static final int KEY_BURST = 10;
 
   /// See [#step].
@@ -224,29 +226,47 @@ public final class InvitedBrokers implements BrokerRules {
     }
     SortedMap<String, String> login =
         needsToken ? tokens.check(guest, request.token()) : Collections.emptySortedMap();
-    return issue(record(guest, shown, request.key()), shown, request.key(), login);
+    SequencedMap<String, String> relay;
+    InvitedBroker broker;
+    do { // the write can find newer options, and the record has to fit those in the answer
+      relay = identity.relay();
+      String report =
+          guest.reusable()
+              ? OptionsReport.NONE
+              : OptionsReport.afterAnswer(request.optionsReport(), relay);
+      broker = record(guest, shown, request.key(), report);
+    } while (!relay.equals(identity.relay()));
+    return issue(broker, shown, request.key(), relay, login);
   }
 
   /// @return the broker as the list has it now
   /// @throws IOException if it may not get a certificate for this key
-  private InvitedBroker record(InvitedBroker guest, X509Certificate shown, PublicKey key)
-      throws IOException {
+  private InvitedBroker record(
+      InvitedBroker guest, X509Certificate shown, PublicKey key, String report) throws IOException {
     String id = guest.id();
     TokenBucket allowance = newKeys.computeIfAbsent(id, _ -> new TokenBucket(KEY_BURST, step));
-    boolean mayChangeKey = allowance.delay(clock.instant()).isZero();
-    AtomicBoolean hasChangedKey = new AtomicBoolean();
+    boolean mayChange = allowance.delay(clock.instant()).isZero();
+    AtomicBoolean hasChanged = new AtomicBoolean();
     InvitedBroker broker =
         change(
             id,
             before -> {
               InvitedBroker after = use(before, shown, key);
-              if (after.key().equals(before.key())) {
+              boolean isSameKey = after.key().equals(before.key());
+              boolean isSameReport = report.equals(before.optionsReport());
+              if (after.denied() != null || (isSameKey && isSameReport)) {
                 return after;
               }
-              hasChangedKey.set(mayChangeKey);
-              return mayChangeKey ? after : before;
+              hasChanged.set(mayChange);
+              if (mayChange) {
+                return after.withOptionsReport(report);
+              }
+              // A report that is no longer true must go. That is one write for each that was
+              // allowed.
+              return (isSameKey ? after : before)
+                  .withOptionsReport(isSameReport ? report : OptionsReport.NONE);
             });
-    if (hasChangedKey.get()) {
+    if (hasChanged.get()) {
       allowance.take(clock.instant());
     }
     if (broker == null || broker.denied() != null) {
@@ -317,7 +337,11 @@ public final class InvitedBrokers implements BrokerRules {
   }
 
   private Issued issue(
-      InvitedBroker broker, X509Certificate shown, PublicKey key, SortedMap<String, String> login)
+      InvitedBroker broker,
+      X509Certificate shown,
+      PublicKey key,
+      SequencedMap<String, String> relay,
+      SortedMap<String, String> login)
       throws IOException {
     CertificateAuthority authority = identity.authority();
     Instant wanted = wantedEnd(broker, shown);
@@ -329,7 +353,7 @@ public final class InvitedBrokers implements BrokerRules {
             ? null
             : authority.issueEnrolment(broker.id(), key, valid.plus(InvitedBroker.MAX_ABSENCE));
     log.accept("broker %s has a certificate until %s".formatted(broker.name(), until));
-    byte[] answer = new IssuedCertificates(identity.relay(), certificate, enrolment).toBytes();
+    byte[] answer = new IssuedCertificates(relay, certificate, enrolment).toBytes();
     return new Issued(answer, certificate, login);
   }
 }

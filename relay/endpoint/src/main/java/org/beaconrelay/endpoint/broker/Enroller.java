@@ -23,6 +23,12 @@ import org.beaconrelay.endpoint.tls.RelayTrust;
 ///
 /// **Thread:** any.
 public final class Enroller {
+  /// A request that can also say which relay options the broker uses.
+  public interface ReportingRequest extends Broker.Request {
+    /// In place of [#create], for a bridge that accepts that.
+    byte[] createWithReport() throws IOException;
+  }
+
   private final Broker.Settings settings;
   private final IoLoops loops;
   private final IoLoop planLoop;
@@ -90,7 +96,11 @@ public final class Enroller {
 
   private byte[] ask(BrokerEnrolment enrolment, Broker.Request request) throws IOException {
     try (enrolment) {
-      byte[] answer = enrolment.certify(request.create());
+      byte[] answer =
+          enrolment.certify(
+              enrolment.takesReport() && request instanceof ReportingRequest reporting
+                  ? reporting.createWithReport()
+                  : request.create());
       planLoop.execute(tried::onSuccess);
       return answer;
     }

@@ -29,6 +29,7 @@ import org.beaconrelay.endpoint.tunnel.ServiceOffer;
 public final class BrokerEnrolment extends EnrolmentEnd implements AutoCloseable {
   private final CompletableFuture<Void> accepted = new CompletableFuture<>();
   private final CompletableFuture<byte[]> certificates = new CompletableFuture<>();
+  private volatile boolean takesReport;
 
   public BrokerEnrolment(Socket socket) {
     super(socket, Set.of(SERVICES, CERTIFICATES, DENIED, CLOSE));
@@ -40,6 +41,11 @@ public final class BrokerEnrolment extends EnrolmentEnd implements AutoCloseable
   /// @throws DeniedException if the bridge refuses
   public void awaitAccepted(Duration atMost) throws IOException {
     Waits.await(accepted, atMost);
+  }
+
+  /// See [ServiceOffer#REPORT]. Call it after [#awaitAccepted].
+  public boolean takesReport() {
+    return takesReport;
   }
 
   /// @param request see [EnrolmentFrame#CERTIFY]
@@ -75,9 +81,10 @@ public final class BrokerEnrolment extends EnrolmentEnd implements AutoCloseable
 
   /// A bridge without these names would lock this broker out when it asks with a new key.
   private void onServices(ServiceOffer offer) throws TooOldException {
-    if (!offer.names().containsAll(ServiceOffer.ENROLMENT.names())) {
+    if (!offer.names().containsAll(ServiceOffer.NEEDED_TO_ENROL)) {
       throw new TooOldException("the bridge");
     }
+    takesReport = offer.names().contains(ServiceOffer.REPORT);
     accepted.complete(null);
   }
 

@@ -6,7 +6,8 @@ enum EnrolmentFrame {
   CLOSE(6),
   /// Bridge to broker: the bridge knows the broker, and waits for its request.
   SERVICES(9),
-  /// Broker to bridge: a request by PKCS #10 (RFC 2986), and then the token, if one is needed.
+  /// Broker to bridge: a request by PKCS #10 (RFC 2986), and then a token or an options report, if
+  /// any.
   CERTIFY(10),
   /// Bridge to broker: the answer to CERTIFY.
   CERTIFICATES(11),

@@ -11,6 +11,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.beaconrelay.endpoint.session.ProtocolException;
 
 /// The names of the services that a bridge offers: the payload of SERVICES. On the wire, each is
@@ -29,9 +30,16 @@ public record ServiceOffer(SortedSet<String> names, String defaultName, boolean 
   private static final Pattern PORT = Pattern.compile("[0-9]{1,5}|unix");
   private static final String DEFAULT = "default:";
 
-  /// What a bridge sends in an enrolment. These are no services: they say that it accepts a new key
-  /// at each renewal, and a token. A broker asks for no certificate without them.
-  public static final ServiceOffer ENROLMENT = new ServiceOffer(List.of("new-key", "token"));
+  /// In an enrolment: the bridge accepts a new key at each renewal, and a token. A broker asks for
+  /// no certificate without these names.
+  public static final List<String> NEEDED_TO_ENROL = List.of("new-key", "token");
+
+  /// In an enrolment: the bridge accepts a request that ends with the broker's options report.
+  public static final String REPORT = "report";
+
+  /// What a bridge sends in an enrolment. These are no services.
+  public static final ServiceOffer ENROLMENT =
+      new ServiceOffer(Stream.concat(NEEDED_TO_ENROL.stream(), Stream.of(REPORT)).toList());
 
   public ServiceOffer(SortedSet<String> names, String defaultName) {
     this(names, defaultName, false);

@@ -30,6 +30,10 @@ record BrokerFolder(Path directory) {
   private static final int LOCK_ATTEMPTS = 100;
   private static final Duration LOCK_INTERVAL = Duration.ofMillis(20);
 
+  Path file() {
+    return directory.resolve(FILE);
+  }
+
   /// @return null if it has none
   /// @throws PkiException if the file is damaged, or cannot be read
   @Nullable MembershipState read() throws PkiException {

@@ -8,9 +8,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 import org.beaconrelay.endpoint.broker.Broker;
+import org.beaconrelay.endpoint.broker.Enroller;
 import org.beaconrelay.endpoint.pki.CertificateAuthority;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.pki.Sha256;
@@ -48,11 +50,20 @@ public final class BrokerMembership {
     String read() throws IOException;
   }
 
+  /// A bridge accepts a new key this often in the long run: see [#renewEarly].
+  private static final Duration KEY_INTERVAL = Duration.ofHours(1);
+
   private final @Nullable BrokerFolder folder;
   private final boolean isFromFile;
   private volatile MembershipState state;
 
   private Token token = () -> "";
+
+  /// See [#setRelayInEffect].
+  private @Nullable Map<String, String> relayInEffect;
+
+  /// When this process has got the first certificate for its key.
+  private Instant keyTime = Instant.MIN;
 
   /// See [#offer].
   private @Nullable Invitation offered;
@@ -96,7 +107,8 @@ public final class BrokerMembership {
             null,
             invitation,
             null,
-            invitation.relay()));
+            invitation.relay(),
+            false));
   }
 
   private static void requireValid(Invitation invitation, Instant now) throws PkiException {
@@ -139,6 +151,31 @@ public final class BrokerMembership {
     state = Objects.requireNonNullElse(from.find(state.origin()), state);
   }
 
+  /// The file in the directory; none without one.
+  public List<Path> files() {
+    return folder == null ? List.of() : List.of(folder.file());
+  }
+
+  /// Follows another broker of the directory that has moved to other relay options, or has reported
+  /// them. The bridge has one record for both.
+  ///
+  /// @return whether anything has changed
+  public boolean followDirectory() {
+    MembershipState saved = folder == null ? null : folder.find(state.origin());
+    boolean isBehind =
+        saved != null
+            && !saved.enrolment().relay().equals(saved.issuedRelay())
+            && saved.issuedRelay().equals(relay());
+    if (saved == null
+        || isBehind
+        || (saved.enrolment().relay().equals(relay())
+            && saved.isReported() == state.isReported())) {
+      return false;
+    }
+    state = saved;
+    return true;
+  }
+
   /// Nothing changes if this fails.
   private void save(MembershipState next) throws IOException {
     if (folder != null) {
@@ -175,6 +212,36 @@ public final class BrokerMembership {
         folder.write(saved.withIssuedRelayInUse());
       }
     }
+  }
+
+  /// Makes each request report to the bridge which options the broker really uses.
+  ///
+  /// @param options [#relay], but with the broker's own configuration applied
+  public void setRelayInEffect(Map<String, String> options) {
+    relayInEffect = options;
+  }
+
+  /// Whether it has a record of its own at the bridge. Brokers of a reusable invitation share one,
+  /// and start again with the options in the invitation.
+  public boolean reportsRelay() {
+    return !state.enrolment().reusable();
+  }
+
+  /// Whether the bridge may believe that it uses the options from there, although its own
+  /// configuration overrides them now.
+  public boolean isReportWrong() {
+    return state.isReported() && optionsReport().equals(OptionsReport.OWN);
+  }
+
+  private String optionsReport() {
+    if (relayInEffect == null || !reportsRelay()) {
+      return OptionsReport.NONE;
+    }
+    String report = OptionsReport.of(relay());
+    if (!report.equals(OptionsReport.of(relayInEffect))) {
+      return OptionsReport.OWN;
+    }
+    return nextRelay() == null ? report : OptionsReport.OLD;
   }
 
   // ---- tokens
@@ -327,26 +394,62 @@ public final class BrokerMembership {
   ///
   /// @throws IOException if there is none, or it cannot be saved; then the old one stays in use
   public void renew(Bridge bridge, InstantSource clock) throws IOException {
+    renew(bridge, clock, false);
+  }
+
+  /// Like [#renew], but also if another broker of the directory has just done that. It keeps a key
+  /// that is still new, so that any number of calls stay within the bridge's limit on writes.
+  public void renewEarly(Bridge bridge, InstantSource clock) throws IOException {
+    renew(bridge, clock, true);
+  }
+
+  private void renew(Bridge bridge, InstantSource clock, boolean isEarly) throws IOException {
+    Request request = new Request(isEarly && clock.instant().isBefore(keyTime.plus(KEY_INTERVAL)));
     if (folder == null) {
-      ask(bridge, clock);
+      ask(bridge, request, clock);
       return;
     }
     try (BrokerFolder.Lock lock = folder.openLock()) {
       lock.take();
       X509Certificate before = state.certificate();
       reload(folder);
-      if (Objects.equals(state.certificate(), before)) {
-        ask(bridge, clock);
+      if (isEarly || Objects.equals(state.certificate(), before)) {
+        ask(bridge, request, clock);
       }
     }
   }
 
-  private void ask(Bridge bridge, InstantSource clock) throws IOException {
+  private final class Request implements Enroller.ReportingRequest {
+    private final boolean keepsKey;
+    private String report = OptionsReport.NONE;
+
+    Request(boolean keepsKey) {
+      this.keepsKey = keepsKey;
+    }
+
+    @Override
+    public byte[] create() throws IOException {
+      return request(keepsKey);
+    }
+
+    @Override
+    public byte[] createWithReport() throws IOException {
+      report = optionsReport();
+      if (report.equals(OptionsReport.of(relay())) && !state.isReported()) {
+        save(state.asReported()); // first, because the answer can get lost
+      }
+      return report.equals(OptionsReport.NONE)
+          ? create()
+          : CertificateRequest.withReport(create(), report);
+    }
+  }
+
+  private void ask(Bridge bridge, Request request, InstantSource clock) throws IOException {
     Invitation next = offered;
     if (next != null) {
       try {
-        byte[] answer = bridge.certify(next.identity(), this::request);
-        accept(answer, originOf(next), next.withRelay(relay()), clock.instant());
+        byte[] answer = bridge.certify(next.identity(), request);
+        accept(answer, originOf(next), next.withRelay(relay()), request.report, clock.instant());
         offered = null;
         return;
       } catch (IOException e) {
@@ -357,13 +460,18 @@ public final class BrokerMembership {
         }
       }
     }
-    accept(bridge.certify(state.enrolment().identity(), this::request), clock.instant());
+    byte[] answer = bridge.certify(state.enrolment().identity(), request);
+    accept(answer, state.origin(), state.enrolment(), request.report, clock.instant());
   }
 
   /// Creates the request for a certificate. A new key is saved before its first use, so that a
   /// broker that crashes can ask for the same again.
   public byte[] request() throws IOException {
-    if (state.nextKeys() == null && state.certificate() != null) {
+    return request(false);
+  }
+
+  private byte[] request(boolean keepsKey) throws IOException {
+    if (!keepsKey && state.nextKeys() == null && state.certificate() != null) {
       save(state.withNextKeys(CertificateAuthority.newKeys()));
     }
     return CertificateRequest.make(state.requestedKeys(), needsToken() ? token.read() : "");
@@ -373,11 +481,12 @@ public final class BrokerMembership {
   ///
   /// @throws IOException if it cannot be used or written; then nothing has changed
   void accept(byte[] answer, Instant now) throws IOException {
-    accept(answer, state.origin(), state.enrolment(), now);
+    accept(answer, state.origin(), state.enrolment(), OptionsReport.NONE, now);
   }
 
   /// @param old the invitation or enrolment certificate that was shown
-  private void accept(byte[] answer, String origin, Invitation old, Instant now)
+  /// @param report the one in the request
+  private void accept(byte[] answer, String origin, Invitation old, String report, Instant now)
       throws IOException {
     IssuedCertificates issued = IssuedCertificates.parse(answer);
     KeyPair keys = state.requestedKeys();
@@ -394,6 +503,17 @@ public final class BrokerMembership {
             ? old
             : new Invitation(
                 old.relay(), old.bridgeCa(), next, keys.getPrivate(), Invitation.Kind.ONE_TIME);
-    save(new MembershipState(origin, keys, null, enrolment, issued.certificate(), issued.relay()));
+    boolean isNewKey = state.nextKeys() != null || state.certificate() == null;
+    // A bridge that takes no report can leave the earlier one in its record.
+    boolean isReported =
+        report.equals(OptionsReport.NONE)
+            ? state.isReported()
+            : report.equals(OptionsReport.of(issued.relay()));
+    save(
+        new MembershipState(
+            origin, keys, null, enrolment, issued.certificate(), issued.relay(), isReported));
+    if (isNewKey) {
+      keyTime = now;
+    }
   }
 }

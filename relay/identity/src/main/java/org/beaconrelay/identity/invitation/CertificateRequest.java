@@ -7,6 +7,8 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.PublicKey;
 import java.security.interfaces.ECPublicKey;
+import java.util.Objects;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.bouncycastle.asn1.ASN1InputStream;
 import org.bouncycastle.asn1.pkcs.CertificationRequest;
@@ -21,15 +23,21 @@ import org.bouncycastle.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// A broker's request for a certificate: PKCS #10 (RFC 2986) with nothing but its public key,
-/// signed with the private one. A token can follow it.
+/// signed with the private one. A token can follow it, or a space and an [OptionsReport].
 ///
 /// @param token empty if there is none
-public record CertificateRequest(PublicKey key, String token) {
+/// @param optionsReport empty if there is none
+public record CertificateRequest(PublicKey key, String token, String optionsReport) {
   private static final X500Name NO_NAME = new X500Name("");
-  private static final Pattern TOKEN = Pattern.compile("[!-~]*");
+  private static final Pattern TAIL =
+      Pattern.compile("([!-~]*)| (%s)".formatted(OptionsReport.WORD));
 
   public static byte[] make(KeyPair keys, String token) {
     return Arrays.concatenate(make(keys), token.getBytes(US_ASCII));
+  }
+
+  static byte[] withReport(byte[] request, String optionsReport) {
+    return Arrays.concatenate(request, (" " + optionsReport).getBytes(US_ASCII));
   }
 
   public static byte[] make(KeyPair keys) {
@@ -50,17 +58,17 @@ public record CertificateRequest(PublicKey key, String token) {
     try (ASN1InputStream in = new ASN1InputStream(payload)) {
       JcaPKCS10CertificationRequest parsed =
           new JcaPKCS10CertificationRequest(CertificationRequest.getInstance(in.readObject()));
-      String token = new String(in.readAllBytes(), US_ASCII);
+      Matcher tail = TAIL.matcher(new String(in.readAllBytes(), US_ASCII));
       PublicKey key = parsed.getPublicKey();
       boolean asksForMore =
           !parsed.getSubject().equals(NO_NAME) || parsed.getAttributes().length > 0;
       boolean isSigned =
           parsed.isSignatureValid(new JcaContentVerifierProviderBuilder().build(key));
-      return key instanceof ECPublicKey
-              && isSigned
-              && !asksForMore
-              && TOKEN.matcher(token).matches()
-          ? new CertificateRequest(key, token)
+      return key instanceof ECPublicKey && isSigned && !asksForMore && tail.matches()
+          ? new CertificateRequest(
+              key,
+              Objects.requireNonNullElse(tail.group(1), ""),
+              Objects.requireNonNullElse(tail.group(2), OptionsReport.NONE))
           : null;
     } catch (IOException
         | GeneralSecurityException

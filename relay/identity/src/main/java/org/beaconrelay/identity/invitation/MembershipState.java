@@ -22,13 +22,15 @@ import org.jspecify.annotations.Nullable;
 /// @param nextKeys of a renewal whose answer has not arrived; null if there is none
 /// @param enrolment has the relay options in use.
 /// @param issuedRelay the latest relay options from the bridge
+/// @param isReported whether the bridge may have on record that the broker uses its relay options
 record MembershipState(
     String origin,
     KeyPair keys,
     @Nullable KeyPair nextKeys,
     Invitation enrolment,
     @Nullable X509Certificate certificate,
-    SequencedMap<String, String> issuedRelay) {
+    SequencedMap<String, String> issuedRelay,
+    boolean isReported) {
   /// The properties of the next key.
   private static final String NEXT = "next-";
 
@@ -37,16 +39,26 @@ record MembershipState(
   }
 
   MembershipState withNextKeys(KeyPair next) {
-    return new MembershipState(origin, keys, next, enrolment, certificate, issuedRelay);
+    return new MembershipState(origin, keys, next, enrolment, certificate, issuedRelay, isReported);
+  }
+
+  MembershipState asReported() {
+    return new MembershipState(origin, keys, nextKeys, enrolment, certificate, issuedRelay, true);
   }
 
   MembershipState withIssuedRelay(SequencedMap<String, String> relay) {
-    return new MembershipState(origin, keys, nextKeys, enrolment, certificate, relay);
+    return new MembershipState(origin, keys, nextKeys, enrolment, certificate, relay, isReported);
   }
 
   MembershipState withIssuedRelayInUse() {
     return new MembershipState(
-        origin, keys, nextKeys, enrolment.withRelay(issuedRelay), certificate, issuedRelay);
+        origin,
+        keys,
+        nextKeys,
+        enrolment.withRelay(issuedRelay),
+        certificate,
+        issuedRelay,
+        isReported);
   }
 
   /// @return null if it is damaged. There is no cause, because parsers quote their input.
@@ -64,7 +76,8 @@ record MembershipState(
           values.containsKey(NEXT + "public-key") ? readKeys(values, NEXT) : null,
           enrolment,
           issued == null ? null : issued.certificate(),
-          issued == null ? enrolment.relay() : issued.relay());
+          issued == null ? enrolment.relay() : issued.relay(),
+          Boolean.parseBoolean(values.getProperty("reported")));
     } catch (IOException | GeneralSecurityException | PkiException | RuntimeException _) {
       return null;
     }
@@ -94,6 +107,7 @@ record MembershipState(
                 certificate == null
                     ? ""
                     : base64(new IssuedCertificates(issuedRelay, certificate, null).toBytes()))
+        + (isReported ? "reported=true\n" : "")
         + textOf("", keys)
         + (nextKeys == null ? "" : textOf(NEXT, nextKeys));
   }
