@@ -15,7 +15,7 @@ from pages import Page
 
 GUIDE = Page("production.md", until="## On Kubernetes")
 PROCEDURES = Page("procedures.md")
-# The only option that differs from the guide. With the default, the procedures wait for days.
+# The only option that differs from the guide. With the default, no certificate would be renewed.
 LIFETIME_S = 60
 FINGERPRINT = "openssl x509 -noout -fingerprint -sha256"
 
@@ -101,13 +101,13 @@ def await_metric(host: Host, port: int, name: str, above: float) -> None:
 
 
 def let_brokers_catch_up(site: Deployment) -> None:
-    """Until the broker has renewed. The pod gets a new copy of its invitation, and starts with it."""
-    renewed_s = time.time() + LIFETIME_S + 2
-    site.follow(*PROCEDURES.under("Let the brokers catch up"))
+    """The pod gets a new copy of its invitation, and starts with it."""
+    reload, list_brokers, invite_again = PROCEDURES.under("Let the brokers catch up")
+    site.follow(reload, list_brokers)
+    site.bridges[0].wait_for("beacon brokers >list && grep '^app .* current$' list")
+    site.follow(invite_again)
     give_pod_its_invitation(site)
     restart_pod(site)
-    await_metric(site.app, 9445, "beacon_endpoint_certificate_expiry", renewed_s)
-    time.sleep(5)  # the broker tries the options that came with the certificate
 
 
 # ---- the procedures
@@ -186,7 +186,7 @@ def shows(relay: Host, file: str) -> bool:
 def change_the_certificate(site: Deployment) -> None:
     create, add_pin, replace, remove_pin = PROCEDURES.under("Change the relay's certificate")
     before = shown_certificate(site.relays[0])
-    # Two loads, because no connection from before a restart outlives the wait: --finish-timeout is shorter.
+    # Two loads, because the manual says to wait for the end of the earlier processes, which lack the new pin.
     with site.under_load("add the pin of a new certificate"):
         site.follow(create, add_pin)
         let_brokers_catch_up(site)

@@ -122,6 +122,7 @@ final class EndpointProcess implements EndpointObserver {
         started.identity() == null ? null : IdentityKeeper.start(config, started.identity(), this);
     if (keeper != null) {
       IdentityWarnings.start(keeper.identity()::status, terminal);
+      reloader.onHangup(keeper::renewNow);
     }
     ConfigFile file = config.values().configFile();
     if (file != null) {

@@ -38,15 +38,19 @@ record EnrolledBroker(Broker broker, BrokerMembership membership) implements Kep
   }
 
   @Override
-  public void renew(EndpointConfig config) throws IOException {
+  public void renew(EndpointConfig config, boolean isEarly) throws IOException {
     // A long search at a relay that is gone would delay the move to the next one.
-    boolean mayMove = membership.nextRelay() != null;
-    membership.renew(
+    boolean mayMove = hasNextRelay();
+    BrokerMembership.Bridge bridge =
         (shown, request) ->
             mayMove
                 ? broker.enroller().certifyOnce(shown, config.trust(), request)
-                : broker.enroller().certify(shown, config.trust(), request),
-        InstantSource.system());
+                : broker.enroller().certify(shown, config.trust(), request);
+    if (isEarly) {
+      membership.renewEarly(bridge, InstantSource.system());
+    } else {
+      membership.renew(bridge, InstantSource.system());
+    }
   }
 
   /// See [Enroller#probe].
@@ -62,9 +66,20 @@ record EnrolledBroker(Broker broker, BrokerMembership membership) implements Kep
   }
 
   @Override
+  public boolean renewsOnHangup() {
+    return true;
+  }
+
+  @Override
+  public boolean hasNextRelay() {
+    return membership.nextRelay() != null;
+  }
+
+  @Override
   public void use(EndpointConfig config) throws IOException {
     broker.renew(
         config.relays(), config.proxies(), membership.identity(Instant.now()), config.trust());
+    membership.setRelayInEffect(RelayDefaults.of(config));
   }
 
   @Override

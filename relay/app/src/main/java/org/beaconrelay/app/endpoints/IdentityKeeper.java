@@ -12,9 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.beaconrelay.app.options.BrokerOptions;
 import org.beaconrelay.app.options.EndpointOptions;
 import org.beaconrelay.app.options.InvitationText;
@@ -23,16 +26,21 @@ import org.beaconrelay.app.supervisor.FileWatch;
 import org.beaconrelay.app.terminal.Terminal;
 import org.beaconrelay.app.values.BadValueException;
 import org.beaconrelay.endpoint.machine.Backoff;
+import org.beaconrelay.endpoint.net.TokenBucket;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.endpoint.status.EndpointObserver;
 import org.beaconrelay.endpoint.text.IoProblems;
 import org.beaconrelay.endpoint.threads.Failures;
 import org.beaconrelay.identity.IdentityStatus;
 import org.beaconrelay.identity.invitation.Invitation;
+import org.jspecify.annotations.Nullable;
 
 /// Renews the certificate of a [KeptIdentity] at half of its life, while the endpoint runs. Moves a
 /// broker to the relay options that came with a certificate, as soon as they work, and to a
 /// reusable invitation that has replaced the one in its file.
+///
+/// A broker also renews *early*: on SIGHUP, and to tell its bridge that it uses other relay
+/// options.
 ///
 /// **Thread:** any. **Owns:** a virtual thread for each of these tasks.
 final class IdentityKeeper implements FileWatch.Reader {
@@ -47,13 +55,32 @@ final class IdentityKeeper implements FileWatch.Reader {
   /// Spreads the renewals of brokers that started together.
   private static final double JITTER = 0.1;
 
+  /// Early renewals without a pause: two reloads, each with the report of a move.
+  static final int EARLY_BURST = 4;
+
+  static final Duration EARLY_INTERVAL = Duration.ofSeconds(10);
+
+  /// Well within the minute that the script behind `systemctl reload` waits.
+  private static final Duration RELOAD_TIMEOUT = Duration.ofSeconds(20);
+
+  private static final String RENEWAL_FAILED =
+      "the broker has got no new certificate. It keeps the one that it has, and tries again. The"
+          + " log says why";
+  private static final String OPTIONS_UNSAVED =
+      "the broker cannot save its new relay options to --identity. The log says why";
+  private static final String RENEWAL_UNFINISHED =
+      "the broker still waits for a new certificate, or for new relay options to work. It goes on"
+          + " trying. See its log, and `beacon brokers`";
+
   private final KeptIdentity identity;
   private final EndpointObserver observer;
   private final OptionValues given;
   private final List<Thread> threads = new ArrayList<>();
 
   /// Ends the wait for the next renewal.
-  private final Semaphore newInvitation = new Semaphore(0);
+  private final Semaphore wakeUp = new Semaphore(0);
+
+  private final TokenBucket earlyRenewals = new TokenBucket(EARLY_BURST, EARLY_INTERVAL);
 
   private volatile boolean isStopped;
   private volatile String problem = "";
@@ -62,6 +89,12 @@ final class IdentityKeeper implements FileWatch.Reader {
   /// Whether the endpoint does not use the latest certificate or relay options yet.
   private boolean isUnused;
 
+  /// Stays set until a renewal succeeds.
+  private boolean isEarlyDue;
+
+  /// Gets the result of the renewal that SIGHUP has asked for; null if it has one.
+  private @Nullable CompletableFuture<String> reload;
+
   private IdentityKeeper(EndpointConfig config, KeptIdentity identity, EndpointObserver observer) {
     this.config = config;
     this.given = config.values();
@@ -69,6 +102,8 @@ final class IdentityKeeper implements FileWatch.Reader {
     this.observer = observer;
     threads.add(Thread.ofVirtual().name("beacon-identity").unstarted(Failures.retrying(this::run)));
     if (identity instanceof EnrolledBroker broker) {
+      broker.membership().setRelayInEffect(RelayDefaults.of(config));
+      isEarlyDue = broker.membership().isReportWrong();
       threads.add(
           Thread.ofVirtual()
               .name("beacon-next-relay")
@@ -92,7 +127,7 @@ final class IdentityKeeper implements FileWatch.Reader {
     return identity.status().withRenewalProblem(problem);
   }
 
-  /// Watches the file of `--relay-ca`, and that of a reusable invitation.
+  /// Watches the file of `--relay-ca`, and that of a reusable invitation or of a broker's identity.
   List<FileWatch> watches(Terminal terminal) {
     Path relayCa = given.find(EndpointOptions.RELAY_CA);
     FileWatch trust =
@@ -100,10 +135,17 @@ final class IdentityKeeper implements FileWatch.Reader {
             relayCa == null ? List.of() : List.of(relayCa),
             this,
             problem -> terminal.warn("the old certificates stay in use: " + problem));
+    if (identity instanceof EnrolledBroker broker && broker.membership().reportsRelay()) {
+      return List.of(
+          trust,
+          new FileWatch(
+              broker.membership().files(),
+              () -> followDirectory(broker),
+              problem -> terminal.warn("the old relay options stay in use: " + problem)));
+    }
     String invite = given.find(BrokerOptions.INVITE);
     Path file = invite == null ? null : InvitationText.fileOf(invite);
     if (!(identity instanceof EnrolledBroker broker)
-        || broker.membership().reusableInvitation() == null
         || file == null
         || !Files.isRegularFile(file)) {
       return List.of(trust);
@@ -116,6 +158,17 @@ final class IdentityKeeper implements FileWatch.Reader {
             problem -> terminal.warn("the old invitation stays in use: --invite: " + problem)));
   }
 
+  private synchronized void followDirectory(EnrolledBroker broker) throws BadValueException {
+    isUnused |= broker.membership().followDirectory();
+    if (isUnused) {
+      notifyAll();
+      read();
+      if (broker.membership().isReportWrong()) {
+        renewEarly();
+      }
+    }
+  }
+
   private synchronized void readInvitation(EnrolledBroker broker, Path file)
       throws BadValueException {
     try {
@@ -124,13 +177,59 @@ final class IdentityKeeper implements FileWatch.Reader {
               .membership()
               .offer(Invitation.parse(InvitationText.read(file)), Instant.now())) {
         observer.onChange(false, "--invite has a new invitation, which this broker tries now");
-        newInvitation.release();
+        wakeUp.release();
         notifyAll();
       }
     } catch (PkiException e) {
       throw new BadValueException(e.problem());
     } catch (IOException e) {
       throw new BadValueException("cannot write to --identity: " + IoProblems.text(e));
+    }
+  }
+
+  /// Makes a broker renew its certificate, and waits until it uses the relay options that come with
+  /// it, and has told its bridge.
+  ///
+  /// @return what is not done; empty if all is. It goes on then.
+  String renewNow() throws InterruptedException {
+    if (isStopped || !identity.renewsOnHangup()) {
+      return "";
+    }
+    try {
+      return requestRenewal().get(RELOAD_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException _) {
+      return RENEWAL_UNFINISHED;
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("a failed renewal is a result too", e);
+    }
+  }
+
+  /// Waits for a renewal that is under way, because that can have earlier options.
+  synchronized CompletableFuture<String> requestRenewal() {
+    if (reload == null || !isEarlyDue) { // else signals could put it off for ever
+      renewEarly();
+    }
+    if (reload == null) {
+      reload = new CompletableFuture<>();
+    }
+    return reload;
+  }
+
+  private synchronized void renewEarly() {
+    isEarlyDue = true;
+    wakeUp.release();
+  }
+
+  private synchronized void answerReload(String result) {
+    if (reload != null) {
+      reload.complete(result);
+      reload = null;
+    }
+  }
+
+  private synchronized void answerReloadIfDone() {
+    if (!isEarlyDue && !identity.hasNextRelay()) {
+      answerReload("");
     }
   }
 
@@ -144,12 +243,17 @@ final class IdentityKeeper implements FileWatch.Reader {
     Backoff backoff = new Backoff(new SplittableRandom(), FIRST_PAUSE, LONGEST_PAUSE);
     try {
       while (true) {
-        sleep(untilRenewal());
-        sleep(jitter());
+        if (sleep(untilRenewal())) {
+          continue;
+        }
+        while (sleep(jitter())) {
+          // A signal to a whole fleet must not end all these waits at once.
+        }
         try {
           renew();
           problem = "";
           backoff.afterSuccess();
+          answerReloadIfDone();
         } catch (IOException | BadValueException | RuntimeException e) {
           Instant now = Instant.now();
           problem =
@@ -157,6 +261,7 @@ final class IdentityKeeper implements FileWatch.Reader {
                   + "cannot get a new certificate: "
                   + textOf(e);
           observer.onProblem(problem);
+          answerReload(RENEWAL_FAILED);
           sleep(limit(backoff.afterFailure(), now, identity.urgentTime()));
         }
       }
@@ -172,15 +277,17 @@ final class IdentityKeeper implements FileWatch.Reader {
     return Collections.min(List.of(pause, longest, LONGEST_PAUSE));
   }
 
-  private void sleep(Duration time) throws InterruptedException {
-    if (newInvitation.tryAcquire(time.toMillis(), TimeUnit.MILLISECONDS)) {
-      newInvitation.drainPermits();
-    }
+  /// @return whether it was woken up
+  private boolean sleep(Duration time) throws InterruptedException {
+    return wakeUp.tryAcquire(time.toMillis(), TimeUnit.MILLISECONDS) && wakeUp.drainPermits() >= 0;
   }
 
   private synchronized Duration untilRenewal() {
     Instant due = isUnused ? Instant.MIN : identity.renewalTime();
     Instant now = Instant.now();
+    if (isEarlyDue && !isUnused) {
+      return earlyRenewals.delay(now);
+    }
     if (!due.isAfter(now)) {
       return Duration.ZERO;
     }
@@ -199,7 +306,11 @@ final class IdentityKeeper implements FileWatch.Reader {
     if (!isUnused) {
       Map<String, String> relay = identity.relay();
       try {
-        identity.renew(config);
+        if (isEarlyDue) {
+          earlyRenewals.take(Instant.now());
+        }
+        identity.renew(config, isEarlyDue);
+        isEarlyDue = false;
         isUnused = true;
       } finally {
         // Even a failed renewal loads the options that another broker has saved in the directory.
@@ -238,11 +349,16 @@ final class IdentityKeeper implements FileWatch.Reader {
     broker.probe(configWith(next));
     try {
       broker.membership().useNextRelay();
+      if (broker.membership().reportsRelay()) {
+        renewEarly();
+      }
     } catch (IOException e) {
+      answerReload(OPTIONS_UNSAVED);
       observer.onProblem("cannot save the new relay options to --identity: " + IoProblems.text(e));
     }
     read();
     observer.onChange(false, "the new relay options work, and are in use: " + config.relayText());
+    answerReloadIfDone();
   }
 
   private static String textOf(Exception e) {

@@ -41,7 +41,7 @@ final class InvitingBridge implements KeptIdentity {
   }
 
   @Override
-  public void renew(EndpointConfig config) {
+  public void renew(EndpointConfig config, boolean isEarly) {
     identity = issuer.newBridgeIdentity(lifetime);
   }
 

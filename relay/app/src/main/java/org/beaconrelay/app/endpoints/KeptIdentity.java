@@ -31,10 +31,21 @@ interface KeptIdentity {
   /// Gets the next certificate. Blocks.
   ///
   /// @param config the latest one
-  void renew(EndpointConfig config) throws IOException;
+  /// @param isEarly whether it is wanted regardless of the [#renewalTime]
+  void renew(EndpointConfig config, boolean isEarly) throws IOException;
 
   /// The relay options from the bridge that are in use.
   Map<String, String> relay();
+
+  /// Whether SIGHUP makes it renew, because that brings the latest relay options. Any thread.
+  default boolean renewsOnHangup() {
+    return false;
+  }
+
+  /// Whether it has got relay options that it does not use yet.
+  default boolean hasNextRelay() {
+    return false;
+  }
 
   /// Switches the endpoint to the latest certificate, and to the relay settings in `config`.
   void use(EndpointConfig config) throws IOException;

@@ -34,16 +34,7 @@ final class RelayDefaults {
 
   /// The same with only some of its relays.
   static Map<String, String> of(EndpointConfig bridge, List<HostPort> relays) {
-    Map<String, String> defaults = new LinkedHashMap<>();
-    defaults.put(EndpointOptions.RELAYS.key(), EndpointOptions.RELAYS.type().format(relays));
-    List<String> pins = bridge.values().find(EndpointOptions.RELAY_PIN);
-    if (pins != null) {
-      defaults.put(EndpointOptions.RELAY_PIN.key(), String.join(",", pins));
-    }
-    if (!bridge.values().get(EndpointOptions.RELAY_TLS)) {
-      defaults.put(EndpointOptions.RELAY_TLS.key(), "off");
-    }
-    return defaults;
+    return EndpointOptions.passedOn(bridge.values(), relays);
   }
 
   /// Adds the relays and pins of earlier options. If the kind of trust has changed, such as from a

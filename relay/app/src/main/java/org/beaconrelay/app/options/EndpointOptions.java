@@ -9,7 +9,9 @@ import static org.beaconrelay.app.options.OptionGroup.TIMES;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.beaconrelay.app.values.Durations;
 import org.beaconrelay.app.values.HostPorts;
@@ -153,4 +155,18 @@ public final class EndpointOptions {
                   + " shows it.");
 
   private EndpointOptions() {}
+
+  /// The relay options that a bridge passes on to its brokers, with these of its relays.
+  public static Map<String, String> passedOn(OptionValues values, List<HostPort> relays) {
+    Map<String, String> options = new LinkedHashMap<>();
+    options.put(RELAYS.key(), RELAYS.type().format(relays));
+    List<String> pins = values.find(RELAY_PIN);
+    if (pins != null) {
+      options.put(RELAY_PIN.key(), String.join(",", pins));
+    }
+    if (!values.get(RELAY_TLS)) {
+      options.put(RELAY_TLS.key(), "off");
+    }
+    return options;
+  }
 }

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.EndpointOptions;
@@ -14,6 +15,7 @@ import org.beaconrelay.app.options.OptionSet;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.StoreOptions;
 import org.beaconrelay.app.terminal.Terminal;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
@@ -77,12 +79,10 @@ final class StoreFlags {
 
   static OptionValues readOr(Path packaged, ParseResult arguments, Terminal terminal) {
     OptionValues given = read(arguments, terminal);
-    if (SELECTING.stream().anyMatch(given::isGiven) || !Files.isReadable(packaged)) {
+    OptionValues configured = readPackaged(packaged, given, arguments, terminal);
+    if (configured == null) {
       return given;
     }
-    Map<String, String> withFile = new HashMap<>(terminal.environment());
-    withFile.put(OptionSet.CONFIG.variable(), packaged.toString());
-    OptionValues configured = OptionFlags.read(BridgeOptions.ALL, arguments, withFile);
     if (!configured.isGiven(StoreOptions.ADDRESS)) {
       // An error can hide the line for the store, so the command has to show it.
       boolean isUnclear =
@@ -91,6 +91,24 @@ final class StoreFlags {
     }
     terminal.inform("using the store in " + packaged);
     return configured;
+  }
+
+  /// What is known of the options of the bridge whose identity is meant, in a store or not.
+  static OptionValues readBridge(ParseResult arguments, Terminal terminal) {
+    OptionValues given = read(arguments, terminal);
+    return Objects.requireNonNullElse(
+        readPackaged(PACKAGED_CONFIG, given, arguments, terminal), given);
+  }
+
+  /// @return null if there is no such file, or another identity is meant
+  private static @Nullable OptionValues readPackaged(
+      Path packaged, OptionValues given, ParseResult arguments, Terminal terminal) {
+    if (SELECTING.stream().anyMatch(given::isGiven) || !Files.isReadable(packaged)) {
+      return null;
+    }
+    Map<String, String> withFile = new HashMap<>(terminal.environment());
+    withFile.put(OptionSet.CONFIG.variable(), packaged.toString());
+    return OptionFlags.read(BridgeOptions.ALL, arguments, withFile);
   }
 
   /// Prints warnings and problems.

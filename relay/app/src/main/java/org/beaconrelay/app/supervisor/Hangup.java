@@ -22,6 +22,11 @@ public final class Hangup {
     }
   }
 
+  /// Whether one has arrived since the last [#await].
+  static boolean isPending() {
+    return RECEIVED.availablePermits() > 0;
+  }
+
   /// Waits for SIGHUP. Signals that have arrived since the last call count as one.
   ///
   /// @return whether it has arrived

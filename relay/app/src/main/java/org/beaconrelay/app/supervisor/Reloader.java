@@ -22,6 +22,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** any. **Owns:** a thread, `beacon-files`.
 public final class Reloader {
+  /// What a service does on SIGHUP after it has read its files.
+  public interface Task {
+    /// Blocks for a limited time.
+    ///
+    /// @return what is not done, in words that anyone may read; empty if all is
+    String run() throws InterruptedException;
+  }
+
   private static final Duration INTERVAL = Duration.ofSeconds(2);
 
   /// Without the reason, which can quote a list of info_hashes.
@@ -33,6 +41,7 @@ public final class Reloader {
   private final Terminal terminal;
   private volatile List<FileWatch> watches = List.of();
   private volatile @Nullable FileWatch options;
+  private volatile Task task = () -> "";
   private boolean answers;
   private long reloads;
 
@@ -55,6 +64,11 @@ public final class Reloader {
     }
   }
 
+  /// Call it before [#start].
+  public void onHangup(Task next) {
+    task = next;
+  }
+
   /// Looks for changes, and reads all files on SIGHUP, until the process ends.
   public void start(List<FileWatch> files) {
     watches = List.copyOf(files);
@@ -65,7 +79,7 @@ public final class Reloader {
   /// ready, but after a take-over.
   public synchronized void takeCharge() {
     answers = true;
-    answer();
+    answer("");
   }
 
   /// Leaves `systemctl reload` and the file of `--config` to the process that has taken over.
@@ -119,7 +133,7 @@ public final class Reloader {
     }
   }
 
-  private void readAll() {
+  private void readAll() throws InterruptedException {
     List<FileWatch> all = all();
     notifier.reloading();
     terminal.inform(
@@ -127,11 +141,17 @@ public final class Reloader {
             ? "SIGHUP: there are no files to read again"
             : "SIGHUP: reading the files again");
     all.forEach(FileWatch::read);
+    String undone = task.run();
+    if (!undone.isEmpty()) {
+      terminal.warn("SIGHUP: " + undone);
+    }
     notifier.reloaded();
-    answer();
+    if (!Hangup.isPending()) { // else its sender would take this answer for its own
+      answer(undone);
+    }
   }
 
-  private synchronized void answer() {
+  private synchronized void answer(String undone) {
     Path directory = Supervisor.runtimeDirectory(terminal);
     if (!answers || directory == null) {
       return;
@@ -139,9 +159,13 @@ public final class Reloader {
     ProcessHandle self = ProcessHandle.current();
     long parent = self.parent().map(ProcessHandle::pid).orElse(0L);
     String line = self.pid() + " " + parent + " " + reloads++ + " ";
+    List<String> problems = new ArrayList<>(notApplied());
+    if (!undone.isEmpty()) {
+      problems.add(undone);
+    }
     try {
       Path first = directory.resolve(".reload");
-      Files.writeString(first, line + String.join("; ", notApplied()) + "\n");
+      Files.writeString(first, line + String.join("; ", problems) + "\n");
       Files.move(first, directory.resolve("reload"), StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {
       terminal.warn(

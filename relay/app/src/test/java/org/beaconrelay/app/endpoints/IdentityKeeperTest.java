@@ -39,7 +39,7 @@ final class IdentityKeeperTest {
     }
 
     @Override
-    public synchronized void renew(EndpointConfig config) throws IOException {
+    public synchronized void renew(EndpointConfig config, boolean isEarly) throws IOException {
       tries = tries + 1;
       throw new IOException("no answer");
     }
@@ -82,7 +82,7 @@ final class IdentityKeeperTest {
         keep(
             new Overdue() {
               @Override
-              public synchronized void renew(EndpointConfig config) {
+              public synchronized void renew(EndpointConfig config, boolean isEarly) {
                 tries = 1;
               }
 
@@ -107,6 +107,55 @@ final class IdentityKeeperTest {
     renewing.join();
 
     assertThat(identity.tries).isOne();
+  }
+
+  @Test
+  void aSignalDoesNotEndTheWaitForATurn() throws Exception {
+    Semaphore waits = new Semaphore(0);
+    Overdue identity =
+        new Overdue() {
+          @Override
+          public Duration renewalSpread() {
+            waits.release();
+            return Duration.ofDays(1_000_000);
+          }
+        };
+    IdentityKeeper keeper = keep(identity);
+    assertThat(waits.tryAcquire(20, TimeUnit.SECONDS)).isTrue();
+
+    CompletableFuture<String> first = keeper.requestRenewal();
+    assertThat(waits.tryAcquire(20, TimeUnit.SECONDS)).isTrue();
+    assertThat(keeper.requestRenewal()).isSameAs(first).isNotDone();
+    keeper.stop();
+
+    assertThat(identity.tries).isZero();
+  }
+
+  @Test
+  void signalsCauseOnlyABurstOfTries() throws Exception {
+    Overdue identity =
+        new Overdue() {
+          @Override
+          public Instant renewalTime() {
+            return Instant.now().plus(Duration.ofDays(1));
+          }
+
+          @Override
+          public Duration renewalSpread() {
+            return Duration.ZERO;
+          }
+        };
+    Instant begun = Instant.now();
+    IdentityKeeper keeper = keep(identity);
+    for (int i = 0; i < IdentityKeeper.EARLY_BURST; i++) {
+      assertThat(keeper.requestRenewal().get(1, TimeUnit.MINUTES)).contains("no new certificate");
+    }
+
+    keeper.requestRenewal().completeOnTimeout("", 300, TimeUnit.MILLISECONDS).join();
+    keeper.stop();
+
+    long refills = Duration.between(begun, Instant.now()).dividedBy(IdentityKeeper.EARLY_INTERVAL);
+    assertThat((long) identity.tries).isLessThanOrEqualTo(IdentityKeeper.EARLY_BURST + refills);
   }
 
   @Test

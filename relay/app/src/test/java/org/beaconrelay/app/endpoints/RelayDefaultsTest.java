@@ -107,7 +107,7 @@ final class RelayDefaultsTest {
           }
 
           @Override
-          public void renew(EndpointConfig config) {}
+          public void renew(EndpointConfig config, boolean isEarly) {}
 
           @Override
           public Map<String, String> relay() {

@@ -182,7 +182,8 @@ final class InvitationIT {
 
     assertThat(ask(db)).isNotEqualTo("done");
     bridge.awaitErr("it may not use the service \"db\"");
-    assertThat(run("brokers").out()).containsPattern("(?s)any .* all\n.*cluster .* default:\\d+$");
+    assertThat(run("brokers").out())
+        .containsPattern("(?s)any .* all +unknown\n.*cluster .* default:\\d+ ");
 
     assertThat(run("change", "cluster", "--services=all,db").exitCode()).isOne();
     Outcome wider = run("change", "cluster", "--services=db,mail");

@@ -97,7 +97,8 @@ final class StoredIdentitiesIT {
       Outcome listed = site.command("brokers").with(options).start().awaitEnd();
 
       assertThat(listed.exitCode()).as(listed.err()).isZero();
-      assertThat(listed.out())
+      // The release has no last column.
+      assertThat(listed.out().replaceAll("(?m) (RELAY OPTIONS|unknown)$", ""))
           .contains("member", "reusable", "revoked", "unused", "withdrawn")
           .isEqualToNormalizingWhitespace(
               Files.readString(identity.file(site, identity.name() + ".brokers")));

@@ -16,7 +16,7 @@ import org.beaconrelay.app.fixtures.EndpointFiles;
 import org.beaconrelay.app.fixtures.Metrics;
 import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.app.fixtures.Processes;
-import org.beaconrelay.app.fixtures.ProjectFiles;
+import org.beaconrelay.app.fixtures.ReloadScript;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.StablePorts;
 import org.beaconrelay.testing.TestPair;
@@ -104,13 +104,7 @@ final class NotAppliedIT {
   }
 
   private Outcome reload(long mainPid) throws Exception {
-    ProcessBuilder builder =
-        new ProcessBuilder(
-            ProjectFiles.root().resolve("deploy/systemd/reload").toString(), "" + mainPid);
-    builder.environment().put("RUNTIME_DIRECTORY", runtime.toString());
-    Process script = builder.start();
-    String err = new String(script.getErrorStream().readAllBytes(), UTF_8);
-    return new Outcome(script.waitFor(), "", err);
+    return ReloadScript.run(runtime, mainPid);
   }
 
   private void assertReloads(BeaconProcess process) throws Exception {
