@@ -16,7 +16,7 @@ import org.beaconrelay.server.link.CaTraffic;
 /// @param restCas how many others there are, without those that a flood of short pairs has
 ///   displaced
 public record CaRanking(List<CaTraffic> busiest, CaTraffic rest, int restCas) {
-  /// A shard reads so many accounts in about a tenth of a millisecond.
+  /// A shard reads so many accounts in about 0.2 ms.
   static final int ROWS_PER_BATCH = 1024;
 
   private static final Comparator<CaTraffic> LEAST_BUSY_FIRST =

@@ -49,18 +49,26 @@ public final class DiscloseCommand implements Subcommand {
               + " to check it. Markdown, for a data-protection impact assessment.")
   private boolean explain;
 
+  @Option(
+      names = "--pseudonyms",
+      description =
+          "Print the info_hash for each pseudonym of a bridge CA in status and metrics, if it has"
+              + " an open link.")
+  private boolean pseudonyms;
+
   @Override
   public int run(ParseResult arguments, Terminal terminal) {
-    if (json && explain) {
+    if (json ? explain || pseudonyms : explain && pseudonyms) {
       throw new ParameterException(
-          arguments.commandSpec().commandLine(), "give either --json or --explain, not both");
+          arguments.commandSpec().commandLine(),
+          "give only one of --json, --explain and --pseudonyms");
     }
     return AdminClient.show(
         admin,
-        explain ? "/explain" : "/disclose",
+        explain ? "/explain" : pseudonyms ? "/pseudonyms" : "/disclose",
         terminal,
         answer -> {
-          if (json || explain) {
+          if (json || explain || pseudonyms) {
             terminal.copy(answer);
           } else {
             Disclosure.read(answer).lines().forEach(terminal::print);

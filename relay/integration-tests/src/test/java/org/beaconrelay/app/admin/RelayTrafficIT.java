@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.beaconrelay.app.fixtures.Metrics;
+import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.app.fixtures.RelayJar;
 import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.Role;
@@ -88,10 +89,16 @@ final class RelayTrafficIT {
       for (InfoHash ca : cas) {
         open(relay, ca);
       }
-      List<String> disclosed = awaitUnderLoad(relay, "/pseudonyms", "ca-").lines().toList();
+      List<String> disclosed =
+          Outcome.of("disclose", "--pseudonyms", "--admin", relay.admin().getAuthority())
+              .out()
+              .lines()
+              .toList();
       assertThat(disclosed)
           .hasSameSizeAs(cas)
           .allMatch(line -> line.matches("ca-[0-9a-f]{10} [0-9a-f]{64}"));
+      assertThat(Outcome.of("disclose", "--pseudonyms", "--json").err())
+          .contains("give only one of");
       String busiest =
           disclosed.stream()
               .filter(line -> line.endsWith(cas.getFirst().toHex()))
