@@ -20,7 +20,7 @@ record ShownCertificate(X509Certificate certificate, OpenTunnel tunnel) implemen
         name.isEmpty() || name.equals(Traffic.OTHER)
             ? certificate.getSubjectX500Principal().getName()
             : name;
-    return whole.length() <= MAX_NAME_CHARS ? whole : whole.substring(0, MAX_NAME_CHARS);
+    return whole.substring(0, Math.min(whole.length(), MAX_NAME_CHARS));
   }
 
   @Override

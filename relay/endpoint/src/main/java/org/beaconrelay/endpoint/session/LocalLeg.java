@@ -125,6 +125,7 @@ public final class LocalLeg {
   /// Connects it to a connection, and starts reading.
   public void attach(Peer to) {
     peer = to;
+    meter.onAttached();
     try {
       for (ByteBuf data = early.poll(); data != null; data = early.poll()) {
         to.sendData(data);

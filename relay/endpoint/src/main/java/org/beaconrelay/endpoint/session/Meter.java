@@ -7,6 +7,9 @@ package org.beaconrelay.endpoint.session;
 public interface Meter {
   Meter NONE = new Meter() {};
 
+  /// The socket has got a connection, and is read from now on.
+  default void onAttached() {}
+
   default void onRead(int bytes) {}
 
   default void onWritten(int bytes) {}

@@ -123,7 +123,7 @@ final class BrokerAccounts {
       rows.add(account.read(account.counts()));
     }
     if (!forgotten.equals(Counts.ZERO)) {
-      rows.add(new BrokerRow(Traffic.OTHER, forgotten, 0, 0, Traffic.NO_TIME));
+      rows.add(BrokerRow.other(forgotten));
     }
     return rows;
   }
@@ -133,24 +133,18 @@ final class BrokerAccounts {
   synchronized List<BrokerRow> readSeries() {
     giveSeries();
     List<BrokerRow> rows = new ArrayList<>(series + 1);
-    Counts other = forgotten;
-    int open = 0;
-    int tunnels = 0;
-    long roundTripMs = Traffic.NO_TIME;
+    BrokerRow other = BrokerRow.other(forgotten);
     for (BrokerAccount account : accounts.values()) {
       if (account.hasSeries) {
         rows.add(account.read(account.counts().minus(account.shownAsOther)));
+        other = other.plus(BrokerRow.other(account.shownAsOther));
       } else {
-        BrokerRow row = account.read(account.counts());
-        account.shownAsOther = row.counts();
-        open += row.open();
-        tunnels += row.tunnels();
-        roundTripMs = Math.max(roundTripMs, row.roundTripMs());
+        account.shownAsOther = account.counts();
+        other = other.plus(account.read(account.shownAsOther));
       }
-      other = other.plus(account.shownAsOther);
     }
-    if (series >= FREE_SERIES || !other.equals(Counts.ZERO)) {
-      rows.add(new BrokerRow(Traffic.OTHER, other, open, tunnels, roundTripMs));
+    if (series >= FREE_SERIES || !other.counts().equals(Counts.ZERO)) {
+      rows.add(other);
     }
     return rows;
   }

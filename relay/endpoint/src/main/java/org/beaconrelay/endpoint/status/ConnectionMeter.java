@@ -23,6 +23,9 @@ final class ConnectionMeter implements Meter {
     OVER
   }
 
+  /// Bytes that are read so soon after a caller has got its tunnel have waited for that, too.
+  private static final long AT_ONCE_NS = TimeUnit.MILLISECONDS.toNanos(10);
+
   private final Socket socket;
   private final ServiceAccount service;
 
@@ -34,6 +37,7 @@ final class ConnectionMeter implements Meter {
   private final long openedNs;
   private final AtomicLong toServiceBytes = new AtomicLong();
   private final AtomicLong fromServiceBytes = new AtomicLong();
+  private long attachedNs;
   private volatile State state = State.SILENT;
 
   /// When the caller sent its first byte. It is written before the state becomes WAITING.
@@ -51,6 +55,12 @@ final class ConnectionMeter implements Meter {
     this.localPort = localPort;
     this.remotePort = remotePort;
     this.openedNs = socket.loop().turnNs();
+    this.attachedNs = openedNs;
+  }
+
+  @Override
+  public void onAttached() {
+    attachedNs = socket.loop().turnNs();
   }
 
   @Override
@@ -98,7 +108,8 @@ final class ConnectionMeter implements Meter {
       broker.toServiceBytes.addAndGet(bytes);
     }
     if (state == State.SILENT) {
-      askedNs = socket.loop().turnNs();
+      long nowNs = socket.loop().turnNs();
+      askedNs = nowNs - (nowNs - attachedNs < AT_ONCE_NS ? attachedNs - openedNs : 0);
       state = State.WAITING;
     }
   }

@@ -2,6 +2,7 @@ package org.beaconrelay.endpoint.status;
 
 import static java.util.Comparator.comparingLong;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
@@ -64,6 +65,21 @@ public record Traffic(List<BrokerRow> brokers, List<ServiceRow> services) {
     /// By their bytes since the start, and then by name.
     public static final Comparator<BrokerRow> BUSIEST_FIRST =
         comparingLong((BrokerRow row) -> -row.counts.bytes()).thenComparing(BrokerRow::name);
+
+    /// The row of [#OTHER] for these totals.
+    static BrokerRow other(Counts counts) {
+      return new BrokerRow(OTHER, counts, 0, 0, NO_TIME);
+    }
+
+    /// This row with the brokers of another one in it.
+    BrokerRow plus(BrokerRow row) {
+      return new BrokerRow(
+          name,
+          counts.plus(row.counts),
+          open + row.open,
+          tunnels + row.tunnels,
+          Math.max(roundTripMs, row.roundTripMs));
+    }
   }
 
   /// @param open its open connections
@@ -83,4 +99,21 @@ public record Traffic(List<BrokerRow> brokers, List<ServiceRow> services) {
   /// @param longestAnsweredMs the longest wait that has ended with an answer, or [#NO_TIME]
   public record Waits(
       int callers, long oldestMs, long silentMs, long unanswered, long longestAnsweredMs) {}
+
+  /// At most `limit` brokers by name, the busiest first, and then the rest as [#OTHER].
+  public List<BrokerRow> busiestBrokers(int limit) {
+    List<BrokerRow> rows = new ArrayList<>();
+    BrokerRow rest = BrokerRow.other(Counts.ZERO);
+    for (BrokerRow row : brokers.stream().sorted(BrokerRow.BUSIEST_FIRST).toList()) {
+      if (rows.size() < limit && !row.name.equals(OTHER)) {
+        rows.add(row);
+      } else {
+        rest = rest.plus(row);
+      }
+    }
+    if (rows.size() < brokers.size()) {
+      rows.add(rest);
+    }
+    return rows;
+  }
 }
