@@ -149,6 +149,8 @@ final class DashboardIT {
       for (String query : queries(".*")) {
         // One relay has no pairings across replicas, and so no quantile of their time.
         String value = query.contains("beacon_hop_seconds") ? "NaN" : NUMBER;
+        // The service answers nobody, and a scrape may not precede the only connection.
+        value = query.matches(".*_service_\\w+_bucket.*") ? "(NaN|%s)".formatted(NUMBER) : value;
         // Nothing has failed, so a query that ends in "> 0" has no result. Remove that filter.
         await(query.replaceFirst(" > 0$", ""), "%1$s(, %1$s)*".formatted(value));
       }
@@ -157,6 +159,7 @@ final class DashboardIT {
       }
       awaitPanel("Processes down", "0");
       awaitPanel("Connections", "1, 1");
+      awaitPanel("Connections by service", "1");
       awaitPanel("CPU of each bridge", NUMBER);
       awaitPanel("Use of each limit", "(%1$s, ){9}%1$s".formatted(NUMBER));
 

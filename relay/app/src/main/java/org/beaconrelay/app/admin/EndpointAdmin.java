@@ -58,9 +58,11 @@ public final class EndpointAdmin extends ServiceAdmin {
   Response metrics() {
     return process()
         .page(
-            Stream.concat(
-                Metric.read(EndpointMetrics.ALL, endpoint.status()),
-                Metric.read(PartMetrics.ALL, parts)));
+            Stream.of(
+                    Metric.read(EndpointMetrics.ALL, endpoint.status()),
+                    Metric.read(TrafficMetrics.ALL, endpoint.trafficForMetrics()),
+                    Metric.read(PartMetrics.ALL, parts))
+                .flatMap(metrics -> metrics));
   }
 
   @Override
@@ -75,6 +77,11 @@ public final class EndpointAdmin extends ServiceAdmin {
 
   private EndpointReport report() {
     return new EndpointReport(
-        endpoint.status(), parts.identity().get(), build.version(), notReadyReasons(), service());
+        endpoint.status(),
+        new TrafficReport(endpoint.traffic()),
+        parts.identity().get(),
+        build.version(),
+        notReadyReasons(),
+        service());
   }
 }

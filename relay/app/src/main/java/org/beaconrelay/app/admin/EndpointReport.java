@@ -27,6 +27,7 @@ import org.beaconrelay.protocol.Role;
 /// @param reasons why it is not ready; empty if it is
 record EndpointReport(
     EndpointStatus status,
+    TrafficReport traffic,
     IdentityStatus identity,
     String version,
     List<String> reasons,
@@ -98,6 +99,8 @@ record EndpointReport(
                 "limit", status.connections().limit(),
                 "opened", status.connections().opened(),
                 "refused", refused),
+            "traffic",
+            traffic.json(),
             "restart_pending",
             service.isRestartPending(),
             "not_applied",
@@ -200,6 +203,7 @@ record EndpointReport(
                 connections.waiting(),
                 connections.opened(),
                 refused));
+    traffic.addTo(text);
     return text.add("certificate", "valid until " + time(status.certificateExpires())).answer();
   }
 

@@ -22,16 +22,19 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.beaconrelay.endpoint.status.Durations;
 import org.beaconrelay.server.metrics.Histogram;
 
 /// A metric of Prometheus. A test compares all of them with the tables in docs/metrics.md.
 ///
-/// No label contains an address of a link, an info_hash or anything else that an endpoint sent.
+/// No label contains an address of a link, an info_hash or anything else that an endpoint sent,
+/// except the name of a broker that a bridge has admitted.
 ///
 /// @param <S> what its values are read from
 /// @param key the name in Prometheus
@@ -111,6 +114,33 @@ public record Metric<S>(
     Function<S, MetricSnapshot> reader =
         source -> new HistogramSnapshot(about, List.of(point(histogram.apply(source))));
     return new Metric<>(key, Type.HISTOGRAM, "", doc, reader);
+  }
+
+  /// @param times for each value of the only label
+  static <S> Metric<S> histograms(
+      String key, String label, String doc, Function<S, Map<String, Durations>> times) {
+    MetricMetadata about = new MetricMetadata(key, doc);
+    Function<Map.Entry<String, Durations>, HistogramDataPointSnapshot> point =
+        each -> point(each.getValue(), Labels.of(label, each.getKey()));
+    Function<S, MetricSnapshot> reader =
+        source ->
+            new HistogramSnapshot(
+                about, times.apply(source).entrySet().stream().map(point).toList());
+    return new Metric<>(key, Type.HISTOGRAM, label, doc, reader);
+  }
+
+  private static HistogramDataPointSnapshot point(Durations times, Labels labels) {
+    List<Double> bounds =
+        Stream.concat(
+                Durations.BOUNDS_MS.stream().map(ms -> ms / 1_000.0),
+                Stream.of(Double.POSITIVE_INFINITY))
+            .toList();
+    return new HistogramDataPointSnapshot(
+        ClassicHistogramBuckets.of(bounds, times.counts()),
+        times.sumNs() / NS_PER_S,
+        labels,
+        Exemplars.EMPTY,
+        0);
   }
 
   private static HistogramDataPointSnapshot point(Histogram histogram) {

@@ -13,6 +13,7 @@ import org.beaconrelay.app.admin.Metric;
 import org.beaconrelay.app.admin.PartMetrics;
 import org.beaconrelay.app.admin.ProcessMetrics;
 import org.beaconrelay.app.admin.RelayMetrics;
+import org.beaconrelay.app.admin.TrafficMetrics;
 import org.beaconrelay.app.fixtures.ProjectFiles;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -25,6 +26,7 @@ final class MetricsDocTest {
         Arguments.of("## Every process", ProcessMetrics.ALL),
         Arguments.of("## Relay", RelayMetrics.ALL),
         Arguments.of("## Bridge and broker", EndpointMetrics.ALL),
+        Arguments.of("## Traffic by service and broker", TrafficMetrics.ALL),
         Arguments.of("## Parts of a bridge or broker", PartMetrics.ALL));
   }
 

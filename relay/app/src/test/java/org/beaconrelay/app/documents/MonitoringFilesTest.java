@@ -20,6 +20,7 @@ import org.beaconrelay.app.admin.Metric;
 import org.beaconrelay.app.admin.PartMetrics;
 import org.beaconrelay.app.admin.ProcessMetrics;
 import org.beaconrelay.app.admin.RelayMetrics;
+import org.beaconrelay.app.admin.TrafficMetrics;
 import org.beaconrelay.app.fixtures.ProjectFiles;
 import org.beaconrelay.protocol.RejectReason;
 import org.junit.jupiter.api.Test;
@@ -35,7 +36,12 @@ final class MonitoringFilesTest {
 
   /// The names that queries can use.
   private static Set<String> names() {
-    return Stream.of(ProcessMetrics.ALL, RelayMetrics.ALL, EndpointMetrics.ALL, PartMetrics.ALL)
+    return Stream.of(
+            ProcessMetrics.ALL,
+            RelayMetrics.ALL,
+            EndpointMetrics.ALL,
+            TrafficMetrics.ALL,
+            PartMetrics.ALL)
         .<Metric<?>>flatMap(List::stream)
         .flatMap(
             metric ->

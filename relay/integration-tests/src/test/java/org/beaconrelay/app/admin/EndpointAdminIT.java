@@ -200,7 +200,8 @@ final class EndpointAdminIT {
       Metrics metrics = Metrics.parse(get(bridge, "/metrics").body());
       assertThat(metrics.types().keySet())
           .containsExactlyInAnyOrderElementsOf(
-              Stream.<Metric<?>>concat(ProcessMetrics.ALL.stream(), EndpointMetrics.ALL.stream())
+              Stream.of(ProcessMetrics.ALL, EndpointMetrics.ALL, TrafficMetrics.ALL)
+                  .<Metric<?>>flatMap(List::stream)
                   .map(Metric::key)
                   .filter(
                       key ->
