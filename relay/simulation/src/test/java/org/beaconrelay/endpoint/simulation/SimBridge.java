@@ -12,7 +12,6 @@ import java.util.OptionalLong;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.beaconrelay.endpoint.bridge.plan.AccessListener;
 import org.beaconrelay.endpoint.bridge.plan.BridgeCommands;
 import org.beaconrelay.endpoint.bridge.plan.BridgeLimits;
 import org.beaconrelay.endpoint.bridge.plan.BridgePlan;
@@ -54,6 +53,7 @@ final class SimBridge extends SimProcess implements BridgeCommands {
   long allowUs;
 
   private final ServiceOffer offer;
+  private final TrafficAudit traffic;
 
   /// What the rules allow each broker; empty for all.
   Set<String> allowedServices = Set.of();
@@ -88,9 +88,9 @@ final class SimBridge extends SimProcess implements BridgeCommands {
             settings.unseenBrokers,
             settings.counters);
     this.offer = new ServiceOffer(List.of(service));
+    this.traffic = new TrafficAudit(this, service);
     this.plan =
-        new BridgePlan(
-            loops, limits, offer, this, this, AccessListener.IGNORED, memory, time.random.split());
+        new BridgePlan(loops, limits, offer, this, this, traffic, memory, time.random.split());
     plan.onRoutes(List.copyOf(world.relays));
   }
 
@@ -113,6 +113,7 @@ final class SimBridge extends SimProcess implements BridgeCommands {
   void checkAllIsBack() {
     super.checkAllIsBack();
     time.require(plan.openConnections() == 0, this, "counts connections");
+    traffic.check();
   }
 
   // ---- commands

@@ -31,6 +31,7 @@ final class SimBroker extends SimProcess implements BrokerCommands {
   String state = "";
 
   private final TriedBridges tried = new TriedBridges();
+  private final TrafficAudit traffic = new TrafficAudit(this, "");
   private boolean listens = true;
 
   SimBroker(World world, String name, SimCertificate certificate) {
@@ -66,6 +67,7 @@ final class SimBroker extends SimProcess implements BrokerCommands {
         () -> {
           backlog.remove(end.peer());
           ApplicationSocket socket = new ApplicationSocket(this, loop, end.peer());
+          traffic.onCaller(socket.local, exchange);
           plan.onCaller(socket.local, exchange.request());
           time.afterMs(settings.waitTimeoutMs + DEADLINE_SLACK_MS, () -> checkServed(socket));
         });
@@ -94,6 +96,7 @@ final class SimBroker extends SimProcess implements BrokerCommands {
   @Override
   void checkAllIsBack() {
     super.checkAllIsBack();
+    traffic.check();
     time.require(plan.openCallers() + plan.waitingCallers() == 0, this, "counts callers");
   }
 

@@ -25,6 +25,7 @@ import org.beaconrelay.endpoint.tunnel.OpenRequest;
 /// | 7. A transfer that is alone reaches 80 % of its path's bandwidth. | [FlowControlTest] |
 /// | 8. After all faults, each broker serves a caller, unless it is revoked. An enrolment finds a bridge. | [RandomWorld] |
 /// | 9. With default options, one pause of up to 25 s resets nobody; with one bridge, 45 s. | [PausedWorld] |
+/// | 10. The traffic by broker and by service is what callers and services have counted. | [TrafficAudit] |
 final class World {
   /// Longer than all faults of a random world and their consequences.
   static final long LONG_STALL_MS = 200_000;
