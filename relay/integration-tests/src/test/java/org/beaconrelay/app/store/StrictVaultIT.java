@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.beaconrelay.app.fixtures.BeaconProcess;
+import org.beaconrelay.app.fixtures.DevVault;
 import org.beaconrelay.app.fixtures.OpenSsl;
 import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.app.fixtures.Processes;
@@ -15,7 +16,6 @@ import org.beaconrelay.endpoint.net.Waits;
 import org.beaconrelay.testing.Needs;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.StablePorts;
-import org.beaconrelay.testing.Tools;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -33,7 +33,7 @@ final class StrictVaultIT {
   @TempDir private Path folder;
   private final String node = "127.0.0.1:" + StablePorts.next();
   private Processes processes;
-  private Process vault;
+  private DevVault vault;
 
   @BeforeEach
   void start() throws Exception {
@@ -55,19 +55,7 @@ final class StrictVaultIT {
         }
         """
             .formatted(node, StablePorts.next()));
-    vault =
-        new ProcessBuilder(
-                Tools.find("vault"),
-                "server",
-                "-dev",
-                "-dev-no-store-token",
-                "-dev-root-token-id=root",
-                "-dev-listen-address=127.0.0.1:0",
-                "-config=vault.hcl")
-            .directory(folder.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(folder.resolve("vault.log").toFile())
-            .start();
+    vault = new DevVault(folder, 0, "-config=vault.hcl");
     Map<String, String> shell =
         Map.of(
             "VAULT_CLIENT_CERT",
@@ -83,9 +71,9 @@ final class StrictVaultIT {
   }
 
   @AfterEach
-  void stop() throws InterruptedException {
+  void stop() {
     processes.close();
-    vault.destroyForcibly().waitFor();
+    vault.close();
   }
 
   private String[] atStore(String... command) {

@@ -1,7 +1,6 @@
 package org.beaconrelay.app.stored;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.contentOf;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -18,38 +17,27 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.beaconrelay.app.fixtures.DevVault;
 import org.beaconrelay.app.fixtures.Jwts;
 import org.beaconrelay.testing.Patience;
 import org.beaconrelay.testing.StablePorts;
-import org.beaconrelay.testing.Tools;
 
 /// A Vault that gets the entries of a fixture, each time in a new mount.
 final class RestoredVault implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-  private final String address = "127.0.0.1:" + StablePorts.next();
+  private final int port = StablePorts.next();
+  private final String address = "127.0.0.1:" + port;
   private final HttpClient http = HttpClient.newHttpClient();
   private final Path folder;
-  private final Process server;
+  private final DevVault server;
   private int mounts;
 
   RestoredVault(Path folder) throws IOException {
     this.folder = folder;
-    Path log = folder.resolve("vault.log");
-    server =
-        new ProcessBuilder(
-                Tools.find("vault"),
-                "server",
-                "-dev",
-                "-dev-no-store-token",
-                "-dev-root-token-id=root",
-                "-dev-listen-address=" + address)
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
-            .start();
-    Patience.until(
-        PATIENCE, "Vault is ready", () -> contentOf(log.toFile()).contains("Root Token"));
+    server = new DevVault(folder, port);
+    server.awaitReady();
     write("sys/auth/pods", Map.of("type", "jwt"));
   }
 
@@ -114,6 +102,6 @@ final class RestoredVault implements AutoCloseable {
   @Override
   public void close() {
     http.close();
-    server.destroyForcibly().onExit().join();
+    server.close();
   }
 }
