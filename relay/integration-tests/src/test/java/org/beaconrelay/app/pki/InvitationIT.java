@@ -18,8 +18,10 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.beaconrelay.app.fixtures.BeaconProcess;
 import org.beaconrelay.app.fixtures.Metrics;
@@ -279,23 +281,61 @@ final class InvitationIT {
   @Test
   void anExtendedInvitationKeepsOpenConnectionsBeyondItsFirstEnd() throws Exception {
     URI bridgeAdmin = adminOf(bridgeCommand.startReady("--admin=127.0.0.1:0"));
-    Path file = folder.resolve("invitation");
-    Files.writeString(file, invite("pods", "--reusable", "--valid=25s"));
-    BeaconProcess broker = processes.startBroker("@" + file, "--admin=127.0.0.1:0");
-    InetSocketAddress address = broker.awaitReady().address();
-    String metric = "beacon_endpoint_invitation_expiry_timestamp_seconds{broker=\"%s\"}";
-    double firstEndS = Metrics.read(adminOf(broker)).get(metric.formatted(""));
-    CompletableFuture<String> open =
-        CompletableFuture.supplyAsync(() -> ask(address, Duration.ofSeconds(28)));
-    Files.writeString(file, "not yet");
-    broker.awaitErr("the old invitation stays in use");
-    Files.writeString(file, invite("pods", "--again", "--valid=365d"));
-    assertThat(open.get()).isEqualTo("done");
-    assertThat(ask(address)).isEqualTo("done");
-    assertThat(Metrics.read(adminOf(broker)).get(metric.formatted("")))
-        .isGreaterThan(firstEndS + Duration.ofDays(364).toSeconds())
-        .isEqualTo(Metrics.read(bridgeAdmin).get(metric.formatted("pods")));
+    int validS = 25;
+    while (!keepsAConnectionIfExtendedInTime(validS, bridgeAdmin)) {
+      validS *= 2; // soon longer than each wait, so a real fault fails the test
+    }
     assertNoSecretIsLogged();
+  }
+
+  /// @return false if the host was too slow to extend the invitation before its end
+  private boolean keepsAConnectionIfExtendedInTime(int validS, URI bridgeAdmin) throws Exception {
+    String name = "pods-" + validS;
+    String first = invite(name, "--reusable", "--valid=%ds".formatted(validS));
+    Instant end = Invitation.parse(first).certificate().getNotAfter().toInstant();
+    Path file = Files.writeString(folder.resolve(name), first);
+    String metric = "beacon_endpoint_invitation_expiry_timestamp_seconds{broker=\"%s\"}";
+    long laterS = end.plus(Duration.ofDays(364)).getEpochSecond();
+    BeaconProcess broker = processes.startBroker("@" + file, "--admin=127.0.0.1:0");
+    try (Socket open = new Socket()) {
+      try {
+        // A broker whose invitation ends before its enrolment never gets ready.
+        FutureTask<InetSocketAddress> ready = new FutureTask<>(() -> broker.awaitReady().address());
+        Thread.ofVirtual().start(ready);
+        open.connect(ready.get(validS, TimeUnit.SECONDS), (int) PATIENCE.toMillis());
+        Files.writeString(file, "not yet");
+        broker.awaitErr("the old invitation stays in use");
+        Files.writeString(file, invite(name, "--again", "--valid=365d"));
+        Patience.until(
+            PATIENCE,
+            "the broker uses the new invitation",
+            () -> valueOf(adminOf(broker), metric.formatted("")) > laterS);
+      } catch (ExecutionException | TimeoutException | AssertionError e) {
+        if (Instant.now().isBefore(end)) {
+          throw e;
+        }
+      }
+      if (!Instant.now().isBefore(end)) {
+        return false;
+      }
+      // The bridge looks for ended certificates each second.
+      Thread.sleep(Duration.between(Instant.now(), end.plusSeconds(3)));
+      open.setSoTimeout((int) PATIENCE.toMillis());
+      open.getOutputStream().write(new byte[] {'0', '\n'});
+      assertThat(open.getInputStream()).hasContent("done");
+    }
+    assertThat(ask(broker.readyLine().address())).isEqualTo("done");
+    assertThat(valueOf(bridgeAdmin, metric.formatted(name)))
+        .isEqualTo(valueOf(adminOf(broker), metric.formatted("")));
+    return true;
+  }
+
+  private static double valueOf(URI admin, String metric) {
+    try {
+      return Metrics.read(admin).get(metric);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Test
