@@ -32,7 +32,7 @@ import picocli.CommandLine.ParseResult;
     name = "store",
     header = "Put the identity of a bridge into OpenBao or Vault.",
     description = {
-      "Prints its info_hash. It never replaces an identity that is there.",
+      "Prints its info_hash, except for confirm. It never replaces an identity.",
       "",
       "An upgrade changes a list of brokers from format 1 to 2, as a bridge does if its",
       "token may. Bridges can go on running. It needs --config or --identity-store.",
@@ -40,7 +40,7 @@ import picocli.CommandLine.ParseResult;
       "After an import or upgrade, confirm that no bridge still uses the directory or",
       "format 1. Until then, 'beacon revoke' exits with 1."
     },
-    exitCodeList = {"0:it is there", "64:wrong command line", "1:it was not stored"},
+    exitCodeList = {"0:done", "64:wrong command line", "1:not done"},
     footer = {
       "  beacon store create --config /etc/beacon/bridge.conf",
       "  beacon store upgrade --config /etc/beacon/bridge.conf",
@@ -106,6 +106,11 @@ public final class StoreCommand implements Subcommand {
       store.requireVersion2();
       if (!isUpgrade && !isConfirmation) {
         terminal.inform(directory == null ? create(store) : copy(directory, store, terminal));
+      }
+      if (isConfirmation && StoreSetup.hasFormat1(store)) { // to open it would upgrade it, for good
+        throw new IOException(
+            "the list of brokers has format 1, so nothing is confirmed. First upgrade the bridges,"
+                + " or run `beacon store upgrade`");
       }
       StoredIdentity identity = StoredIdentity.open(store, InstantSource.system());
       boolean hasUpgraded = identity.tellOfUpgrade(terminal);

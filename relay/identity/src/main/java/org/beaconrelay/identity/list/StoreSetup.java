@@ -147,6 +147,17 @@ public final class StoreSetup {
         BRIDGE, Map.of(CA, ca.certificatePem(), "info_hash", BridgeIdentity.infoHashOf(ca)), 0);
   }
 
+  /// Whether the list of brokers is there, and still needs its [StoreUpgrade]. Writes nothing.
+  public static boolean hasFormat1(VersionedEntries store) throws IOException {
+    VersionedEntries.Entry head = store.readLatest(BROKERS).entry();
+    return head != null && !ListHead.hasPages(head);
+  }
+
+  /// See [StoreUpgrade#lackedRight].
+  public static @Nullable String lackedRightToUpgrade(VersionedEntries store) throws IOException {
+    return StoreUpgrade.lackedRight(store);
+  }
+
   /// Reads the info_hash from the list of brokers, and not the key.
   public static String readInfoHash(VersionedEntries store) throws IOException {
     return ListHead.parse(StoreTurns.require(BROKERS, store.read(BROKERS))).list().infoHash();

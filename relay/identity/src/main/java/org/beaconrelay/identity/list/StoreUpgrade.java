@@ -1,9 +1,12 @@
 package org.beaconrelay.identity.list;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.beaconrelay.identity.RefusedException;
 import org.beaconrelay.identity.Revocations;
 import org.beaconrelay.identity.list.StoreTurns.Writer;
@@ -30,6 +33,24 @@ final class StoreUpgrade {
     this.store = store;
     this.infoHash = infoHash;
     this.revocations = revocations;
+  }
+
+  /// The first right that an upgrade needs, and this client lacks; null if it has all. Writes
+  /// nothing.
+  static @Nullable String lackedRight(VersionedEntries store) throws IOException {
+    List<String> names = new ArrayList<>(List.of(StoreSetup.BROKERS, BridgeRegister.ENTRY));
+    IntStream.range(0, ListPage.COUNT).mapToObj(ListPage::entryOf).forEach(names::add);
+    Map<String, Set<String>> rights = store.rightsOn(names);
+    for (String name : names) {
+      Set<String> granted = rights.getOrDefault(name, Set.of());
+      for (String right : List.of("read", "update", "create")) {
+        // An interrupted upgrade, or a rollback, leaves entries that need no `create`.
+        if (!granted.contains(right) && (!right.equals("create") || store.read(name) == null)) {
+          return "`%s` on `%s`".formatted(right, name);
+        }
+      }
+    }
+    return null;
   }
 
   /// Whether the store has had format 1 since the last call.

@@ -1,7 +1,10 @@
 package org.beaconrelay.identity.list;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Named entries in a secret store, which can be replaced if nobody else has changed them.
@@ -11,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** any; blocks for a limited time.
 public interface VersionedEntries {
+  Set<String> ALL_RIGHTS = Set.of("create", "read", "update");
+
   /// @param version grows with each write, from 1
   record Entry(Map<String, String> fields, long version) {
     /// Hides the fields, which can have a key.
@@ -42,6 +47,12 @@ public interface VersionedEntries {
 
   /// @return null if the store does not keep this version
   @Nullable Entry read(String name, long version) throws IOException;
+
+  /// What this client may do with each of these entries: `create`, `read` and `update`. It writes
+  /// nothing.
+  default Map<String, Set<String>> rightsOn(List<String> names) throws IOException {
+    return names.stream().collect(Collectors.toMap(name -> name, _ -> ALL_RIGHTS));
+  }
 
   /// @param version the one to replace; 0 if the entry must never have existed
   /// @return false if the entry has another version

@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -189,6 +191,24 @@ public final class KvEngine implements VersionedEntries {
               + e.getMessage(),
           e);
     }
+  }
+
+  @Override
+  public Map<String, Set<String>> rightsOn(List<String> names) throws IOException {
+    StoreAnswer answer =
+        store
+            .send(
+                "sys/capabilities-self", Map.of("paths", names.stream().map(this::pathOf).toList()))
+            .requireOk(
+                "The token lacks `update` on sys/capabilities-self, which the policy `default`"
+                    + " gives");
+    Map<String, Set<String>> rights = new HashMap<>();
+    for (String name : names) {
+      String field = pathOf(name).replace("~", "~0").replace("/", "~1"); // RFC 6901
+      List<String> granted = answer.texts("/data/" + field);
+      rights.put(name, granted.contains("root") ? ALL_RIGHTS : Set.copyOf(granted));
+    }
+    return rights;
   }
 
   private void requireLasting(String name, long version, String deletionTime) throws IOException {
