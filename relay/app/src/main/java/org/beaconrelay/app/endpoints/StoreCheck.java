@@ -18,7 +18,9 @@ import org.beaconrelay.endpoint.check.Line.Status;
 import org.beaconrelay.endpoint.check.Report.Section;
 import org.beaconrelay.endpoint.text.IoProblems;
 import org.beaconrelay.identity.BridgeIdentity;
+import org.beaconrelay.identity.RefusedException;
 import org.beaconrelay.identity.list.StoreOutageException;
+import org.beaconrelay.identity.list.StoreSetup;
 import org.beaconrelay.identity.list.StoredIdentity;
 import org.beaconrelay.identity.list.VersionedEntries;
 import org.jspecify.annotations.Nullable;
@@ -59,23 +61,23 @@ record StoreCheck(VersionedEntries store, @Nullable InetSocketAddress admin) {
   private Line read() {
     long begunNs = System.nanoTime();
     try {
-      Status status = Status.OK;
-      String result;
-      String advice = "";
       try {
-        result = readList();
+        return readList(begunNs);
       } catch (StoreOutageException e) {
-        status = Status.WARN;
-        result = "%s, but the first try has failed: %s".formatted(readList(), IoProblems.text(e));
-        advice = "If this happens again, look at the load and the log of the store";
+        Line second = readList(begunNs);
+        return second.status() != Status.OK
+            ? second
+            : line(
+                Status.WARN,
+                begunNs,
+                "%s, but the first try has failed: %s"
+                    .formatted(second.result(), IoProblems.text(e)),
+                "If this happens again, look at the load and the log of the store");
       }
-      return new Line(Hop.STORE, "", status, msSince(begunNs), result, advice);
     } catch (IOException e) {
-      return new Line(
-          Hop.STORE,
-          "",
+      return line(
           Status.FAIL,
-          msSince(begunNs),
+          begunNs,
           IoProblems.text(e),
           "Check that the store is unsealed, and that it accepts the bridge's token or login. Until"
               + " then, a bridge cannot start, and one that runs learns of no revocation. It needs"
@@ -83,12 +85,33 @@ record StoreCheck(VersionedEntries store, @Nullable InetSocketAddress admin) {
     }
   }
 
-  private String readList() throws IOException {
-    return "read the list, with %d brokers".formatted(StoredIdentity.countBrokers(store));
+  private Line readList(long begunNs) throws IOException {
+    String result = "read the list, with %d brokers".formatted(StoredIdentity.countBrokers(store));
+    if (!StoreSetup.hasFormat1(store)) {
+      return line(Status.OK, begunNs, result, "");
+    }
+    result += ". It has format 1";
+    String advice =
+        "A bridge of this version starts only if it can upgrade the list. Run `beacon store"
+            + " upgrade` with a token that may create entries";
+    try {
+      String lacked = StoreSetup.lackedRightToUpgrade(store);
+      return lacked == null
+          ? line(Status.OK, begunNs, result + ", which the next start upgrades", "")
+          : line(
+              Status.FAIL, begunNs, result + ", and the bridge lacks the right " + lacked, advice);
+    } catch (RefusedException e) {
+      return line(
+          Status.WARN,
+          begunNs,
+          result + ", and the bridge's rights are unknown: " + IoProblems.text(e),
+          advice);
+    }
   }
 
-  private static long msSince(long begunNs) {
-    return Duration.ofNanos(System.nanoTime() - begunNs).toMillis();
+  private static Line line(Status status, long begunNs, String result, String advice) {
+    long tookMs = Duration.ofNanos(System.nanoTime() - begunNs).toMillis();
+    return new Line(Hop.STORE, "", status, tookMs, result, advice);
   }
 
   private static Line age(InetSocketAddress admin) {

@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 import org.beaconrelay.app.fixtures.BeaconProcess;
 import org.beaconrelay.app.fixtures.CheckResult;
 import org.beaconrelay.app.fixtures.CountingService;
+import org.beaconrelay.app.fixtures.DevVault;
 import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.app.fixtures.Processes;
 import org.beaconrelay.app.fixtures.Programs;
@@ -65,7 +66,7 @@ final class IdentityStoreIT {
 
   private final List<String> said = new CopyOnWriteArrayList<>();
   private final int port = StablePorts.next();
-  private Process vault;
+  private DevVault vault;
   private RelayJar relay;
   private String token;
   private String unsealKey;
@@ -76,21 +77,8 @@ final class IdentityStoreIT {
     processes = new Processes(folder);
     relay = processes.startRelay();
     bridgeCommand = withBridgeOptions(withStore("bridge"));
-    Path log = folder.resolve("vault.log");
-    vault =
-        new ProcessBuilder(
-                Tools.find("vault"),
-                "server",
-                "-dev",
-                "-dev-no-store-token",
-                "-dev-root-token-id=root",
-                "-dev-listen-address=127.0.0.1:" + port)
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
-            .start();
-    Patience.until(
-        PATIENCE, "Vault is ready", () -> contentOf(log.toFile()).contains("Root Token"));
-    unsealKey = find("Unseal Key: (\\S+)", Files.readString(log));
+    vault = new DevVault(folder, port);
+    unsealKey = find("Unseal Key: (\\S+)", vault.awaitReady());
     Files.writeString(folder.resolve("policy"), ProjectFiles.storePolicy());
     vault("secrets enable -path=beacon kv-v2");
     vault("policy write beacon policy");
@@ -104,7 +92,7 @@ final class IdentityStoreIT {
       said.add(processes.killAndReadAll());
     } finally {
       processes.close();
-      vault.destroyForcibly();
+      vault.close();
       service.close();
     }
     Secrets.assertHidden(String.join("", said), List.of(token, "PRIVATE KEY"));
@@ -366,6 +354,50 @@ final class IdentityStoreIT {
     vault("kv get -format=json -field=data beacon/identity/other/key >key.json");
     vault("kv put beacon/identity/key @key.json");
     vault("kv put beacon/identity/brokers relay= info_hash=" + infoHash);
+  }
+
+  private String checkWithPolicy(String policy, String tokenOptions) throws Exception {
+    Files.writeString(folder.resolve("policy"), policy);
+    vault("policy write bridge policy");
+    Files.writeString(
+        folder.resolve("token"), vault("token create -policy=bridge -field=token " + tokenOptions));
+    Outcome outcome = withBridgeOptions(withStore("check", "--json")).start().awaitEnd();
+    return outcome.exitCode() + " " + outcome.out();
+  }
+
+  @Test
+  void theCheckSaysWhetherTheNextStartCanUpgradeFormat1() throws Exception {
+    createInFormat1();
+    String least = MarkdownPage.of("docs/identity-store.md").code("hcl").getFirst();
+
+    assertThat(checkWithPolicy(least, ""))
+        .startsWith("69 ")
+        .contains("format 1", "`create` on `bridges`", "beacon store upgrade");
+    assertThat(checkWithPolicy(least, "-no-default-policy"))
+        .startsWith("0 ")
+        .contains("format 1", "sys/capabilities-self");
+    assertThat(checkWithPolicy(ProjectFiles.storePolicy(), ""))
+        .startsWith("0 ")
+        .contains("the next start upgrades");
+    assertThat(vault("kv list beacon/identity")).doesNotContain("bridges", "pages");
+    assertThat(versionOf("brokers")).isEqualTo("1");
+
+    succeed("store", "upgrade");
+    vault("kv rollback -mount=beacon -version=1 identity/brokers");
+    assertThat(checkWithPolicy(least, ""))
+        .as("no entry is missing")
+        .contains("the next start upgrades");
+  }
+
+  @Test
+  void aConfirmationDoesNotUpgradeFormat1() throws Exception {
+    createInFormat1();
+
+    Outcome outcome = run("store", "confirm");
+
+    assertThat(outcome.exitCode()).isOne();
+    assertThat(outcome.err()).contains("nothing is confirmed", "beacon store upgrade");
+    assertThat(vault("kv list beacon/identity")).doesNotContain("bridges", "pages");
   }
 
   @Test
