@@ -21,6 +21,7 @@ import org.beaconrelay.testing.TestLink;
 import org.beaconrelay.testing.TestPair;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,6 +64,31 @@ final class HopIT {
     try (TestPair pair = pair(first)) {
       pair.exchange();
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void onlyOneReplicaCountsAByteAsItsOwn() throws Exception {
+    try (LinkedRelays fresh = LinkedRelays.startHeld(_ -> {})) {
+      InfoHash infoHash = InfoHashes.random();
+      try (TestLink bridge = fresh.one().waiting(Role.BRIDGE, infoHash);
+          TestLink broker = fresh.other().announce(Role.BROKER, infoHash)) {
+        assertThat(broker.awaitPaired()).isEqualTo(bridge.awaitPaired());
+        broker.send(new byte[3]);
+        bridge.send(new byte[5]);
+        bridge.receive(3);
+        broker.receive(5);
+      }
+      assertThat(ownBytes(fresh.one())).containsExactly(0L, 3L);
+      assertThat(ownBytes(fresh.other())).containsExactly(5L, 0L);
+    }
+  }
+
+  private static List<Long> ownBytes(TestRelay replica) {
+    replica.awaitRecords(1);
+    return List.of(
+        replica.relay().count(Counter.BYTES_TO_OWN_BROKER),
+        replica.relay().count(Counter.BYTES_TO_OWN_BRIDGE));
   }
 
   @Test

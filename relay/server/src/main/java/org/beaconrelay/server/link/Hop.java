@@ -36,6 +36,11 @@ public final class Hop implements PairEnd, ReadyListener {
   }
 
   @Override
+  public boolean isHop() {
+    return true;
+  }
+
+  @Override
   public void startWatching() {
     watch = io.loop().watch(fd, watchedFor | ALWAYS, this);
   }

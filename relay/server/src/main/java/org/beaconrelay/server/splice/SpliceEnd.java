@@ -19,6 +19,11 @@ public interface SpliceEnd {
   /// Changes which events are reported. A condition that is already true is reported at once.
   void watchFor(int readiness);
 
+  /// Whether it leads to another replica, and not to an endpoint.
+  default boolean isHop() {
+    return false;
+  }
+
   /// A socket without an event loop: the caller reports readiness itself.
   static SpliceEnd unwatched(int fd) {
     return new SpliceEnd() {
