@@ -1,6 +1,7 @@
 package org.beaconrelay.app.endpoints;
 
 import java.util.List;
+import org.beaconrelay.app.log.Destination;
 import org.beaconrelay.app.options.BridgeOptions;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.Service;
@@ -31,5 +32,10 @@ public final class BridgeCommand extends ServiceCommand {
   protected @Nullable Service configure(OptionValues values) {
     BufferMemory.apply(values);
     return BridgeConfig.read(values);
+  }
+
+  @Override
+  protected Destination jsonLog(OptionValues values) {
+    return values.get(BridgeOptions.ACCESS_LOG);
   }
 }

@@ -1,9 +1,21 @@
 package org.beaconrelay.app.log;
 
+import java.io.IOException;
 import java.nio.file.Path;
 
 /// Where the connection log is written.
 public sealed interface Destination {
+  /// Whether it is standard output, also by a name such as `/dev/stdout`.
+  default boolean isStandardOutput() {
+    try {
+      return this instanceof StandardOutput
+          || (this instanceof Stream(Path path)
+              && LogFiles.key(path).equals(LogFiles.key(Path.of("/proc/self/fd/1"))));
+    } catch (IOException _) {
+      return false; // one of the two is gone
+    }
+  }
+
   /// Nothing is logged.
   record Off() implements Destination {}
 

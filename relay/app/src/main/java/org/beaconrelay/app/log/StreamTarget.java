@@ -26,7 +26,7 @@ final class StreamTarget implements LineTarget {
       super(FileDescriptor.out);
     }
 
-    /// Standard output stays open, because the relay prints its `drain` and `stop` lines there.
+    /// Standard output stays open, because it could not be opened again.
     @Override
     public void close() {}
   }

@@ -2,6 +2,7 @@ package org.beaconrelay.app.options;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.beaconrelay.app.log.Destination;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.beaconrelay.app.terminal.Subcommand;
 import org.beaconrelay.app.terminal.Terminal;
@@ -48,6 +49,11 @@ public abstract class ServiceCommand implements Subcommand {
   /// @return null or not usable if `values` has problems afterwards
   protected abstract @Nullable Service configure(OptionValues values);
 
+  /// Where its log of JSON lines goes.
+  protected Destination jsonLog(OptionValues values) {
+    return new Destination.Off();
+  }
+
   @Override
   public CommandSpec spec() {
     CommandSpec spec = CommandSpec.wrapWithoutInspection(this).name(name);
@@ -84,6 +90,6 @@ public abstract class ServiceCommand implements Subcommand {
       log.announce(values.line());
       return ExitCode.OK;
     }
-    return service.run(values.line(), log);
+    return service.run(values.line(), jsonLog(values).isStandardOutput() ? log.withoutOut() : log);
   }
 }

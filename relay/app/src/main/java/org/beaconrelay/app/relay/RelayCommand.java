@@ -2,6 +2,7 @@ package org.beaconrelay.app.relay;
 
 import java.util.List;
 import org.beaconrelay.app.doctor.Host;
+import org.beaconrelay.app.log.Destination;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.RelayOptions;
 import org.beaconrelay.app.options.Service;
@@ -29,5 +30,10 @@ public final class RelayCommand extends ServiceCommand {
   @Override
   protected Service configure(OptionValues values) {
     return RelayConfigReader.read(values, Host.read());
+  }
+
+  @Override
+  protected Destination jsonLog(OptionValues values) {
+    return values.get(RelayOptions.CONNECTION_LOG);
   }
 }

@@ -76,6 +76,14 @@ public record Terminal(
     return new Terminal(environment, in, System.out, System.err, colour, outStamp, errStamp, level);
   }
 
+  /// The same for a service that leaves standard output to a log: all goes to standard error.
+  public Terminal withoutOut() {
+    if (err.equals(System.err)) { // not in a test
+      System.setOut(err);
+    }
+    return new Terminal(environment, in, err, err, false, errStamp, errStamp, logLevel);
+  }
+
   /// Waits a moment for the last lines of a service. Call it before the process ends.
   public static void awaitWritten() {
     ServiceOutput.awaitWritten(LAST_LINES_TIMEOUT);

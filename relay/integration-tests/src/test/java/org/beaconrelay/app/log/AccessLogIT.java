@@ -45,6 +45,7 @@ final class AccessLogIT {
   @TempDir private Path folder;
   private Processes processes;
   private Processes.Command relayCommand;
+  private Processes.Command bridgeWithoutLog;
   private Processes.Command bridgeCommand;
   private CountingService service;
   private List<String> launcher = List.of();
@@ -55,15 +56,15 @@ final class AccessLogIT {
     processes = new Processes(folder);
     String relay = "127.0.0.1:" + StablePorts.next();
     relayCommand = processes.command("relay", "--tls=off", "--listen=" + relay);
-    bridgeCommand =
+    bridgeWithoutLog =
         processes.command(
             "bridge",
             "--relay=" + relay,
             "--relay-tls=off",
             identity(),
             "--service=app=" + service.address(),
-            "--access-log=" + folder.resolve("access.log"),
             "--drain-timeout=1s");
+    bridgeCommand = bridgeWithoutLog.with("--access-log=" + folder.resolve("access.log"));
   }
 
   @AfterEach
@@ -233,6 +234,17 @@ final class AccessLogIT {
 
   private List<String> rotatedFiles() {
     return List.of(folder.toFile().list((_, name) -> name.startsWith("access.log.2")));
+  }
+
+  @Test
+  void standardOutputHasOnlyJson() throws Exception {
+    relayCommand.startReady();
+    BeaconProcess bridge = bridgeWithoutLog.startReady("--access-log=stdout");
+    call(startBroker("cluster", "app"), 1);
+    bridge.terminate();
+    Outcome outcome = bridge.awaitEnd();
+    assertThat(outcome.out().lines().map(JsonLine::parse)).isNotEmpty().doesNotContain(Map.of());
+    assertThat(outcome.err()).contains("\nready ", "\ndrain ", "\nstop ");
   }
 
   @Test
