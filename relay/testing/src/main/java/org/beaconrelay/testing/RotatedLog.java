@@ -15,8 +15,13 @@ import java.util.stream.Stream;
 public final class RotatedLog {
   private RotatedLog() {}
 
-  /// The lines of all its files. While a relay runs, some can be missing, but none is there twice.
+  /// [#allLines] without the totals of a relay.
   public static List<String> lines(Path log) {
+    return allLines(log).stream().filter(line -> !line.contains(",\"run\":")).toList();
+  }
+
+  /// The lines of all its files. While a relay runs, some can be missing, but none is there twice.
+  public static List<String> allLines(Path log) {
     String names = Pattern.quote(log.getFileName().toString()) + "(\\.\\d{8}T\\d{6}Z)?";
     List<String> lines = new ArrayList<>();
     try (Stream<Path> files = Files.list(log.toAbsolutePath().resolveSibling("."))) {

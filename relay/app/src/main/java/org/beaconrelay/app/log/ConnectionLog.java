@@ -4,15 +4,30 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
 import org.beaconrelay.server.link.LinkObserver;
 import org.beaconrelay.server.link.LinkRecord;
 import org.jspecify.annotations.Nullable;
 
-/// Writes one line for each closed link. Repeated port checks are summarized.
+/// Writes one line for each closed link, and the [Totals] of the relay. Repeated port checks are
+/// summarized.
 ///
 /// **Thread:** any.
 public final class ConnectionLog extends RecordLog<LinkRecord> implements LinkObserver {
-  private record Format(LinkLines lines, PortChecks checks) implements LineFormat<LinkRecord> {
+  private final Format format;
+  private final InstantSource clock;
+  private final LogProblems problems;
+
+  private static final class Format implements LineFormat<LinkRecord> {
+    private final LinkLines lines;
+    private final PortChecks checks;
+    private volatile @Nullable TotalsWriter totals;
+
+    private Format(LinkLines lines, PortChecks checks) {
+      this.lines = lines;
+      this.checks = checks;
+    }
+
     @Override
     public long timeMs(LinkRecord link) {
       return link.closedMs();
@@ -41,6 +56,12 @@ public final class ConnectionLog extends RecordLog<LinkRecord> implements LinkOb
     }
 
     @Override
+    public long writeTotals(LineTarget target, boolean isLast) {
+      TotalsWriter writer = totals;
+      return writer == null ? Long.MAX_VALUE : writer.writeDue(target, isLast);
+    }
+
+    @Override
     public int held() {
       return checks.held();
     }
@@ -54,7 +75,11 @@ public final class ConnectionLog extends RecordLog<LinkRecord> implements LinkOb
       PortChecks checks,
       InstantSource clock,
       LogProblems problems) {
-    super(capacity, target, new Format(lines, checks), clock, problems);
+    Format both = new Format(lines, checks);
+    super(capacity, target, both, clock, problems);
+    this.format = both;
+    this.clock = clock;
+    this.problems = problems;
   }
 
   /// Creates a log. It queues records until it is started.
@@ -82,8 +107,27 @@ public final class ConnectionLog extends RecordLog<LinkRecord> implements LinkOb
         problems);
   }
 
+  /// Begins the time that the totals cover. Call it just before the relay accepts links.
+  ///
+  /// @param bytesToBrokers delivered to its own links so far, like `bytesToBridges`
+  public void beginTotals(LongSupplier bytesToBrokers, LongSupplier bytesToBridges) {
+    format.totals = new TotalsWriter(bytesToBrokers, bytesToBridges, clock, problems);
+  }
+
+  /// Notes that another process accepts the links from now on.
+  public void onReplaced() {
+    TotalsWriter totals = format.totals;
+    if (totals != null) {
+      totals.onReplaced();
+    }
+  }
+
   @Override
   public void onClosed(LinkRecord link) {
+    TotalsWriter totals = format.totals;
+    if (totals != null) {
+      totals.onClosed(link.closedMs());
+    }
     add(link);
   }
 }

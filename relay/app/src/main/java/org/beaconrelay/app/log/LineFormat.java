@@ -25,6 +25,14 @@ interface LineFormat<R> {
   /// @param nowMs [Long#MAX_VALUE] for all of them, at the end
   List<Summary> takeDue(long nowMs);
 
+  /// Writes the lines that are due about the process itself. Is called before each round of
+  /// records, and after the last one.
+  ///
+  /// @return when to call it again at the latest, in milliseconds since 1970
+  default long writeTotals(LineTarget target, boolean isLast) {
+    return Long.MAX_VALUE;
+  }
+
   /// The number of summaries that wait.
   int held();
 }

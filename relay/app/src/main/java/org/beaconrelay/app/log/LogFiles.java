@@ -38,6 +38,10 @@ record LogFiles(Path file) {
     return file.resolveSibling(prefix() + NAME.format(Instant.ofEpochMilli(spanStartMs)));
   }
 
+  static String withoutSpan(Path path) {
+    return path.toString().replaceFirst("\\.\\d{8}T\\d{6}Z$", "");
+  }
+
   /// Lists the rotated files, oldest first.
   List<Rotated> listRotated() throws IOException {
     List<Rotated> found = new ArrayList<>();

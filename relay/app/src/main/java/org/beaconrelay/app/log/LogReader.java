@@ -70,6 +70,11 @@ public final class LogReader {
     requireLog(file);
   }
 
+  /// The name of FILE, also for one of its rotated files.
+  public static String nameOfLog(Path file) {
+    return LogFiles.withoutSpan(file);
+  }
+
   /// Reads FILE and its rotated files.
   ///
   /// @param file absolute

@@ -63,13 +63,14 @@ final class LogWriter<R> implements Runnable {
     boolean last;
     do {
       last = stopping;
+      long totalsDueMs = lines.writeTotals(target, false);
       try {
         writeSummaries(lines.takeDue(clock.millis()));
         writeQueued(last ? Long.MAX_VALUE : BATCHES_PER_ROUND);
         if (last) {
           writeSummaries(lines.takeDue(Long.MAX_VALUE));
         }
-        long dueMs = maintain();
+        long dueMs = Math.min(maintain(), totalsDueMs);
         if (!stopping) { // a wait inside the write can have used up the stop's wake-up
           queue.await(Math.clamp(dueMs - clock.millis(), 0, MAX_WAIT.toMillis()));
         }
@@ -81,6 +82,7 @@ final class LogWriter<R> implements Runnable {
         }
       }
     } while (!last);
+    lines.writeTotals(target, true);
     close();
   }
 

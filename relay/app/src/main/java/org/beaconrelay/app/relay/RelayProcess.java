@@ -48,8 +48,8 @@ import org.beaconrelay.server.settings.RelaySettings;
 import org.beaconrelay.server.transport.EventLoops;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a relay: starts it, and drains it on SIGTERM or SIGINT. Writes five lines to standard
-/// output: start, config, ready, drain and stop. The connection log can go there too.
+/// Runs a relay: starts it, and drains it on SIGTERM or SIGINT. Announces five stages: start,
+/// config, ready, drain and stop.
 public final class RelayProcess {
   /// How long a stopping process waits for the connection log on a slow disk.
   private static final Duration LOG_TIMEOUT = Duration.ofSeconds(5);
@@ -179,6 +179,11 @@ public final class RelayProcess {
       // With replicas, the others serve during a restart.
       takeOver.prepare(config.cluster() == null ? takeOverListener : null);
       relay.bind(takeOver.sockets());
+      if (log != null) {
+        log.beginTotals(
+            () -> relay.count(Counter.BYTES_TO_OWN_BROKER),
+            () -> relay.count(Counter.BYTES_TO_OWN_BRIDGE));
+      }
       takeOver.commit();
       relay.startListening();
     } catch (IOException | RelayStartException e) {
@@ -242,6 +247,9 @@ public final class RelayProcess {
     @Override
     public void stopListening() {
       relay.stopListening();
+      if (log != null) {
+        log.onReplaced();
+      }
       notifier.leave();
       reloader.leave();
     }

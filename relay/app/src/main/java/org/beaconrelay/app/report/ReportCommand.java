@@ -31,7 +31,8 @@ import picocli.CommandLine.ParseResult;
     header = "Print usage figures per day from a connection log.",
     description = {
       "Counts links, pairs, bytes in each direction, and why links ended. The figures",
-      "contain no address and no info_hash, so they can be published."
+      "contain no address and no info_hash, so they can be published. Each day is",
+      "marked as whole, incomplete or unknown."
     },
     exitCodeList = {
       "0:printed; standard error names lines that are not records",
@@ -113,6 +114,7 @@ public final class ReportCommand implements Subcommand {
         return ExitCode.FAILURE;
       }
     }
+    report.finish();
     terminal.out().println(json ? report.json() : report.text());
     return ExitCode.OK;
   }
@@ -136,8 +138,13 @@ public final class ReportCommand implements Subcommand {
     try {
       if (file.equals(STANDARD_INPUT)) {
         parts.add(reader.read(Path.of("standard input"), null, terminal.in()));
+        report.endLog(file);
       } else {
-        reader.read(Path.of(file).toAbsolutePath().normalize(), parts::add);
+        Path path = Path.of(file).toAbsolutePath().normalize();
+        reader.read(path, parts::add);
+        if (!parts.isEmpty()) { // else it was read under another name
+          report.endLog(LogReader.nameOfLog(path));
+        }
       }
     } catch (NoSuchFileException _) {
       return NO_LOG.formatted(file);

@@ -61,15 +61,25 @@ final class ConnectionLogDocTest {
                 .toList());
   }
 
-  /// The second example is a summary, which has the number of links too.
+  /// The second example is a summary, which has the number of links too. The third has totals.
   @Test
   void showsLinesWithEveryField() throws IOException {
     List<String> fields = LinkField.ALWAYS.stream().map(LinkField::key).toList();
     List<String> summary = new ArrayList<>(fields);
     summary.add("links");
+    List<String> totals = new ArrayList<>(summary);
+    totals.addAll(
+        List.of(
+            "run",
+            "sequence",
+            "last",
+            "replaced",
+            "links_closed",
+            "bytes_to_brokers",
+            "bytes_to_bridges"));
     assertThat(ProjectFiles.lines(PAGE))
         .filteredOn(line -> line.startsWith("{"))
         .extracting(line -> List.copyOf(JsonLine.parse(line).keySet()))
-        .containsExactly(fields, summary);
+        .containsExactly(fields, summary, totals);
   }
 }

@@ -3,15 +3,18 @@ package org.beaconrelay.app.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.app.terminal.ExitCode;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -91,15 +94,15 @@ final class ReportCommandTest {
             "transparency report, 2026-11-01 to 2026-11-03 (UTC)",
             "",
             "day         links  never paired  pairs   bytes to brokers  bytes to bridges  records"
-                + " missing",
+                + " missing    coverage",
             "2026-11-01      3             1      1              1,000                10           "
-                + "     0",
-            "2026-11-02      0             0      0                  0                 0           "
-                + "     0",
+                + "     -  incomplete",
+            "2026-11-02      -             -      -                  -                 -           "
+                + "     -     unknown",
             "2026-11-03      5             0      3  1,099,511,627,783                 8           "
-                + "     1",
+                + "     1  incomplete",
             "total           8             1      4  1,099,511,628,783                18           "
-                + "     1",
+                + "     1  incomplete",
             "",
             "why links ended",
             "  completed            6",
@@ -128,7 +131,8 @@ final class ReportCommandTest {
                 "pairs": 1,
                 "bytes_to_brokers": 1000,
                 "bytes_to_bridges": 10,
-                "records_missing": 0
+                "records_missing": null,
+                "coverage": "incomplete"
               },
               "close_reasons": {
                 "completed": 2,
@@ -144,7 +148,8 @@ final class ReportCommandTest {
                   "pairs": 1,
                   "bytes_to_brokers": 1000,
                   "bytes_to_bridges": 10,
-                  "records_missing": 0
+                  "records_missing": null,
+                  "coverage": "incomplete"
                 }
               ]
             }
@@ -205,6 +210,42 @@ final class ReportCommandTest {
     assertThat(outcome.out())
         .containsPattern("\ntotal +4 ")
         .contains("lines not understood, not counted: 7");
+  }
+
+  @Test
+  void skipsTotalsWithBadValues() throws IOException {
+    String good =
+        """
+        {"pair_id":null,"opened":"2026-11-01T00:00:00.000Z","closed":"2026-11-01T23:59:59.999Z",\
+        "run":"a","sequence":0,"last":true,"replaced":null,"links_closed":0,\
+        "bytes_to_brokers":7,"bytes_to_bridges":0}
+        """;
+    Files.writeString(
+        log,
+        good.replace(":7", ":-7")
+            + good.replace(":7", ":99999999999999999999")
+            + good.replace("\"sequence\":0,", "")
+            + good.replace("\"replaced\":null", "\"replaced\":1")
+            + good.replace("2026-11-01T00", "+999999999-11-01T00")
+            + good);
+    Outcome outcome =
+        report("transparency", "--from=2026-11-01", "--to=2026-11-01", log.toString());
+    assertThat(outcome.err()).contains("5 of 6 lines are not records");
+    assertThat(outcome.out()).containsPattern("\ntotal +0 +0 +0 +7 +0 +0 +whole\n");
+  }
+
+  /// More links than the report remembers one by one.
+  @Test
+  @Tag("slow")
+  void addsUpALargeLogWithoutTotals() throws IOException {
+    Instant start = Instant.parse("2026-11-01T00:00:00Z");
+    try (Writer out = Files.newBufferedWriter(log)) {
+      for (int i = 0; i < 101_000; i++) {
+        out.write(link("8c1f3a5be2d94f07", "broker", "" + start.plusMillis(i), 1, 2, "reset"));
+      }
+    }
+    assertThat(report("transparency", "--from=2026-11-01", "--to=2026-11-01", "" + log).out())
+        .containsPattern("\ntotal +101,000 +0 +101,000 +202,000 +101,000 ");
   }
 
   /// The relay writes one record for many port checks of a load balancer.

@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.beaconrelay.app.fixtures.BeaconProcess;
@@ -273,26 +274,49 @@ final class ConnectionLogIT {
     }
   }
 
-  // ---- standard output
+  // ---- totals
 
   @Test
-  void writesToStandardOutputBetweenReadyAndStop() throws Exception {
+  void totalsHaveTheBytesOfAPairThatWasOpenAtTheStop() throws Exception {
+    try (RelayJar relay = relay("--drain-timeout", "100ms");
+        TestPair pair = TestPair.open(relay.address())) {
+      send(pair.broker(), pair.bridge(), MUCH_BYTES);
+      send(pair.bridge(), pair.broker(), 777);
+      relay.terminate();
+      assertThat(relay.awaitEnd().err()).isEmpty();
+    }
+    List<Totals> totals =
+        RotatedLog.allLines(log).stream()
+            .map(line -> Totals.parse(JsonLine.parse(line)))
+            .filter(Objects::nonNull)
+            .toList();
+    assertThat(totals).filteredOn(Totals::isLast).hasSize(1);
+    List<Totals.Counts> counts = totals.stream().map(Totals::counts).toList();
+    assertThat(counts.stream().mapToLong(Totals.Counts::linksClosed).sum()).isEqualTo(2);
+    assertThat(counts.stream().mapToLong(Totals.Counts::bytesToBrokers).sum()).isEqualTo(777);
+    assertThat(counts.stream().mapToLong(Totals.Counts::bytesToBridges).sum())
+        .isEqualTo(MUCH_BYTES);
+  }
+
+  // ---- standard output
+
+  @ParameterizedTest
+  @CsvSource({"stdout", "/dev/stdout"})
+  void standardOutputHasOnlyJson(String name) throws Exception {
     try (RelayJar relay =
-        RelayJar.ready(temporary, "--connection-log", "stdout", "--retention", "1d")) {
+        RelayJar.ready(temporary, "--connection-log", name, "--retention", "1d")) {
       TestPair.open(relay.address()).close();
       relay.terminate();
       Outcome outcome = relay.awaitEnd();
-      List<String> lines = outcome.out().lines().toList();
-      assertThat(lines.stream().filter(line -> line.startsWith("{")).map(JsonLine::parse))
-          .hasSize(2)
-          .doesNotContain(Map.of());
-      assertThat(lines.stream().filter(line -> !line.startsWith("{")))
+      assertThat(outcome.out().lines().map(JsonLine::parse))
+          .doesNotContain(Map.of())
+          .filteredOn(line -> Totals.parse(line) == null)
+          .hasSize(2);
+      assertThat(outcome.err())
+          .startsWith("beacon: warning: retention has no effect with connection-log " + name);
+      assertThat(outcome.err().lines().skip(1))
           .extracting(line -> line.split(" ", 2)[0])
           .containsExactly("start", "config", "ready", "drain", "stop");
-      assertThat(lines.getLast()).startsWith("stop ");
-      assertThat(outcome.err())
-          .startsWith("beacon: warning: retention has no effect with connection-log stdout: ")
-          .hasLineCount(1);
     }
   }
 
@@ -432,13 +456,12 @@ final class ConnectionLogIT {
     }
     Files.writeString(log, old + "\n");
     try (RelayJar relay = relay()) {
-      awaitOnlyAnEmptyLog();
-      assertThat(Outcome.of("retention", "--connection-log", log.toString()).out())
-          .contains("kept      0 records in 1 file\n", "oldest    none\n");
+      Patience.until(PATIENCE, "the old record is gone", () -> parsedLines().isEmpty());
       TestPair.open(relay.address()).close();
       await(2);
       assertThat(Outcome.of("retention", "--connection-log", log.toString()).out())
-          .contains("kept      2 records in ", "s old: closed ");
+          .contains("s old: closed ", "due       nothing\n")
+          .doesNotContain("2020", "foreign");
     }
   }
 

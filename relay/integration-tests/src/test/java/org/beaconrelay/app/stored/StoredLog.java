@@ -16,7 +16,7 @@ record StoredLog(Path file, List<String> stored) {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   StoredLog(Path file) {
-    this(file, RotatedLog.lines(file));
+    this(file, RotatedLog.allLines(file));
   }
 
   static JsonNode parse(String text) {
@@ -39,12 +39,12 @@ record StoredLog(Path file, List<String> stored) {
     Outcome said = Outcome.of("retention", "--connection-log=" + file, "--retention=off");
     assertThat(said.exitCode()).as(said.err()).isZero();
     assertThat(said.out())
-        .containsPattern("kept +%d records".formatted(RotatedLog.lines(file).size()))
+        .containsPattern("kept +%d records".formatted(RotatedLog.allLines(file).size()))
         .doesNotContain("foreign");
   }
 
   void assertContinued() {
-    assertThat(RotatedLog.lines(file)).containsAll(stored).hasSizeGreaterThan(stored.size());
+    assertThat(RotatedLog.allLines(file)).containsAll(stored).hasSizeGreaterThan(stored.size());
     assertCounted();
   }
 }

@@ -56,6 +56,7 @@ final class StoredRecordsIT {
     JsonNode report = StoredLog.parse(said.out());
     assertThat(report.get("lines_not_understood").asInt()).isZero();
     JsonNode total = report.get("total");
+    assertThat(total.get("coverage").asText()).isEqualTo("incomplete");
     assertThat(total.get("links").asLong())
         .isEqualTo(records.stream().mapToLong(link -> link.path("links").asLong(1)).sum());
     assertThat(total.get("pairs").asLong())
