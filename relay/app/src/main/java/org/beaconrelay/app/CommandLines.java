@@ -29,6 +29,7 @@ import org.beaconrelay.app.report.DiscloseCommand;
 import org.beaconrelay.app.report.ReportCommand;
 import org.beaconrelay.app.report.RetentionCommand;
 import org.beaconrelay.app.report.StatusCommand;
+import org.beaconrelay.app.report.TopCommand;
 import org.beaconrelay.app.terminal.Subcommand;
 import org.beaconrelay.app.version.VersionCommand;
 import picocli.CommandLine;
@@ -61,6 +62,7 @@ public final class CommandLines {
     commands.put("prove", ProveCommand::new);
     commands.put("info-hash", InfoHashCommand::new);
     commands.put("status", StatusCommand::new);
+    commands.put("top", TopCommand::new);
     commands.put("disclose", DiscloseCommand::new);
     commands.put("retention", RetentionCommand::new);
     commands.put("report", ReportCommand::new);

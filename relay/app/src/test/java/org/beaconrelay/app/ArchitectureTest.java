@@ -178,6 +178,7 @@ final class ArchitectureTest {
               List.of(
                   IDENTITY,
                   LOG,
+                  VALUES,
                   VERSION,
                   SUPERVISOR,
                   TERMINAL,
@@ -264,6 +265,8 @@ final class ArchitectureTest {
           entry(
               REPORT,
               List.of(
+                  ADMIN,
+                  LINUX,
                   IDENTITY,
                   SUPERVISOR,
                   OPTIONS,

@@ -59,6 +59,7 @@ final class HelpTest {
             "prove",
             "info-hash",
             "status",
+            "top",
             "disclose",
             "retention",
             "report",
@@ -85,6 +86,7 @@ final class HelpTest {
         "prove --help",
         "info-hash --help",
         "status --help",
+        "top --help",
         "disclose --help",
         "retention --help",
         "report --help",
@@ -106,6 +108,7 @@ final class HelpTest {
         "pki",
         "prove",
         "status",
+        "top",
         "disclose",
         "retention",
         "report"

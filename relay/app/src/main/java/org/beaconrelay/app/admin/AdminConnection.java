@@ -38,7 +38,7 @@ final class AdminConnection {
   private static final int DISCARD_BYTES = 65_536;
 
   private static final int DISCARD_MS = 500;
-  private static final Request UNPARSED_REQUEST = new Request(false, "/", null, false);
+  private static final Request UNPARSED_REQUEST = new Request(false, "/", "", null, false);
 
   private final Socket socket;
   private final boolean isLoopback;

@@ -25,6 +25,9 @@ public final class EndpointAdmin extends ServiceAdmin {
     this.endpoint = endpoint;
     this.build = build;
     this.parts = parts;
+    TrafficPages pages = new TrafficPages(endpoint, LOOP_TIMEOUT);
+    add("/traffic", TrafficRates.ORDERS, pages::traffic);
+    add("/connections", TrafficPages.CONNECTION_ORDERS, pages::connections);
   }
 
   @Override

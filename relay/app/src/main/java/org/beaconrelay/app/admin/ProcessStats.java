@@ -24,9 +24,13 @@ record ProcessStats(
     return new ProcessStats(
         countFds(),
         readResidentBytes(),
-        ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO),
+        readCpu(),
         runtime.totalMemory() - runtime.freeMemory(),
         runtime.maxMemory());
+  }
+
+  static Duration readCpu() {
+    return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
   }
 
   static Instant started() {

@@ -35,6 +35,7 @@ public final class RelayAdmin extends ServiceAdmin {
     DisclosurePage disclosure = new DisclosurePage(relay::forEachLink, facts.log()::unwritten);
     add("/disclose", disclosure::answer);
     add("/pseudonyms", () -> disclosure.pseudonyms(relay::pseudonym));
+    add("/traffic", List.of(Selection.Order.BYTES), this::trafficPage);
     add("/explain", new TrustReport(relay, facts)::answer);
   }
 
@@ -57,12 +58,21 @@ public final class RelayAdmin extends ServiceAdmin {
   ///
   /// @param limit the most bridge CAs to list
   /// @throws TimeoutException if an event loop does not respond
-  public RelayTraffic traffic(int limit) throws TimeoutException, InterruptedException {
+  private RelayTraffic traffic(int limit) throws TimeoutException, InterruptedException {
     return RelayTraffic.of(
         relay.busiestCas(limit, SelfAudit.TIMEOUT),
         relay,
         facts.settings().access().allowedHashes(),
         load.strain());
+  }
+
+  private Response trafficPage(Selection selection) throws TimeoutException, InterruptedException {
+    if (!selection.name().isEmpty()) {
+      return Response.text(400, "a relay cannot select by name");
+    }
+    int links = counts().links();
+    return RelayTrafficPage.answer(
+        traffic(selection.rows()), links, facts.settings().limits().maxLinks());
   }
 
   /// Starts to answer requests, and to audit the relay regularly.

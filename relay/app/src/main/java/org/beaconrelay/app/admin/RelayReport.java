@@ -144,7 +144,7 @@ record RelayReport(
         withTraffic(object("cas", traffic.restCas()), traffic.rest()));
   }
 
-  private static Map<String, Object> withTraffic(Map<String, Object> fields, RelayTraffic.Row ca) {
+  static Map<String, Object> withTraffic(Map<String, Object> fields, RelayTraffic.Row ca) {
     fields.put("pairs", ca.pairs());
     fields.put("to_broker_bytes_per_second", ca.toBrokerBytesPerSecond());
     fields.put("to_bridge_bytes_per_second", ca.toBridgeBytesPerSecond());

@@ -9,9 +9,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param isHead whether the method is HEAD
 /// @param path without the query
+/// @param query what follows the `?`; may be empty
 /// @param host the Host header; null if there is none
 /// @param isHttp10 whether the client uses HTTP/1.0, which has no chunked encoding
-record Request(boolean isHead, String path, @Nullable String host, boolean isHttp10) {
+record Request(boolean isHead, String path, String query, @Nullable String host, boolean isHttp10) {
   private static final Pattern LINE =
       Pattern.compile("([!-~]{1,32}) ([!-~]{1,1024}) HTTP/([0-9])\\.([0-9])");
 
@@ -76,8 +77,8 @@ record Request(boolean isHead, String path, @Nullable String host, boolean isHtt
     if (host == null && !isHttp10) {
       throw new BadRequestException(400, "no Host header");
     }
-    int query = target.indexOf('?');
+    String[] parts = target.split("\\?", 2);
     return new Request(
-        method.equals("HEAD"), query < 0 ? target : target.substring(0, query), host, isHttp10);
+        method.equals("HEAD"), parts[0], parts.length > 1 ? parts[1] : "", host, isHttp10);
   }
 }

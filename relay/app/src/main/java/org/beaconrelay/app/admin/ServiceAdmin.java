@@ -3,7 +3,9 @@ package org.beaconrelay.app.admin;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import org.beaconrelay.app.admin.Selection.Order;
 import org.beaconrelay.app.supervisor.ServiceState;
 import org.beaconrelay.app.version.BuildInfo;
 
@@ -18,7 +20,16 @@ public abstract class ServiceAdmin {
     Response answer() throws InterruptedException;
   }
 
-  private final SequencedMap<String, Page> pages = new LinkedHashMap<>();
+  /// A page with the rows that the query of the request selects.
+  interface Listing {
+    Response answer(Selection selection) throws InterruptedException, TimeoutException;
+  }
+
+  private interface Route {
+    Response answer(Request request) throws InterruptedException;
+  }
+
+  private final SequencedMap<String, Route> pages = new LinkedHashMap<>();
   private final BuildInfo build;
   private final int openFiles;
   private volatile boolean isDraining;
@@ -38,7 +49,24 @@ public abstract class ServiceAdmin {
 
   /// Call it only before the start.
   final void add(String path, Page page) {
-    pages.put(path, page);
+    pages.put(path, _ -> page.answer());
+  }
+
+  /// Call it only before the start.
+  ///
+  /// @param orders by what it can sort
+  final void add(String path, List<Order> orders, Listing listing) {
+    pages.put(
+        path,
+        request -> {
+          try {
+            return listing.answer(Selection.parse(request.query(), orders));
+          } catch (BadRequestException e) {
+            return e.toResponse();
+          } catch (TimeoutException _) {
+            return Response.text(503, EVENT_LOOP_HANGS);
+          }
+        });
   }
 
   /// Starts to answer requests.
@@ -93,12 +121,12 @@ public abstract class ServiceAdmin {
   }
 
   private Response answer(Request request) {
-    Page page = pages.get(request.path());
+    Route page = pages.get(request.path());
     if (page == null) {
       return Response.text(404, "not found; pages: " + String.join(" ", pages.keySet()));
     }
     try {
-      return page.answer();
+      return page.answer(request);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return Response.text(503, "this process is stopping");

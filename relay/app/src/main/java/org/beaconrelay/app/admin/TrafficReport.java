@@ -69,7 +69,7 @@ record TrafficReport(Traffic traffic) {
         "buckets", times.counts());
   }
 
-  private static @Nullable Long orNull(long ms) {
+  static @Nullable Long orNull(long ms) {
     return ms == Traffic.NO_TIME ? null : ms;
   }
 

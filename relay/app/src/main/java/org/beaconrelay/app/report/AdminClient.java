@@ -51,6 +51,15 @@ public final class AdminClient {
     }
   }
 
+  /// The process has another role, or an older version.
+  static final class NoSuchPageException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    NoSuchPageException(String message) {
+      super(message);
+    }
+  }
+
   /// Prints an answer.
   interface Printer {
     void print(InputStream answer) throws IOException;
@@ -82,15 +91,23 @@ public final class AdminClient {
       printer.print(answer);
       terminal.out().flush();
       return ExitCode.OK;
-    } catch (ConnectException e) {
+    } catch (IOException e) {
+      return complain(admin, e, terminal);
+    }
+  }
+
+  /// Says why a request has failed.
+  ///
+  /// @return an [ExitCode]
+  static int complain(HostPort admin, IOException failure, Terminal terminal) {
+    if (failure instanceof ConnectException) {
       terminal.complain(
           "cannot reach the admin port at %s: %s. Check that the process runs, and that --admin is the address in its ready line. A bridge or broker has an admin port only if its configuration says so, such as admin=127.0.0.1:9444"
-              .formatted(admin, e.getMessage()));
+              .formatted(admin, failure.getMessage()));
       return ExitCode.UNAVAILABLE;
-    } catch (IOException e) {
-      terminal.complain("the admin port at %s: %s".formatted(admin, IoProblems.text(e)));
-      return ExitCode.FAILURE;
     }
+    terminal.complain("the admin port at %s: %s".formatted(admin, IoProblems.text(failure)));
+    return ExitCode.FAILURE;
   }
 
   /// Reads a page.
@@ -118,7 +135,7 @@ public final class AdminClient {
   ///
   /// @throws ConnectException if the port cannot be reached; its message is for users
   /// @throws IOException if the response is an error
-  private static InputStream get(HostPort admin, String path) throws IOException {
+  static InputStream get(HostPort admin, String path) throws IOException {
     InetAddress address = resolve(admin);
     if (address.isAnyLocalAddress()) {
       return get(pageAt(InetAddress.getLoopbackAddress(), admin.port(), path));
@@ -210,7 +227,10 @@ public final class AdminClient {
           body == null
               ? "without a message"
               : Quoted.of(new String(body.readNBytes(MAX_REASON_BYTES), UTF_8).strip());
-      return new IOException("answered %d %s".formatted(status, reason));
+      String message = "answered %d %s".formatted(status, reason);
+      return status == HttpURLConnection.HTTP_NOT_FOUND
+          ? new NoSuchPageException(message)
+          : new IOException(message);
     }
   }
 }

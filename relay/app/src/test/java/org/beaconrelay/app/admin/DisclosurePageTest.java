@@ -22,7 +22,7 @@ final class DisclosurePageTest {
   void showsTheNumberOfUnwrittenRecords() throws Exception {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try (Response response = page.answer()) {
-      response.send(new Request(false, "/disclose", null, true), out);
+      response.send(new Request(false, "/disclose", "", null, true), out);
     }
     assertThat(out.toString(US_ASCII)).endsWith("\",\"links\":[\n],\"unwritten_records\":3}\n");
   }

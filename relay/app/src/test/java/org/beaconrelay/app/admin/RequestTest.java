@@ -17,12 +17,12 @@ final class RequestTest {
   @Test
   void acceptsRequestsOfToolsAndBrowsers() throws Exception {
     assertThat(parse("GET /metrics HTTP/1.1|Host: localhost:9443|Accept: */*|"))
-        .isEqualTo(new Request(false, "/metrics", "localhost:9443", false));
+        .isEqualTo(new Request(false, "/metrics", "", "localhost:9443", false));
     assertThat(parse("HEAD / HTTP/1.1|host:\t[::1] |User-Agent: \u00e9t\u00e9|"))
-        .isEqualTo(new Request(true, "/", "[::1]", false));
+        .isEqualTo(new Request(true, "/", "", "[::1]", false));
     assertThat(parse("GET /disclose?x=1?2 HTTP/1.1|Host:|Content-Length: 0|"))
-        .isEqualTo(new Request(false, "/disclose", "", false));
-    assertThat(parse("GET / HTTP/1.0|")).isEqualTo(new Request(false, "/", null, true));
+        .isEqualTo(new Request(false, "/disclose", "x=1?2", "", false));
+    assertThat(parse("GET / HTTP/1.0|")).isEqualTo(new Request(false, "/", "", null, true));
   }
 
   @ParameterizedTest
@@ -108,7 +108,7 @@ final class RequestTest {
   }
 
   private static Request request(@Nullable String host) {
-    return new Request(false, "/", host, false);
+    return new Request(false, "/", "", host, false);
   }
 
   @ParameterizedTest

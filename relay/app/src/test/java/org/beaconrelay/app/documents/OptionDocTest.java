@@ -51,7 +51,17 @@ final class OptionDocTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"invite", "setup", "pki", "status", "disclose", "retention", "prove", "report"})
+      strings = {
+        "invite",
+        "setup",
+        "pki",
+        "status",
+        "top",
+        "disclose",
+        "retention",
+        "prove",
+        "report"
+      })
   void hasEveryOptionOfOtherCommands(String command) throws IOException {
     check(
         command + "`",

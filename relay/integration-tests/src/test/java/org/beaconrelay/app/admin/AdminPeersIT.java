@@ -52,7 +52,15 @@ final class AdminPeersIT {
 
       for (String port : List.of(":9443", ":9444", ":9445")) {
         for (String path :
-            List.of("/", "/status", "/status.txt", "/disclose", "/pseudonyms", "/explain")) {
+            List.of(
+                "/",
+                "/status",
+                "/status.txt",
+                "/disclose",
+                "/pseudonyms",
+                "/explain",
+                "/traffic",
+                "/connections")) {
           assertThat(get(networks, near + port + path)).startsWith("HTTP/1.1 403 ");
         }
         assertThat(get(networks, near + port + "/livez")).startsWith("HTTP/1.1 200 ");

@@ -37,7 +37,7 @@ public final class RequestFuzz {
         "%s %s HTTP/1.%d\r\n%s"
             .formatted(
                 request.isHead() ? "HEAD" : "GET",
-                request.path(),
+                request.path() + (request.query().isEmpty() ? "" : "?" + request.query()),
                 request.isHttp10() ? 0 : 1,
                 host == null ? "" : "Host: " + host + "\r\n");
     assertThat(Request.parse(again)).isEqualTo(request);

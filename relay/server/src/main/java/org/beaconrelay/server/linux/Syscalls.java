@@ -39,6 +39,7 @@ public final class Syscalls {
   private static final int SO_MEMINFO = 55;
   private static final int SO_BUF_LOCK = 72;
   private static final int SIOCINQ = 0x541B;
+  private static final int TIOCGWINSZ = 0x5413;
   private static final int IPPROTO_TCP = 6;
   private static final int TCP_INFO = 11;
   private static final int TCP_USER_TIMEOUT = 18;
@@ -251,6 +252,20 @@ public final class Syscalls {
   public int takeError(int socketFd) {
     int result = socketOption(socketFd, SOL_SOCKET, SO_ERROR, Integer.BYTES);
     return result < 0 ? result : scratch.get(JAVA_INT, 0);
+  }
+
+  /// The size of a terminal, in cells. Both are 0 if nobody has set it.
+  public record WindowSize(int rows, int columns) {}
+
+  /// TIOCGWINSZ (ioctl_tty(2)).
+  ///
+  /// @return null if the descriptor is no terminal
+  public @Nullable WindowSize windowSize(int fd) {
+    return libc.ioctl(fd, TIOCGWINSZ, scratch) < 0
+        ? null
+        : new WindowSize(
+            Short.toUnsignedInt(scratch.get(JAVA_SHORT, 0)),
+            Short.toUnsignedInt(scratch.get(JAVA_SHORT, Short.BYTES)));
   }
 
   /// The processor time of the calling thread: clock_gettime(2). 0 if a sandbox refuses that.

@@ -1,0 +1,40 @@
+package org.beaconrelay.app.admin;
+
+import static org.beaconrelay.app.admin.RelayReport.withTraffic;
+import static org.beaconrelay.endpoint.text.JsonText.object;
+
+import org.beaconrelay.app.admin.RelayTraffic.Strain;
+
+/// `/traffic` of a relay, which `beacon top` shows. The relay itself keeps the rates.
+final class RelayTrafficPage {
+  private RelayTrafficPage() {}
+
+  static Response answer(RelayTraffic traffic, int links, int linkLimit) {
+    Strain strain = traffic.strain();
+    RelayTraffic.Row rest = traffic.rest();
+    boolean hasRest =
+        traffic.restCas() + rest.toBridgeBytesPerSecond() + rest.toBrokerBytesPerSecond() > 0;
+    return TrafficPages.json(
+        object(
+            "role",
+            "relay",
+            "load",
+            object(
+                "busiest_loop_percent", strain == null ? null : strain.busiestLoopCpuPercent(),
+                "links", links,
+                "link_limit", linkLimit,
+                "rate_waits_per_second", strain == null ? null : strain.rateWaitsPerSecond(),
+                "pipe_waits_per_second", strain == null ? null : strain.pipeWaitsPerSecond()),
+            "bridge_cas",
+            object(
+                "rows",
+                traffic.busiest().stream()
+                    .map(
+                        ca ->
+                            withTraffic(
+                                object("name", ca.title(), "pseudonym", ca.pseudonym()), ca))
+                    .toList(),
+                "rest",
+                hasRest ? withTraffic(object("count", traffic.restCas()), rest) : null)));
+  }
+}

@@ -1,0 +1,147 @@
+package org.beaconrelay.app.admin;
+
+import static java.util.Comparator.comparingLong;
+import static org.beaconrelay.endpoint.text.JsonText.object;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
+import org.beaconrelay.app.admin.Selection.Order;
+import org.beaconrelay.endpoint.Endpoint;
+import org.beaconrelay.endpoint.status.EndpointStatus;
+import org.beaconrelay.endpoint.status.OpenConnections;
+import org.beaconrelay.endpoint.status.Traffic;
+import org.beaconrelay.endpoint.text.JsonText;
+
+/// `/traffic` and `/connections` of a bridge or broker, which `beacon top` shows.
+///
+/// A request for rates reads the counters twice, a second apart. So clients share no state, a
+/// restart cannot falsify a rate, and nothing runs or stays in memory while nobody asks.
+///
+/// **Thread:** any.
+final class TrafficPages {
+  static final List<Order> CONNECTION_ORDERS = List.of(Order.BYTES, Order.AGE, Order.DELAY);
+
+  /// Each holds a row for every broker or connection. Further ones wait for their turn.
+  static final int MAX_READERS = 4;
+
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+  private record Reading(List<Long> loopBusyMs, Duration cpu, long atNs, Traffic traffic) {}
+
+  private final Endpoint endpoint;
+  private final Duration loopTimeout;
+  private final Semaphore readers = new Semaphore(MAX_READERS, true);
+
+  TrafficPages(Endpoint endpoint, Duration loopTimeout) {
+    this.endpoint = endpoint;
+    this.loopTimeout = loopTimeout;
+  }
+
+  Response traffic(Selection selection) throws InterruptedException, TimeoutException {
+    readers.acquire();
+    try {
+      Reading before = read();
+      Thread.sleep(INTERVAL);
+      Reading after = read();
+      EndpointStatus status = endpoint.status();
+      Map<String, Object> page =
+          object("role", Metric.word(status.role()), "load", load(before, after, status));
+      page.putAll(
+          new TrafficRates(status.role(), before.traffic, after.traffic, after.atNs - before.atNs)
+              .tables(selection));
+      return json(page);
+    } finally {
+      readers.release();
+    }
+  }
+
+  private Reading read() throws InterruptedException, TimeoutException {
+    return new Reading(
+        endpoint.loopBusyMs(loopTimeout),
+        ProcessStats.readCpu(),
+        System.nanoTime(),
+        endpoint.traffic());
+  }
+
+  private static Map<String, Object> load(Reading before, Reading after, EndpointStatus status) {
+    double elapsedMs = (after.atNs - before.atNs) / 1e6;
+    long busiestMs =
+        IntStream.range(0, after.loopBusyMs.size())
+            .mapToLong(i -> after.loopBusyMs.get(i) - before.loopBusyMs.get(i))
+            .max()
+            .orElseThrow();
+    return object(
+        "cpu_percent", Math.round(100 * after.cpu.minus(before.cpu).toMillis() / elapsedMs),
+        "event_loops", after.loopBusyMs.size(),
+        // The loops read their clocks a moment before this thread.
+        "busiest_loop_percent", Math.clamp(Math.round(100 * busiestMs / elapsedMs), 0, 100),
+        "connections", status.connections().open(),
+        "connection_limit", status.connections().limit(),
+        "waiting_for_room", status.connections().waiting(),
+        "buffer_bytes", status.sessions().bufferBytes(),
+        "buffer_limit_bytes", status.sessions().bufferLimitBytes());
+  }
+
+  Response connections(Selection selection) throws InterruptedException {
+    readers.acquire();
+    try {
+      return json(
+          object(
+              "role",
+              Metric.word(endpoint.status().role()),
+              "connections",
+              table(endpoint.connections(Integer.MAX_VALUE).rows(), selection)));
+    } finally {
+      readers.release();
+    }
+  }
+
+  static Map<String, Object> table(List<OpenConnections.Row> all, Selection selection) {
+    Comparator<OpenConnections.Row> order =
+        switch (selection.order()) {
+          case BYTES -> comparingLong(row -> -row.toServiceBytes() - row.fromServiceBytes());
+          case DELAY -> comparingLong(row -> -row.waitedMs());
+          default -> comparingLong(row -> -row.ageMs());
+        };
+    String name = selection.name();
+    List<OpenConnections.Row> shown =
+        Selection.first(
+            all,
+            row -> row.broker().contains(name) || row.service().contains(name),
+            order.thenComparingLong(row -> -row.ageMs()),
+            selection.rows(),
+            _ -> {});
+    int leftOut = all.size() - shown.size();
+    return object(
+        "rows",
+        shown.stream().map(TrafficPages::fields).toList(),
+        "rest",
+        leftOut == 0 ? null : object("count", leftOut));
+  }
+
+  private static Map<String, Object> fields(OpenConnections.Row row) {
+    SequencedMap<String, Object> fields =
+        object(
+            "service", row.service(),
+            "age_ms", row.ageMs(),
+            "bytes_to_service", row.toServiceBytes(),
+            "bytes_from_service", row.fromServiceBytes(),
+            "wait_ms", TrafficReport.orNull(row.waitedMs()),
+            "local_port", row.localPort() == 0 ? null : row.localPort(),
+            "remote_port", row.remotePort() == 0 ? null : row.remotePort());
+    if (!row.broker().isEmpty()) {
+      fields.putFirst("broker", row.broker());
+    }
+    return fields;
+  }
+
+  static Response json(Map<String, Object> page) {
+    return Response.of(200, "application/json", JsonText.of(page) + "\n");
+  }
+}

@@ -1,0 +1,31 @@
+package org.beaconrelay.app.report;
+
+import java.util.List;
+import org.beaconrelay.app.terminal.Terminal;
+import org.beaconrelay.endpoint.net.HostPort;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
+
+/// `--admin` of the commands that ask a process of any role.
+final class AdminOption {
+  /// Where the packages let a broker and a relay listen.
+  private static final List<HostPort> OTHERS =
+      List.of(new HostPort("127.0.0.1", 9445), new HostPort("127.0.0.1", 9443));
+
+  @Option(
+      names = "--admin",
+      paramLabel = "HOST:PORT",
+      defaultValue = "${env:BEACON_ADMIN:-127.0.0.1:9444}",
+      converter = AdminClient.Ports.class,
+      description =
+          "Admin port: the value of the process's own `--admin`. The `ready` line shows it."
+              + " `BEACON_ADMIN` changes the default. Without both, a broker at port 9445 or a"
+              + " relay at 9443 answers if there is no bridge.")
+  private HostPort admin;
+
+  HostPort port(ParseResult arguments, Terminal terminal) {
+    boolean isGiven =
+        arguments.hasMatchedOption("--admin") || terminal.environment().containsKey("BEACON_ADMIN");
+    return isGiven ? admin : AdminClient.firstOpen(admin, OTHERS);
+  }
+}
