@@ -139,7 +139,11 @@ public final class CheckCommand implements Subcommand {
     if (subject.process() != null) {
       boolean hasFailed = !path.reach().hasAll() && path.lines(Status.FAIL).findAny().isPresent();
       process = hasFailed ? ProcessCheck.Result.NOT_TESTED : subject.process().run(timeout);
-      sections.add(new Section("running " + subject.process().role(), List.of(process.line())));
+      List<Line> lines = new ArrayList<>(List.of(process.line()));
+      if (process.status() != null) {
+        lines.addAll(subject.answers().run(process.status().waits()));
+      }
+      sections.add(new Section("running " + subject.process().role(), lines));
     }
     List<TrustRoot> roots = new ArrayList<>(path.roots());
     BuildInfo build = BuildInfo.read();

@@ -24,7 +24,7 @@ record CheckConclusion(Report report, @Nullable Role role, ProcessCheck.@Nullabl
 
   /// A warning of these hops is only advice. One of the others is a fault that callers avoid.
   private static final Set<Hop> ADVISING =
-      Set.of(Hop.CONFIGURATION, Hop.OUTER_TLS, Hop.OFFER, Hop.SERVICE_TLS);
+      Set.of(Hop.CONFIGURATION, Hop.OUTER_TLS, Hop.OFFER, Hop.SERVICE_TLS, Hop.ANSWERS);
 
   /// A failure of these hops is only a warning if brokers avoid that bridge.
   private static final Set<Hop> OF_SERVICES =
@@ -72,15 +72,31 @@ record CheckConclusion(Report report, @Nullable Role role, ProcessCheck.@Nullabl
               through,
               failed);
     }
+    if (hasFailed(Hop.ANSWERS)) {
+      return "Callers of %s wait, and get no answer.%s".formatted(silent(Status.FAIL), failed);
+    }
     if (report.lines(Status.FAIL).anyMatch(line -> OF_SERVICES.contains(line.hop()))) {
       return "Some callers may not be served." + failed;
     }
     String degraded = faults("Degraded", CheckConclusion::isDegraded);
+    if (!silent(Status.WARN).isEmpty()) {
+      return "The path works, but callers of %s wait: for long polls, or for a service that hangs.%s"
+          .formatted(silent(Status.WARN), degraded);
+    }
+    String fine =
+        isRunning
+            ? " Nothing is degraded."
+            : " No hop is degraded. Only --admin shows waiting callers.";
     return "Callers are served%s%s.%s"
         .formatted(
             through,
             isRunning ? "" : " if the %s runs with these options".formatted(subject),
-            degraded.isEmpty() ? " Nothing is degraded." : degraded);
+            degraded.isEmpty() ? fine : degraded);
+  }
+
+  /// The services that answer nobody.
+  private String silent(Status status) {
+    return few(report.lines(status).filter(line -> line.hop() == Hop.ANSWERS).map(Line::service));
   }
 
   private boolean hasFailed(Hop hop) {

@@ -50,7 +50,10 @@ final class CheckConfig {
   /// @param store null unless it is a bridge with a secret store
   /// @param process null if the running process cannot be asked
   record Subject(
-      PathCheck.Subject path, @Nullable StoreCheck store, @Nullable ProcessCheck process) {}
+      PathCheck.Subject path,
+      @Nullable StoreCheck store,
+      @Nullable ProcessCheck process,
+      AnswerCheck answers) {}
 
   private CheckConfig() {}
 
@@ -129,7 +132,8 @@ final class CheckConfig {
             config.endpoint().requirePostQuantum(),
             names),
         null,
-        ProcessCheck.of(config.endpoint()));
+        ProcessCheck.of(config.endpoint()),
+        AnswerCheck.ofBroker(config.settings().listen()));
   }
 
   private static @Nullable Subject bridge(OptionValues values, ServiceNames names) {
@@ -156,7 +160,8 @@ final class CheckConfig {
         config.store() == null
             ? null
             : new StoreCheck(config.store(), config.endpoint().admin().orElse(null)),
-        ProcessCheck.of(config.endpoint()));
+        ProcessCheck.of(config.endpoint()),
+        AnswerCheck.ofBridge(services));
   }
 
   private static BridgeCheck.Hashes hashesOf(BridgeConfig config, OptionValues values) {

@@ -29,12 +29,16 @@ record ProcessCheck(String role, InetSocketAddress admin) {
 
   private static final Duration PAUSE = Duration.ofMillis(250);
 
-  /// @param hasAnswered whether a process of this role has sent its status
-  record Result(Line line, boolean hasAnswered) {
+  /// @param status null unless a process of this role has sent it
+  record Result(Line line, @Nullable ProcessStatus status) {
     static final Result NOT_TESTED =
-        new Result(ProcessCheck.line(Status.SKIP, "not tested", ""), false);
+        new Result(ProcessCheck.line(Status.SKIP, "not tested", ""), null);
     static final Result TOO_OLD =
         noAnswer("the process at --admin is older than 0.6.0", "Upgrade it to 0.6.0 first");
+
+    boolean hasAnswered() {
+      return status != null;
+    }
   }
 
   /// @return null if it has no admin port, or one that the kernel chooses
@@ -94,11 +98,11 @@ record ProcessCheck(String role, InetSocketAddress admin) {
     }
     if (!status.isReady()) {
       return new Result(
-          failure("is not ready: " + String.join("; ", status.notReadyReasons())), true);
+          failure("is not ready: " + String.join("; ", status.notReadyReasons())), status);
     }
     // With the options of this check, a caller would make the broker find its service.
     if (!status.isApplied() && !status.serviceProblems().isEmpty()) {
-      return new Result(failure("refuses callers: " + status.serviceProblems().getFirst()), true);
+      return new Result(failure("refuses callers: " + status.serviceProblems().getFirst()), status);
     }
     return new Result(
         status.problems().isEmpty()
@@ -107,7 +111,7 @@ record ProcessCheck(String role, InetSocketAddress admin) {
                 Status.WARN,
                 "the running %s has a problem: %s".formatted(role, status.problems().getFirst()),
                 "See `beacon status`"),
-        true);
+        status);
   }
 
   private Line failure(String fault) {
@@ -131,7 +135,7 @@ record ProcessCheck(String role, InetSocketAddress admin) {
   }
 
   private static Result noAnswer(String result, String advice) {
-    return new Result(line(Status.FAIL, result, advice), false);
+    return new Result(line(Status.FAIL, result, advice), null);
   }
 
   private static Line line(Status status, String result, String advice) {

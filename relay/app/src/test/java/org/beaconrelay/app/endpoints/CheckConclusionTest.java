@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import org.beaconrelay.app.report.ProcessStatus;
 import org.beaconrelay.endpoint.check.Hop;
 import org.beaconrelay.endpoint.check.Line;
@@ -53,7 +54,14 @@ final class CheckConclusionTest {
   void fieldsDecideAndNotTheWordsOfAProblem(boolean isApplied, String words, String conclusion) {
     ProcessStatus status =
         new ProcessStatus(
-            "broker", true, List.of(), List.of(words), List.of("no service"), isApplied, false);
+            "broker",
+            true,
+            List.of(),
+            List.of(words),
+            List.of("no service"),
+            isApplied,
+            false,
+            Map.of());
     ProcessCheck.Result process =
         new ProcessCheck("broker", new InetSocketAddress(1)).judge(status);
     Report report =

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,7 +24,14 @@ final class ProcessStatusTest {
                 "{'role':'bridge','ready':false,'not_ready_reasons':['a','b'],'problems':['c'],'service_problems':['d'],'not_applied':['e'],'brokers':{'role':1,'problems':2}}"))
         .isEqualTo(
             new ProcessStatus(
-                "bridge", false, List.of("a", "b"), List.of("c"), List.of("d"), false, false));
+                "bridge",
+                false,
+                List.of("a", "b"),
+                List.of("c"),
+                List.of("d"),
+                false,
+                false,
+                Map.of()));
   }
 
   @Test
@@ -33,7 +41,7 @@ final class ProcessStatusTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"<html>", "{'ready':true"})
+  @ValueSource(strings = {"<html>", "{'ready':true", "{'traffic':{'services':[{'waiting':'x'}]}}"})
   void refusesAnotherPage(String page) {
     assertThatThrownBy(() -> parse(page)).isInstanceOf(IOException.class);
   }

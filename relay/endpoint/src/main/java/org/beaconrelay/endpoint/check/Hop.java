@@ -21,7 +21,8 @@ public enum Hop {
   HEALTH,
   STORE,
   LIST_AGE,
-  PROCESS;
+  PROCESS,
+  ANSWERS;
 
   /// Its name in the output, such as `outer-tls`.
   public String label() {

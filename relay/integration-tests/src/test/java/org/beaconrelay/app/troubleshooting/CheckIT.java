@@ -167,7 +167,9 @@ final class CheckIT {
         .containsPattern("(?m)^warn  service-tls ")
         .containsPattern("(?m)^program +[0-9a-f]{64}$")
         .endsWith(
-            "\nCallers are served if the broker runs with these options. Nothing is degraded.");
+            "\n"
+                + "Callers are served if the broker runs with these options. No hop is degraded."
+                + " Only --admin shows waiting callers.");
   }
 
   // ---- each hop, broken
