@@ -17,6 +17,7 @@ import org.beaconrelay.endpoint.status.EndpointStatus;
 import org.beaconrelay.endpoint.status.OpenConnections;
 import org.beaconrelay.endpoint.status.Traffic;
 import org.beaconrelay.endpoint.text.JsonText;
+import org.beaconrelay.protocol.Role;
 
 /// `/traffic` and `/connections` of a bridge or broker, which `beacon top` shows.
 ///
@@ -83,7 +84,8 @@ final class TrafficPages {
         "busiest_loop_percent", Math.clamp(Math.round(100 * busiestMs / elapsedMs), 0, 100),
         "connections", status.connections().open(),
         "connection_limit", status.connections().limit(),
-        "waiting_for_room", status.connections().waiting(),
+        // A bridge has no such queue: its callers wait at their brokers.
+        "waiting_for_room", status.role() == Role.BROKER ? status.connections().waiting() : null,
         "buffer_bytes", status.sessions().bufferBytes(),
         "buffer_limit_bytes", status.sessions().bufferLimitBytes());
   }

@@ -100,17 +100,18 @@ final class TopView {
               .formatted(
                   count(load, "rate_waits_per_second"), count(load, "pipe_waits_per_second")));
     }
+    String waiting = count(load, "waiting_for_room");
     return List.of(
         "busiest event loop %s; CPU %s%% of %s%%"
             .formatted(
                 busiest,
                 count(load, "cpu_percent"),
                 figure(load, "event_loops", loops -> Long.toString(100 * loops))),
-        "connections %s of %s, %s wait for room; buffers %s of %s"
+        "connections %s of %s%s; buffers %s of %s"
             .formatted(
                 count(load, "connections"),
                 count(load, "connection_limit"),
-                count(load, "waiting_for_room"),
+                waiting.matches("-|0") ? "" : ", %s wait for room".formatted(waiting),
                 figure(load, "buffer_bytes", TopView::size),
                 figure(load, "buffer_limit_bytes", TopView::size)));
   }

@@ -20,7 +20,7 @@ final class TopViewTest {
       """
       {"role": "bridge",
        "load": {"cpu_percent": 41, "event_loops": 2, "busiest_loop_percent": 38, "connections": 7,
-         "connection_limit": 10000, "waiting_for_room": 0, "buffer_bytes": 3145728,
+         "connection_limit": 10000, "waiting_for_room": null, "buffer_bytes": 3145728,
          "buffer_limit_bytes": 268435456},
        "services": {"rest": null, "rows": [
          {"name": "vault", "bytes_to_service_per_second": 512,
@@ -48,7 +48,7 @@ final class TopViewTest {
             """
             bridge here
             busiest event loop 38%; CPU 41% of 200%
-            connections 7 of 10000, 0 wait for room; buffers 3.0M of 256M
+            connections 7 of 10000; buffers 3.0M of 256M
 
              UP/s DOWN/s  OPEN NEW/s REFUSED/s WAITING OLDEST CONNECT 1ST-BYTE  SERVICE
               512  20.0M     7     2         0       1   2.5s   0.2ms        -  vault
@@ -71,6 +71,12 @@ final class TopViewTest {
           """)
   void aNameIsHarmlessAndFits(String name, String shown) throws IOException {
     assertThat(lines(BRIDGE.replace("NAME", name), 80).get(8)).endsWith("120ms  " + shown);
+  }
+
+  @Test
+  void namesCallersThatWaitForRoom() throws IOException {
+    assertThat(lines(BRIDGE.replace("room\": null", "room\": 3"), 80).get(2))
+        .contains("of 10000, 3 wait for room; ");
   }
 
   @Test
