@@ -19,7 +19,8 @@ final class RecentLoad {
     }
   }
 
-  private record Reading(long atNs, List<LoopStatus> loops, long rateWaits, long pipeWaits) {}
+  private record Reading(
+      long atNs, List<LoopStatus> loops, List<Long> cpuWaitsNs, long rateWaits, long pipeWaits) {}
 
   private static final long SECOND_NS = 1_000_000_000;
 
@@ -38,8 +39,11 @@ final class RecentLoad {
   }
 
   /// Takes totals that were read just now.
-  synchronized void add(List<LoopStatus> loops, long rateWaits, long pipeWaits) {
-    Reading now = new Reading(nanoTime.getAsLong(), loops, rateWaits, pipeWaits);
+  ///
+  /// @param cpuWaitsNs see [CpuWaits#readNs]
+  synchronized void add(
+      List<LoopStatus> loops, List<Long> cpuWaitsNs, long rateWaits, long pipeWaits) {
+    Reading now = new Reading(nanoTime.getAsLong(), loops, cpuWaitsNs, rateWaits, pipeWaits);
     if (newer == null || now.atNs - newer.atNs >= WINDOW_NS) {
       older = newer;
       newer = now;
@@ -50,9 +54,22 @@ final class RecentLoad {
       strain =
           new Strain(
               loads.stream().mapToInt(Load::cpuPercent).max().orElseThrow(),
+              cpuWaitPercent(older, now),
               Math.ceilDiv((rateWaits - older.rateWaits) * SECOND_NS, elapsedNs),
               Math.ceilDiv((pipeWaits - older.pipeWaits) * SECOND_NS, elapsedNs));
     }
+  }
+
+  private static @Nullable Integer cpuWaitPercent(Reading from, Reading to) {
+    if (from.cpuWaitsNs.isEmpty() || to.cpuWaitsNs.isEmpty()) {
+      return null;
+    }
+    long longestNs =
+        IntStream.range(0, to.cpuWaitsNs.size())
+            .mapToLong(i -> to.cpuWaitsNs.get(i) - from.cpuWaitsNs.get(i))
+            .max()
+            .orElseThrow();
+    return Math.clamp(100 * longestNs / (to.atNs - from.atNs), 0, 100);
   }
 
   private static List<Load> between(Reading from, Reading to) {

@@ -1,5 +1,6 @@
 package org.beaconrelay.app.admin;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ public final class RelayAdmin extends ServiceAdmin {
   private final SelfAudit audit;
   private final RecentFailures failures;
   private final RecentLoad load = new RecentLoad(System::nanoTime);
+  private final CpuWaits cpuWaits = new CpuWaits(Path.of("/proc/self/task"), "beacon-shard-");
 
   public RelayAdmin(Relay relay, RelayFacts facts) {
     super(facts.build(), facts.openFiles());
@@ -41,7 +43,11 @@ public final class RelayAdmin extends ServiceAdmin {
 
   private Census counts() throws TimeoutException, InterruptedException {
     Census census = relay.counts(SelfAudit.TIMEOUT);
-    load.add(census.loops(), relay.count(Counter.RATE_WAITS), relay.count(Counter.PIPE_WAITS));
+    load.add(
+        census.loops(),
+        cpuWaits.readNs(),
+        relay.count(Counter.RATE_WAITS),
+        relay.count(Counter.PIPE_WAITS));
     return census;
   }
 

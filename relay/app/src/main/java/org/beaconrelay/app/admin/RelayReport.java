@@ -157,6 +157,7 @@ record RelayReport(
         ? null
         : object(
             "busiest_loop_cpu_percent", strain.busiestLoopCpuPercent(),
+            "cpu_wait_percent", strain.cpuWaitPercent(),
             "rate_waits_per_second", strain.rateWaitsPerSecond(),
             "pipe_waits_per_second", strain.pipeWaitsPerSecond());
   }
@@ -341,6 +342,10 @@ record RelayReport(
           "pairs wait",
           "%d times per second for a byte rate limit, %d for a pipe"
               .formatted(strain.rateWaitsPerSecond(), strain.pipeWaitsPerSecond()));
+      if (strain.cpuWaitPercent() != null) {
+        text.add(
+            "loops wait", "up to %d%% of their time for a CPU".formatted(strain.cpuWaitPercent()));
+      }
     }
     return text.answer();
   }

@@ -47,10 +47,15 @@ public record RelayTraffic(List<Row> busiest, Row rest, int restCas, @Nullable S
   /// What has held pairs back in the last 5 to 15 s.
   ///
   /// @param busiestLoopCpuPercent a loop is saturated at 100
+  /// @param cpuWaitPercent the largest share of its time in which a loop had work but no processor;
+  ///   null if that is unknown
   /// @param rateWaitsPerSecond for `--byte-rate` or `--byte-rate-per-pair`; rounded up
   /// @param pipeWaitsPerSecond for a free pipe; rounded up
   public record Strain(
-      int busiestLoopCpuPercent, long rateWaitsPerSecond, long pipeWaitsPerSecond) {}
+      int busiestLoopCpuPercent,
+      @Nullable Integer cpuWaitPercent,
+      long rateWaitsPerSecond,
+      long pipeWaitsPerSecond) {}
 
   static RelayTraffic of(
       CaRanking ranking, Relay relay, @Nullable AllowedHashes allowed, @Nullable Strain strain) {

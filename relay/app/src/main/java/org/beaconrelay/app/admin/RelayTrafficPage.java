@@ -21,6 +21,7 @@ final class RelayTrafficPage {
             "load",
             object(
                 "busiest_loop_percent", strain == null ? null : strain.busiestLoopCpuPercent(),
+                "cpu_wait_percent", strain == null ? null : strain.cpuWaitPercent(),
                 "links", links,
                 "link_limit", linkLimit,
                 "rate_waits_per_second", strain == null ? null : strain.rateWaitsPerSecond(),

@@ -96,9 +96,11 @@ final class TopView {
       return List.of(
           "busiest event loop %s; links %s of %s"
               .formatted(busiest, count(load, "links"), count(load, "link_limit")),
-          "waits for a byte rate %s/s, for a pipe %s/s"
+          "waits for a CPU %s, for a byte rate %s/s, for a pipe %s/s"
               .formatted(
-                  count(load, "rate_waits_per_second"), count(load, "pipe_waits_per_second")));
+                  figure(load, "cpu_wait_percent", percent -> percent + "%"),
+                  count(load, "rate_waits_per_second"),
+                  count(load, "pipe_waits_per_second")));
     }
     String waiting = count(load, "waiting_for_room");
     return List.of(

@@ -18,6 +18,7 @@ final class RecentLoadTest {
     nowNs = second * SECOND_NS;
     load.add(
         List.of(new LoopStatus(0, 0, 0, 0), new LoopStatus(2, 1, bytes, cpuSeconds * SECOND_NS)),
+        List.of(SECOND_NS, 0L),
         0,
         0);
     return load.loads();
@@ -52,9 +53,14 @@ final class RecentLoadTest {
     nowNs = 5 * SECOND_NS;
     load.add(
         List.of(new LoopStatus(0, 0, 0, SECOND_NS), new LoopStatus(0, 0, 0, 4 * SECOND_NS)),
+        List.of(3 * SECOND_NS, SECOND_NS),
         500,
         1);
-    assertThat(load.strain()).isEqualTo(new RelayTraffic.Strain(80, 100, 1));
+    assertThat(load.strain()).isEqualTo(new RelayTraffic.Strain(80, 40, 100, 1));
+
+    LoopStatus idle = new LoopStatus(0, 0, 0, 4 * SECOND_NS);
+    load.add(List.of(idle, idle), List.of(), 500, 1);
+    assertThat(load.strain()).isEqualTo(new RelayTraffic.Strain(80, null, 100, 1));
   }
 
   @Test

@@ -142,7 +142,7 @@ final class RelayTrafficIT {
       open(relay, InfoHashes.random());
       awaitUnderLoad(
           relay, "/status.txt", "pairs wait +[1-9]\\d* times per second for a byte rate limit, 0 ");
-      awaitUnderLoad(relay, "/status", "\"rate_waits_per_second\":[1-9]");
+      awaitUnderLoad(relay, "/status", "\"cpu_wait_percent\":\\d+,\"rate_waits_per_second\":[1-9]");
     }
   }
 }

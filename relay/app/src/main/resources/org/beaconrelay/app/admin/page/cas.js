@@ -37,6 +37,8 @@ function showCas(now) {
   const about = [rows.length === 0 ? "No pair is open." : "The busiest first, by their bytes in the last seconds."];
   if (now.strain) {
     about.push(`The busiest event loop uses ${now.strain.busiest_loop_cpu_percent}% of a core.`);
+    const starved = now.strain.cpu_wait_percent;
+    if (starved >= 10) about.push(`A loop waits for a CPU ${starved}% of the time.`);
     if (now.strain.rate_waits_per_second > 0) about.push("Pairs wait for a limit on the byte rate.");
     if (now.strain.pipe_waits_per_second > 0) about.push("Pairs wait for free pipes.");
   }
