@@ -140,7 +140,12 @@ record AnswerCheck(Map<String, Way> ways, Duration reactionTime) {
   }
 
   private boolean ignoresFin(Way way) {
-    FutureTask<@Nullable Void> test = new FutureTask<>(() -> sendFin(way));
+    FutureTask<Boolean> test =
+        new FutureTask<>(
+            () -> {
+              sendFin(way);
+              return true;
+            });
     Thread.ofVirtual().start(test);
     try {
       Waits.await(test, reactionTime);
@@ -153,7 +158,7 @@ record AnswerCheck(Map<String, Way> ways, Duration reactionTime) {
   }
 
   /// Returns when the service has reacted, or if nothing listens.
-  private static @Nullable Void sendFin(Way way) throws IOException {
+  private static void sendFin(Way way) throws IOException {
     for (SocketAddress address : way.addresses()) {
       try (SocketChannel connection = SocketChannel.open(address)) {
         connection.shutdownOutput().read(ByteBuffer.allocate(1));
@@ -162,6 +167,5 @@ record AnswerCheck(Map<String, Way> ways, Duration reactionTime) {
         // The name can have further addresses.
       }
     }
-    return null;
   }
 }
