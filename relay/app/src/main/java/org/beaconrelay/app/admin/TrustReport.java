@@ -148,8 +148,8 @@ record TrustReport(Relay relay, RelayFacts facts) {
       return "Links are not logged: the connection log is off, and nothing else stores this data.";
     }
     String begin =
-        "The connection log has one line per closed link and is written to `%s`"
-            .formatted(facts.log().destination());
+        "The connection log has one line per closed link, and the relay's totals of bytes and links"
+            + " for each busy minute. It is written to `%s`".formatted(facts.log().destination());
     if (!facts.log().removesOldRecords()) {
       return begin + ". The program that reads it decides how long it is kept.";
     }
