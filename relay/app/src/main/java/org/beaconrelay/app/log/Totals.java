@@ -36,7 +36,9 @@ public record Totals(
 
   /// @param linksClosed also those whose record was dropped
   public record Counts(long linksClosed, long bytesToBrokers, long bytesToBridges) {
-    static final Counts NONE = new Counts(0, 0, 0);
+    boolean hasBytes() {
+      return bytesToBrokers > 0 || bytesToBridges > 0;
+    }
   }
 
   /// The line, with its end.

@@ -15,9 +15,9 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import org.beaconrelay.app.log.Totals.Counts;
 
-/// Writes the [Totals] of a relay: at its start, after each minute in which something happened, at
-/// the end of each day, and at its stop. It reads counters, so its cost does not depend on the
-/// number of pairs.
+/// Writes the [Totals] of a relay: at its start, after each minute in which bytes moved, at the end
+/// of each day, and at its stop. It reads counters, so its cost does not depend on the number of
+/// pairs.
 ///
 /// A line that cannot be written is not lost: the next one covers its period too.
 ///
@@ -109,7 +109,7 @@ final class TotalsWriter {
         || isLast
         || day(nowMs) != day(openedMs)
         || nowMs < openedMs - 1 // the clock was set back
-        || !next.counts().equals(Counts.NONE)) {
+        || next.counts().hasBytes()) {
       write(target, next);
       continueAfter(next);
     }

@@ -95,8 +95,15 @@ final class LogHistory {
   }
 
   private Predicate<Slot> uncounted() {
-    List<Interval> counted = runs.stream().map(Run::accepting).toList();
-    return slot -> counted.stream().noneMatch(slot.opened()::overlaps);
+    record Counted(Interval opened, LocalDate firstDay) {
+      boolean has(Slot slot) {
+        return opened.overlaps(slot.opened())
+            && (slot.day() == null || !slot.day().isBefore(firstDay));
+      }
+    }
+    List<Counted> counted =
+        runs.stream().map(run -> new Counted(run.accepting(), run.firstDay())).toList();
+    return slot -> counted.stream().noneMatch(each -> each.has(slot));
   }
 
   /// The times in which a relay may have done something that the totals do not have.

@@ -1,5 +1,8 @@
 package org.beaconrelay.app.report;
 
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +58,11 @@ final class Run {
     return new Interval(
         first().sequence() == 0 ? earliestMs : Long.MIN_VALUE,
         last().replacedMs() == 0 ? latestMs : last().replacedMs());
+  }
+
+  /// The lines that are there have no byte of a link that was closed before this day.
+  LocalDate firstDay() {
+    return LocalDate.ofInstant(Instant.ofEpochMilli(earliestMs), ZoneOffset.UTC);
   }
 
   /// The times before its last line for which lines are missing.

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.beaconrelay.app.fixtures.Outcome;
 import org.beaconrelay.protocol.Role;
@@ -34,6 +36,24 @@ final class UsageTest {
   private static final LocalDate FIRST = LocalDate.parse("2026-11-01");
   private static final int DAYS = 6;
   private static final Pattern SPACES = Pattern.compile(" +");
+  private static final Pattern VALUE = Pattern.compile("(?<=\":)[^,}]+");
+  private static final List<String> ODD_VALUES =
+      List.of(
+          "null",
+          "true",
+          "[]",
+          "0",
+          "1",
+          "-1",
+          "1e99",
+          String.valueOf(Long.MAX_VALUE),
+          Long.toUnsignedString(-1),
+          "\"other\"",
+          "\"2026-11-03T00:00:00Z\"",
+          "\"%s\"".formatted(Instant.EPOCH),
+          "\"%s\"".formatted(Instant.MAX),
+          "\"%s\"".formatted(Instant.ofEpochMilli(Long.MIN_VALUE)),
+          "\"%s\"".formatted(Instant.ofEpochMilli(Long.MAX_VALUE)));
 
   @TempDir private Path folder;
   private final ManualClock clock = new ManualClock("2026-10-31T12:00:00Z");
@@ -75,6 +95,11 @@ final class UsageTest {
       if (linkBytes == 0) {
         return;
       }
+      logLink();
+    }
+
+    /// Also one without bytes, such as a port check.
+    void logLink() {
       LinkRecord like = Links.closed(clock.instant());
       queue.add(
           new LinkRecord(
@@ -190,16 +215,7 @@ final class UsageTest {
 
   /// The cells of each day.
   private List<List<String>> report(List<String> in, String... logs) {
-    List<String> arguments =
-        new ArrayList<>(
-            List.of(
-                "report", "transparency", "--from=" + FIRST, "--to=" + FIRST.plusDays(DAYS - 1)));
-    for (String log : logs) {
-      arguments.add(log.equals("-") ? log : folder.resolve(log).toString());
-    }
-    Outcome outcome =
-        Outcome.of(
-            Map.of(), String.join("\n", in).getBytes(US_ASCII), arguments.toArray(String[]::new));
+    Outcome outcome = run(in, logs);
     assertThat(outcome.err()).isEmpty();
     return outcome
         .out()
@@ -207,6 +223,18 @@ final class UsageTest {
         .filter(line -> line.startsWith("2026-"))
         .map(line -> SPACES.splitAsStream(line.replace(",", "")).toList())
         .toList();
+  }
+
+  private Outcome run(List<String> in, String... logs) {
+    List<String> arguments =
+        new ArrayList<>(
+            List.of(
+                "report", "transparency", "--from=" + FIRST, "--to=" + FIRST.plusDays(DAYS - 1)));
+    for (String log : logs) {
+      arguments.add(log.equals("-") ? log : folder.resolve(log).toString());
+    }
+    return Outcome.of(
+        Map.of(), String.join("\n", in).getBytes(US_ASCII), arguments.toArray(String[]::new));
   }
 
   /// The bytes and the coverage of each day.
@@ -240,6 +268,20 @@ final class UsageTest {
     passHours(12 + 24 * DAYS);
     assertThat(days()).containsOnly("0 whole");
     assertThat(lines("log")).hasSize(2 + DAYS);
+  }
+
+  /// A load balancer checks the port all day.
+  @Test
+  void linksWithoutBytesAddNoTotals() {
+    Relay relay = start("log", true);
+    passHours(12);
+    for (int minute = 0; minute < 24 * 60; minute++) {
+      relay.carry(0);
+      relay.logLink();
+      pass(1);
+    }
+    assertThat(report(List.of(), "log").getFirst()).contains("1440", "whole");
+    assertThat(lines("log")).filteredOn(line -> line.contains("\"run\"")).hasSize(3);
   }
 
   @Test
@@ -316,6 +358,25 @@ final class UsageTest {
     }
     passHours(48);
     assertThat(days()).startsWith("1111 incomplete", "0 whole");
+  }
+
+  @Test
+  void anArchiveOfAnEarlierReleaseKeepsItsBytesBesideALogWithoutItsStart() throws IOException {
+    passHours(24);
+    Relay earlier = start("log", false);
+    earlier.carry(7);
+    earlier.stop();
+    List<String> archive = lines("log");
+    retention = new Retention(Duration.ofDays(1));
+    Relay relay = start("log", true);
+    relay.carry(20);
+    passHours(72);
+    relay.carry(300);
+    relay.stop();
+    List<String> both = new ArrayList<>(archive);
+    both.addAll(lines("log"));
+    assertThat(days(both, "-"))
+        .startsWith("7 incomplete", "- unknown", "0 whole", "300 incomplete");
   }
 
   @Test
@@ -456,6 +517,35 @@ final class UsageTest {
           .isLessThanOrEqualTo(trueBytes.values().stream().mapToLong(Long::longValue).sum());
     }
     assertThat(seen).contains("whole", "incomplete", "unknown");
+  }
+
+  @Test
+  @Tag("long")
+  void damagedLinesNeverEndAReport(Random random) throws IOException {
+    live("log", random);
+    List<String> intact = lines("log");
+    for (int i = 0; i < Seeded.cases(2000); i++) {
+      List<String> lines = new ArrayList<>(intact);
+      for (int edits = random.nextInt(1, 40); edits > 0; edits--) {
+        lines.add(damage(lines.remove(random.nextInt(lines.size())), random));
+      }
+      lines.addAll(intact.subList(0, 1)); // without any record, it is no log
+      Outcome outcome = run(lines, "-");
+      assertThat(outcome.exitCode()).as(outcome.err()).isZero();
+      assertThat(outcome.out()).contains("\ntotal ").doesNotContainPattern(" -\\d");
+    }
+  }
+
+  /// Cuts the line, or gives one of its fields another value.
+  private static String damage(String line, Random random) {
+    List<MatchResult> values = VALUE.matcher(line).results().toList();
+    if (values.isEmpty() || random.nextInt(10) == 0) {
+      return line.substring(0, random.nextInt(line.length() + 1));
+    }
+    MatchResult value = values.get(random.nextInt(values.size()));
+    return line.substring(0, value.start())
+        + ODD_VALUES.get(random.nextInt(ODD_VALUES.size()))
+        + line.substring(value.end());
   }
 
   private static String count(Map<LocalDate, Long> truth, LocalDate day) {
