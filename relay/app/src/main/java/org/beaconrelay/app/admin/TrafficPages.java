@@ -31,12 +31,20 @@ final class TrafficPages {
   /// Each holds a row for every broker or connection. Further ones wait for their turn.
   static final int MAX_READERS = 4;
 
+  /// With those that wait. Each holds a connection of the port, where probes must still find room.
+  static final int MAX_REQUESTS = AdminPort.MAX_CONNECTIONS / 2;
+
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   private record Reading(List<Long> loopBusyMs, Duration cpu, long atNs, Traffic traffic) {}
 
+  private interface Page<E extends Exception> {
+    Map<String, Object> read() throws InterruptedException, E;
+  }
+
   private final Endpoint endpoint;
   private final Duration loopTimeout;
+  private final Semaphore requests = new Semaphore(MAX_REQUESTS);
   private final Semaphore readers = new Semaphore(MAX_READERS, true);
 
   TrafficPages(Endpoint endpoint, Duration loopTimeout) {
@@ -44,22 +52,38 @@ final class TrafficPages {
     this.loopTimeout = loopTimeout;
   }
 
-  Response traffic(Selection selection) throws InterruptedException, TimeoutException {
-    readers.acquire();
-    try {
-      Reading before = read();
-      Thread.sleep(INTERVAL);
-      Reading after = read();
-      EndpointStatus status = endpoint.status();
-      Map<String, Object> page =
-          object("role", Metric.word(status.role()), "load", load(before, after, status));
-      page.putAll(
-          new TrafficRates(status.role(), before.traffic, after.traffic, after.atNs - before.atNs)
-              .tables(selection));
-      return json(page);
-    } finally {
-      readers.release();
+  private <E extends Exception> Response inTurn(Page<E> page) throws InterruptedException, E {
+    if (!requests.tryAcquire()) {
+      return Response.text(503, "too many requests for this page: try again later");
     }
+    try {
+      readers.acquire();
+      try {
+        return json(page.read());
+      } finally {
+        readers.release();
+      }
+    } finally {
+      requests.release();
+    }
+  }
+
+  Response traffic(Selection selection) throws InterruptedException, TimeoutException {
+    return this.<TimeoutException>inTurn(() -> rates(selection));
+  }
+
+  private Map<String, Object> rates(Selection selection)
+      throws InterruptedException, TimeoutException {
+    Reading before = read();
+    Thread.sleep(INTERVAL);
+    Reading after = read();
+    EndpointStatus status = endpoint.status();
+    Map<String, Object> page =
+        object("role", Metric.word(status.role()), "load", load(before, after, status));
+    page.putAll(
+        new TrafficRates(status.role(), before.traffic, after.traffic, after.atNs - before.atNs)
+            .tables(selection));
+    return page;
   }
 
   private Reading read() throws InterruptedException, TimeoutException {
@@ -91,17 +115,13 @@ final class TrafficPages {
   }
 
   Response connections(Selection selection) throws InterruptedException {
-    readers.acquire();
-    try {
-      return json(
-          object(
-              "role",
-              Metric.word(endpoint.status().role()),
-              "connections",
-              table(endpoint.connections(Integer.MAX_VALUE).rows(), selection)));
-    } finally {
-      readers.release();
-    }
+    return inTurn(
+        () ->
+            object(
+                "role",
+                Metric.word(endpoint.status().role()),
+                "connections",
+                table(endpoint.connections(Integer.MAX_VALUE).rows(), selection)));
   }
 
   static Map<String, Object> table(List<OpenConnections.Row> all, Selection selection) {

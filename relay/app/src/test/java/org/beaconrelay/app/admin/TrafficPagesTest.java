@@ -1,6 +1,7 @@
 package org.beaconrelay.app.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -21,7 +22,7 @@ final class TrafficPagesTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   @Test
-  void furtherReadersWaitAndGetTheirTurnAfterAFailure() throws Exception {
+  void someFurtherReadersWaitAndGetTheirTurnAfterAFailure() throws Exception {
     AtomicInteger readers = new AtomicInteger();
     CountDownLatch hang = new CountDownLatch(1);
     Endpoint stuck =
@@ -35,10 +36,10 @@ final class TrafficPagesTest {
                   throw new TimeoutException();
                 });
     TrafficPages pages = new TrafficPages(stuck, PATIENCE);
+    Selection any = new Selection(Order.BYTES, 1, "");
     List<FutureTask<Response>> requests =
-        Stream.generate(
-                () -> new FutureTask<>(() -> pages.traffic(new Selection(Order.BYTES, 1, ""))))
-            .limit(TrafficPages.MAX_READERS + 1L)
+        Stream.generate(() -> new FutureTask<>(() -> pages.traffic(any)))
+            .limit(TrafficPages.MAX_REQUESTS)
             .toList();
     List<Thread> threads = requests.stream().map(Thread.ofPlatform().daemon()::start).toList();
     Patience.until(
@@ -49,6 +50,10 @@ final class TrafficPagesTest {
                 && threads.stream().allMatch(each -> each.getState() == Thread.State.WAITING));
     assertThat(readers).hasValue(TrafficPages.MAX_READERS);
 
+    // These would take the places of the health probes.
+    assertThat(pages.traffic(any).status()).isEqualTo(503);
+    assertThat(pages.connections(any).status()).isEqualTo(503);
+
     hang.countDown();
     for (FutureTask<Response> request : requests) {
       assertThat(request)
@@ -56,5 +61,6 @@ final class TrafficPagesTest {
           .withThrowableThat()
           .withCauseInstanceOf(TimeoutException.class);
     }
+    assertThatThrownBy(() -> pages.traffic(any)).isInstanceOf(TimeoutException.class);
   }
 }
