@@ -87,8 +87,7 @@ final class EarlierProcesses {
       write(PREFIX + pid, String.valueOf(connections.getAsInt()));
     } catch (IOException e) {
       // The file has to stay, or no later process would stop this one. A new time shows that it
-      // does
-      // not hang, and takes no descriptor or disk space.
+      // still runs, and takes no descriptor or disk space.
       File file = directory.resolve(PREFIX + pid).toFile();
       if (file.setLastModified(System.currentTimeMillis()) && !hasWarned.getAndSet(true)) {
         terminal.warn("beacon status cannot count the connections here: " + IoProblems.text(e));
@@ -139,9 +138,11 @@ final class EarlierProcesses {
     try {
       ProcessHandle process = ProcessHandle.of(pid).orElse(null);
       Instant started = process == null ? null : process.info().startInstant().orElse(null);
-      // A process that is not older than this one has got the number of one that has ended.
       if (process == null || started == null || !started.isBefore(ownStart)) {
-        Files.deleteIfExists(file);
+        // A process that is younger than the file has got the number of one that has ended.
+        if (started == null || started.isAfter(Files.getLastModifiedTime(file).toInstant())) {
+          Files.deleteIfExists(file);
+        }
         return Optional.empty();
       }
       if (!TakeOverListener.controlGroup(process).equals(TakeOverListener.controlGroup(self))) {
