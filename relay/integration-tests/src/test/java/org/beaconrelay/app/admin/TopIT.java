@@ -82,8 +82,10 @@ final class TopIT {
       caller.setSoTimeout((int) PATIENCE.toMillis());
       caller.getOutputStream().write(1);
       try (Socket served = service.accept()) {
-        Patience.until(
-            PATIENCE, "a wait", () -> !firstConnection(bridge).at("/wait_ms").text().isEmpty());
+        served.setSoTimeout((int) PATIENCE.toMillis());
+        assertThat(served.getInputStream().read())
+            .isOne(); // only now has the bridge counted the connection
+        assertThat(firstConnection(bridge).at("/wait_ms").text()).isNotEmpty();
         assertThat(firstConnection(bridge).fieldTexts())
             .containsEntry("local_port", String.valueOf(served.getPort()))
             .containsEntry("remote_port", String.valueOf(service.getLocalPort()))
@@ -102,7 +104,8 @@ final class TopIT {
           Thread.sleep(10);
         }
         seen.join();
-        assertThat(top(relay).out()).containsPattern("\n +[0-9.K]+ +[0-9.K]+ +[1-9]  ca-");
+        String row = "(?s).*\n +[0-9.K]+ +[0-9.K]+ +[1-9]  ca-.*";
+        Patience.until(PATIENCE, row, () -> top(relay).out().matches(row));
       }
       assertThat(top(relay, "--connections").err()).contains("For a relay, use beacon disclose");
       assertThat(top(relay, "--sort=delay").err()).contains("these rows sort by bytes");

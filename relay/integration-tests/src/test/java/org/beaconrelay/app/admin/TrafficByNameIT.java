@@ -2,17 +2,14 @@ package org.beaconrelay.app.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -99,7 +96,7 @@ final class TrafficByNameIT {
     Outcome invitation =
         Outcome.of("invite", name, "--services=" + allowed, "--identity=" + folder.resolve("id"));
     processes
-        .command("broker", "--invite=" + invitation.out())
+        .command("broker", "--invite=" + invitation.out(), "--wait-timeout=2m")
         .with(SERVICES.stream().map(to -> "--listen=" + at(name + to) + "=" + to).toList())
         .startReady("--admin=" + at(name));
   }
@@ -121,8 +118,12 @@ final class TrafficByNameIT {
       for (String broker : BROKERS) {
         startBroker(broker, "app,files");
       }
+      // On a busy host, the other calls can end before the first fault.
+      Socket held = CountingService.connect(address("shopapp"));
+      assertThat(CountingService.answers(held, 1)).isTrue();
+      List.of("shop", "app", "shopapp").forEach(name -> sent.put(name, 2L));
       List<Future<?>> calls = new ArrayList<>();
-      for (int i = 0; i < CALLS; i++) {
+      for (int i = 1; i < CALLS; i++) {
         String broker = BROKERS.get(random.nextInt(BROKERS.size()));
         String to = SERVICES.get(random.nextInt(SERVICES.size()));
         int[] requests = random.ints(1 + random.nextInt(8), 1, 20_000).toArray();
@@ -130,7 +131,7 @@ final class TrafficByNameIT {
           sent.merge(name, IntStream.of(requests).asLongStream().sum(), Long::sum);
         }
         InetSocketAddress listener = address(broker + to);
-        calls.add(callers.submit(() -> call(listener, requests)));
+        calls.add(callers.submit(() -> call(CountingService.connect(listener), requests)));
       }
       for (int fault = 1; fault <= FAULTS; fault++) {
         await(calls.get(fault * CALLS / (FAULTS + 1) + random.nextInt(10)));
@@ -141,6 +142,7 @@ final class TrafficByNameIT {
           path.cut();
         }
       }
+      calls.add(callers.submit(() -> call(held, 1)));
       for (Future<?> call : calls) {
         await(call);
       }
@@ -186,15 +188,14 @@ final class TrafficByNameIT {
     }
   }
 
-  private static void call(InetSocketAddress listener, int... requests) {
-    try (Socket caller = CountingService.connect(listener)) {
+  private static Socket call(Socket caller, int... requests) throws IOException {
+    try (caller) {
       for (int bytes : requests) {
         assertThat(CountingService.answers(caller, bytes)).isTrue();
       }
       caller.shutdownOutput();
       assertThat(caller.getInputStream().read()).isEqualTo(-1);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      return caller;
     }
   }
 
@@ -261,17 +262,11 @@ final class TrafficByNameIT {
   }
 
   private JsonObject statusOfApp(String process) {
-    try (InputStream in = URI.create("http://" + at(process) + "/status").toURL().openStream()) {
-      JsonElement status =
-          JsonParser.parseString(new String(in.readAllBytes(), StandardCharsets.UTF_8));
-      return status
-          .getAsJsonObject()
-          .getAsJsonObject("traffic")
-          .getAsJsonArray("services")
-          .get(0)
-          .getAsJsonObject();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return JsonParser.parseString(Outcome.of("status", "--json", "--admin=" + at(process)).out())
+        .getAsJsonObject()
+        .getAsJsonObject("traffic")
+        .getAsJsonArray("services")
+        .get(0)
+        .getAsJsonObject();
   }
 }
