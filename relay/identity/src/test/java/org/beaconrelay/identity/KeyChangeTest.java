@@ -181,6 +181,47 @@ final class KeyChangeTest {
     renew(open(directory, null), Fate.ARRIVE);
   }
 
+  /// A bridge with a slow store can get to a request after the broker has given up on it.
+  @Test
+  void aLateRequestLocksNobodyOutAfterARestartAndAReload() throws Exception {
+    BrokerMembership broker = open(directory, site.invite("broker"));
+    renew(broker, Fate.ARRIVE);
+    X509Certificate shown = broker.enrolmentIdentity().certificate();
+    List<byte[]> late = new ArrayList<>();
+    BrokerMembership.Bridge slow =
+        (_, request) -> {
+          late.add(request.create());
+          throw new LostException();
+        };
+    assertThatThrownBy(() -> broker.renewEarly(slow, () -> site.now))
+        .isInstanceOf(LostException.class);
+
+    site.pass(Duration.ofSeconds(5));
+    BrokerMembership restarted = open(directory, null);
+    renewEarly(restarted);
+    site.bridge().certify(shown, late.getFirst());
+
+    site.pass(Duration.ofHours(1));
+    renewEarly(restarted);
+    assertThat(keyOf(restarted)).isNotEqualTo(shown.getPublicKey());
+  }
+
+  @Test
+  void brokersOfADirectoryChangeTheKeyOnceWhenAllAreReloaded() throws Exception {
+    BrokerMembership one = open(directory, site.invite("broker"));
+    renew(one, Fate.ARRIVE);
+    PublicKey first = keyOf(one);
+    BrokerMembership other = open(directory, null);
+    site.pass(DAY);
+    renewEarly(one);
+    renewEarly(other);
+    assertThat(keyOf(other)).isEqualTo(keyOf(one)).isNotEqualTo(first);
+  }
+
+  private void renewEarly(BrokerMembership broker) throws IOException {
+    broker.renewEarly((shown, request) -> certify(shown, request, Fate.ARRIVE), () -> site.now);
+  }
+
   @Test
   void theNextKeyIsAddedToTheFileAndAFileWithoutOneOpens() throws Exception {
     BrokerMembership broker = open(directory, site.invite("broker"));
@@ -188,10 +229,11 @@ final class KeyChangeTest {
     PublicKey first = keyOf(broker);
     Properties before = file();
     assertThat(before)
-        .containsOnlyKeys("origin", "public-key", "private-key", "enrolment", "certificate");
+        .containsOnlyKeys(
+            "origin", "key-time", "public-key", "private-key", "enrolment", "certificate");
 
     broker.request();
-    assertThat(file()).hasSize(7).containsAllEntriesOf(before);
+    assertThat(file()).hasSize(8).containsAllEntriesOf(before);
 
     Files.writeString(
         directory.resolve("broker"),

@@ -62,9 +62,6 @@ public final class BrokerMembership {
   /// See [#setRelayInEffect].
   private @Nullable Map<String, String> relayInEffect;
 
-  /// When this process has got the first certificate for its key.
-  private Instant keyTime = Instant.MIN;
-
   /// See [#offer].
   private @Nullable Invitation offered;
 
@@ -104,6 +101,7 @@ public final class BrokerMembership {
         new MembershipState(
             originOf(invitation),
             CertificateAuthority.newKeys(),
+            Instant.EPOCH,
             null,
             invitation,
             null,
@@ -398,15 +396,15 @@ public final class BrokerMembership {
   }
 
   /// Like [#renew], but also if another broker of the directory has just done that. It keeps a key
-  /// that is still new, so that any number of calls stay within the bridge's limit on writes.
+  /// that is still new, so that any number of calls stay within the bridge's limit on writes. A
+  /// request that a slow bridge still holds would also lock the broker out after a further key.
   public void renewEarly(Bridge bridge, InstantSource clock) throws IOException {
     renew(bridge, clock, true);
   }
 
   private void renew(Bridge bridge, InstantSource clock, boolean isEarly) throws IOException {
-    Request request = new Request(isEarly && clock.instant().isBefore(keyTime.plus(KEY_INTERVAL)));
     if (folder == null) {
-      ask(bridge, request, clock);
+      ask(bridge, isEarly, clock);
       return;
     }
     try (BrokerFolder.Lock lock = folder.openLock()) {
@@ -414,7 +412,7 @@ public final class BrokerMembership {
       X509Certificate before = state.certificate();
       reload(folder);
       if (isEarly || Objects.equals(state.certificate(), before)) {
-        ask(bridge, request, clock);
+        ask(bridge, isEarly, clock);
       }
     }
   }
@@ -444,7 +442,9 @@ public final class BrokerMembership {
     }
   }
 
-  private void ask(Bridge bridge, Request request, InstantSource clock) throws IOException {
+  private void ask(Bridge bridge, boolean isEarly, InstantSource clock) throws IOException {
+    Duration keyAge = Duration.between(state.keyTime(), clock.instant()).abs(); // a clock can jump
+    Request request = new Request(isEarly && keyAge.compareTo(KEY_INTERVAL) < 0);
     Invitation next = offered;
     if (next != null) {
       try {
@@ -503,7 +503,8 @@ public final class BrokerMembership {
             ? old
             : new Invitation(
                 old.relay(), old.bridgeCa(), next, keys.getPrivate(), Invitation.Kind.ONE_TIME);
-    boolean isNewKey = state.nextKeys() != null || state.certificate() == null;
+    Instant keyTime =
+        state.nextKeys() != null || state.certificate() == null ? now : state.keyTime();
     // A bridge that takes no report can leave the earlier one in its record.
     boolean isReported =
         report.equals(OptionsReport.NONE)
@@ -511,9 +512,13 @@ public final class BrokerMembership {
             : report.equals(OptionsReport.of(issued.relay()));
     save(
         new MembershipState(
-            origin, keys, null, enrolment, issued.certificate(), issued.relay(), isReported));
-    if (isNewKey) {
-      keyTime = now;
-    }
+            origin,
+            keys,
+            keyTime,
+            null,
+            enrolment,
+            issued.certificate(),
+            issued.relay(),
+            isReported));
   }
 }

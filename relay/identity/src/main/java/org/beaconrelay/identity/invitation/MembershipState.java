@@ -8,6 +8,7 @@ import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.X509EncodedKeySpec;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.Objects;
 import java.util.Properties;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param origin SHA-256 of the public key in the original invitation
 /// @param keys of the certificate, or of the first request
+/// @param keyTime when these have got their first certificate; the epoch if that is not known
 /// @param nextKeys of a renewal whose answer has not arrived; null if there is none
 /// @param enrolment has the relay options in use.
 /// @param issuedRelay the latest relay options from the bridge
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 record MembershipState(
     String origin,
     KeyPair keys,
+    Instant keyTime,
     @Nullable KeyPair nextKeys,
     Invitation enrolment,
     @Nullable X509Certificate certificate,
@@ -39,21 +42,25 @@ record MembershipState(
   }
 
   MembershipState withNextKeys(KeyPair next) {
-    return new MembershipState(origin, keys, next, enrolment, certificate, issuedRelay, isReported);
+    return new MembershipState(
+        origin, keys, keyTime, next, enrolment, certificate, issuedRelay, isReported);
   }
 
   MembershipState asReported() {
-    return new MembershipState(origin, keys, nextKeys, enrolment, certificate, issuedRelay, true);
+    return new MembershipState(
+        origin, keys, keyTime, nextKeys, enrolment, certificate, issuedRelay, true);
   }
 
   MembershipState withIssuedRelay(SequencedMap<String, String> relay) {
-    return new MembershipState(origin, keys, nextKeys, enrolment, certificate, relay, isReported);
+    return new MembershipState(
+        origin, keys, keyTime, nextKeys, enrolment, certificate, relay, isReported);
   }
 
   MembershipState withIssuedRelayInUse() {
     return new MembershipState(
         origin,
         keys,
+        keyTime,
         nextKeys,
         enrolment.withRelay(issuedRelay),
         certificate,
@@ -73,6 +80,7 @@ record MembershipState(
       return new MembershipState(
           Objects.requireNonNull(values.getProperty("origin")),
           readKeys(values, ""),
+          Instant.parse(values.getProperty("key-time", Instant.EPOCH.toString())),
           values.containsKey(NEXT + "public-key") ? readKeys(values, NEXT) : null,
           enrolment,
           issued == null ? null : issued.certificate(),
@@ -100,13 +108,15 @@ record MembershipState(
     origin=%s
     enrolment=%s
     certificate=%s
+    key-time=%s
     """
             .formatted(
                 origin,
                 enrolment.toText(),
                 certificate == null
                     ? ""
-                    : base64(new IssuedCertificates(issuedRelay, certificate, null).toBytes()))
+                    : base64(new IssuedCertificates(issuedRelay, certificate, null).toBytes()),
+                keyTime)
         + (isReported ? "reported=true\n" : "")
         + textOf("", keys)
         + (nextKeys == null ? "" : textOf(NEXT, nextKeys));
