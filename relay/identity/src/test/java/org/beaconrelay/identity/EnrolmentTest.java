@@ -234,6 +234,33 @@ final class EnrolmentTest {
     assertDenied(DenyReason.BAD_REQUEST, () -> site.bridge().certify(shown, altered));
   }
 
+  @Test
+  void onlyOneShortWordAfterARequestGetsIntoTheList() throws Exception {
+    X509Certificate shown = site.invite("broker").certificate();
+    KeyPair keys = CertificateAuthority.newKeys();
+    InvitedBroker before = site.folder().all().getFirst();
+    for (String tail :
+        List.of(
+            " own\nservices=",
+            " own\n",
+            " own\r",
+            " own\\",
+            " own\0",
+            " a=b",
+            " own old",
+            "  own",
+            "own",
+            "token own",
+            " " + "a".repeat(17))) {
+      byte[] request = CertificateRequest.make(keys, tail);
+      assertDenied(DenyReason.BAD_REQUEST, () -> site.bridge().certify(shown, request));
+    }
+    assertThat(site.folder().all()).containsExactly(before);
+
+    site.bridge().certify(shown, CertificateRequest.make(keys, " later"));
+    assertThat(site.folder().all().getFirst().optionsReport()).isEqualTo("old");
+  }
+
   // ---- clocks
 
   @Test

@@ -348,7 +348,9 @@ final class History implements SimStore.Faults {
     try {
       occupy(
           bridge,
-          isThief ? () -> broker.renewAsThief(bridge) : () -> broker.renew(bridge, happens(6)));
+          isThief
+              ? () -> broker.renewAsThief(bridge)
+              : () -> broker.renew(bridge, happens(3), happens(6)));
       Promises.ofCertificate(broker, wasRevoked, hadExpired);
     } catch (DeniedException e) {
       if (e.reason() == DenyReason.TWO_KEYS && !broker.wasLockedOut) {

@@ -2,12 +2,14 @@ package org.beaconrelay.identity.simulation;
 
 import java.io.IOException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.beaconrelay.endpoint.broker.Enroller;
 import org.beaconrelay.endpoint.pki.CertificateAuthority;
 import org.beaconrelay.endpoint.pki.PkiException;
 import org.beaconrelay.identity.Enrolments;
@@ -56,6 +58,8 @@ final class SimBroker {
   /// When it or its thief has last asked for a certificate. The answer may have been lost.
   private Instant askedAt = Instant.MIN;
 
+  private Instant renewedAt = Instant.MIN;
+
   /// Since the theft, or the last restore.
   private int ownRenewals;
 
@@ -69,6 +73,7 @@ final class SimBroker {
     this.time = time;
     this.membership = BrokerMembership.open(null, invitation, time.instant());
     membership.setToken(() -> SimBridge.GOOD_TOKEN);
+    membership.setRelayInEffect(Enrolments.RELAY);
   }
 
   List<X509Certificate> certificates() {
@@ -100,17 +105,28 @@ final class SimBroker {
     return !membership.enrolmentIdentity().certificate().getNotAfter().toInstant().isBefore(when);
   }
 
-  void renew(SimBridge bridge, boolean losesAnswer) throws IOException {
-    membership.renew(
+  /// @param isEarly as on SIGHUP, and with a report
+  void renew(SimBridge bridge, boolean isEarly, boolean losesAnswer) throws IOException {
+    BrokerMembership.Bridge asked =
         (shown, request) -> {
-          byte[] answer = ask(bridge, shown.certificate(), request.create());
+          byte[] payload =
+              isEarly && request instanceof Enroller.ReportingRequest reporting
+                  ? reporting.createWithReport()
+                  : request.create();
+          byte[] answer = ask(bridge, shown.certificate(), payload);
           if (losesAnswer) {
             throw new IOException("the answer is lost");
           }
           return answer;
-        },
-        time);
-    ownRenewals++;
+        };
+    boolean mayKeepKey = isEarly && time.instant().isBefore(renewedAt.plus(Duration.ofHours(1)));
+    if (isEarly) {
+      membership.renewEarly(asked, time);
+    } else {
+      membership.renew(asked, time);
+    }
+    renewedAt = time.instant();
+    ownRenewals += mayKeepKey ? 0 : 1;
   }
 
   /// The thief has copied the broker's directory, or the invitation before its use, but no token.
