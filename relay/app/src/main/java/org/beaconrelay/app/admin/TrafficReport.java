@@ -48,7 +48,8 @@ record TrafficReport(Traffic traffic) {
             "oldest_wait_ms", waits.oldestMs(),
             "silent_ms", orNull(waits.silentMs()),
             "unanswered", waits.unanswered(),
-            "longest_answered_ms", orNull(waits.longestAnsweredMs())));
+            "longest_answered_ms", orNull(waits.longestAnsweredMs()),
+            "oldest_request_ms", waits.oldestRequestMs()));
     return row;
   }
 

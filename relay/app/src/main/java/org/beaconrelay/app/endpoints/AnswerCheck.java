@@ -102,17 +102,23 @@ record AnswerCheck(Map<String, Way> ways, Duration reactionTime) {
 
   private static boolean answersNobody(Traffic.Waits waits) {
     boolean isSilent = waits.silentMs() == Traffic.NO_TIME || waits.silentMs() >= SILENCE_MS;
-    return isSilent
-        && waits.callers() > 0
-        && (waits.oldestMs() >= SILENCE_MS || waits.unanswered() > 0);
+    // Callers with a pool of connections never wait for a first byte.
+    return isSilent && (lacksFirstBytes(waits) || waits.oldestRequestMs() >= SILENCE_MS);
+  }
+
+  private static boolean lacksFirstBytes(Traffic.Waits waits) {
+    return waits.callers() > 0 && (waits.oldestMs() >= SILENCE_MS || waits.unanswered() > 0);
   }
 
   private @Nullable Line judge(String service, Traffic.Waits waits) {
     String fact =
-        "%s waited up to %d s for a first byte, and the service answers nobody"
-            .formatted(
-                waits.callers() == 1 ? "1 caller has" : waits.callers() + " callers have",
-                Math.ceilDiv(waits.oldestMs(), 1_000));
+        !lacksFirstBytes(waits)
+            ? "a caller sent bytes %d s ago, and the service answers nobody"
+                .formatted(Math.ceilDiv(waits.oldestRequestMs(), 1_000))
+            : "%s waited up to %d s for a first byte, and the service answers nobody"
+                .formatted(
+                    waits.callers() == 1 ? "1 caller has" : waits.callers() + " callers have",
+                    Math.ceilDiv(waits.oldestMs(), 1_000));
     if (ignoresFin(ways.getOrDefault(service, List::of))) {
       return new Line(
           Hop.ANSWERS,
@@ -125,7 +131,8 @@ record AnswerCheck(Map<String, Way> ways, Duration reactionTime) {
     }
     // A proxy, or a service that waits for its database, reacts although it answers nobody.
     boolean isUsual =
-        waits.callers() + waits.unanswered() == 1
+        !lacksFirstBytes(waits)
+            || waits.callers() + waits.unanswered() == 1
             || waits.oldestMs() <= 2 * waits.longestAnsweredMs();
     return isUsual
         ? null

@@ -50,7 +50,8 @@ public record ProcessStatus(
               number(service.at("/oldest_wait_ms")),
               number(service.at("/silent_ms")),
               number(service.at("/unanswered")),
-              number(service.at("/longest_answered_ms"))));
+              number(service.at("/longest_answered_ms")),
+              number(service.at("/oldest_request_ms"))));
     }
     return waits;
   }

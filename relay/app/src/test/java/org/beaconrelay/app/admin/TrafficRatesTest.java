@@ -38,7 +38,7 @@ final class TrafficRatesTest {
 
   private static ServiceRow service(String name, long answers, long sumMs, long oldestMs) {
     Durations times = new Durations(List.of(answers), sumMs * 1_000_000);
-    Waits waits = new Waits(oldestMs == 0 ? 0 : 1, oldestMs, 0, 0, 0);
+    Waits waits = new Waits(oldestMs == 0 ? 0 : 1, oldestMs, 0, 0, 0, 0);
     return new ServiceRow(name, Counts.ZERO, 0, times, times, waits);
   }
 

@@ -43,7 +43,7 @@ final class AnswerCheckTest {
   })
   void aServiceThatHangsFails(
       String what, int callers, long oldestMs, long silentMs, long unanswered, long longestMs) {
-    Waits waits = new Waits(callers, oldestMs, silentMs, unanswered, longestMs);
+    Waits waits = new Waits(callers, oldestMs, silentMs, unanswered, longestMs, 0);
     assertThat(check(waits, Duration.ofMillis(100))).as(what).containsExactly(Status.FAIL);
   }
 
@@ -56,7 +56,7 @@ final class AnswerCheckTest {
   })
   void aServiceThatNobodyMissesGetsNoTest(
       String what, int callers, long oldestMs, long silentMs, long unanswered) {
-    Waits waits = new Waits(callers, oldestMs, silentMs, unanswered, 5);
+    Waits waits = new Waits(callers, oldestMs, silentMs, unanswered, 5, 0);
     assertThat(check(waits, Duration.ZERO)).as(what).isEmpty();
   }
 
@@ -73,13 +73,21 @@ final class AnswerCheckTest {
   }
 
   @Test
+  void aRequestOnAUsedConnectionCountsOnlyIfTheServiceHangs() {
+    Waits waits = new Waits(0, 0, 3_000, 0, 0, 3_000);
+    assertThat(checkWithReaction(waits)).isEmpty();
+    assertThat(check(waits, Duration.ofMillis(100))).containsExactly(Status.FAIL);
+    assertThat(check(new Waits(0, 0, 100, 0, 0, 3_000), Duration.ZERO)).isEmpty();
+  }
+
+  @Test
   void longPollsAreNoFault() {
-    assertThat(checkWithReaction(new Waits(1, 300_000, 300_000, 0, 5))).isEmpty();
-    assertThat(checkWithReaction(new Waits(9, 290_000, 290_000, 0, 300_000))).isEmpty();
+    assertThat(checkWithReaction(new Waits(1, 300_000, 300_000, 0, 5, 0))).isEmpty();
+    assertThat(checkWithReaction(new Waits(9, 290_000, 290_000, 0, 300_000, 0))).isEmpty();
   }
 
   @Test
   void severalCallersThatWaitLongerThanEverAreAWarning() {
-    assertThat(checkWithReaction(new Waits(2, 9_000, 9_000, 0, 5))).containsExactly(Status.WARN);
+    assertThat(checkWithReaction(new Waits(2, 9_000, 9_000, 0, 5, 0))).containsExactly(Status.WARN);
   }
 }

@@ -13,13 +13,19 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|---|
 /// | SILENT | WAITING | the caller sends |
 /// | SILENT | OVER | the service sends or ends, or the caller is refused |
-/// | WAITING | OVER | the service sends: a sample. It or the socket ends: no answer. A refusal |
+/// | WAITING | ANSWERED | the service sends: a sample |
+/// | WAITING | OVER | the service or the socket ends: no answer. A refusal |
+/// | ANSWERED | ASKED_AGAIN | the caller sends |
+/// | ASKED_AGAIN | ANSWERED | the service sends |
+/// | ANSWERED, ASKED_AGAIN | OVER | the service or the socket ends |
 ///
 /// **Thread:** the loop of the socket, except where a method says otherwise.
 final class ConnectionMeter implements Meter {
   private enum State {
     SILENT,
     WAITING,
+    ANSWERED,
+    ASKED_AGAIN,
     OVER
   }
 
@@ -40,7 +46,7 @@ final class ConnectionMeter implements Meter {
   private long attachedNs;
   private volatile State state = State.SILENT;
 
-  /// When the caller sent its first byte. It is written before the state becomes WAITING.
+  /// When the caller sent its first byte without an answer. It is written before the state.
   private long askedNs;
 
   ConnectionMeter(
@@ -111,6 +117,9 @@ final class ConnectionMeter implements Meter {
       long nowNs = socket.loop().turnNs();
       askedNs = nowNs - (nowNs - attachedNs < AT_ONCE_NS ? attachedNs - openedNs : 0);
       state = State.WAITING;
+    } else if (state == State.ANSWERED) {
+      askedNs = socket.loop().turnNs();
+      state = State.ASKED_AGAIN;
     }
   }
 
@@ -121,11 +130,12 @@ final class ConnectionMeter implements Meter {
     if (broker != null) {
       broker.fromServiceBytes.addAndGet(bytes);
     }
-    if (state != State.OVER) {
-      if (state == State.WAITING) {
-        service.onAnswered(Math.max(0, nowNs - askedNs)); // the socket can have changed its loop
-      }
-      state = State.OVER;
+    State before = state;
+    if (before == State.WAITING) {
+      service.onAnswered(Math.max(0, nowNs - askedNs)); // the socket can have changed its loop
+    }
+    if (before != State.ANSWERED && before != State.OVER) {
+      state = before == State.SILENT ? State.OVER : State.ANSWERED;
     }
   }
 
@@ -140,6 +150,11 @@ final class ConnectionMeter implements Meter {
   /// [Traffic#NO_TIME] if the caller does not wait. Any thread.
   long waitedMs(long nowNs) {
     return state == State.WAITING ? msSince(askedNs, nowNs) : Traffic.NO_TIME;
+  }
+
+  /// See [Traffic.Waits#oldestRequestMs]. Any thread.
+  long requestAgeMs(long nowNs) {
+    return state == State.ASKED_AGAIN ? msSince(askedNs, nowNs) : 0;
   }
 
   /// Any thread.

@@ -39,10 +39,12 @@ final class ServiceAccount extends Account {
   Traffic.ServiceRow read(long nowNs) {
     int waiting = 0;
     long oldestMs = 0;
+    long oldestRequestMs = 0;
     for (ConnectionMeter connection : connections) {
       long waitedMs = connection.waitedMs(nowNs);
       waiting += waitedMs == Traffic.NO_TIME ? 0 : 1;
       oldestMs = Math.max(oldestMs, waitedMs);
+      oldestRequestMs = Math.max(oldestRequestMs, connection.requestAgeMs(nowNs));
     }
     long longestNs = longestAnsweredNs.get();
     return new Traffic.ServiceRow(
@@ -56,6 +58,7 @@ final class ServiceAccount extends Account {
             oldestMs,
             ConnectionMeter.msSince(lastByteNs.get(), nowNs),
             unanswered.get(),
-            longestNs == Traffic.NO_TIME ? longestNs : TimeUnit.NANOSECONDS.toMillis(longestNs)));
+            longestNs == Traffic.NO_TIME ? longestNs : TimeUnit.NANOSECONDS.toMillis(longestNs),
+            oldestRequestMs));
   }
 }

@@ -97,8 +97,15 @@ public record Traffic(List<BrokerRow> brokers, List<ServiceRow> services) {
   /// @param unanswered the callers whose wait has ended without an answer since that byte: by their
   ///   reset, or by a FIN or reset of the service. Refused callers do not count.
   /// @param longestAnsweredMs the longest wait that has ended with an answer, or [#NO_TIME]
+  /// @param oldestRequestMs the longest time for which a caller has had the last word after an
+  ///   answer, or 0. That need not be a wait. Services that speak first do not count.
   public record Waits(
-      int callers, long oldestMs, long silentMs, long unanswered, long longestAnsweredMs) {}
+      int callers,
+      long oldestMs,
+      long silentMs,
+      long unanswered,
+      long longestAnsweredMs,
+      long oldestRequestMs) {}
 
   /// At most `limit` brokers by name, the busiest first, and then the rest as [#OTHER].
   public List<BrokerRow> busiestBrokers(int limit) {

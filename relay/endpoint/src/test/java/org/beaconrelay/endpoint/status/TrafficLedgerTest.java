@@ -116,19 +116,20 @@ final class TrafficLedgerTest {
   void timesOnlyTheFirstAnswer(boolean isAtBridge) {
     Call call = new Call(isAtBridge).attach();
     pass(60_000);
-    assertThat(service().waits()).isEqualTo(new Waits(0, 0, NO_TIME, 0, NO_TIME));
+    assertThat(service().waits()).isEqualTo(new Waits(0, 0, NO_TIME, 0, NO_TIME, 0));
 
     call.ask(10);
     pass(20);
     call.ask(5);
     pass(5);
-    assertThat(service().waits()).isEqualTo(new Waits(1, 25, NO_TIME, 0, NO_TIME));
+    assertThat(service().waits()).isEqualTo(new Waits(1, 25, NO_TIME, 0, NO_TIME, 0));
     assertThat(ledger.connections(1).rows().getFirst().waitedMs()).isEqualTo(25);
 
     call.answer(100).ask(1);
     pass(7_000); // a long poll
-    assertThat(service().waits()).isEqualTo(new Waits(0, 0, 7_000, 0, 25));
+    assertThat(service().waits()).isEqualTo(new Waits(0, 0, 7_000, 0, 25, 7_000));
     call.answer(1);
+    assertThat(service().waits().oldestRequestMs()).isZero();
     assertThat(service().firstByte().sumNs()).isEqualTo(25_000_000);
     assertThat(service().firstByte().count()).isOne();
     assertThat(service().firstByte().counts().get(Durations.BOUNDS_MS.indexOf(25))).isOne();
@@ -147,8 +148,9 @@ final class TrafficLedgerTest {
     ended.ask(1);
     pass(100);
     assertThat(service().waits().callers()).isZero();
+    assertThat(service().waits().oldestRequestMs()).isZero();
     List.of(greeted, silent, ended).forEach(Call::reset);
-    assertThat(service().waits()).isEqualTo(new Waits(0, 0, 100, 0, NO_TIME));
+    assertThat(service().waits()).isEqualTo(new Waits(0, 0, 100, 0, NO_TIME, 0));
     assertThat(service().firstByte().count()).isZero();
     assertThat(service().open()).isZero();
   }
@@ -163,10 +165,10 @@ final class TrafficLedgerTest {
     pass(30);
     new Call(isAtBridge).attach().ask(1);
     pass(10);
-    assertThat(service().waits()).isEqualTo(new Waits(2, 40, 40, 2, NO_TIME));
+    assertThat(service().waits()).isEqualTo(new Waits(2, 40, 40, 2, NO_TIME, 0));
 
     stream.answer(1);
-    assertThat(service().waits()).isEqualTo(new Waits(2, 40, 0, 0, NO_TIME));
+    assertThat(service().waits()).isEqualTo(new Waits(2, 40, 0, 0, NO_TIME, 0));
   }
 
   @Test
