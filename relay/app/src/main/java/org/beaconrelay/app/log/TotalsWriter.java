@@ -42,6 +42,10 @@ final class TotalsWriter {
   /// The last lines of days that are over, until they are written.
   private final Queue<Totals> endsOfDays = new ArrayDeque<>();
 
+  /// Whether a line says when this process got the log; the end of a day does not. That line is
+  /// younger than all of the process before, so the retention cannot remove those unnoticed.
+  private boolean hasBegun;
+
   private volatile long replacedMs;
   private long sequence;
   private long openedMs;
@@ -105,13 +109,14 @@ final class TotalsWriter {
       endsOfDays.remove();
     }
     Totals next = until(nowMs, isLast);
-    if (sequence == 0
+    if (!hasBegun
         || isLast
         || day(nowMs) != day(openedMs)
         || nowMs < openedMs - 1 // the clock was set back
         || next.counts().hasBytes()) {
       write(target, next);
       continueAfter(next);
+      hasBegun = true;
     }
   }
 

@@ -425,6 +425,22 @@ final class UsageTest {
   }
 
   @Test
+  void theRetentionRemovesAProcessThatHasEndedJustAfterMidnight() throws IOException {
+    retention = new Retention(Duration.ofDays(2));
+    Relay first = start("log", true);
+    pass(36 * 60 - 1);
+    Relay second = first.replace("log", true);
+    pass(1);
+    first.carry(30);
+    first.stop();
+    second.getLog();
+    passHours(25);
+    assertThat(days()).startsWith("0 whole", "30 whole");
+    passHours(25);
+    assertThat(days()).startsWith("- unknown", "0 incomplete");
+  }
+
+  @Test
   void aClockThatIsSetToAnotherDayLeavesNeitherWhole() {
     start("log", true);
     passHours(24);
