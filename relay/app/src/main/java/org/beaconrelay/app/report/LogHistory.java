@@ -112,7 +112,7 @@ final class LogHistory {
     List<Interval> strangers =
         slots.keySet().stream().filter(uncounted()).map(Slot::opened).toList();
     long untilMs = Long.MIN_VALUE;
-    for (Run run : runs.stream().sorted(Comparator.comparing(LogHistory::startMs)).toList()) {
+    for (Run run : runs.stream().sorted(Comparator.comparingLong(LogHistory::startMs)).toList()) {
       Interval pause = new Interval(untilMs + 1, startMs(run) - 1);
       if (untilMs < pause.toMs()
           && (untilMs < pause.toMs() - MAX_PAUSE_MS

@@ -216,10 +216,12 @@ final class TrafficByNameIT {
 
   private static void assertBytes(Metrics metrics, String pattern, String name, long toService) {
     String sample = pattern.replace("NAME", name);
-    assertThat(metrics.get(sample.replace("WAY", "to_service"))).as(sample).isEqualTo(toService);
+    assertThat(metrics.get(sample.replace("WAY", "to_service")))
+        .as(sample)
+        .isEqualTo((double) toService);
     assertThat(metrics.get(sample.replace("WAY", "from_service")))
         .as(sample)
-        .isEqualTo(2 * toService);
+        .isEqualTo(2.0 * toService);
   }
 
   @Test
