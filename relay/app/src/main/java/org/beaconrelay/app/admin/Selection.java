@@ -52,6 +52,10 @@ public record Selection(Order order, int rows, String name) {
     }
   }
 
+  boolean wants(String rowName) {
+    return name.isEmpty() || rowName.contains(name);
+  }
+
   Selection withRows(int count) {
     return new Selection(order, count, name);
   }

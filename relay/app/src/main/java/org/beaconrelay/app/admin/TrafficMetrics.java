@@ -93,8 +93,8 @@ public final class TrafficMetrics {
               "Latest round trip of a connected broker's slowest tunnel, including queues.",
               traffic ->
                   traffic.brokers().stream()
-                      .filter(row -> row.roundTripMs() != Traffic.NO_TIME)
-                      .map(row -> new Sample(row.roundTripMs() / 1_000.0, label(row)))));
+                      .map(row -> new Sample(row.roundTripMs() / 1_000.0, label(row)))
+                      .filter(sample -> sample.value() >= 0)));
 
   private TrafficMetrics() {}
 

@@ -3,12 +3,14 @@ package org.beaconrelay.app.admin;
 import static java.util.Comparator.comparingLong;
 import static org.beaconrelay.endpoint.text.JsonText.object;
 
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import org.beaconrelay.app.admin.Selection.Order;
@@ -18,11 +20,12 @@ import org.beaconrelay.endpoint.status.OpenConnections;
 import org.beaconrelay.endpoint.status.Traffic;
 import org.beaconrelay.endpoint.text.JsonText;
 import org.beaconrelay.protocol.Role;
+import org.jspecify.annotations.Nullable;
 
 /// `/traffic` and `/connections` of a bridge or broker, which `beacon top` shows.
 ///
-/// A request for rates reads the counters twice, a second apart. So clients share no state, a
-/// restart cannot falsify a rate, and nothing runs or stays in memory while nobody asks.
+/// A request for rates compares two readings of the counters, a second apart. So a restart cannot
+/// falsify a rate, and nothing runs or stays in memory while nobody asks.
 ///
 /// **Thread:** any.
 final class TrafficPages {
@@ -36,6 +39,10 @@ final class TrafficPages {
 
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
+  /// A reading that is no older than this begins the next interval too. That halves the readings
+  /// for a viewer, which asks again at once.
+  private static final Duration FRESH = Duration.ofMillis(200);
+
   private record Reading(List<Long> loopBusyMs, Duration cpu, long atNs, Traffic traffic) {}
 
   private interface Page<E extends Exception> {
@@ -46,6 +53,7 @@ final class TrafficPages {
   private final Duration loopTimeout;
   private final Semaphore requests = new Semaphore(MAX_REQUESTS);
   private final Semaphore readers = new Semaphore(MAX_READERS, true);
+  private volatile WeakReference<@Nullable Reading> latest = new WeakReference<>(null);
 
   TrafficPages(Endpoint endpoint, Duration loopTimeout) {
     this.endpoint = endpoint;
@@ -74,9 +82,13 @@ final class TrafficPages {
 
   private Map<String, Object> rates(Selection selection)
       throws InterruptedException, TimeoutException {
-    Reading before = read();
-    Thread.sleep(INTERVAL);
+    Reading before = latest.get();
+    if (before == null || System.nanoTime() - before.atNs > FRESH.toNanos()) {
+      before = read();
+    }
+    TimeUnit.NANOSECONDS.sleep(before.atNs + INTERVAL.toNanos() - System.nanoTime());
     Reading after = read();
+    latest = new WeakReference<>(after);
     EndpointStatus status = endpoint.status();
     Map<String, Object> page =
         object("role", Metric.word(status.role()), "load", load(before, after, status));
@@ -131,11 +143,10 @@ final class TrafficPages {
           case DELAY -> comparingLong(row -> -row.waitedMs());
           default -> comparingLong(row -> -row.ageMs());
         };
-    String name = selection.name();
     List<OpenConnections.Row> shown =
         Selection.first(
             all,
-            row -> row.broker().contains(name) || row.service().contains(name),
+            row -> selection.wants(row.broker()) || selection.wants(row.service()),
             order.thenComparingLong(row -> -row.ageMs()),
             selection.rows(),
             _ -> {});

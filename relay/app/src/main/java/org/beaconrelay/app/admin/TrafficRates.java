@@ -48,7 +48,7 @@ record TrafficRates(Role role, Traffic before, Traffic after, long elapsedNs) {
 
   /// Services get a third of the rows, and those that brokers do not need.
   SequencedMap<String, Object> tables(Selection selection) {
-    List<Row<BrokerRow>> brokers = brokers();
+    List<Row<BrokerRow>> brokers = brokers(selection.order());
     List<Row<ServiceRow>> services = services();
     int limit = selection.rows();
     int serviceRows =
@@ -76,18 +76,16 @@ record TrafficRates(Role role, Traffic before, Traffic after, long elapsedNs) {
   }
 
   private static <T> int matches(List<Row<T>> rows, Selection selection) {
-    return (int) rows.stream().filter(row -> row.name.contains(selection.name())).count();
+    return (int) rows.stream().filter(row -> selection.wants(row.name)).count();
   }
 
   private <T> Counts total(Function<Traffic, List<T>> rows, Function<T, Counts> counts) {
-    Function<Traffic, Counts> sum =
-        traffic -> rows.apply(traffic).stream().map(counts).reduce(Counts.ZERO, Counts::plus);
-    return sum.apply(after).minus(sum.apply(before));
+    return Counts.sum(rows.apply(after), counts).minus(Counts.sum(rows.apply(before), counts));
   }
 
   /// Those that are connected, or were in between. Without [Traffic#OTHER], which grows by all that
   /// a broker has ever carried when the bridge forgets it.
-  private List<Row<BrokerRow>> brokers() {
+  private List<Row<BrokerRow>> brokers(Order order) {
     Map<String, Counts> earlier = HashMap.newHashMap(before.brokers().size());
     before.brokers().forEach(row -> earlier.put(row.name(), row.counts()));
     List<Row<BrokerRow>> rows = new ArrayList<>(after.brokers().size());
@@ -95,7 +93,8 @@ record TrafficRates(Role role, Traffic before, Traffic after, long elapsedNs) {
       Counts moved = since(earlier.getOrDefault(row.name(), Counts.ZERO), row.counts());
       boolean isPresent = row.tunnels() > 0 || row.open() > 0 || !moved.equals(Counts.ZERO);
       if (isPresent && !row.name().equals(Traffic.OTHER)) {
-        rows.add(new Row<>(row.name(), moved, row.open(), row.roundTripMs(), row));
+        long delayMs = order == Order.DELAY ? row.roundTripMs() : 0;
+        rows.add(new Row<>(row.name(), moved, row.open(), delayMs, row));
       }
     }
     return rows;
@@ -103,6 +102,9 @@ record TrafficRates(Role role, Traffic before, Traffic after, long elapsedNs) {
 
   /// A broker that was forgotten and has returned counts from 0 again.
   private static Counts since(Counts earlier, Counts now) {
+    if (now.equals(earlier)) {
+      return Counts.ZERO; // most of a fleet
+    }
     Counts moved = now.minus(earlier);
     long least =
         Math.min(
@@ -162,7 +164,7 @@ record TrafficRates(Role role, Traffic before, Traffic after, long elapsedNs) {
     for (Row<T> row :
         Selection.first(
             all,
-            each -> each.name.contains(selection.name()),
+            each -> selection.wants(each.name),
             comparator(selection.order()),
             selection.rows(),
             rest::add)) {

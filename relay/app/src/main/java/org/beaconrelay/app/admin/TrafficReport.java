@@ -84,15 +84,16 @@ record TrafficReport(Traffic traffic) {
       }
     }
     for (BrokerRow broker : traffic.busiestBrokers(BROKERS_IN_TEXT)) {
+      long roundTripMs = broker.roundTripMs();
       text.add(
           "by broker",
           "%s: %s%s"
               .formatted(
                   broker.name(),
                   describe(broker.counts(), broker.open()),
-                  broker.roundTripMs() == Traffic.NO_TIME
+                  roundTripMs == Traffic.NO_TIME
                       ? ""
-                      : "; round trip %d ms".formatted(broker.roundTripMs())));
+                      : "; round trip %d ms".formatted(roundTripMs)));
     }
   }
 

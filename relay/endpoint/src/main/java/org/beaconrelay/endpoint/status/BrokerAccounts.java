@@ -40,6 +40,7 @@ final class BrokerAccounts {
     /// Grows only while the map computes its entry, so that a removal cannot overtake that.
     private final AtomicInteger holders = new AtomicInteger();
 
+    private final LongSupplier roundTrip = this::longestRoundTripMs;
     private boolean hasSeries;
 
     /// The part of its counts that metrics have shown as [Traffic#OTHER], where it has to stay.
@@ -54,13 +55,15 @@ final class BrokerAccounts {
     }
 
     private BrokerRow read(Counts counts) {
-      int count = 0;
+      return new BrokerRow(name, counts, open.get(), tunnels.size(), roundTrip);
+    }
+
+    private long longestRoundTripMs() {
       long roundTripMs = Traffic.NO_TIME;
       for (LongSupplier tunnel : tunnels) {
-        count++;
         roundTripMs = Math.max(roundTripMs, tunnel.getAsLong());
       }
-      return new BrokerRow(name, counts, open.get(), count, roundTripMs);
+      return roundTripMs;
     }
   }
 

@@ -5,6 +5,8 @@ import static java.util.Comparator.comparingLong;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /// What a bridge or broker has carried since its start, by name. Open connections count.
 ///
@@ -31,6 +33,22 @@ public record Traffic(List<BrokerRow> brokers, List<ServiceRow> services) {
   /// @param opened connections to a service; at a broker, callers, also those that it then refuses
   public record Counts(long toServiceBytes, long fromServiceBytes, long opened, long refused) {
     public static final Counts ZERO = new Counts(0, 0, 0, 0);
+
+    /// Leaves no garbage for each row, as [#plus] would.
+    public static <T> Counts sum(List<T> rows, Function<T, Counts> countsOf) {
+      long toServiceBytes = 0;
+      long fromServiceBytes = 0;
+      long opened = 0;
+      long refused = 0;
+      for (T row : rows) {
+        Counts counts = countsOf.apply(row);
+        toServiceBytes += counts.toServiceBytes;
+        fromServiceBytes += counts.fromServiceBytes;
+        opened += counts.opened;
+        refused += counts.refused;
+      }
+      return new Counts(toServiceBytes, fromServiceBytes, opened, refused);
+    }
 
     /// The bytes of both directions.
     public long bytes() {
@@ -60,11 +78,22 @@ public record Traffic(List<BrokerRow> brokers, List<ServiceRow> services) {
   ///   It is foreign text.
   /// @param open its open connections
   /// @param tunnels 0 if it is not connected
-  /// @param roundTripMs the longest of the latest round trips of its tunnels, or [#NO_TIME]
-  public record BrokerRow(String name, Counts counts, int open, int tunnels, long roundTripMs) {
+  /// @param roundTrip read only on demand: for a fleet, that costs several times as much as the
+  ///   counts
+  public record BrokerRow(
+      String name, Counts counts, int open, int tunnels, LongSupplier roundTrip) {
     /// By their bytes since the start, and then by name.
     public static final Comparator<BrokerRow> BUSIEST_FIRST =
         comparingLong((BrokerRow row) -> -row.counts.bytes()).thenComparing(BrokerRow::name);
+
+    public BrokerRow(String name, Counts counts, int open, int tunnels, long roundTripMs) {
+      this(name, counts, open, tunnels, () -> roundTripMs);
+    }
+
+    /// The longest of the latest round trips of its tunnels at this moment, or [#NO_TIME].
+    public long roundTripMs() {
+      return roundTrip.getAsLong();
+    }
 
     /// The row of [#OTHER] for these totals.
     static BrokerRow other(Counts counts) {
@@ -78,7 +107,7 @@ public record Traffic(List<BrokerRow> brokers, List<ServiceRow> services) {
           counts.plus(row.counts),
           open + row.open,
           tunnels + row.tunnels,
-          Math.max(roundTripMs, row.roundTripMs));
+          Math.max(roundTripMs(), row.roundTripMs()));
     }
   }
 

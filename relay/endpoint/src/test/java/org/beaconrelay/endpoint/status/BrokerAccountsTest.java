@@ -88,7 +88,13 @@ final class BrokerAccountsTest {
     connect("far", 0).tunnels.add(() -> 120);
     connect("near", 0).tunnels.add(() -> 3);
     assertThat(accounts.readSeries().getLast())
-        .isEqualTo(new BrokerRow(Traffic.OTHER, Traffic.Counts.ZERO, 0, 2, 120));
+        .extracting(
+            BrokerRow::name,
+            BrokerRow::counts,
+            BrokerRow::open,
+            BrokerRow::tunnels,
+            BrokerRow::roundTripMs)
+        .containsExactly(Traffic.OTHER, Traffic.Counts.ZERO, 0, 2, 120L);
   }
 
   @Test

@@ -217,13 +217,28 @@ final class TrafficLedgerTest {
     ledger.onTunnel("shop", near, () -> 2);
     Call call = new Call(true).attach().ask(3);
     Counts counts = new Counts(3, 0, 1, 0);
-    assertThat(ledger.read().brokers()).containsExactly(new BrokerRow("shop", counts, 1, 2, 120));
+    assertThat(ledger.read().brokers())
+        .singleElement()
+        .extracting(
+            BrokerRow::name,
+            BrokerRow::counts,
+            BrokerRow::open,
+            BrokerRow::tunnels,
+            BrokerRow::roundTripMs)
+        .containsExactly("shop", counts, 1, 2, 120L);
 
     far.close();
     near.close();
     call.reset();
     assertThat(ledger.read().brokers())
-        .containsExactly(new BrokerRow("shop", counts, 0, 0, NO_TIME));
+        .singleElement()
+        .extracting(
+            BrokerRow::name,
+            BrokerRow::counts,
+            BrokerRow::open,
+            BrokerRow::tunnels,
+            BrokerRow::roundTripMs)
+        .containsExactly("shop", counts, 0, 0, NO_TIME);
   }
 
   @Test
