@@ -154,7 +154,11 @@ final class FalseBridgeIT {
       assertThat(service.accepted()).isEqualTo(1);
       assertThat(rig.brokerSaid.awaitProblem("delayed a connection: relay "))
           .contains(conduct.message());
-      assertThat(rig.brokerSaid.problems()).as("one line for all attempts").hasSize(1);
+      assertThat(rig.brokerSaid.problems())
+          .as("one line for all attempts")
+          // After the caller's dial, the broker can meet a false bridge that is left.
+          .filteredOn(line -> !line.startsWith("could not open a tunnel to a further bridge"))
+          .hasSize(1);
     }
   }
 

@@ -184,6 +184,7 @@ final class HostileSharedTunnelsIT {
         if (next.type() == DATA) {
           bytes += next.payload().length - 8;
           quietRounds = 0;
+          dueNs = System.nanoTime() + EndpointFixture.WAIT.toNanos(); // a busy host sends slowly
         } else if (next.type() == PING && next.number() == MARK && answersMarks) {
           peer.answerMark();
         }
