@@ -3,6 +3,7 @@ package org.beaconrelay.perf.load;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.beaconrelay.perf.pairs.PairSockets;
 
@@ -41,14 +42,11 @@ final class BulkLoad extends Load {
   }
 
   @Override
-  double wantedPerSecond() {
-    return (double) bytesPerSecond * streams.size();
-  }
-
-  @Override
-  String rate(double reached) {
-    return "%.0f of %.0f Mbit/s"
-        .formatted(reached / BYTES_PER_MBIT, wantedPerSecond() / BYTES_PER_MBIT);
+  Optional<Rate> rate() {
+    double mbit = (double) bytesPerSecond * streams.size() / BYTES_PER_MBIT;
+    return mbit == 0
+        ? Optional.empty()
+        : Optional.of(new Rate("mbit", mbit, "Mbit/s", BYTES_PER_MBIT));
   }
 
   @Override

@@ -100,7 +100,7 @@ final class KeepaliveCadence {
       long secondNs = nowNs;
       long probes = 0;
       while (nowNs - secondNs < SECOND_NS) {
-        vanish((nowNs - startNs) / (VANISHING_SHARE * durationNs));
+        vanish((nowNs - startNs) / (VANISHING_SHARE * durationNs), timeline);
         Thread.sleep(POLL_MS);
         probes += pollAnswering();
         pollVanished();
@@ -112,14 +112,14 @@ final class KeepaliveCadence {
   }
 
   /// @param share of the vanishing peers that should be gone by now
-  private void vanish(double share) throws IOException {
+  private void vanish(double share, Timeline timeline) throws IOException {
     while (!toVanish.isEmpty() && vanishing - toVanish.size() <= share * vanishing) {
       ProbedSocket socket = toVanish.remove();
       segmentsOfOpen(socket);
       if (socket.vanish()) {
         vanished.add(new VanishedLink(socket, System.nanoTime()));
       } else {
-        Progress.say(
+        timeline.say(
             "No peer vanishes, because the kernel refuses a socket filter. Run this as root.");
         toVanish.clear();
       }

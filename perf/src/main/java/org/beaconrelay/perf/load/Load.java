@@ -7,6 +7,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -54,9 +55,17 @@ abstract class Load implements Closeable {
     return Duration.ZERO;
   }
 
-  /// The set rate of what [#done] counts; 0 if there is none.
-  double wantedPerSecond() {
-    return 0;
+  /// The rate that a scenario has set.
+  ///
+  /// @param key the key that sets it. A scenario without that key has only one part, and `rate`
+  /// @param wanted its value
+  /// @param unit such as `Mbit/s`
+  /// @param donePerUnit by how much [Load#done] grows in a second at a rate of one unit
+  record Rate(String key, double wanted, String unit, double donePerUnit) {}
+
+  /// Empty if the load is as fast as it can be.
+  Optional<Rate> rate() {
+    return Optional.empty();
   }
 
   /// The operations by which it has fallen behind its rate. A short run can end before it has to
@@ -64,17 +73,10 @@ abstract class Load implements Closeable {
   ///
   /// @return 0 if a short pause of the host explains that
   final double overdue(double perSecond, double seconds) {
-    double wanted = wantedPerSecond();
+    double wanted = rate().map(rate -> rate.wanted() * rate.donePerUnit()).orElse(0.0);
     double behind = (wanted - perSecond) * seconds;
     boolean isSlow = perSecond < MIN_SHARE_OF_RATE * wanted && behind > Math.max(1, wanted);
     return isSlow && rejected.isEmpty() ? Math.ceil(behind) : 0;
-  }
-
-  /// Says how much of the set rate was reached.
-  ///
-  /// @param perSecond the growth of [#done]
-  String rate(double perSecond) {
-    return "%.0f operations per second".formatted(perSecond);
   }
 
   /// Stops sending, and waits until everything has arrived.

@@ -169,6 +169,9 @@ public final class LoadCommand extends ToolCommand {
                 MeasuredRun.RELAY,
                 LoadRunner.partial(scenario, timeline)));
       }
+      if (runs.getLast().carriedAll()) {
+        timeline.say("The run has passed: nothing was lost, rejected or left out.");
+      }
       report(scenario, timeline, baseline);
       return runs.getLast().carriedAll() ? 0 : 1;
     }
@@ -243,9 +246,9 @@ public final class LoadCommand extends ToolCommand {
     MeasuredProcess process = MeasuredProcess.listeningOn(address).orElse(null);
     try (LoadedRelay loaded = LoadedRelay.at(address, trust, process, bridgeCas.count())) {
       if (process == null) {
-        Progress.say("The relay's process cannot be seen: CPU and memory are not measured.");
+        timeline.say("The relay's process cannot be seen: CPU and memory are not measured.");
       }
-      describePath(loaded.pairs().roundTrip(), scenario);
+      describePath(loaded.pairs().roundTrip(), scenario, timeline);
       run(scenario, loaded, timeline);
     }
   }
@@ -275,10 +278,10 @@ public final class LoadCommand extends ToolCommand {
                 options.isEmpty() ? "default options" : String.join(" ", options)));
   }
 
-  private void describePath(Duration roundTrip, Scenario scenario) {
+  private void describePath(Duration roundTrip, Scenario scenario, Timeline timeline) {
     facts.put("path", "%d ms from an announce to its answer".formatted(roundTrip.toMillis()));
     if (roundTrip.compareTo(DISTANT) >= 0 && !scenario.concurrencyKey().isEmpty()) {
-      Progress.say(
+      timeline.say(
           "The round trip of %d ms can limit this rate. For more, raise --set %s=."
               .formatted(roundTrip.toMillis(), scenario.concurrencyKey()));
     }

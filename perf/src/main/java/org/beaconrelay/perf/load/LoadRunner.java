@@ -130,25 +130,30 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
         Saturation saturation = Saturation.between(loopsBefore, loopTimes(), seconds, busy);
         figures.putAll(saturation.figures());
         figures.put(Figure.PER_SECOND, rates.getFirst());
-        Progress.say(saturation.verdict());
+        timeline.say(saturation.verdict());
       }
+      List<Shortfall> shortfalls = new ArrayList<>();
       for (int i = 0; i < loads.size(); i++) {
-        putMissed(figures, loads.get(i), rates.get(i), seconds, busy);
+        Shortfall.of(loads.get(i), rates.get(i), seconds).ifPresent(shortfalls::add);
+      }
+      if (!shortfalls.isEmpty()) {
+        timeline.say(Shortfall.verdict(shortfalls, scenario, busy.limit()));
+        figures.put(Figure.MISSED, shortfalls.stream().mapToDouble(Shortfall::missed).sum());
       }
       finish(loads, timeline);
-      loads.forEach(each -> putRejected(figures, each));
+      loads.forEach(each -> putRejected(figures, each, timeline));
       if (scenario.load() == Scenario.Kind.BULK) {
         figures.put(Figure.GIB_PER_SECOND, rates.getFirst() / BYTES_PER_GIB);
       } else if (timeline.total().getTotalCount() > 0) {
         figures.put(Figure.PER_SECOND, rates.getFirst());
         putLatencies(figures, timeline.total());
         putPercentile(figures, Figure.GENERATOR_DELAY, load.delays(), 99);
-        putUnprepared(figures, load);
+        putUnprepared(figures, load, timeline);
         putTypical(figures, timeline.seconds());
       }
       return figures;
     } catch (IOException | InterruptedException e) {
-      loads.forEach(each -> putLosses(timeline.losses, each));
+      loads.forEach(each -> putLosses(timeline, each));
       throw e;
     } finally {
       IdleLinks.close(loads);
@@ -213,22 +218,6 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
     return cores;
   }
 
-  private void putMissed(
-      Map<Figure, Double> figures, Load load, double perSecond, double seconds, BusyCores busy) {
-    double missed = load.missed() > 0 ? load.missed() : load.overdue(perSecond, seconds);
-    if (missed > 0) {
-      Progress.say(
-          "The load is too high: it has reached %s. %s. Lower it with --set %s."
-              .formatted(
-                  load.rate(perSecond),
-                  busy.limit(),
-                  scenario.load() == Scenario.Kind.MIXED
-                      ? "messages=, pairings= or mbit="
-                      : "rate=" + Math.max(1, Math.round(perSecond / 2))));
-      figures.merge(Figure.MISSED, missed, Double::sum);
-    }
-  }
-
   private static void finish(List<Load> loads, Timeline timeline)
       throws IOException, InterruptedException {
     for (Load load : loads) {
@@ -237,19 +226,23 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
     timeline.add(loads.getFirst().takeLatencies());
   }
 
-  private static void putLosses(Map<Figure, Double> figures, Load load) {
-    putRejected(figures, load);
-    putUnprepared(figures, load);
+  private static void putLosses(Timeline timeline, Load load) {
+    putRejected(timeline.losses, load, timeline);
+    putUnprepared(timeline.losses, load, timeline);
     if (load.missed() > 0) {
-      Progress.say(
-          "Operations were left out. If the relay was running, lower the rate with --set.");
-      figures.merge(Figure.MISSED, (double) load.missed(), Double::sum);
+      timeline.say(
+          "Operations were left out%s. If the relay was running, lower that rate with --set."
+              .formatted(
+                  load.rate()
+                      .map(rate -> " at %d %s".formatted(Math.round(rate.wanted()), rate.unit()))
+                      .orElse("")));
+      timeline.losses.merge(Figure.MISSED, (double) load.missed(), Double::sum);
     }
   }
 
-  private static void putUnprepared(Map<Figure, Double> figures, Load load) {
+  private static void putUnprepared(Map<Figure, Double> figures, Load load, Timeline timeline) {
     if (load.unprepared() > 0) {
-      Progress.say(
+      timeline.say(
           "The links of %d pairs were not open in time, so their latency includes a part of the opening. For fewer, lower the rate."
               .formatted(load.unprepared()));
       figures.put(Figure.UNPREPARED, (double) load.unprepared());
@@ -257,11 +250,11 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
   }
 
   /// Says why links were rejected, and how to avoid it.
-  private static void putRejected(Map<Figure, Double> figures, Load load) {
+  private static void putRejected(Map<Figure, Double> figures, Load load, Timeline timeline) {
     load.rejected()
         .forEach(
             (advice, count) -> {
-              Progress.say("%d links were rejected: %s".formatted(count, advice));
+              timeline.say("%d links were rejected: %s".formatted(count, advice));
               figures.merge(Figure.REJECTED, (double) count, Double::sum);
             });
   }

@@ -5,6 +5,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.beaconrelay.perf.pairs.PairSockets;
@@ -88,13 +89,8 @@ final class MessageLoad extends Load {
   }
 
   @Override
-  double wantedPerSecond() {
-    return perSecond;
-  }
-
-  @Override
-  String rate(double reached) {
-    return "%.0f of %d messages per second".formatted(reached, perSecond);
+  Optional<Rate> rate() {
+    return Optional.of(new Rate("messages", perSecond, "messages per second", 1));
   }
 
   @Override

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -97,10 +98,19 @@ final class PairingLoad extends Load {
       } else {
         miss(1);
       }
-      double share = warmupNs == 0 ? 1 : (double) (dueNs - startNs) / warmupNs;
-      dueNs += (long) (intervalNs / Math.clamp(share, FIRST_SHARE, 1));
+      dueNs += gapNs(dueNs - startNs, intervalNs, warmupNs);
       sleepUntil(dueNs - preparationNs());
     }
+  }
+
+  /// The time until the next pair. No long gap of the warm-up reaches into the measurement, where a
+  /// low rate would then seem to fall short.
+  static long gapNs(long elapsedNs, long intervalNs, long warmupNs) {
+    if (elapsedNs >= warmupNs) {
+      return intervalNs;
+    }
+    double share = Math.max(FIRST_SHARE, (double) elapsedNs / warmupNs);
+    return Math.max(intervalNs, Math.min((long) (intervalNs / share), warmupNs - elapsedNs));
   }
 
   /// A distant relay needs more pairs under way, but an overloaded one seems distant too. So their
@@ -143,13 +153,8 @@ final class PairingLoad extends Load {
   }
 
   @Override
-  double wantedPerSecond() {
-    return perSecond;
-  }
-
-  @Override
-  String rate(double reached) {
-    return "%.0f of %d pairings per second".formatted(reached, perSecond);
+  Optional<Rate> rate() {
+    return Optional.of(new Rate("pairings", perSecond, "pairings per second", 1));
   }
 
   /// @param content identifies the message

@@ -30,16 +30,7 @@ record RunPage(
   String toHtml() {
     List<Section> sections = new ArrayList<>();
     boolean hasTimes = timeline.total().getTotalCount() > 0;
-    String partial = result.facts().get(LoadCommand.PARTIAL);
-    if (partial != null) {
-      sections.add(new Section("This result is partial", Block.paragraph(partial)));
-    } else if (!result.runs().getLast().carriedAll()) {
-      sections.add(
-          new Section(
-              "The load was too high",
-              Block.paragraph(
-                  "Operations were rejected or left out. The pictures show only the others.")));
-    }
+    sections.add(verdict());
     if (hasTimes) {
       sections.add(new Section("By percentile", byPercentile()));
     }
@@ -53,6 +44,21 @@ record RunPage(
     sections.add(
         new Section("Method", list(result.facts()), list(result.runs().getLast().settings())));
     return Page.of("beacon load " + scenario.name(), sections);
+  }
+
+  /// What the terminal has said.
+  private Section verdict() {
+    List<String> findings = new ArrayList<>(timeline.verdict());
+    String partial = result.facts().get(LoadCommand.PARTIAL);
+    String title = "Verdict";
+    if (partial != null) {
+      title = "This result is partial";
+      findings.addFirst(partial);
+    } else if (!result.runs().getLast().carriedAll()) {
+      title = "The load was too high";
+      findings.add("The pictures show only the operations that were completed.");
+    }
+    return new Section(title, findings.stream().map(Block::paragraph).toList());
   }
 
   private static Block list(Map<String, String> values) {

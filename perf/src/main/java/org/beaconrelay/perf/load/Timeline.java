@@ -14,6 +14,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramLogWriter;
+import org.beaconrelay.endpoint.text.SecretText;
+import org.beaconrelay.perf.Progress;
 import org.beaconrelay.perf.results.Figure;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +39,7 @@ final class Timeline implements Closeable {
 
   private final Histogram total = new Histogram(DIGITS);
   private final List<Second> seconds = new ArrayList<>();
+  private final List<String> verdict = new ArrayList<>();
   private final @Nullable Path logFile;
   private @Nullable PrintStream log;
   private @Nullable HistogramLogWriter writer;
@@ -82,6 +85,17 @@ final class Timeline implements Closeable {
       writer.outputLegend();
     }
     writer.outputIntervalHistogram(timesNs);
+  }
+
+  /// Prints a finding about the run, and keeps it for the page.
+  void say(String finding) {
+    Progress.say(finding);
+    verdict.add(SecretText.hide(finding));
+  }
+
+  /// The findings, as the terminal has shown them.
+  List<String> verdict() {
+    return List.copyOf(verdict);
   }
 
   /// All times, in nanoseconds.

@@ -2,6 +2,7 @@ package org.beaconrelay.perf.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -18,8 +19,8 @@ final class LoadTest {
     Load load =
         new Load() {
           @Override
-          double wantedPerSecond() {
-            return wanted;
+          Optional<Rate> rate() {
+            return Optional.of(new Rate("rate", wanted, "operations per second", 1));
           }
 
           @Override
