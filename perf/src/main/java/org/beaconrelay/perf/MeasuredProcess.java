@@ -100,17 +100,41 @@ public record MeasuredProcess(ProcessHandle main) {
 
   /// The CPU time of each event loop, by its thread's id. Empty unless this is a Beacon relay.
   public Map<String, Duration> loopTimes() throws IOException {
-    return threadTimes(LOOP_STAT);
+    return threadTimes(all(), LOOP_STAT);
   }
 
   /// The same for the threads of Java's compiler.
   public Map<String, Duration> compilerTimes() throws IOException {
-    return threadTimes(COMPILER_STAT);
+    return threadTimes(all(), COMPILER_STAT);
   }
 
-  private Map<String, Duration> threadTimes(Pattern ofStat) throws IOException {
+  /// The same for this process, without its children.
+  public static Map<String, Duration> ownCompilerTimes() throws IOException {
+    return threadTimes(List.of(ProcessHandle.current()), COMPILER_STAT);
+  }
+
+  /// The same for its threads whose names begin so.
+  public static Map<String, Duration> ownThreadTimes(String prefix) throws IOException {
+    return threadTimes(
+        List.of(ProcessHandle.current()), threadStat(Pattern.quote(prefix) + "[^)]*"));
+  }
+
+  /// The CPU time of threads between two readings. Some may have begun or ended in between.
+  public static double secondsBetween(Map<String, Duration> before, Map<String, Duration> after) {
+    return after.entrySet().stream()
+            .mapToLong(
+                each ->
+                    each.getValue()
+                        .minus(before.getOrDefault(each.getKey(), Duration.ZERO))
+                        .toNanos())
+            .sum()
+        / 1e9;
+  }
+
+  private static Map<String, Duration> threadTimes(List<ProcessHandle> processes, Pattern ofStat)
+      throws IOException {
     Map<String, Duration> times = new TreeMap<>();
-    for (ProcessHandle process : all()) {
+    for (ProcessHandle process : processes) {
       try (DirectoryStream<Path> threads =
           Files.newDirectoryStream(folder(process).resolve("task"))) {
         for (Path thread : threads) {

@@ -93,6 +93,12 @@ public record OwnRelay(RelayRun run) implements AutoCloseable {
     return BEACON.builder(launcher, arguments);
   }
 
+  /// Prepares another command of Beacon, on the cores of this process.
+  public static ProcessBuilder besideThisProcess(List<String> arguments)
+      throws InterruptedException {
+    return BEACON.builder(endWithThisProcess(), arguments);
+  }
+
   public InetSocketAddress address() {
     return run.address();
   }
@@ -108,8 +114,9 @@ public record OwnRelay(RelayRun run) implements AutoCloseable {
     return run.ready().value("admin");
   }
 
-  public MeasuredProcess process() {
-    return new MeasuredProcess(ProcessHandle.of(run.pid()).orElseThrow());
+  public MeasuredProcess process() throws IOException {
+    return new MeasuredProcess(
+        ProcessHandle.of(run.pid()).orElseThrow(() -> new IOException("the relay has ended")));
   }
 
   @Override

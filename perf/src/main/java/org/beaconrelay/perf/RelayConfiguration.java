@@ -48,10 +48,15 @@ public record RelayConfiguration(OptionValues values) {
 
   /// The options for a relay that costs the same.
   public List<String> flags() {
-    return COSTLY.stream().filter(values::isGiven).map(this::flag).toList();
+    return flags(values, COSTLY);
   }
 
-  private <T> String flag(Option<T> option) {
+  /// Those of these options that are given.
+  static List<String> flags(OptionValues values, List<Option<?>> options) {
+    return options.stream().filter(values::isGiven).map(option -> flag(values, option)).toList();
+  }
+
+  private static <T> String flag(OptionValues values, Option<T> option) {
     return option.flag() + "=" + option.type().format(values.get(option));
   }
 }

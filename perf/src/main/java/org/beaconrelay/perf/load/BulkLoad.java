@@ -42,6 +42,11 @@ final class BulkLoad extends Load {
   }
 
   @Override
+  boolean countsBytes() {
+    return true;
+  }
+
+  @Override
   Optional<Rate> rate() {
     double mbit = (double) bytesPerSecond * streams.size() / BYTES_PER_MBIT;
     return mbit == 0

@@ -31,6 +31,12 @@ record BusyCores(
     if (!Double.isNaN(relay)) {
       text += ", the relay " + share(relay, ofRelay);
     }
+    return text + describeHost(others, stolenShare);
+  }
+
+  /// Continues a list of busy cores. Empty on a quiet host.
+  static String describeHost(double others, double stolenShare) {
+    String text = "";
     if (others >= HostTime.NOTABLE_CORES) {
       text += String.format(Locale.ROOT, ", other programs %.2f", others);
     }
@@ -68,6 +74,10 @@ record BusyCores(
   }
 
   boolean fills(double busy, int cores) {
+    return fills(busy, cores, stolenShare);
+  }
+
+  static boolean fills(double busy, int cores, double stolenShare) {
     return busy >= SATURATED * cores * (1 - stolenShare);
   }
 

@@ -50,6 +50,11 @@ abstract class Load implements Closeable {
     return done.get();
   }
 
+  /// Whether [#done] is a number of bytes.
+  boolean countsBytes() {
+    return false;
+  }
+
   /// The time that the path adds before the first operation is complete.
   Duration lead() {
     return Duration.ZERO;
@@ -74,9 +79,14 @@ abstract class Load implements Closeable {
   /// @return 0 if a short pause of the host explains that
   final double overdue(double perSecond, double seconds) {
     double wanted = rate().map(rate -> rate.wanted() * rate.donePerUnit()).orElse(0.0);
-    double behind = (wanted - perSecond) * seconds;
-    boolean isSlow = perSecond < MIN_SHARE_OF_RATE * wanted && behind > Math.max(1, wanted);
-    return isSlow && rejected.isEmpty() ? Math.ceil(behind) : 0;
+    return isSlow(wanted, perSecond, seconds) && rejected.isEmpty()
+        ? Math.ceil((wanted - perSecond) * seconds)
+        : 0;
+  }
+
+  boolean isSlow(double wantedPerSecond, double perSecond, double seconds) {
+    return perSecond < MIN_SHARE_OF_RATE * wantedPerSecond
+        && (wantedPerSecond - perSecond) * seconds > Math.max(1, wantedPerSecond);
   }
 
   /// Stops sending, and waits until everything has arrived.

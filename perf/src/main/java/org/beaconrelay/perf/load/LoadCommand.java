@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.beaconrelay.app.values.BadValueException;
@@ -34,13 +35,18 @@ import org.beaconrelay.perf.results.MeasuredRuns;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.Spec;
 
-/// `beacon load`: runs a scenario against a relay and prints what it has measured.
+/// `beacon load`: runs a scenario against a relay or a chain, and prints what it has measured.
 @Command(
     name = "beacon load",
-    description = "Loads a relay and measures latency, throughput, CPU and memory.",
+    description =
+        "Loads a relay, or a whole chain of relay, bridge and brokers. Measures latency,"
+            + " throughput, CPU and memory.",
     exitCodeListHeading = "Exit codes:%n",
     exitCodeList = {
       "0:everything that was sent has arrived",
@@ -57,10 +63,11 @@ public final class LoadCommand extends ToolCommand {
 
   @Parameters(
       paramLabel = "SCENARIO",
+      arity = "0..1",
       description =
-          "A file, or the name of a scenario that comes with Beacon, such as pairing, keepalive,"
-              + " accounting, messages or bulk.")
-  private Path file;
+          "A file, or the name of a scenario that comes with Beacon, such as chain, pairing,"
+              + " keepalive, accounting, messages or bulk.")
+  private @Nullable Path file;
 
   @Option(
       names = "--relay",
@@ -82,6 +89,14 @@ public final class LoadCommand extends ToolCommand {
           "The hash of its certificate, from its ready line. Needed unless the"
               + " relay runs with --tls off.")
   private @Nullable String pin;
+
+  @Option(
+      names = "--serve",
+      paramLabel = "[HOST:]PORT",
+      description =
+          "Instead of a scenario: runs the test service for chain, until Ctrl-C. Put it behind a"
+              + " bridge. The default host is 127.0.0.1.")
+  private @Nullable String serve;
 
   @Option(
       names = "--set",
@@ -123,6 +138,10 @@ public final class LoadCommand extends ToolCommand {
 
   @Mixin private BridgeCas bridgeCas = new BridgeCas();
 
+  @Mixin private ChainOptions chain = new ChainOptions();
+
+  @Spec private @Nullable CommandSpec spec;
+
   private final Map<String, String> facts = new LinkedHashMap<>();
   private final List<MeasuredRun> runs = new ArrayList<>();
   private Map<String, String> settings = Map.of();
@@ -132,7 +151,18 @@ public final class LoadCommand extends ToolCommand {
   }
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
+    ParseResult given = Objects.requireNonNull(spec).commandLine().getParseResult();
+    if (serve != null) {
+      if (given.matchedArgs().size() > 1) {
+        throw new IllegalArgumentException("--serve takes no scenario and no other option");
+      }
+      ServeCommand.run(serve);
+      return 0;
+    }
+    if (file == null) {
+      throw new IllegalArgumentException("name a scenario, such as chain or pairing. See --help");
+    }
     Scenario scenario = Scenario.read(file, changes);
     if (!scenario.roundTrip().isZero()
         && !changes.containsKey("round-trip")) { // only perf/compare adds that delay
@@ -141,6 +171,8 @@ public final class LoadCommand extends ToolCommand {
     if (relay == null ? pin != null : config != null) {
       throw new IllegalArgumentException("--relay-pin needs --relay, and --config excludes it");
     }
+    boolean isChain = scenario.load() == Scenario.Kind.CHAIN;
+    ChainOptions.check(scenario, given, changes.keySet());
     checkOutputs(scenario);
     Baseline baseline =
         baselineFile == null ? null : Baseline.read(baselineFile, scenario.load().toString());
@@ -148,7 +180,13 @@ public final class LoadCommand extends ToolCommand {
     try (StopSignal signal = new StopSignal();
         Timeline timeline = new Timeline(histogramLog)) {
       try {
-        if (relay == null) {
+        if (chain.isDeployed()) {
+          ChainRunner runner = chain.atBrokers(scenario, timeline);
+          settings = runner.settings();
+          runs.addAll(runner.run(timeline));
+        } else if (isChain) {
+          runOwnChain(scenario, timeline);
+        } else if (relay == null) {
           runOwn(scenario, timeline);
         } else {
           runAt(relay, scenario, timeline);
@@ -166,7 +204,7 @@ public final class LoadCommand extends ToolCommand {
             new MeasuredRun(
                 scenario.name(),
                 settings,
-                MeasuredRun.RELAY,
+                isChain ? MeasuredRun.CHAIN : MeasuredRun.RELAY,
                 LoadRunner.partial(scenario, timeline)));
       }
       if (runs.getLast().carriedAll()) {
@@ -239,9 +277,30 @@ public final class LoadCommand extends ToolCommand {
     }
   }
 
+  private void runOwnChain(Scenario scenario, Timeline timeline)
+      throws IOException, InterruptedException {
+    List<String> ofRelay = RelayConfiguration.read(config).flags();
+    List<String> ofBridge = chain.bridgeFlags();
+    Progress.begin(scenario.name());
+    int cores = MeasuredProcess.coresOf(ProcessHandle.current()).size();
+    try (OwnRelay own = OwnRelay.start(ofRelay, Math.max(1, cores / 2));
+        LoadedChain loaded = LoadedChain.start(own, ofBridge)) {
+      describe(own, ofRelay);
+      facts.put("bridge", "on the cores of the relay, with " + describe(ofBridge));
+      facts.put(
+          "brokers",
+          LoadedChain.isShared(scenario)
+              ? "in the process of the generator. Their CPU time is that of their event loops:"
+                  + " without compiler and garbage collector"
+              : "a process each, on the cores of the generator. Their figures are sums");
+      settings = loaded.settings(scenario);
+      runs.addAll(loaded.run(scenario, timeline));
+    }
+  }
+
   private void runAt(String text, Scenario scenario, Timeline timeline)
       throws IOException, InterruptedException {
-    InetSocketAddress address = address(text);
+    InetSocketAddress address = address("--relay", text);
     RelayTrust trust = trust();
     MeasuredProcess process = MeasuredProcess.listeningOn(address).orElse(null);
     try (LoadedRelay loaded = LoadedRelay.at(address, trust, process, bridgeCas.count())) {
@@ -270,12 +329,11 @@ public final class LoadCommand extends ToolCommand {
   }
 
   private void describe(OwnRelay own, List<String> options) {
-    facts.put(
-        "relay",
-        "%s, with %s"
-            .formatted(
-                own.run().transport(),
-                options.isEmpty() ? "default options" : String.join(" ", options)));
+    facts.put("relay", "%s, with %s".formatted(own.run().transport(), describe(options)));
+  }
+
+  private static String describe(List<String> options) {
+    return options.isEmpty() ? "default options" : String.join(" ", options);
   }
 
   private void describePath(Duration roundTrip, Scenario scenario, Timeline timeline) {
@@ -287,12 +345,12 @@ public final class LoadCommand extends ToolCommand {
     }
   }
 
-  private static InetSocketAddress address(String text) throws IOException {
+  static InetSocketAddress address(String option, String text) throws IOException {
     try {
-      HostPort relay = HostPorts.parse(TypedText.clean(text));
-      return new InetSocketAddress(InetAddress.getByName(relay.host()), relay.port());
+      HostPort parsed = HostPorts.parse(TypedText.clean(text));
+      return new InetSocketAddress(InetAddress.getByName(parsed.host()), parsed.port());
     } catch (BadValueException e) {
-      throw new IllegalArgumentException("--relay %s: %s".formatted(text, e.advice()), e);
+      throw new IllegalArgumentException("%s %s: %s".formatted(option, text, e.advice()), e);
     }
   }
 

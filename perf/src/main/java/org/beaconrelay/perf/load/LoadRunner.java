@@ -5,22 +5,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 import org.beaconrelay.perf.MeasuredProcess;
-import org.beaconrelay.perf.Progress;
 import org.beaconrelay.perf.pairs.PairSockets;
 import org.beaconrelay.perf.pairs.PairSource;
 import org.beaconrelay.perf.results.Figure;
-import org.beaconrelay.perf.results.FigureSpread;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a scenario against one relay, and measures both the load and the relay's process.
@@ -32,7 +24,6 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
   private static final int MAX_COUNTED_PAIRS = 2_000_000;
   // A pair's request and reply are sent before they are read, so they have to fit into buffers.
   private static final int MAX_MESSAGE_BYTES = 64 << 10;
-  private static final Duration SECOND = Duration.ofSeconds(1);
   private static final int MIXED_STREAMS = 4;
 
   static final double BYTES_PER_GIB = 1 << 30;
@@ -61,6 +52,7 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
               Path.of(scenario.text("log")),
               scenario.text("admin"),
               csv);
+      case CHAIN -> throw new IllegalArgumentException("load=chain runs only with beacon load");
       case PAIRING, MESSAGES, SATURATION, BULK, MIXED, REQUESTS -> runLoad(timeline);
     };
   }
@@ -85,13 +77,10 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
     Duration warmup = scenario.duration("warmup");
     Duration duration = scenario.measuredDuration();
     List<PairSockets> pairs = new ArrayList<>();
-    List<Load> loads = new ArrayList<>();
+    LoadParts loads = new LoadParts(timeline);
     try {
       start(loads, pairs);
-      Load load = loads.getFirst(); // others only keep the relay busy
-      Duration lead = Collections.max(loads.stream().map(Load::lead).toList());
-      followSeconds(loads, warmup.plus(lead), "warm-up", new Timeline(null));
-      loads.forEach(Load::measure);
+      loads.warmUp(warmup);
       Duration cpuBefore = relay == null ? Duration.ZERO : relay.cpuTime();
       Map<String, Duration> compilersBefore = relay == null ? Map.of() : relay.compilerTimes();
       long memoryBefore = relay == null ? 0 : relay.memoryBytes();
@@ -99,18 +88,13 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
       Map<String, Duration> loopsBefore = saturates ? loopTimes() : Map.of();
       HostTime hostBefore = HostTime.read(usedCores());
       Duration ownCpuBefore = MeasuredProcess.ownCpuTime();
-      List<Long> doneBefore = loads.stream().map(Load::done).toList();
-      long startNs = System.nanoTime();
-      followSeconds(loads, duration, "measuring", timeline);
+      LoadParts.Reached reached = loads.measure(duration);
       if (!scenario.roundTrip().isZero()) {
-        finish(loads, timeline);
+        loads.finish();
         return roundTrips(timeline.total());
       }
-      double seconds = (System.nanoTime() - startNs) / 1e9;
-      List<Double> rates =
-          IntStream.range(0, loads.size())
-              .mapToObj(i -> (loads.get(i).done() - doneBefore.get(i)) / seconds)
-              .toList();
+      double seconds = reached.seconds();
+      List<Double> rates = reached.perSecond();
       BusyCores busy = busyCores(hostBefore, ownCpuBefore, cpuBefore, seconds);
       Map<Figure, Double> figures = new EnumMap<>(Figure.class);
       figures.put(Figure.GENERATOR_CORES, busy.generator());
@@ -121,7 +105,12 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
       if (relay != null) {
         putProcess(figures, relay, memoryBefore);
         figures.put(Figure.BUSY_CORES, busy.relay());
-        putCompiler(figures, compilersBefore, relay.compilerTimes(), seconds);
+        Map<String, Duration> compilers = relay.compilerTimes();
+        if (!compilers.isEmpty()) { // another relay may have none
+          figures.put(
+              Figure.COMPILER_CORES,
+              MeasuredProcess.secondsBetween(compilersBefore, compilers) / seconds);
+        }
         if (rates.getFirst() > 0) {
           putCpu(figures, busy.relay() / rates.getFirst());
         }
@@ -132,31 +121,23 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
         figures.put(Figure.PER_SECOND, rates.getFirst());
         timeline.say(saturation.verdict());
       }
-      List<Shortfall> shortfalls = new ArrayList<>();
-      for (int i = 0; i < loads.size(); i++) {
-        Shortfall.of(loads.get(i), rates.get(i), seconds).ifPresent(shortfalls::add);
-      }
-      if (!shortfalls.isEmpty()) {
-        timeline.say(Shortfall.verdict(shortfalls, scenario, busy.limit()));
-        figures.put(Figure.MISSED, shortfalls.stream().mapToDouble(Shortfall::missed).sum());
-      }
-      finish(loads, timeline);
-      loads.forEach(each -> putRejected(figures, each, timeline));
+      loads.putShortfalls(figures, reached, scenario, busy.limit());
+      loads.finish();
+      loads.putRejected(figures);
       if (scenario.load() == Scenario.Kind.BULK) {
         figures.put(Figure.GIB_PER_SECOND, rates.getFirst() / BYTES_PER_GIB);
       } else if (timeline.total().getTotalCount() > 0) {
         figures.put(Figure.PER_SECOND, rates.getFirst());
-        putLatencies(figures, timeline.total());
-        putPercentile(figures, Figure.GENERATOR_DELAY, load.delays(), 99);
-        putUnprepared(figures, load, timeline);
-        putTypical(figures, timeline.seconds());
+        timeline.putLatencies(figures);
+        Timeline.putPercentile(figures, Figure.GENERATOR_DELAY, loads.first().delays(), 99);
+        loads.putUnprepared(figures);
       }
       return figures;
     } catch (IOException | InterruptedException e) {
-      loads.forEach(each -> putLosses(timeline, each));
+      loads.keepLosses();
       throw e;
     } finally {
-      IdleLinks.close(loads);
+      loads.close();
       IdleLinks.close(pairs);
     }
   }
@@ -170,8 +151,13 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
       figures.put(Figure.GIB_PER_SECOND, timeline.perSecond() / BYTES_PER_GIB);
     } else if (scenario.load() != Scenario.Kind.KEEPALIVE) {
       figures.put(Figure.PER_SECOND, timeline.perSecond());
-      putLatencies(figures, timeline.total());
-      putTypical(figures, timeline.seconds());
+      timeline.putLatencies(figures);
+      if (scenario.load() == Scenario.Kind.CHAIN) {
+        timeline.bulkPerSecond().stream()
+            .mapToDouble(bytes -> bytes / BYTES_PER_GIB)
+            .average()
+            .ifPresent(gib -> figures.put(Figure.GIB_PER_SECOND, gib));
+      }
     } else if (timeline.total().getTotalCount() > 0) {
       KeepaliveCadence.putIntervals(figures, timeline.total());
     }
@@ -180,19 +166,6 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
 
   private Map<String, Duration> loopTimes() throws IOException {
     return relay == null ? Map.of() : relay.loopTimes();
-  }
-
-  /// Java starts and ends these threads as it needs them.
-  private static void putCompiler(
-      Map<Figure, Double> figures,
-      Map<String, Duration> before,
-      Map<String, Duration> after,
-      double seconds) {
-    after.forEach(
-        (thread, time) -> {
-          long ns = time.minus(before.getOrDefault(thread, Duration.ZERO)).toNanos();
-          figures.merge(Figure.COMPILER_CORES, ns / 1e9 / seconds, Double::sum);
-        });
   }
 
   private BusyCores busyCores(
@@ -218,48 +191,7 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
     return cores;
   }
 
-  private static void finish(List<Load> loads, Timeline timeline)
-      throws IOException, InterruptedException {
-    for (Load load : loads) {
-      load.finish();
-    }
-    timeline.add(loads.getFirst().takeLatencies());
-  }
-
-  private static void putLosses(Timeline timeline, Load load) {
-    putRejected(timeline.losses, load, timeline);
-    putUnprepared(timeline.losses, load, timeline);
-    if (load.missed() > 0) {
-      timeline.say(
-          "Operations were left out%s. If the relay was running, lower that rate with --set."
-              .formatted(
-                  load.rate()
-                      .map(rate -> " at %d %s".formatted(Math.round(rate.wanted()), rate.unit()))
-                      .orElse("")));
-      timeline.losses.merge(Figure.MISSED, (double) load.missed(), Double::sum);
-    }
-  }
-
-  private static void putUnprepared(Map<Figure, Double> figures, Load load, Timeline timeline) {
-    if (load.unprepared() > 0) {
-      timeline.say(
-          "The links of %d pairs were not open in time, so their latency includes a part of the opening. For fewer, lower the rate."
-              .formatted(load.unprepared()));
-      figures.put(Figure.UNPREPARED, (double) load.unprepared());
-    }
-  }
-
-  /// Says why links were rejected, and how to avoid it.
-  private static void putRejected(Map<Figure, Double> figures, Load load, Timeline timeline) {
-    load.rejected()
-        .forEach(
-            (advice, count) -> {
-              timeline.say("%d links were rejected: %s".formatted(count, advice));
-              figures.merge(Figure.REJECTED, (double) count, Double::sum);
-            });
-  }
-
-  private void start(List<Load> loads, List<PairSockets> pairs) throws IOException {
+  private void start(LoadParts loads, List<PairSockets> pairs) throws IOException {
     switch (scenario.load()) {
       case MESSAGES -> {
         int size = scenario.number("size", MessageStream.MIN_BYTES, MAX_MESSAGE_BYTES);
@@ -296,7 +228,7 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
   }
 
   /// Messages use other pairs than bulk data, whose bytes cannot be told from theirs.
-  private void startMixed(List<Load> loads, List<PairSockets> pairs) throws IOException {
+  private void startMixed(LoadParts loads, List<PairSockets> pairs) throws IOException {
     int size = scenario.number("size", MessageStream.MIN_BYTES, MAX_MESSAGE_BYTES);
     int messages = scenario.number("messages", 0, MAX_RATE);
     int pairings = scenario.number("pairings", 0, MAX_RATE);
@@ -326,49 +258,6 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
     return List.copyOf(pairs);
   }
 
-  private static void follow(List<Load> loads, Duration time)
-      throws IOException, InterruptedException {
-    try {
-      CompletableFuture.anyOf(loads.stream().map(Load::failure).toArray(CompletableFuture[]::new))
-          .get(time.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (TimeoutException _) {
-      // Nothing has failed.
-    } catch (ExecutionException _) {
-      for (Load load : loads) {
-        load.throwFailure();
-      }
-    }
-  }
-
-  private static void followSeconds(
-      List<Load> loads, Duration time, String phase, Timeline timeline)
-      throws IOException, InterruptedException {
-    Load load = loads.getFirst();
-    long doneBefore = load.done();
-    long beforeNs = System.nanoTime();
-    for (Duration left = time; left.isPositive(); left = left.minus(SECOND)) {
-      Progress.update("%s, %d s left".formatted(phase, left.toSeconds()));
-      follow(loads, left.compareTo(SECOND) < 0 ? left : SECOND);
-      long done = load.done();
-      long nowNs = System.nanoTime();
-      timeline.addSecond(load.takeLatencies(), done - doneBefore, nowNs - beforeNs);
-      doneBefore = done;
-      beforeNs = nowNs;
-    }
-  }
-
-  /// A pause of a virtual machine spoils one second, but not the median of all.
-  private static void putTypical(Map<Figure, Double> figures, List<Timeline.Second> seconds) {
-    List<Double> p99 =
-        seconds.stream()
-            .filter(second -> second.count() > 0)
-            .map(second -> second.p99Ns() / 1e3)
-            .toList();
-    if (!p99.isEmpty()) {
-      figures.put(Figure.P99_TYPICAL, FigureSpread.of(p99).median());
-    }
-  }
-
   private static void putProcess(
       Map<Figure, Double> figures, MeasuredProcess relay, long memoryBefore) throws IOException {
     long memory = relay.memoryBytes();
@@ -386,14 +275,6 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
     }
   }
 
-  private static void putLatencies(Map<Figure, Double> figures, Histogram latencies) {
-    putPercentile(figures, Figure.P50, latencies, 50);
-    putPercentile(figures, Figure.P90, latencies, 90);
-    putPercentile(figures, Figure.P99, latencies, 99);
-    putPercentile(figures, Figure.P99_9, latencies, 99.9);
-    putPercentile(figures, Figure.MAX, latencies, 100);
-  }
-
   private Map<Figure, Double> roundTrips(Histogram latencies) {
     if (latencies.getTotalCount() == 0) {
       return Map.of();
@@ -402,12 +283,5 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
     return Map.of(
         Figure.FIRST_BYTE, latencies.getValueAtPercentile(50) / roundTripNs,
         Figure.FIRST_BYTE_MAX, latencies.getMaxValue() / roundTripNs);
-  }
-
-  private static void putPercentile(
-      Map<Figure, Double> figures, Figure figure, Histogram timesNs, double percentile) {
-    if (timesNs.getTotalCount() > 0) {
-      figures.put(figure, timesNs.getValueAtPercentile(percentile) / 1e3);
-    }
   }
 }

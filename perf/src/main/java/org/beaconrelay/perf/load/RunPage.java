@@ -8,6 +8,7 @@ import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 import org.beaconrelay.perf.load.Timeline.Second;
 import org.beaconrelay.perf.results.Baseline;
@@ -35,12 +36,22 @@ record RunPage(
       sections.add(new Section("By percentile", byPercentile()));
     }
     if (!timeline.seconds().isEmpty()) {
-      sections.add(new Section("Over time", hasTimes ? List.of(rate(), times()) : List.of(rate())));
+      List<Block> plots = new ArrayList<>(List.of(rate()));
+      if (!timeline.bulkPerSecond().isEmpty()) {
+        plots.add(bulk());
+      }
+      if (hasTimes) {
+        plots.add(times());
+      }
+      sections.add(new Section("Over time", plots));
     }
-    sections.add(
-        baseline == null
-            ? new Section("Figures", Block.table(result.table(scenario.name())))
-            : baseline.compare(result));
+    // The comparison has only the last run, and so lacks the roles of a chain.
+    if (baseline == null || scenario.load() == Scenario.Kind.CHAIN) {
+      sections.add(new Section("Figures", Block.table(result.table(scenario.name()))));
+    }
+    if (baseline != null) {
+      sections.add(baseline.compare(result));
+    }
     sections.add(
         new Section("Method", list(result.facts()), list(result.runs().getLast().settings())));
     return Page.of("beacon load " + scenario.name(), sections);
@@ -118,6 +129,16 @@ record RunPage(
             scenario.countsBytes() ? Figure.GIB_PER_SECOND.label() : ofOperations,
             line("", second -> second.perSecond() / unit))
         .block("The rate in each second.");
+  }
+
+  private Block bulk() {
+    List<Second> seconds = timeline.seconds();
+    List<Double> bytes = timeline.bulkPerSecond();
+    List<Point> points =
+        IntStream.range(0, bytes.size())
+            .mapToObj(i -> new Point(seconds.get(i).endS(), bytes.get(i) / BulkLoad.BYTES_PER_MBIT))
+            .toList();
+    return overTime("Mbit/s", new Line("", points)).block("The bulk data in each second.");
   }
 
   private Block times() {

@@ -31,6 +31,7 @@ public record Scenario(String name, Kind load, Map<String, String> settings) {
     BULK("pairs directions warmup duration"),
     MIXED("pairs messages size pairings mbit warmup duration"),
     REQUESTS("callers connections interval size round-trip warmup duration"),
+    CHAIN("brokers requests size connections callers mbit streams warmup duration"),
     TRANSFERS("idle interval"),
     BUSY("transfers direction interval warmup duration"),
     ACCOUNTING("pairs callers log admin"),
@@ -149,13 +150,14 @@ public record Scenario(String name, Kind load, Map<String, String> settings) {
   /// Whether its rate is one of bytes, and not of operations.
   boolean countsBytes() {
     return load == Kind.BULK
+        || (load == Kind.CHAIN && text("requests").matches("0+"))
         || (load == Kind.MIXED && (text("messages") + text("pairings")).matches("0+"));
   }
 
   /// Whether it records a histogram: of latencies, or of the times between probes.
   boolean recordsTimes() {
     return switch (load) {
-      case PAIRING, MESSAGES, MIXED, REQUESTS, KEEPALIVE -> !countsBytes();
+      case PAIRING, MESSAGES, MIXED, REQUESTS, CHAIN, KEEPALIVE -> !countsBytes();
       case SATURATION, BULK, TRANSFERS, BUSY, ACCOUNTING, WAITING, IDLE -> false;
     };
   }

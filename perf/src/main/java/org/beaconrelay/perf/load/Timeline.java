@@ -17,6 +17,7 @@ import org.HdrHistogram.HistogramLogWriter;
 import org.beaconrelay.endpoint.text.SecretText;
 import org.beaconrelay.perf.Progress;
 import org.beaconrelay.perf.results.Figure;
+import org.beaconrelay.perf.results.FigureSpread;
 import org.jspecify.annotations.Nullable;
 
 /// What a run has measured in each second. The printed percentiles, the interval log and the page
@@ -39,6 +40,7 @@ final class Timeline implements Closeable {
 
   private final Histogram total = new Histogram(DIGITS);
   private final List<Second> seconds = new ArrayList<>();
+  private final List<Double> bulkPerSecond = new ArrayList<>();
   private final List<String> verdict = new ArrayList<>();
   private final @Nullable Path logFile;
   private @Nullable PrintStream log;
@@ -66,6 +68,16 @@ final class Timeline implements Closeable {
             timesNs.getValueAtPercentile(50),
             timesNs.getValueAtPercentile(99),
             timesNs.getMaxValue()));
+  }
+
+  /// Adds the bulk data that has arrived in the last interval, beside its operations.
+  void addBulk(long bytes, long lengthNs) {
+    bulkPerSecond.add(bytes * 1e9 / lengthNs);
+  }
+
+  /// Bytes, for each of [#seconds]; empty unless there was bulk data beside operations.
+  List<Double> bulkPerSecond() {
+    return List.copyOf(bulkPerSecond);
   }
 
   /// Adds times that count for no second: those of operations that end after the last one.
@@ -101,6 +113,31 @@ final class Timeline implements Closeable {
   /// All times, in nanoseconds.
   Histogram total() {
     return total;
+  }
+
+  /// Puts nothing if there are no times.
+  void putLatencies(Map<Figure, Double> figures) {
+    putPercentile(figures, Figure.P50, total, 50);
+    putPercentile(figures, Figure.P90, total, 90);
+    putPercentile(figures, Figure.P99, total, 99);
+    putPercentile(figures, Figure.P99_9, total, 99.9);
+    putPercentile(figures, Figure.MAX, total, 100);
+    // A pause of a virtual machine spoils one second, but not the median of all.
+    List<Double> p99 =
+        seconds.stream()
+            .filter(second -> second.count() > 0)
+            .map(second -> second.p99Ns() / 1e3)
+            .toList();
+    if (!p99.isEmpty()) {
+      figures.put(Figure.P99_TYPICAL, FigureSpread.of(p99).median());
+    }
+  }
+
+  static void putPercentile(
+      Map<Figure, Double> figures, Figure figure, Histogram timesNs, double percentile) {
+    if (timesNs.getTotalCount() > 0) {
+      figures.put(figure, timesNs.getValueAtPercentile(percentile) / 1e3);
+    }
   }
 
   /// Microseconds by percentile, with as many points for each further nine; empty without times.

@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.beaconrelay.perf.fleet.Transfer;
 import org.beaconrelay.perf.pairs.PairSource;
 import org.beaconrelay.perf.results.Figure;
 import org.beaconrelay.perf.results.FigureSpread;
@@ -22,7 +23,7 @@ import org.beaconrelay.perf.results.FigureSpread;
 /// **Owns:** those other connections.
 final class Transfers implements Closeable {
   private static final int MIB = 1 << 20;
-  private static final Transfer REQUEST = new Transfer(0, 500);
+  private static final Transfer REQUEST = Transfer.of(0, 500);
   private static final int MAX_OTHERS = 100_000;
 
   /// Less than the backlog of a listener.
@@ -54,7 +55,7 @@ final class Transfers implements Closeable {
           await(request);
         }
       }
-      transfers.timeMs(new Transfer(20 * MIB, 20 * MIB)); // Java compiles meanwhile
+      transfers.timeMs(Transfer.of(20 * MIB, 20 * MIB)); // Java compiles meanwhile
       Map<Figure, Double> figures = new EnumMap<>(Figure.class);
       for (Size size : SIZES) {
         figures.put(size.download(), transfers.medianMs(false, size));
@@ -74,7 +75,7 @@ final class Transfers implements Closeable {
       List<Future<?>> busy =
           transfers.start(
               scenario.number("transfers", 0, MAX_OTHERS),
-              Transfer.of(direction.equals("up"), Integer.MAX_VALUE));
+              oneWay(direction.equals("up"), Integer.MAX_VALUE));
       Thread.sleep(scenario.duration("warmup"));
       List<Double> timesMs = new ArrayList<>();
       long endNs = System.nanoTime() + scenario.duration("duration").toNanos();
@@ -93,6 +94,10 @@ final class Transfers implements Closeable {
           Figure.REQUEST_MAX,
           Collections.max(timesMs));
     }
+  }
+
+  private static Transfer oneWay(boolean isUpload, int bytes) {
+    return isUpload ? Transfer.of(bytes, 1) : Transfer.of(0, bytes);
   }
 
   /// Begins transfers whose connections stay open.
@@ -122,7 +127,7 @@ final class Transfers implements Closeable {
   private double medianMs(boolean isUpload, Size size) throws IOException, InterruptedException {
     List<Double> timesMs = new ArrayList<>();
     while (timesMs.size() < size.repeats()) {
-      timesMs.add(timeMs(Transfer.of(isUpload, size.bytes())));
+      timesMs.add(timeMs(oneWay(isUpload, size.bytes())));
     }
     return FigureSpread.of(timesMs).median();
   }

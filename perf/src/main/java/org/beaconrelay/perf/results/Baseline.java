@@ -17,6 +17,15 @@ public record Baseline(MeasuredRuns earlier) {
   private static final Map<Double, Figure> PERCENTILES =
       Map.of(50.0, Figure.P50, 90.0, Figure.P90, 99.0, Figure.P99, 99.9, Figure.P99_9);
 
+  /// What each role of a chain has of its own.
+  private static final List<Figure> OF_ROLES =
+      List.of(
+          Figure.CPU_PER_GIB,
+          Figure.CPU_EACH,
+          Figure.BUSY_CORES,
+          Figure.COMPILER_CORES,
+          Figure.MEMORY);
+
   /// These differ in each run.
   private static final Set<String> IGNORED_FACTS = Set.of("command", "load");
 
@@ -25,7 +34,8 @@ public record Baseline(MeasuredRuns earlier) {
   public static Baseline read(Path file, String load) throws IOException {
     MeasuredRuns earlier = MeasuredRuns.read(file);
     if (earlier.runs().isEmpty()
-        || !earlier.runs().getLast().target().equals(MeasuredRun.RELAY)
+        || !List.of(MeasuredRun.RELAY, MeasuredRun.CHAIN)
+            .contains(earlier.runs().getLast().target())
         || !load.equalsIgnoreCase(earlier.runs().getLast().settings().get("load"))) {
       throw new IllegalArgumentException(
           "--baseline %s is no result of beacon load with load=%s".formatted(file, load));
@@ -51,18 +61,12 @@ public record Baseline(MeasuredRuns earlier) {
     MeasuredRun now = result.runs().getLast();
     MeasuredRun before = earlier.runs().getLast();
     TextTable ratios = new TextTable(List.of(now.scenario(), "this run", "baseline", "ratio"));
-    for (Figure figure : Figure.values()) {
-      Double one = now.figures().get(figure);
-      Double other = before.figures().get(figure);
-      if (one != null || other != null) {
-        ratios.add(
-            List.of(
-                figure.label(),
-                one == null ? "" : figure.describe(one),
-                other == null ? "" : figure.describe(other),
-                one != null && other != null && isVisible(figure, Math.min(one, other))
-                    ? String.format(Locale.ROOT, "%.2f", one / other)
-                    : ""));
+    addRatios(ratios, "", List.of(Figure.values()), now, before);
+    if (now.target().equals(MeasuredRun.CHAIN)) {
+      for (MeasuredRun role : result.runs()) {
+        earlier.runs().stream()
+            .filter(other -> other.target().equals(role.target()))
+            .forEach(other -> addRatios(ratios, role.target() + ": ", OF_ROLES, role, other));
       }
     }
     List<String> differences =
@@ -72,6 +76,24 @@ public record Baseline(MeasuredRuns earlier) {
             .toList();
     return new Section(
         "Against the baseline", Section.Block.table(ratios), Section.Block.list(differences));
+  }
+
+  private static void addRatios(
+      TextTable ratios, String prefix, List<Figure> figures, MeasuredRun now, MeasuredRun before) {
+    for (Figure figure : figures) {
+      Double one = now.figures().get(figure);
+      Double other = before.figures().get(figure);
+      if (one != null || other != null) {
+        ratios.add(
+            List.of(
+                prefix + figure.label(),
+                one == null ? "" : figure.describe(one),
+                other == null ? "" : figure.describe(other),
+                one != null && other != null && isVisible(figure, Math.min(one, other))
+                    ? String.format(Locale.ROOT, "%.2f", one / other)
+                    : ""));
+      }
+    }
   }
 
   /// The ratio to a value that is printed as 0 would be noise.

@@ -45,6 +45,7 @@ public enum Figure {
   BUSIEST_LOOP("busiest event loop, %", "%.0f"),
   IDLEST_LOOP("least busy event loop, %", "%.0f"),
   GENERATOR_CORES("busy cores of the generator", "%.3f"),
+  GENERATOR_COMPILER_CORES("of these for its compiler", "%.3f"),
   /// On the cores of generator and relay.
   OTHER_CORES("busy cores of other programs", "%.2f"),
   /// The share of all cores that a hypervisor gave to other machines.
@@ -103,7 +104,8 @@ public enum Figure {
     return switch (this) {
       case GIB_PER_SECOND -> label;
       case PER_SECOND -> "1/s";
-      case BUSY_CORES, COMPILER_CORES, GENERATOR_CORES, OTHER_CORES -> "cores";
+      case BUSY_CORES, COMPILER_CORES, GENERATOR_CORES, GENERATOR_COMPILER_CORES, OTHER_CORES ->
+          "cores";
       default -> label.contains(", ") ? label.substring(label.lastIndexOf(", ") + 2) : "count";
     };
   }

@@ -19,6 +19,9 @@ public record MeasuredRun(
   /// The figures are those of a broker.
   public static final String BROKER = "broker";
 
+  /// The figures are those that the callers of a chain see, and those of the generator.
+  public static final String CHAIN = "chain";
+
   /// Stands for sockets that are connected without a relay.
   public static final String DIRECT = "direct";
 

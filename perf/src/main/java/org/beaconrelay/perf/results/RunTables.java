@@ -45,7 +45,7 @@ record RunTables(String scenario, List<MeasuredRun> runs, List<String> targets) 
         && runs.getFirst().figures().keySet().stream().anyMatch(Figure::isTransferTime)) {
       relays.add(MeasuredRun.DIRECT);
     }
-    if (relays.size() < 2) {
+    if (relays.size() < 2 || relays.contains(MeasuredRun.CHAIN)) { // roles are no contenders
       return "";
     }
     String first = relays.getFirst();

@@ -1,0 +1,31 @@
+package org.beaconrelay.perf;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.beaconrelay.app.options.BridgeOptions;
+import org.beaconrelay.app.options.EndpointOptions;
+import org.beaconrelay.app.options.Option;
+import org.jspecify.annotations.Nullable;
+
+/// The configuration file of an operator's bridge, as `beacon bridge` reads it.
+public final class BridgeConfiguration {
+  /// What changes how much a bridge carries. Its relays, services, identity and files for output
+  /// must not apply to one that is only measured.
+  private static final List<Option<?>> LIMITS =
+      List.of(
+          BridgeOptions.POOL,
+          BridgeOptions.MAX_TUNNELS,
+          BridgeOptions.MAX_TUNNELS_PER_BROKER,
+          EndpointOptions.MAX_CONNECTIONS,
+          EndpointOptions.BUFFER_MEMORY);
+
+  private BridgeConfiguration() {}
+
+  /// The options for a bridge with the same limits.
+  ///
+  /// @param file null for the defaults
+  /// @throws IllegalArgumentException if it has errors
+  public static List<String> flags(@Nullable Path file) {
+    return RelayConfiguration.flags(RelayConfiguration.read(BridgeOptions.ALL, file), LIMITS);
+  }
+}
