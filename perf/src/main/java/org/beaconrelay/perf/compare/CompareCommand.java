@@ -14,6 +14,7 @@ import org.beaconrelay.perf.Progress;
 import org.beaconrelay.perf.ToolCommand;
 import org.beaconrelay.perf.load.LoadRunner;
 import org.beaconrelay.perf.load.Scenario;
+import org.beaconrelay.perf.pairs.Congestion;
 import org.beaconrelay.perf.pairs.ForwardedPairs;
 import org.beaconrelay.perf.pairs.PairSource;
 import org.beaconrelay.perf.results.Figure;
@@ -112,7 +113,7 @@ public final class CompareCommand extends ToolCommand {
       split = ",",
       paramLabel = "NAME",
       defaultValue = "bulk,bulk-both,messages,churn",
-      description = "Files of perf/scenarios. Default: ${DEFAULT-VALUE}")
+      description = "Files of perf/scenarios or perf/peers/scenarios. Default: ${DEFAULT-VALUE}")
   private List<String> scenarios;
 
   @Option(
@@ -186,7 +187,7 @@ public final class CompareCommand extends ToolCommand {
     }
     List<Scenario> all = new ArrayList<>();
     for (String name : scenarios) {
-      all.add(Scenario.read(Path.of(name), changes == null ? Map.of() : changes));
+      all.add(Scenario.read(scenario(name), changes == null ? Map.of() : changes));
       if (preheatS > 0 && !all.getLast().settings().containsKey("duration")) {
         throw new IllegalArgumentException(
             "--preheat: the scenario %s has no duration".formatted(name));
@@ -208,6 +209,9 @@ public final class CompareCommand extends ToolCommand {
     Map<String, String> facts = MeasuredRuns.facts(commandLine());
     facts.put("cores", CORE.isEmpty() ? "shared with the generator" : "one, without the generator");
     facts.put("path", path == null ? "loopback" : path + " (round trip in ms, Mbit/s, loss in %)");
+    try (PairSource direct = direct()) {
+      facts.put(Congestion.FACT, Congestion.of(direct));
+    }
     String peers = peerVersions();
     if (!peers.isEmpty()) {
       facts.put("peers", peers);
@@ -232,6 +236,12 @@ public final class CompareCommand extends ToolCommand {
         versions.redirectError(ProcessBuilder.Redirect.INHERIT).start().inputReader()) {
       return output.readAllAsString().strip();
     }
+  }
+
+  /// Those that make sense only in a comparison are not among the scenarios of `beacon load`.
+  static Path scenario(String name) {
+    Path own = PERF.resolve("peers/scenarios/" + name + ".properties");
+    return Files.exists(own) && !Files.isRegularFile(Path.of(name)) ? own : Path.of(name);
   }
 
   private static Path script(String name) {

@@ -15,6 +15,7 @@ import org.HdrHistogram.Recorder;
 import org.beaconrelay.perf.MeasuredProcess;
 import org.beaconrelay.perf.Progress;
 import org.beaconrelay.perf.pairs.PairSource;
+import org.beaconrelay.perf.pairs.ProbedSocket;
 import org.beaconrelay.perf.results.Figure;
 import org.beaconrelay.perf.results.FigureSpread;
 import org.jspecify.annotations.Nullable;

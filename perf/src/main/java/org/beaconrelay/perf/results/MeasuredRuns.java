@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,6 +22,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.beaconrelay.app.version.BuildInfo;
+import org.beaconrelay.perf.pairs.Congestion;
 
 /// The results of a tool, stored as JSON.
 ///
@@ -82,9 +85,11 @@ public record MeasuredRuns(
     Map<String, String> facts = new LinkedHashMap<>();
     facts.put("command", command);
     facts.put("commit", BuildInfo.read().commit());
+    facts.put("date", LocalDate.now(ZoneOffset.UTC).toString());
     facts.put("kernel", System.getProperty("os.name") + " " + System.getProperty("os.version"));
     facts.put("java", System.getProperty("java.vendor") + " " + Runtime.version());
     facts.put("cpu", cpuModel());
+    facts.put(Congestion.FACT, Congestion.onLoopback());
     facts.put("load", Files.readString(Path.of("/proc/loadavg")).strip() + " before the run");
     return facts;
   }

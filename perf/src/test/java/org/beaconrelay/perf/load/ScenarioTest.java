@@ -20,13 +20,24 @@ final class ScenarioTest {
   @Test
   void readsAllScenariosOfTheProject() throws IOException {
     List<Path> files;
-    try (Stream<Path> all = Files.list(SCENARIOS)) {
-      files = all.toList();
+    try (Stream<Path> shipped = Files.list(SCENARIOS);
+        Stream<Path> ofCompare = Files.list(Path.of("peers/scenarios"))) {
+      files = Stream.concat(shipped, ofCompare).toList();
     }
     assertThat(files).isNotEmpty();
     for (Path file : files) {
       Scenario scenario = Scenario.read(file, Map.of());
       assertThat(file.getFileName()).hasToString(scenario.name() + ".properties");
+    }
+  }
+
+  @Test
+  void theManualExplainsTheLoadOfEachStockScenario() throws IOException {
+    String manual = Files.readString(Path.of("README.md"));
+    try (Stream<Path> files = Files.list(SCENARIOS)) {
+      for (Path file : files.toList()) {
+        assertThat(manual).contains("\n| `%s` |".formatted(Scenario.read(file, Map.of()).load()));
+      }
     }
   }
 

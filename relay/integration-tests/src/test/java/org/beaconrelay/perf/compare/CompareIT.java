@@ -33,7 +33,7 @@ final class CompareIT {
   private static Map<Figure, Double> run(
       Contender contender, String scenario, Map<String, String> changes)
       throws IOException, InterruptedException {
-    Path file = ProjectFiles.root().resolve("perf/scenarios/" + scenario + ".properties");
+    Path file = CompareCommand.scenario(scenario);
     return new LoadRunner(Scenario.read(file, changes), contender.pairs(), contender.process())
         .run();
   }
@@ -69,8 +69,7 @@ final class CompareIT {
   void measuresTransfersBesideIdleConnections() throws Exception {
     Scenario scenario =
         Scenario.read(
-            ProjectFiles.root().resolve("perf/scenarios/transfers.properties"),
-            Map.of("idle", "100", "interval", "0s"));
+            CompareCommand.scenario("transfers"), Map.of("idle", "100", "interval", "0s"));
     try (Contender chain = Contender.start(PEERS, "chain-beacon", List.of(), Duration.ZERO)) {
       assertThat(new LoadRunner(scenario, chain.pairs(), chain.process()).run()).hasSize(6);
     }
@@ -90,6 +89,7 @@ final class CompareIT {
             "--set=duration=2s",
             "--out=" + file);
     assertThat(exitCode).isZero();
+    assertThat(MeasuredRuns.read(file).facts().get("tcp")).startsWith("congestion control ");
     assertThat(MeasuredRuns.read(file).runs())
         .singleElement()
         .extracting(MeasuredRun::figures)

@@ -1,4 +1,4 @@
-package org.beaconrelay.perf.load;
+package org.beaconrelay.perf.pairs;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
@@ -23,10 +23,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// A socket that gets keepalive probes. Only the kernel sees these, so this class asks it.
+/// Asks the kernel what Java does not tell of a socket: its keepalive probes, and its congestion
+/// control.
 ///
 /// **Thread:** confined to one. The channel has to stay open.
-final class ProbedSocket {
+public final class ProbedSocket {
   private static final MethodHandle GET_NAME = function("getsockname", JAVA_INT, ADDRESS, ADDRESS);
   private static final MethodHandle GET_PEER = function("getpeername", JAVA_INT, ADDRESS, ADDRESS);
   private static final MethodHandle GET_OPTION =
@@ -38,6 +39,7 @@ final class ProbedSocket {
   private static final int SO_ATTACH_FILTER = 26;
   private static final int IPPROTO_TCP = 6;
   private static final int TCP_INFO = 11;
+  private static final int TCP_CONGESTION = 13;
   private static final int TCP_ESTABLISHED = 1;
 
   // struct tcp_info of linux/tcp.h. It begins with the state.
@@ -71,7 +73,7 @@ final class ProbedSocket {
   /// Java does not tell the descriptor of a channel, so each is found by its ports.
   ///
   /// @param channels to one address
-  static List<ProbedSocket> of(List<SocketChannel> channels) throws IOException {
+  public static List<ProbedSocket> of(List<SocketChannel> channels) throws IOException {
     MemorySegment buffer = Arena.ofAuto().allocate(INFO_BYTES, Long.BYTES);
     MemorySegment length = Arena.ofAuto().allocate(JAVA_INT);
     Map<Ports, ProbedSocket> open = new HashMap<>();
@@ -87,7 +89,7 @@ final class ProbedSocket {
       ProbedSocket found =
           open.get(new Ports(channel.socket().getLocalPort(), channel.socket().getPort()));
       if (found == null) {
-        throw new IOException("the relay has reset a waiting link: check its log");
+        throw new IOException("the relay has reset a link: check its log");
       }
       sockets.add(found);
     }
@@ -105,7 +107,7 @@ final class ProbedSocket {
   /// The segments without data that have arrived. On an idle connection, each is a probe.
   ///
   /// @return -1 if the relay has closed the connection
-  int emptySegments() throws IOException {
+  public int emptySegments() throws IOException {
     length.set(JAVA_INT, 0, INFO_BYTES);
     int result =
         call(() -> (int) GET_OPTION.invokeExact(fd, IPPROTO_TCP, TCP_INFO, buffer, length));
@@ -117,11 +119,19 @@ final class ProbedSocket {
         : -1;
   }
 
+  String congestionControl() {
+    buffer.fill((byte) 0);
+    length.set(JAVA_INT, 0, INFO_BYTES);
+    int result =
+        call(() -> (int) GET_OPTION.invokeExact(fd, IPPROTO_TCP, TCP_CONGESTION, buffer, length));
+    return result == 0 ? buffer.getString(0) : "unknown";
+  }
+
   /// Answers nothing any more, as if this host were gone. It still sees the reset with which the
   /// relay's kernel gives up.
   ///
   /// @return false if the kernel does not allow that
-  boolean vanish() {
+  public boolean vanish() {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment program = arena.allocate(ADDRESS, 2); // struct sock_fprog
       program.set(JAVA_SHORT, 0, (short) ONLY_RESETS.length);
