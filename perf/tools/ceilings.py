@@ -19,7 +19,7 @@ from __future__ import annotations
 import argparse
 import contextlib
 import dataclasses
-import math
+import json
 import pathlib
 import re
 import resource
@@ -32,13 +32,12 @@ from collections.abc import Mapping
 
 from lib.callers import EchoService
 from lib.cpu_quota import CpuQuota, cpu_quota
-from lib.downloads import download, download_service
 from lib.fleet import addresses
 from lib.fleet.calls import Tally, open_connections, steady_callers
 from lib.fleet.steps import Fleet, start
 from lib.network import MIRROR, NEAR
 from lib.plan import Plan
-from lib.processes import LAUNCHER, build
+from lib.processes import LAUNCHER, Part, build
 from lib.report import table
 from lib.site import Site
 from lib.usage import Paragraphs
@@ -110,15 +109,15 @@ DEFAULT_BUFFERS = {"net.ipv4.tcp_rmem": "4096 131072 6291456", "net.ipv4.tcp_wme
 DISTANT_MTU = 60_000
 # A link is short of buffers if it waits for them in this share of its busy time.
 BUFFER_LIMITED_PERCENT = 20
-# Downloads that reach less of their rate fall behind.
-LEAST_SHARE_OF_RATE = 0.95
+DOWNLOADS = 8
+GBIT_PER_GIB = (8 << 30) / 1e9
 
 
 def plan_for(question: Mapping[str, object], site: Site, options: argparse.Namespace, *flags: str) -> Plan:
     arguments = (f"--{name}={value}" for name, value in question.items())
     files = (str(pathlib.Path(file).absolute()) for file in options.calibration)
     # The service is on loopback.
-    return Plan(site.run("plan", *files, "--port-reuse", *flags, *arguments, launcher=[options.beacon]))
+    return Plan(site.run("plan", *files, "--json", "--port-reuse", *flags, *arguments, launcher=[options.beacon]))
 
 
 def ask(case: Case, site: Site, options: argparse.Namespace) -> Plan:
@@ -137,15 +136,15 @@ def ask(case: Case, site: Site, options: argparse.Namespace) -> Plan:
 def deploy(case: Case, plan: Plan, load: float, site: Site, service: str, options: argparse.Namespace) -> Fleet:
     """Both processes get the limit on descriptors from --open-files, so one launcher does."""
     launcher = pathlib.Path(site.folder, "launcher")
-    launcher.write_text(f'#!/bin/sh\nulimit -n {plan.limit("replica", "LimitNOFILE")}\n'
+    launcher.write_text(f'#!/bin/sh\nulimit -n {plan.settings["relay"]["open_files"]}\n'
                         f'exec {shlex.quote(options.beacon)} "$@"\n')  # fmt: skip
     launcher.chmod(0o755)
     of_fleet = argparse.Namespace(
         brokers=round(load * case.brokers), calls_per_second=load * case.requests_per_second, relays=1, bridges=1,
         addresses=1, kind="enrolled", lifetime=24 * 3600, patience=PATIENCE_S, java=options.java, beacon=str(launcher),
-        relay_option=[f"--{line}" for line in (*case.relay_config.split(), *plan.options("replica"))],
-        bridge_option=[f"--{line}" for line in (*case.bridge_config.split(), *plan.options("bridge"))],
-        bridge_mib=plan.limit("bridge", "memory"),
+        relay_option=[f"--{line}" for line in case.relay_config.split()] + plan.flags("relay"),
+        bridge_option=[f"--{line}" for line in case.bridge_config.split()] + plan.flags("bridge"),
+        bridge_mib=plan.settings["bridge"]["memory_limit_bytes"] >> 20,
     )  # fmt: skip
     return Fleet(site, service, of_fleet)
 
@@ -239,44 +238,60 @@ def run_fleet(case: Case, share: float, options: argparse.Namespace) -> Outcome:
     return Outcome(plan.lowest, load, failure, trial.limits, ", ".join(trial.figures))
 
 
+def carries(command: list[str]) -> bool:
+    """Runs beacon load, and says whether the whole load has passed."""
+    done = subprocess.run(command, capture_output=True, text=True)
+    if done.returncode != 0 and "The load is too high" not in done.stderr:
+        raise SystemExit(f"beacon load has failed: {done.stderr}")
+    return done.returncode == 0
+
+
+def start_service(site: Site, options: argparse.Namespace) -> Part:
+    return Part(site.folder, "service", "load", "--serve=127.0.0.1:0", launcher=[options.beacon])
+
+
+def download(broker: Part, gbit: float | None, warm_up_s: int, seconds: int, beacon: str) -> tuple[str, float]:
+    """Returns what has failed, and the rate that was reached. Without a rate, it reads at full speed."""
+    result = pathlib.Path(broker.folder, "downloads.json")
+    keys = {"requests": 0, "mbit": round(1000 * gbit) if gbit else "max", "streams": DOWNLOADS,
+            "warmup": f"{warm_up_s}s", "duration": f"{seconds}s"}  # fmt: skip
+    command = [beacon, "load", "chain", f"--broker={broker.ready['listen']}", f"--out={result}"]
+    failure = "" if carries(command + [f"--set={k}={v}" for k, v in keys.items()]) else "downloads fall behind"
+    return failure, json.loads(result.read_text())["runs"][-1]["figures"]["GIB_PER_SECOND"] * GBIT_PER_GIB
+
+
 def run_relay(share: float, options: argparse.Namespace) -> Outcome:
     with cpu_quota("relay", RELAY_CORES) as quota, Site() as site:
         question = {"replicas": 1, "cores": RELAY_CORES, "pairings-per-second": PAIRINGS_PER_SECOND}
         plan = plan_for(question, site, options)
-        settings = (f"--{line}" for line in plan.options("replica"))
-        relay = site.add_relay("--event-loops=1", *settings, launcher=[options.beacon])
+        relay = site.add_relay("--event-loops=1", *plan.flags("relay"), launcher=[options.beacon])
         site.run("load", "connections", *site.relay_options(), "--set=callers=16", "--set=warmup=0s",
                  f"--set=duration={RELAY_WARM_UP_S}s", launcher=[options.beacon])  # fmt: skip
         quota.add(relay.process.pid)
         rate = round(share * plan.factor * PAIRINGS_PER_SECOND)
         command = [options.beacon, "load", "pairing", *site.relay_options(), f"--set=rate={rate}", "--set=warmup=5s",
                    f"--set=duration={CALLS_S}s"]  # fmt: skip
-        done = subprocess.run(command, capture_output=True, text=True)
-        if done.returncode != 0 and "The load is too high" not in done.stderr:
-            raise SystemExit(f"beacon load has failed: {done.stderr}")
-        failure = "pairings queue" if done.returncode != 0 else ""
+        failure = "" if carries(command) else "pairings queue"
         throttled = quota.take_throttled_share()
     limits = {"relay: cores"} if throttled > THROTTLED_SHARE else set()
     return Outcome(plan.lowest, f"{rate} pairings/s", failure, limits, f"throttled {throttled:.0%} of the time")
 
 
 def run_bulk(share: float, options: argparse.Namespace) -> Outcome:
-    with cpu_quota("bridge", BULK_CORES) as quota, download_service() as service, Site(enrols=True) as site:
+    with cpu_quota("bridge", BULK_CORES) as quota, Site(enrols=True) as site, start_service(site, options) as service:
         question = {"replicas": 1, "bridges": 1, "brokers": 1, "cores": 1, "bridge-cores": BULK_CORES,
                     "network-gbit": 10, "round-trip-ms": 0, "gbit-per-second": BULK_GBIT}  # fmt: skip
         plan = plan_for(question, site, options)
         launcher = [options.beacon]
-        site.add_relay(*(f"--{line}" for line in plan.options("replica")), launcher=launcher)
-        settings = (f"--{line}" for line in plan.options("bridge"))
-        bridge = site.add_bridge("--service", service, *settings, launcher=launcher)
-        address = site.address(site.add_broker(launcher=launcher))
+        site.add_relay(*plan.flags("relay"), launcher=launcher)
+        bridge = site.add_bridge("--service", service.ready["listen"], *plan.flags("bridge"), launcher=launcher)
+        broker = site.add_broker(launcher=launcher)
         for seconds in BULK_WARM_UP_S:
-            download(address, math.inf, seconds)
+            download(broker, None, 0, seconds, options.beacon)
         quota.add(bridge.process.pid)
         gbit = share * plan.factor * BULK_GBIT
-        reached = download(address, gbit, CALLS_S)
+        failure, reached = download(broker, gbit, 1, CALLS_S, options.beacon)
         throttled = quota.take_throttled_share()
-    failure = "downloads fall behind" if reached < LEAST_SHARE_OF_RATE * gbit else ""
     limits = {"bridge: cores"} if throttled > THROTTLED_SHARE else set()
     figures = f"{reached:.2f} Gbit/s, throttled {throttled:.0%}"
     return Outcome(plan.lowest, f"{gbit:.2f} Gbit/s", failure, limits, figures)
@@ -287,20 +302,18 @@ def run_distant(asked_gbit: float, share: float, options: argparse.Namespace) ->
         question = {"replicas": 1, "bridges": 1, "brokers": 1, "cores": 1, "bridge-cores": 1, "network-gbit": 10,
                     "round-trip-ms": DISTANT_MS, "gbit-per-second": asked_gbit}  # fmt: skip
         plan = plan_for(question, site, options)
-        for name, value in (DEFAULT_BUFFERS | plan.sysctls("bridge")).items():
+        for name, value in (DEFAULT_BUFFERS | plan.settings["bridge"]["sysctls"]).items():
             pathlib.Path("/proc/sys", *name.split(".")).write_text(value)  # of this namespace
         launcher, port = [options.beacon], site.free_port()
-        site.add_relay(f"--listen={NEAR}:{port}", *(f"--{line}" for line in plan.options("replica")), launcher=launcher)
+        site.add_relay(f"--listen={NEAR}:{port}", *plan.flags("relay"), launcher=launcher)
         gbit = share * plan.factor * asked_gbit
-        with download_service() as service:
-            settings = (f"--{line}" for line in plan.options("bridge"))
-            site.add_bridge(f"--relay={MIRROR}:{port}", "--service", service, *settings, launcher=launcher)
-            address = site.address(site.add_broker(launcher=launcher))
-            download(address, gbit, CALLS_S)
-            reached = download(address, gbit, 2 * CALLS_S)
+        with start_service(site, options) as service:
+            site.add_bridge(f"--relay={MIRROR}:{port}", "--service", service.ready["listen"], *plan.flags("bridge"),
+                            launcher=launcher)
+            broker = site.add_broker(launcher=launcher)
+            failure, reached = download(broker, gbit, CALLS_S, 2 * CALLS_S, options.beacon)
         links = subprocess.check_output(["ss", "--tcp", "--info", "dst", MIRROR], text=True)
     limited = max(map(float, re.findall(r"(?:sndbuf|rwnd)_limited:\w+\(([\d.]+)%", links)), default=0)
-    failure = "downloads fall behind" if reached < LEAST_SHARE_OF_RATE * gbit else ""
     limits = {"tunnel: bytes in one round trip"} if limited > BUFFER_LIMITED_PERCENT else set()
     figures = f"{reached:.2f} Gbit/s, short of buffers {limited:.0f}%"
     return Outcome(plan.lowest, f"{gbit:.2f} Gbit/s at {DISTANT_MS} ms", failure, limits, figures)
@@ -319,7 +332,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(prog="ceilings", description=__doc__, formatter_class=Paragraphs)
     parser.add_argument("cases", nargs="*", metavar="CASE", help=f"of {', '.join(names)}; default: all")
     parser.add_argument("--calibration", action="append", default=[], metavar="FILE",
-                        help="of this host, from beacon plan --out; default: the published one")  # fmt: skip
+                        help="of this host, from beacon plan --out; default: the published costs")  # fmt: skip
     parser.add_argument("--beacon", default=LAUNCHER, help="the absolute path of a launcher; default: this checkout")
     parser.add_argument("--java", action="append", required=True, help=argparse.SUPPRESS)  # as for perf/fleet
     options = parser.parse_args()

@@ -2,7 +2,8 @@
 """Measures the figures that the manual publishes, except those of perf/million. Nothing else should run on the machine.
 
 Replaces the files in perf/results, each with its commit, machine and commands, and the pictures. A result is published
-even if its tool calls it a failure. The exit code is 1 if a tool fails.
+even if its tool calls it a failure. The exit code is 1 if a tool fails. `plan` also adds or replaces this host's
+calibration among those that `beacon plan` takes its costs from.
 
 All of it takes over two hours. It needs root, iproute2, Chromium, and the programs that `perf/compare --help` and
 `perf/storm --help` name. Take their current versions: see `perf/install-peers --help`.
@@ -30,8 +31,20 @@ from lib.usage import Paragraphs
 RESULTS = PERF / "results"
 RELAYS = "--rounds 7 --set duration=2s --contender beacon,haproxy,nginx,c"
 ON_PATH = "--scenario transfers --rounds 2 --contender chain-beacon"
-# What beacon plan answers from without --calibrate.
-CALIBRATION = "perf/src/main/resources/org/beaconrelay/perf/plan/published.json"
+# What beacon plan answers from without --calibrate: one file for each kind of host.
+CALIBRATIONS = "perf/src/main/resources/org/beaconrelay/perf/plan/published"
+CPU = (re.findall(r"model name\s*: (.*)", pathlib.Path("/proc/cpuinfo").read_text()) or [platform.machine()])[0]
+
+
+def host_name() -> str:
+    """Processor, kernel and congestion control, such as amd-epyc-linux-7.3-bbr."""
+    cpu = re.sub(r"\((r|tm)\)|\b(processor|cpu)\b", "", CPU.lower())
+    kernel = ".".join(platform.release().split(".")[:2])
+    congestion = pathlib.Path("/proc/sys/net/ipv4/tcp_congestion_control").read_text()
+    return "-".join(re.findall(r"[a-z0-9.]+", f"{cpu} linux {kernel} {congestion}"))
+
+
+CALIBRATION = f"{CALIBRATIONS}/{host_name()}.json"
 
 # The commands for each file. They run at the top of the checkout.
 COMMANDS = {
@@ -99,12 +112,11 @@ COMMANDS = {
 def heading() -> str:
     describe = ["git", "describe", "--always", "--exclude=*"]
     commit = subprocess.run(describe, check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
-    unmeasured = [":!perf/results", f":!{CALIBRATION}", ":!*.md"]
+    unmeasured = [":!perf/results", f":!{CALIBRATIONS}", ":!*.md"]
     if subprocess.run(["git", "diff", "--quiet", "HEAD", "--", ".", *unmeasured]).returncode != 0:
         commit += " with changes"
-    models = re.findall(r"model name\s*: (.*)", pathlib.Path("/proc/cpuinfo").read_text()) or [platform.machine()]
     return (f"commit   {commit}\ndate     {datetime.date.today()}\n"
-            f"machine  {os.cpu_count()} x {models[0]}, Linux {platform.release().partition('-')[0]}\n")  # fmt: skip
+            f"machine  {os.cpu_count()} x {CPU}, Linux {platform.release().partition('-')[0]}\n")  # fmt: skip
 
 
 def measure(name: str, launcher: str) -> bool:

@@ -4,11 +4,14 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.beaconrelay.endpoint.text.IoProblems;
+import org.beaconrelay.endpoint.text.Quoted;
 import org.beaconrelay.endpoint.text.SecretText;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -25,6 +28,16 @@ public abstract class ToolCommand implements Callable<Integer> {
   /// How this command was called.
   protected final String commandLine() {
     return commandLine;
+  }
+
+  /// These words as one line that a shell reads back. Secrets are hidden, and control characters
+  /// are escaped.
+  public static String forShell(List<String> words) {
+    return words.stream()
+        .map(word -> Quoted.line(SecretText.hide(word)))
+        .map(
+            word -> word.matches("[\\w@%+=:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
+        .collect(Collectors.joining(" "));
   }
 
   /// Call it before a measurement, whose result would otherwise be lost.
@@ -68,7 +81,7 @@ public abstract class ToolCommand implements Callable<Integer> {
                 .description("Shows this help.")
                 .build());
     String name = commandLine.getCommandName();
-    tool.commandLine = name + " " + String.join(" ", arguments);
+    tool.commandLine = name + " " + forShell(List.of(arguments));
     IParameterExceptionHandler usual = commandLine.getParameterExceptionHandler();
     commandLine.setParameterExceptionHandler(
         (wrong, all) -> {

@@ -80,15 +80,13 @@ final class Amounts {
 
   static String factor(Ceiling ceiling) {
     double factor = ceiling.factor();
-    return factor < Ceiling.MAX_FACTOR
-        ? number(factor < MIN_FACTOR ? 0 : factor)
-        : "over " + number(factor);
+    return ceiling.isRemote() ? "over " + number(factor) : number(factor < MIN_FACTOR ? 0 : factor);
   }
 
   static String each(Cost cost) {
     return switch (cost.work()) {
       case BULK, BRIDGE_BULK, BROKER_BULK -> number(cost.each()) + " cores for each";
-      case PAIRINGS, RELAY_TUNNELS, BRIDGE_TUNNELS -> number(cost.each() * 1e3) + " ms of CPU each";
+      case PAIRINGS, BRIDGE_TUNNELS -> number(cost.each() * 1e3) + " ms of CPU each";
       case MESSAGES, BRIDGE_REQUESTS, BROKER_REQUESTS ->
           number(cost.each() * 1e6) + " us of CPU each";
     };

@@ -1,55 +1,59 @@
 package org.beaconrelay.perf.plan;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.beaconrelay.app.options.RelayOptions;
-import org.beaconrelay.perf.MeasuredProcess;
 import org.beaconrelay.perf.OwnRelay;
 import org.beaconrelay.perf.Progress;
 import org.beaconrelay.perf.RelayConfiguration;
-import org.beaconrelay.perf.fleet.OwnBroker;
-import org.beaconrelay.perf.fleet.OwnFleet;
 import org.beaconrelay.perf.load.HostTime;
-import org.beaconrelay.perf.load.LoadRunner;
+import org.beaconrelay.perf.load.LoadedChain;
 import org.beaconrelay.perf.load.LoadedRelay;
 import org.beaconrelay.perf.load.Scenario;
 import org.beaconrelay.perf.results.Figure;
 import org.beaconrelay.perf.results.MeasuredRun;
 
-/// Measures on this host what each kind of [Work] costs: at a relay with one event loop, as near to
-/// saturation as the generator gets, at a bridge with a fleet of real brokers, and at brokers that
-/// have just started.
+/// Measures on this host what each kind of [Work] costs in real tunnels: at a relay with one event
+/// loop, at a bridge with a fleet, and at brokers that have just started.
+///
+/// The traffic is paced. At full speed it would cost less, but a relay's tunnels are not at full
+/// speed even when the relay is.
 final class Calibration {
-  /// The `load` of the runs in which brokers open their tunnels.
-  static final String TUNNELS = "tunnels";
-
   /// Each load is measured so often, at different times, because the speed of a host varies.
   private static final int PASSES = 3;
 
   /// The brokers of each pass, and of the warm-up.
   private static final int BROKERS = 250;
 
-  /// Java compiles the bridge's code meanwhile. Before, a request costs several times as much.
-  private static final int BRIDGE_WARM_UP_S = 120;
+  /// Those with traffic. Each also asks for the bridges now and then, which the plan counts
+  /// separately.
+  private static final int FLEET = 64;
 
-  private static final int BULK_WARM_UP_S = 40;
-  private static final int CALLERS_OF_BRIDGE = 64;
-  private static final int CALLERS_OF_BROKER = 4;
-  private static final int CALLERS_OF_RELAY = 16;
-  private static final int FIRST_PAIRINGS = 50;
+  private static final int STREAMS = 32;
+  private static final int STREAMS_OF_BROKER = 4;
 
-  /// The share of a core that a random load takes, and that the generator can still produce.
-  private static final double BUSY_IN_CHECKS = 0.4;
+  /// Of a request and of its answer: together the default of `--request-kib`.
+  private static final int SIZE_BYTES = 4 << 10;
 
-  /// Two warm-ups of the relay, and the start and three warm-ups of the fleet.
-  private static final int OTHER_STEPS = 6;
+  /// Java compiles the code of relay and bridge meanwhile.
+  private static final int REQUESTS_WARM_UP_S = 45;
+
+  private static final int WARM_UP_S = 15;
+  private static final int MEASURED_S = 4;
+
+  /// The pace, as a share of what the chain carries at full speed.
+  private static final double PACE = 0.5;
+
+  /// A load that a busy host has not carried is halved, and tried again.
+  private static final int ATTEMPTS = 4;
+
+  /// Four warm-ups, and the start of the bridge.
+  private static final int OTHER_STEPS = 5;
 
   final List<MeasuredRun> runs = new ArrayList<>();
 
@@ -60,28 +64,23 @@ final class Calibration {
   private int step;
 
   private Calibration(int randomLoads) {
-    steps = OTHER_STEPS + PASSES * (7 + randomLoads);
+    steps = OTHER_STEPS + PASSES * (4 + randomLoads);
   }
 
   /// Call it once in a process: its brokers run until that ends.
-  ///
-  /// @param published for the size of the random loads, if something cannot be measured
-  static Calibration measure(
-      RelayConfiguration config, int randomLoads, List<MeasuredRun> published)
+  static Calibration measure(RelayConfiguration config, int randomLoads)
       throws IOException, InterruptedException {
     HostTime.warnIfBusy();
     List<String> flags = new ArrayList<>(config.flags());
     flags.removeIf(flag -> flag.startsWith(RelayOptions.EVENT_LOOPS.flag() + "="));
     flags.add(RelayOptions.EVENT_LOOPS.flag() + "=1");
     Calibration calibration = new Calibration(randomLoads);
-    try (OwnRelay own = OwnRelay.start(flags);
-        LoadedRelay relay = LoadedRelay.of(own)) {
-      calibration.measureRelay(relay);
-      calibration.check(relay, randomLoads, Costs.of(calibration.runs, published));
-      try {
-        calibration.measureFleet(own, relay.pairs().settings());
-      } catch (IOException e) { // the report then says which costs are published
-        Progress.say("Bridge and broker were not measured to the end: " + e.getMessage());
+    try (OwnRelay relay = OwnRelay.start(flags)) {
+      calibration.warmUp(relay);
+      calibration.begin("start of a bridge");
+      try (LoadedChain chain = LoadedChain.start(relay, List.of())) {
+        calibration.measureTunnels(chain);
+        calibration.measureTraffic(chain, randomLoads);
       }
     } finally {
       Progress.end();
@@ -105,153 +104,96 @@ final class Calibration {
     return Scenario.read(Scenario.stock(name), changes);
   }
 
-  /// Leaves out a run whose load was too high for this host.
-  private static void run(LoadedRelay relay, Scenario scenario, List<MeasuredRun> into)
-      throws IOException, InterruptedException {
-    MeasuredRun run = relay.run(scenario);
-    if (run.carriedAll()) {
-      into.add(run);
-    }
-  }
-
-  // ---- the relay
-
-  private void measureRelay(LoadedRelay relay) throws IOException, InterruptedException {
-    // A relay that has just started costs more, until Java has compiled its code.
-    begin("warm-up of the relay");
-    relay.run(scenario("mixed", 10, 15, "pairings", FIRST_PAIRINGS));
-    begin("warm-up of its handshakes");
-    relay.run(pairings(20));
-    for (int pass = 0; pass < PASSES; pass++) {
-      begin("messages");
-      run(relay, scenario("saturation", 2, 4), runs);
-      begin("bulk data");
-      run(relay, scenario("bulk", 1, 3), runs);
-      begin("pairings");
-      run(relay, pairings(2), runs);
-    }
-  }
-
-  /// Each caller opens its next pair at once. At a set rate just below saturation, a pairing costs
-  /// up to twice as much, because the loop then takes each handshake alone.
-  private static Scenario pairings(int warmupS) throws IOException {
-    return scenario("connections", warmupS, 4, "callers", CALLERS_OF_RELAY);
-  }
-
-  private void check(LoadedRelay relay, int count, Costs costs)
-      throws IOException, InterruptedException {
-    RandomGenerator random = new SplittableRandom();
-    List<Scenario> loads = new ArrayList<>();
-    while (loads.size() < count) {
-      double[] weights = random.doubles(3, 0.1, 1).toArray();
-      double cores = BUSY_IN_CHECKS / (weights[0] + weights[1] + weights[2]);
-      double gbit = cores * weights[2] / costs.of(Work.BULK).each();
-      loads.add(
-          scenario(
-              "mixed",
-              1,
-              3,
-              "messages",
-              (int) Math.ceil(cores * weights[0] / costs.of(Work.MESSAGES).each()),
-              "pairings",
-              (int) Math.ceil(cores * weights[1] / costs.of(Work.PAIRINGS).each()),
-              "mbit",
-              (int) Math.ceil(gbit * Demand.MBIT_PER_GBIT)));
-    }
-    for (int pass = 0; pass < PASSES; pass++) {
-      for (Scenario load : loads) {
-        begin(Amounts.of(Demand.ofMixed(load.settings())));
-        run(relay, load, checks);
-      }
-    }
-  }
-
-  // ---- the bridge
-
-  /// @param ofRelay the settings that change the cost of a link
-  private void measureFleet(OwnRelay relay, Map<String, String> ofRelay)
-      throws IOException, InterruptedException {
-    begin("start of a bridge");
-    try (OwnFleet fleet = OwnFleet.start(relay)) {
-      begin("warm-up of its handshakes");
-      fleet.prepare(BROKERS);
-      fleet.connect();
-      for (int pass = 0; pass < PASSES; pass++) {
-        begin("tunnels of %d brokers".formatted(BROKERS));
-        measureTunnels(fleet, relay.process(), ofRelay);
-      }
-      // First, because Java compiles parts of the code for requests again when bulk data comes.
-      begin("warm-up of its bulk data");
-      measureBridge(fleet, scenario("bulk", BULK_WARM_UP_S, 1), ofRelay);
-      begin("warm-up of its requests");
-      measureBridge(fleet, requests(BRIDGE_WARM_UP_S), ofRelay);
-      for (int pass = 0; pass < PASSES; pass++) {
-        begin("requests at the bridge");
-        runs.add(measureBridge(fleet, requests(1), ofRelay));
-        begin("bulk data at the bridge");
-        runs.add(measureBridge(fleet, scenario("bulk", 2, 3), ofRelay));
-      }
-      for (int pass = 0; pass < PASSES; pass++) {
-        begin("a new broker");
-        try (OwnBroker broker = fleet.startBroker(relay, "new-" + pass)) {
-          measureBroker(broker, ofRelay);
-        }
-      }
-    }
-  }
-
-  /// Without a warm-up, which most brokers never get.
-  private void measureBroker(OwnBroker broker, Map<String, String> ofRelay)
-      throws IOException, InterruptedException {
-    for (Scenario scenario :
-        List.of(
-            scenario("connections", 0, 6, "callers", CALLERS_OF_BROKER), scenario("bulk", 0, 4))) {
-      runs.add(
-          ofEndpoint(
-              MeasuredRun.BROKER, new LoadRunner(scenario, broker, broker.process()), ofRelay));
-    }
-  }
-
-  private static Scenario requests(int warmupS) throws IOException {
-    return scenario("connections", warmupS, 4, "callers", CALLERS_OF_BRIDGE);
-  }
-
-  private void measureTunnels(OwnFleet fleet, MeasuredProcess relay, Map<String, String> ofRelay)
+  private static Scenario traffic(int brokers, int warmupS, Object requests, Object mbit)
       throws IOException {
-    fleet.prepare(BROKERS);
-    Duration relayBefore = relay.cpuTime();
-    Duration bridgeBefore = fleet.bridge().cpuTime();
-    long startNs = System.nanoTime();
-    fleet.connect();
-    double perSecond = BROKERS * 1e9 / (System.nanoTime() - startNs);
-    Map<String, String> settings = new TreeMap<>(ofRelay);
-    settings.put("load", TUNNELS);
-    Duration ofBridge = fleet.bridge().cpuTime().minus(bridgeBefore);
-    runs.add(tunnels(MeasuredRun.BRIDGE, settings, perSecond, ofBridge));
-    runs.add(tunnels(MeasuredRun.RELAY, settings, perSecond, relay.cpuTime().minus(relayBefore)));
+    return scenario("chain", warmupS, MEASURED_S, "requests", requests, "mbit", mbit)
+        .with(
+            Map.of(
+                "brokers", String.valueOf(brokers),
+                "streams", String.valueOf(brokers == 1 ? STREAMS_OF_BROKER : STREAMS),
+                "size", String.valueOf(SIZE_BYTES),
+                "connections", "new"));
   }
 
-  private static MeasuredRun tunnels(
-      String target, Map<String, String> settings, double perSecond, Duration cpu) {
-    Map<Figure, Double> figures = new EnumMap<>(Figure.class);
-    figures.put(Figure.PER_SECOND, perSecond);
-    figures.put(Figure.CPU_EACH, cpu.toNanos() / 1e3 / BROKERS);
-    return new MeasuredRun(TUNNELS, settings, target, figures);
+  /// The plan counts the start of a relay separately. Brokers would take far longer for as many
+  /// handshakes.
+  private void warmUp(OwnRelay own) throws IOException, InterruptedException {
+    begin("warm-up of the relay");
+    try (LoadedRelay relay = LoadedRelay.of(own)) {
+      relay.run(scenario("connections", WARM_UP_S, 1, "callers", 16));
+    }
   }
 
-  private static MeasuredRun measureBridge(
-      OwnFleet fleet, Scenario scenario, Map<String, String> ofRelay)
+  private void measureTunnels(LoadedChain chain) throws IOException, InterruptedException {
+    begin("warm-up of its handshakes");
+    chain.measureTunnels(BROKERS);
+    for (int pass = 0; pass < PASSES; pass++) {
+      begin("tunnels of %d brokers".formatted(BROKERS));
+      runs.addAll(chain.measureTunnels(BROKERS));
+    }
+  }
+
+  private void measureTraffic(LoadedChain chain, int randomLoads)
       throws IOException, InterruptedException {
-    return ofEndpoint(MeasuredRun.BRIDGE, new LoadRunner(scenario, fleet, fleet.bridge()), ofRelay);
+    // First, because Java compiles parts of the code for requests again when bulk data comes.
+    begin("warm-up of bulk data");
+    double gib =
+        chain.run(traffic(FLEET, WARM_UP_S, 0, "max")).getLast().figure(Figure.GIB_PER_SECOND);
+    double mbit = PACE * gib * Demand.GBIT_PER_GIB * Demand.MBIT_PER_GBIT;
+    begin("warm-up of requests");
+    double requests =
+        PACE
+            * chain
+                .run(traffic(FLEET, REQUESTS_WARM_UP_S, "max", 0))
+                .getLast()
+                .figure(Figure.PER_SECOND);
+    for (int pass = 0; pass < PASSES; pass++) {
+      begin("requests");
+      runs.addAll(paced(chain, FLEET, requests, 0));
+      begin("bulk data");
+      runs.addAll(paced(chain, FLEET, 0, mbit));
+      // Without a warm-up, which most brokers never get.
+      begin("a new broker");
+      runs.addAll(paced(chain, 1, requests, 0));
+      runs.addAll(paced(chain, 1, 0, mbit));
+      chain.endBrokerProcesses();
+    }
+    check(chain, randomLoads, requests, mbit);
   }
 
-  private static MeasuredRun ofEndpoint(String part, LoadRunner runner, Map<String, String> ofRelay)
+  /// @return the run of a single broker, or else those of relay and bridge
+  private static List<MeasuredRun> paced(
+      LoadedChain chain, int brokers, double requests, double mbit)
       throws IOException, InterruptedException {
-    Scenario scenario = runner.scenario();
-    Map<Figure, Double> figures = runner.run();
-    figures.remove(Figure.OTHER_CORES); // that is the relay
-    Map<String, String> settings = new TreeMap<>(scenario.settings());
-    settings.putAll(ofRelay);
-    return new MeasuredRun(scenario.name(), settings, part, figures);
+    List<String> roles =
+        brokers == 1 ? List.of(MeasuredRun.BROKER) : List.of(MeasuredRun.RELAY, MeasuredRun.BRIDGE);
+    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+      double share = Math.pow(0.5, attempt);
+      List<MeasuredRun> all =
+          chain.run(
+              traffic(
+                  brokers, 1, (int) Math.ceil(share * requests), (int) Math.ceil(share * mbit)));
+      if (all.stream().allMatch(MeasuredRun::carriedAll)) {
+        return all.stream().filter(run -> roles.contains(run.target())).toList();
+      }
+    }
+    throw new IOException(
+        "this host no longer carries a small part of its earlier load: end other programs, and"
+            + " calibrate again");
+  }
+
+  /// Each random load takes up to as much time as a measured one.
+  private void check(LoadedChain chain, int count, double requests, double mbit)
+      throws IOException, InterruptedException {
+    long seed = new SplittableRandom().nextLong();
+    for (int pass = 0; pass < PASSES; pass++) {
+      RandomGenerator random = new SplittableRandom(seed);
+      for (int i = 1; i <= count; i++) {
+        begin("random load %d".formatted(i));
+        double size = random.nextDouble(0.5, 1);
+        double share = random.nextDouble(0.1, 0.9);
+        checks.addAll(paced(chain, FLEET, size * share * requests, size * (1 - share) * mbit));
+      }
+    }
   }
 }

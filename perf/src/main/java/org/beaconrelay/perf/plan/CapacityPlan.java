@@ -9,6 +9,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.beaconrelay.perf.plan.Usage.Remedy;
+import org.beaconrelay.perf.results.MeasuredRun;
 
 /// A deployment for a load: its replicas, its settings, and all its ceilings.
 final class CapacityPlan {
@@ -110,6 +111,23 @@ final class CapacityPlan {
   /// Whether the largest group would have all that replicas can give.
   boolean couldHaveEnoughReplicas() {
     return new CapacityPlan(question, costs, new Replicas(Replicas.MAX)).hasEnoughReplicas();
+  }
+
+  /// What the busiest relay, bridge and broker do all the time, while one of each has failed.
+  Demand steadyWork() {
+    Workload load = question.workload();
+    Demand work = load.perReplica(relays.replicas);
+    if (!load.hasFleet()) {
+      return work;
+    }
+    // The new tunnels of a broker are among those of its bridge.
+    Demand ofBroker = BrokerPlan.demand(load);
+    return work.plus(bridges.demand(load))
+        .plus(
+            Demand.ofTraffic(
+                MeasuredRun.BROKER,
+                ofBroker.of(Work.BROKER_REQUESTS),
+                ofBroker.of(Work.BROKER_BULK)));
   }
 
   /// Whether the answer is yes.

@@ -9,6 +9,11 @@ record Ceiling(Usage usage, double factor, Usage withHeadroom) {
   /// No estimate holds that far, so the search ends here.
   static final double MAX_FACTOR = 1_000;
 
+  /// Whether it is too far away to be worth reading.
+  boolean isRemote() {
+    return factor >= MAX_FACTOR;
+  }
+
   boolean isEnough() {
     return withHeadroom.fits();
   }

@@ -1,40 +1,54 @@
 package org.beaconrelay.perf.plan;
 
-import java.io.IOException;
-import java.io.InputStream;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.stream.Stream;
 import org.beaconrelay.perf.results.Figure;
 import org.beaconrelay.perf.results.MeasuredRun;
-import org.beaconrelay.perf.results.MeasuredRuns;
 
 /// The cost of each kind of work. The costs of a load add up.
 ///
 /// @param relayBytes the memory of a relay without links
 record Costs(Map<Work, Cost> all, double relayBytes) {
-  /// The calibration that comes with Beacon. `perf/measure` writes it.
-  static MeasuredRuns published() throws IOException {
-    InputStream in = Objects.requireNonNull(Costs.class.getResourceAsStream("published.json"));
-    return MeasuredRuns.read(in, "the published calibration");
-  }
-
-  /// @param published has all that `own` lacks
-  static Costs of(List<MeasuredRun> own, List<MeasuredRun> published) {
+  /// What `own` has not measured with real tunnels costs the most that any file has seen.
+  static Costs of(List<Source> own, List<Source> published) {
     Map<Work, Cost> all = new EnumMap<>(Work.class);
     for (Work work : Work.values()) {
+      Optional<Cost> measured = Cost.of(work, own);
+      Stream<Cost> seen =
+          Stream.concat(
+              measured.stream(),
+              published.stream().flatMap(host -> Cost.of(work, List.of(host)).stream()));
       all.put(
-          work, Cost.of(work, own, false).or(() -> Cost.of(work, published, true)).orElseThrow());
+          work,
+          measured
+              .filter(cost -> cost.traffic().canLowerCost)
+              .or(() -> seen.max(Comparator.comparingDouble(Cost::each)))
+              .orElseThrow());
     }
     double mib = relayMib(own).orElseGet(() -> relayMib(published).orElseThrow());
     return new Costs(all, mib * Figure.BYTES_PER_MIB);
   }
 
-  private static OptionalDouble relayMib(List<MeasuredRun> runs) {
-    return runs.stream()
+  /// With what this host has measured with real tunnels, in place of the published costs.
+  Costs withHost(Source host) {
+    Map<Work, Cost> changed = new EnumMap<>(all);
+    changed.replaceAll(
+        (work, cost) ->
+            Cost.of(work, List.of(host))
+                .filter(other -> cost.isPublished() && other.traffic().canLowerCost)
+                .orElse(cost));
+    return new Costs(changed, relayBytes);
+  }
+
+  private static OptionalDouble relayMib(List<Source> sources) {
+    return sources.stream()
+        .flatMap(source -> source.runs().stream())
         .filter(run -> run.part().equals(MeasuredRun.RELAY))
         .mapToDouble(run -> run.figure(Figure.MEMORY))
         .filter(mib -> mib > 0)

@@ -3,6 +3,7 @@ package org.beaconrelay.perf.plan;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.BiFunction;
+import org.beaconrelay.perf.results.MeasuredRun;
 
 /// The load of one process, or of several together.
 ///
@@ -11,6 +12,7 @@ import java.util.function.BiFunction;
 /// @param waitingLinks at each replica
 record Demand(Map<Work, Double> parts, double pairs, double waitingLinks) {
   static final double MBIT_PER_GBIT = 1_000;
+  static final double GBIT_PER_GIB = (1L << 30) * 8 / 1e9;
 
   /// The headers of Ethernet, IP, TCP, TLS and the tunnel.
   private static final int MESSAGE_OVERHEAD_BYTES = 120;
@@ -29,11 +31,30 @@ record Demand(Map<Work, Double> parts, double pairs, double waitingLinks) {
 
   /// The load of a scenario with `load=mixed`, without its open pairs. Others have none.
   static Demand ofMixed(Map<String, String> settings) {
+    if (!"mixed".equals(settings.get("load"))) {
+      return new Demand(Map.of());
+    }
     return new Demand(
         Map.of(
             Work.PAIRINGS, Double.parseDouble(settings.getOrDefault("pairings", "0")),
             Work.MESSAGES, Double.parseDouble(settings.getOrDefault("messages", "0")),
             Work.BULK, Double.parseDouble(settings.getOrDefault("mbit", "0")) / MBIT_PER_GBIT));
+  }
+
+  /// The traffic of tunnels, as a relay, a bridge or a broker counts it.
+  ///
+  /// @param gbit with the bytes of the requests
+  static Demand ofTraffic(String part, double requestsPerSecond, double gbit) {
+    return new Demand(
+        switch (part) {
+          case MeasuredRun.BRIDGE ->
+              Map.of(Work.BRIDGE_REQUESTS, requestsPerSecond, Work.BRIDGE_BULK, gbit);
+          case MeasuredRun.BROKER ->
+              Map.of(Work.BROKER_REQUESTS, requestsPerSecond, Work.BROKER_BULK, gbit);
+          default ->
+              Map.of(
+                  Work.MESSAGES, Fleet.MESSAGES_PER_REQUEST * requestsPerSecond, Work.BULK, gbit);
+        });
   }
 
   double of(Work work) {

@@ -29,34 +29,17 @@ record DeploymentText(CapacityPlan plan) {
     TextTable table =
         new TextTable(
             List.of("part", "count", "cores each", "memory each", "network each", "all together"));
-    table.add(row("relay", plan.relays.replicas.deployed(), plan.relays.nodes));
-    if (load().hasFleet()) {
-      double factor = plan.question.wantedFactor();
-      table.add(row("bridge", load().fleet().bridges(), plan.bridges.nodes));
+    for (Purchase.Item item : Purchase.of(plan).items()) {
       table.add(
-          row(
-              "broker",
-              load().fleet().brokers(),
-              plan.brokers.cores(load(), factor),
-              BrokerPlan.memoryBytes(load(), factor),
-              factor * BrokerPlan.gbit(load())));
+          List.of(
+              item.part(),
+              Amounts.whole(item.count()),
+              number(item.cores()),
+              Amounts.memory((double) item.memoryBytes()),
+              Amounts.bandwidth(item.gbit()),
+              item.total()));
     }
     return Block.table(table);
-  }
-
-  private static List<String> row(String part, int count, Nodes nodes) {
-    return row(part, count, nodes.cores(), nodes.memoryBytes(), nodes.gbit());
-  }
-
-  private static List<String> row(
-      String part, double count, double cores, long bytes, double gbit) {
-    return List.of(
-        part,
-        Amounts.whole(count),
-        number(cores),
-        Amounts.memory((double) bytes),
-        Amounts.bandwidth(gbit),
-        count(count * cores, "core") + ", " + Amounts.memory(count * bytes));
   }
 
   Block reasons() {
@@ -174,8 +157,7 @@ record DeploymentText(CapacityPlan plan) {
 
   private String endpoints() {
     if (load().hasFleet()) {
-      return "Brokers are assumed to share the load evenly. Their figures"
-          + " are the chart's requests, plus that share with headroom.";
+      return "A broker gets the chart's requests, plus its share of the load with headroom.";
     }
     double cores = plan.costs.busyCores(load().ofEndpoints());
     return "To size bridges and brokers, add --clusters.%s"

@@ -3,119 +3,160 @@ package org.beaconrelay.perf.plan;
 import static org.beaconrelay.perf.plan.Amounts.number;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.beaconrelay.endpoint.text.Quoted;
-import org.beaconrelay.perf.load.HostTime;
-import org.beaconrelay.perf.results.Figure;
-import org.beaconrelay.perf.results.FigureSpread;
-import org.beaconrelay.perf.results.MeasuredRuns;
+import org.beaconrelay.perf.pairs.Congestion;
+import org.beaconrelay.perf.results.MeasuredRun;
 import org.beaconrelay.perf.results.Section;
 import org.beaconrelay.perf.results.Section.Block;
 import org.beaconrelay.perf.results.TextTable;
 import org.beaconrelay.server.HeapNeeds;
 
-/// The measurements behind a plan, and how far they can be trusted.
+/// The measurements behind a plan.
 ///
-/// @param own those of the user; may have no runs
-record Evidence(MeasuredRuns own, MeasuredRuns published) {
-  private static final int DISTURBING_STEAL_PERCENT = 10;
+/// @param own those of the user, if any
+record Evidence(List<Source> own, List<Source> published) {
+  /// The facts of a file that the report names.
+  private static final List<String> FACTS = List.of("cpu", "kernel", Congestion.FACT, "commit");
 
   Costs costs() {
-    return Costs.of(own.runs(), published.runs());
+    return Costs.of(own, published);
   }
 
   /// The costs that the plan needs.
-  private static List<Cost> used(CapacityPlan plan) {
+  List<Cost> used(CapacityPlan plan) {
     Workload load = plan.question.workload();
     Set<Work> works = EnumSet.noneOf(Work.class);
-    works.addAll(load.total(plan.relays.replicas).parts().keySet());
+    works.addAll(plan.steadyWork().parts().keySet());
     works.addAll(Recovery.handshakes(load).parts().keySet());
     if (load.hasFleet()) {
-      works.addAll(plan.bridges.demand(load).parts().keySet());
       works.add(Work.BRIDGE_TUNNELS);
-      works.addAll(BrokerPlan.demand(load).parts().keySet());
     }
     return works.stream().map(plan.costs::of).toList();
   }
 
   /// What a reader of the answer has to know.
-  List<String> warnings(CapacityPlan plan) {
-    List<String> warnings = new ArrayList<>();
-    if (own.runs().isEmpty() || used(plan).stream().anyMatch(Cost::isPublished)) {
-      warnings.add(
-          "%s from the published measurements, not from your host. A slower core can need three times the CPU time. To measure yours, add --calibrate%s."
-              .formatted(
-                  own.runs().isEmpty() ? "The costs are" : "Some costs are",
-                  own.runs().isEmpty() ? "" : " instead of the files"));
+  List<String> notes(CapacityPlan plan) {
+    List<Cost> fromOthers = used(plan).stream().filter(Cost::isPublished).toList();
+    if (fromOthers.isEmpty()) {
+      return List.of();
     }
-    double stolenPercent =
-        own.runs().stream().mapToDouble(run -> run.figure(Figure.STOLEN)).max().orElse(0);
-    if (stolenPercent >= DISTURBING_STEAL_PERCENT) {
-      warnings.add(
-          "Other virtual machines took up to %.0f %% of the time during the measurement: repeat it on a quiet host."
-              .formatted(stolenPercent));
-    }
-    List<Double> others =
-        own.runs().stream()
-            .filter(run -> run.figures().containsKey(Figure.OTHER_CORES))
-            .map(run -> run.figure(Figure.OTHER_CORES))
+    List<String> notes = new ArrayList<>();
+    notes.add(
+        "%s not from your host: each is the highest that we have measured on %s.%s To see what your host needs, add --calibrate%s."
+            .formatted(
+                own.isEmpty() ? "The costs are" : "Some costs are",
+                Amounts.count(published.size(), "host"),
+                saving(plan),
+                own.isEmpty() ? "" : " instead of the files"));
+    List<String> unused =
+        fromOthers.stream()
+            .filter(cost -> Cost.of(cost.work(), own).isPresent())
+            .map(cost -> cost.work().label())
             .toList();
-    if (!others.isEmpty() && FigureSpread.of(others).median() >= HostTime.NOTABLE_CORES) {
-      warnings.add(
-          "Other programs kept %s cores busy during the measurement: repeat it on a quiet host."
-              .formatted(number(FigureSpread.of(others).median())));
+    if (!unused.isEmpty()) {
+      notes.add(
+          "Your results have lower costs that do not count (%s). Their traffic is cheaper than that of a deployment, which has paced tunnels of %d or more brokers, and new connections."
+              .formatted(String.join("; ", unused), Traffic.MANY_BROKERS));
     }
-    return warnings;
+    return notes;
+  }
+
+  /// Of all relays, bridges and brokers together.
+  private static double busyCores(CapacityPlan plan, Costs costs) {
+    Workload load = plan.question.workload();
+    double cores = costs.busyCores(load.total(plan.relays.replicas));
+    return load.hasFleet()
+        ? cores
+            + costs.busyCores(load.ofEndpoints())
+            + load.fleet().brokers() * costs.busyCores(BrokerPlan.demand(load))
+        : cores;
+  }
+
+  /// @return empty if no host saves anything
+  private String saving(CapacityPlan plan) {
+    Source fastest =
+        published.stream()
+            .min(Comparator.comparingDouble(host -> busyCores(plan, plan.costs.withHost(host))))
+            .orElseThrow();
+    Costs costs = plan.costs.withHost(fastest);
+    long percent = Math.round(100 * (1 - busyCores(plan, costs) / busyCores(plan, plan.costs)));
+    if (percent <= 0) {
+      return "";
+    }
+    String change =
+        Purchase.of(new Sizing(plan.question, costs).plan()).changeFrom(Purchase.of(plan));
+    return " The fastest (%s) could save up to %d %% of the CPU time. %s."
+        .formatted(
+            fastest.name(),
+            percent,
+            change.isEmpty() ? "That does not change what to buy" : "There, " + change);
   }
 
   Section section(CapacityPlan plan) {
-    TextTable table =
-        new TextTable(List.of("load", "cost", "measured", "up to", "busy cores", "runs"));
+    TextTable costs =
+        new TextTable(List.of("load", "cost", "measured at", "traffic", "runs", "file"));
     List<Cost> used = used(plan);
     for (Cost cost : used) {
-      table.add(
+      costs.add(
           List.of(
-              cost.work().part() + ": " + cost.work().unit,
+              cost.work().label(),
               Amounts.each(cost),
-              cost.isPublished() ? "published" : "by you",
               number(cost.load()),
-              "%.2f".formatted(cost.busyCores()),
-              String.valueOf(cost.runs())));
+              cost.traffic().text,
+              String.valueOf(cost.runs()),
+              cost.source().printedName()));
     }
     List<Block> blocks = new ArrayList<>();
-    blocks.add(
-        Block.paragraph(
-            "These costs are measured, each at the highest load that was reached. All ceilings are"
-                + " calculated, and assume that further cores do as much as the first."));
     if (!used.isEmpty()) {
-      blocks.add(Block.table(table));
+      blocks.add(
+          Block.paragraph(
+              "These costs are measured, and all ceilings are calculated from them. At a relay, a"
+                  + " request counts as six messages."));
+      blocks.add(Block.table(costs));
+    }
+    if (used.stream()
+        .anyMatch(
+            cost -> cost.traffic() != Traffic.PACED && cost.traffic() != Traffic.HANDSHAKES)) {
+      blocks.add(
+          Block.paragraph(
+              "Some costs are not from paced tunnels, which can cost more on the same host."));
     }
     blocks.add(
         Block.paragraph(
-            "A relay was measured with %s of memory. The plan adds full pipes, and %d KiB for each link."
+            "A relay was measured with %s of memory. The plan adds full pipes, and %d KiB for each link.%s"
                 .formatted(
-                    Amounts.mib(plan.costs.relayBytes()), HeapNeeds.MEMORY_PER_LINK_BYTES >> 10)));
-    if (!own.runs().isEmpty()) {
-      blocks.add(
-          Block.paragraph(measuredRelay() + " " + machine("Your measurements", own.facts())));
-    }
-    if (own.runs().isEmpty() || used.stream().anyMatch(Cost::isPublished)) {
-      blocks.add(Block.paragraph(machine("The published measurements", published.facts())));
-    }
+                    Amounts.mib(plan.costs.relayBytes()),
+                    HeapNeeds.MEMORY_PER_LINK_BYTES >> 10,
+                    own.isEmpty() ? "" : " " + measuredRelay())));
+    blocks.add(Block.list(sources(plan).stream().map(Evidence::describe).toList()));
     return new Section("What the estimate is based on", blocks);
   }
 
-  private static String machine(String whose, Map<String, String> facts) {
+  /// The user's files, and the published ones unless the plan needs none of their costs.
+  List<Source> sources(CapacityPlan plan) {
+    return own.isEmpty() || used(plan).stream().anyMatch(Cost::isPublished)
+        ? Stream.concat(own.stream(), published.stream()).toList()
+        : own;
+  }
+
+  private static String describe(Source source) {
+    Map<String, String> facts = source.results().facts();
     List<String> known =
-        Stream.of("cpu", "kernel", "commit")
+        FACTS.stream()
             .filter(facts::containsKey)
             .map(name -> name + " " + Quoted.line(String.valueOf(facts.get(name))))
             .toList();
-    return "%s: %s.".formatted(whose, known.isEmpty() ? "unknown host" : String.join(", ", known));
+    return "%s (%s): %s."
+        .formatted(
+            source.printedName(),
+            source.isPublished() ? "published" : "yours",
+            known.isEmpty() ? "unknown host" : String.join(", ", known));
   }
 
   private String measuredRelay() {
@@ -127,12 +168,15 @@ record Evidence(MeasuredRuns own, MeasuredRuns published) {
       missing.add("proofs");
     }
     return missing.isEmpty()
-        ? "The relay was measured with outer TLS and proofs."
-        : "The relay was measured without %s: with the defaults, a pairing costs much more CPU time."
+        ? "Your relay was measured with outer TLS and proofs."
+        : "Your relay was measured without %s: with the defaults, a pairing costs much more CPU time."
             .formatted(String.join(" and ", missing));
   }
 
   private boolean isOn(String setting) {
-    return own.runs().stream().allMatch(run -> "on".equals(run.settings().get(setting)));
+    return own.stream()
+        .flatMap(source -> source.runs().stream())
+        .map(MeasuredRun::settings)
+        .allMatch(settings -> "on".equals(settings.get(setting)));
   }
 }

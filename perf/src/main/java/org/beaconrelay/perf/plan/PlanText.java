@@ -7,6 +7,7 @@ import static org.beaconrelay.perf.results.Section.Block.paragraph;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.beaconrelay.perf.plan.Usage.Remedy;
 import org.beaconrelay.perf.results.Section;
 import org.beaconrelay.perf.results.Section.Block;
@@ -14,9 +15,10 @@ import org.beaconrelay.perf.results.TextTable;
 
 /// A [CapacityPlan] in words and tables: the answer first, and then its reasons.
 final class PlanText {
-  private final CapacityPlan plan;
+  final CapacityPlan plan;
+  final List<Ceiling> ceilings;
+  final List<Doubt> doubts;
   private final Workload load;
-  private final List<Ceiling> ceilings;
   private final Optional<CapacityPlan> otherLayout;
   private final Evidence evidence;
 
@@ -28,28 +30,25 @@ final class PlanText {
     this.ceilings = plan.ceilings();
     this.otherLayout = plan.isEnough() ? Optional.empty() : sizing.otherLayout();
     this.evidence = evidence;
-  }
-
-  List<Section> sections() {
-    List<Section> sections = new ArrayList<>(List.of(answer(), question(), ceilings()));
-    sections.addAll(new SettingsText(plan).sections());
-    sections.add(evidence.section(plan));
-    return sections;
+    this.doubts = Doubt.of(plan, evidence.used(plan));
   }
 
   private List<Ceiling> lacking() {
     return ceilings.stream().filter(ceiling -> !ceiling.isEnough()).toList();
   }
 
-  private Section answer() {
+  Section answer() {
     List<Block> blocks = new ArrayList<>();
     DeploymentText nodes = new DeploymentText(plan);
-    blocks.add(paragraph(plan.isEnough() ? yes() : no()));
+    blocks.add(paragraph(headline()));
+    if (!doubts.isEmpty()) {
+      blocks.add(Block.list(doubts.stream().map(Doubt::detail).toList()));
+    }
     blocks.add(nodes.table());
     blocks.add(new Bars(ceilings).block());
     blocks.addAll(plan.isEnough() ? List.of(paragraph(lowestCeiling())) : remedies());
     blocks.add(nodes.reasons());
-    evidence.warnings(plan).forEach(warning -> blocks.add(paragraph(warning)));
+    evidence.notes(plan).forEach(note -> blocks.add(paragraph(note)));
     return new Section("Answer", blocks);
   }
 
@@ -58,8 +57,19 @@ final class PlanText {
         + (load.hasFleet() ? " and " + count(load.fleet().bridges(), "bridge") : "");
   }
 
+  String headline() {
+    if (doubts.isEmpty()) {
+      return plan.isEnough() ? "Yes. Deploy " + yes() : no();
+    }
+    String why =
+        doubts.stream().map(Doubt::reason).distinct().collect(Collectors.joining(", and "));
+    return plan.isEnough()
+        ? "Not proven: %s. By calculation, you need %s".formatted(why, yes())
+        : "%s This is not proven: %s.".formatted(no(), why);
+  }
+
   private String yes() {
-    return "Yes. Deploy %s, with the settings below.%s%s%s"
+    return "%s, with the settings below.%s%s%s"
         .formatted(
             deployment(),
             plan.buffers.sysctls().isEmpty() ? "" : " At this distance, set their sysctls too.",
@@ -163,7 +173,7 @@ final class PlanText {
             .formatted(number(groups), load.hasFleet() ? " and bridge CA" : "");
   }
 
-  private Section question() {
+  List<Block> question() {
     List<String> parts = new ArrayList<>();
     if (load.hasFleet()) {
       parts.add(fleet());
@@ -171,14 +181,24 @@ final class PlanText {
     if (!load.given().isEmpty()) {
       parts.add(Amounts.of(load.given()));
     }
-    return new Section(
-        "Question",
-        paragraph("What carries %s?".formatted(String.join(", and also ", parts))),
+    List<Block> blocks = new ArrayList<>();
+    blocks.add(paragraph("What carries %s?".formatted(String.join(", and also ", parts))));
+    if (load.hasFleet()) {
+      blocks.add(paragraph(pods()));
+    }
+    blocks.add(
         paragraph(
             "The round trip to a relay takes %s ms. Endpoints dial %s."
                 .formatted(
                     number(load.roundTripS() * 1e3),
                     load.isDirect() ? "each replica" : "a load balancer")));
+    return blocks;
+  }
+
+  private String pods() {
+    Fleet fleet = load.fleet();
+    return "That makes %s. The number of pods does not count if they share the brokers of their cluster, as with the chart. If each pod has a broker as its sidecar, set --brokers to the pods of one cluster. Set --connections to the open connections of a cluster, divided by its brokers."
+        .formatted(count(fleet.brokers(), "broker"));
   }
 
   private String fleet() {
@@ -194,7 +214,7 @@ final class PlanText {
             number(fleet.requestBytes() / (1 << 10)));
   }
 
-  private Section ceilings() {
+  private static Block table(List<Ceiling> ceilings) {
     TextTable table =
         new TextTable(List.of("what", "ceiling", "enough", "needed", "calculated from"));
     for (Ceiling ceiling : ceilings) {
@@ -207,28 +227,30 @@ final class PlanText {
               Amounts.of(usage),
               usage.basis().text));
     }
-    return new Section(
-        "Ceilings",
-        paragraph(
-            "A ceiling is the multiple of the load at which something runs out. With %.0f %% headroom, %s is enough. %s Recovery is the time until all callers are served again after a restart of all replicas. The plan does not size your service."
-                .formatted(
-                    100 * plan.question.headroom(),
-                    number(plan.question.wantedFactor()),
-                    failures())),
-        Block.table(table));
+    return Block.table(table);
   }
 
-  private String failures() {
-    List<String> failed = new ArrayList<>();
-    if (plan.relays.replicas.deployed() > 1) {
-      failed.add("one replica");
+  Section ceilings() {
+    List<Ceiling> near = ceilings.stream().filter(each -> !each.isRemote()).toList();
+    List<Ceiling> remote = ceilings.stream().filter(Ceiling::isRemote).toList();
+    List<Block> blocks = new ArrayList<>();
+    blocks.add(
+        paragraph(
+            "A ceiling is the multiple of the load at which something runs out. With %.0f %% headroom, %s is enough. Recovery is the time until all callers are served again after a restart of all replicas."
+                .formatted(100 * plan.question.headroom(), number(plan.question.wantedFactor()))));
+    if (!near.isEmpty()) {
+      blocks.add(table(near));
     }
-    if (load.fleet().bridges() > 1) {
-      failed.add("one bridge");
+    if (!remote.isEmpty()) {
+      String summary =
+          "%s over %s times this load"
+              .formatted(count(remote.size(), "ceiling"), number(Ceiling.MAX_FACTOR));
+      blocks.add(
+          new Block(
+              paragraph("Not shown: %s. --html and --json have all.".formatted(summary)).text(),
+              "<details><summary>%s</summary>\n%s</details>\n"
+                  .formatted(summary, table(remote).html())));
     }
-    return failed.isEmpty()
-        ? "Nothing is spare, so each failure is an outage."
-        : "The figures hold while %s %s down."
-            .formatted(String.join(" and ", failed), failed.size() == 1 ? "is" : "are");
+    return new Section("Ceilings", blocks);
   }
 }

@@ -23,7 +23,7 @@ record Recovery(RelayPlan relays, BridgePlan bridges, Costs costs) {
 
   /// Java interprets and compiles the code of a relay that has just started. With 40 to 1,000
   /// brokers in `perf/fleet`, that takes about as much CPU time as these tunnels.
-  private static final Demand START = new Demand(Map.of(Work.RELAY_TUNNELS, 1_000.0));
+  private static final Demand START = new Demand(Map.of(Work.PAIRINGS, 1_000.0));
 
   /// Open connections wait so long for a tunnel. In a large fleet they can wait longer, but not
   /// with each version, so the plan does not count on that.
@@ -46,8 +46,7 @@ record Recovery(RelayPlan relays, BridgePlan bridges, Costs costs) {
 
   /// The work of all replicas together.
   static Demand handshakes(Workload load) {
-    return new Demand(
-        Map.of(Work.RELAY_TUNNELS, tunnels(load), Work.PAIRINGS, load.given().pairs()));
+    return new Demand(Map.of(Work.PAIRINGS, tunnels(load) + load.given().pairs()));
   }
 
   List<Usage> usages(Workload load) {

@@ -34,13 +34,27 @@ record SettingsText(CapacityPlan plan) {
     return sections;
   }
 
+  Map<String, String> brokerOptions() {
+    long waitS = (long) Math.ceil(plan.question.workload().recoveryS());
+    return waitS > Objects.requireNonNull(BrokerOptions.WAIT_TIMEOUT.defaultValue()).toSeconds()
+        ? Map.of(BrokerOptions.WAIT_TIMEOUT.key(), waitS + "s")
+        : Map.of();
+  }
+
+  Map<String, String> bridgeSysctls() {
+    SortedMap<String, String> sysctls = plan.buffers.sysctls();
+    if (plan.bridges.needsMorePorts()) {
+      sysctls.put("net.ipv4.ip_local_port_range", BridgePlan.WIDE_PORT_RANGE);
+    }
+    return sysctls;
+  }
+
   /// @return empty if the defaults do
   private Optional<Section> brokers(Workload load) {
     List<Block> blocks = new ArrayList<>();
     List<String> values = new ArrayList<>();
-    long waitS = (long) Math.ceil(load.recoveryS());
-    if (waitS > Objects.requireNonNull(BrokerOptions.WAIT_TIMEOUT.defaultValue()).toSeconds()) {
-      Map<String, String> lines = Map.of(BrokerOptions.WAIT_TIMEOUT.key(), waitS + "s");
+    Map<String, String> lines = brokerOptions();
+    if (!lines.isEmpty()) {
       blocks.add(file("broker", lines));
       values.addAll(options(lines, ""));
     }
@@ -101,11 +115,7 @@ record SettingsText(CapacityPlan plan) {
         resources(settings, plan.bridges.nodes.cores(), BridgePlan.CORES, Recovery.BRIDGE_CORES));
     List<Block> blocks = new ArrayList<>();
     addSettings(blocks, settings, "bridge");
-    SortedMap<String, String> sysctls = plan.buffers.sysctls();
-    if (plan.bridges.needsMorePorts()) {
-      sysctls.put("net.ipv4.ip_local_port_range", BridgePlan.WIDE_PORT_RANGE);
-    }
-    addSysctls(blocks, values, sysctls);
+    addSysctls(blocks, values, bridgeSysctls());
     blocks.add(chart("beacon-endpoint", values));
     if (load.fleet().bridges() > 1) {
       blocks.add(

@@ -4,12 +4,12 @@ import org.beaconrelay.perf.results.MeasuredRun;
 
 /// What a relay, a bridge or a broker spends processor time on.
 enum Work {
+  /// A broker opens a tunnel, and asks for the bridges.
   PAIRINGS("pairings per second"),
+  /// A sixth of a request.
   MESSAGES("messages per second"),
   /// In both directions of all pairs together.
   BULK("Gbit/s"),
-  /// A broker opens a tunnel, and asks for the bridges.
-  RELAY_TUNNELS("new tunnels per second"),
   BRIDGE_TUNNELS("new tunnels per second"),
   /// Each on a new connection.
   BRIDGE_REQUESTS("requests per second"),
@@ -23,10 +23,15 @@ enum Work {
     this.unit = unit;
   }
 
+  /// With the part that does it.
+  String label() {
+    return part() + ": " + unit;
+  }
+
   /// See [MeasuredRun#part].
   String part() {
     return switch (this) {
-      case PAIRINGS, MESSAGES, BULK, RELAY_TUNNELS -> MeasuredRun.RELAY;
+      case PAIRINGS, MESSAGES, BULK -> MeasuredRun.RELAY;
       case BRIDGE_TUNNELS, BRIDGE_REQUESTS, BRIDGE_BULK -> MeasuredRun.BRIDGE;
       case BROKER_REQUESTS, BROKER_BULK -> MeasuredRun.BROKER;
     };

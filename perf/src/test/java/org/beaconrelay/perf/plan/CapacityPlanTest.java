@@ -21,7 +21,6 @@ import org.beaconrelay.perf.results.Figure;
 import org.beaconrelay.perf.results.MeasuredRun;
 import org.beaconrelay.perf.results.MeasuredRuns;
 import org.beaconrelay.testing.MarkdownPage;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,35 +34,9 @@ final class CapacityPlanTest {
       "--brokers=5000 --requests-per-second=20000 --port-reuse --replicas=2 --bridges=2";
 
   @TempDir private Path folder;
-  private final List<MeasuredRun> runs = new ArrayList<>();
+  private final List<MeasuredRun> runs = new ArrayList<>(Runs.host());
 
-  @BeforeEach
-  void measure() {
-    add(MeasuredRun.RELAY, "messages", each(10));
-    add(MeasuredRun.RELAY, "pairing", each(5_000));
-    add(MeasuredRun.RELAY, "tunnels", each(6_000));
-    add(MeasuredRun.RELAY, "bulk", bulk(0.945));
-    add(MeasuredRun.RELAY, "idle", Map.of(Figure.MEMORY, 100.0));
-    add(MeasuredRun.BRIDGE, "tunnels", each(10_000));
-    add(MeasuredRun.BRIDGE, "requests", each(100));
-    add(MeasuredRun.BRIDGE, "bulk", bulk(2));
-    add(MeasuredRun.BROKER, "requests", each(100));
-    add(MeasuredRun.BROKER, "bulk", bulk(2));
-  }
-
-  private void add(String target, String load, Map<Figure, Double> figures) {
-    runs.add(new MeasuredRun(load, Map.of("load", load), target, figures));
-  }
-
-  private static Map<Figure, Double> each(double cpuUs) {
-    return Map.of(Figure.PER_SECOND, 100.0, Figure.CPU_EACH, cpuUs);
-  }
-
-  private static Map<Figure, Double> bulk(double cpuS) {
-    return Map.of(Figure.GIB_PER_SECOND, 1.0, Figure.CPU_PER_GIB, cpuS);
-  }
-
-  private static String run(List<String> arguments) throws Exception {
+  static String run(List<String> arguments) throws Exception {
     PlanCommand command = new PlanCommand();
     StringWriter out = new StringWriter();
     new CommandLine(command)
@@ -126,18 +99,9 @@ final class CapacityPlanTest {
 
   @Test
   void aBrokerHasCostsOfItsOwnWithThoseOfTheCompiler() throws Exception {
-    add(
-        MeasuredRun.BROKER,
-        "requests",
-        Map.of(
-            Figure.PER_SECOND,
-            1e3,
-            Figure.CPU_EACH,
-            800.0,
-            Figure.BUSY_CORES,
-            0.8,
-            Figure.COMPILER_CORES,
-            0.4));
+    MeasuredRun run =
+        Runs.with(Runs.requests(MeasuredRun.BROKER, 1e7, 800), Figure.BUSY_CORES, 0.8);
+    runs.add(Runs.with(run, Figure.COMPILER_CORES, 0.4));
     assertThat(report("--brokers=1 --requests-per-second=500 --headroom=0"))
         .contains("| broker | 1 | 0.46 |");
   }
@@ -177,8 +141,8 @@ final class CapacityPlanTest {
   @Test
   void answersAtOnceFromThePublishedMeasurements() throws Exception {
     assertThat(run(List.of("--clusters=2")).replaceAll("\\s+", " "))
-        .contains("The costs are from the published measurements", "| published costs |")
-        .doesNotContain("measured costs", "by you");
+        .contains("The costs are not from your host", "| published costs |")
+        .doesNotContain("measured costs", "(yours)");
     assertThat(report("--clusters=2")).contains("| measured costs |").doesNotContain("published");
   }
 
@@ -491,19 +455,12 @@ final class CapacityPlanTest {
 
   // ---- the measurements
 
-  @Test
-  void warnsOfWhatHasDisturbedTheMeasurement() throws Exception {
-    assertThat(report(PODS)).doesNotContain("quiet host");
-    add(MeasuredRun.RELAY, "messages", Map.of(Figure.STOLEN, 45.0, Figure.OTHER_CORES, 0.8));
-    assertThat(report(PODS)).contains("took up to 45 % of the time", "kept 0.8 cores busy");
-  }
-
   /// Java's compiler can take more memory during a run than all its links do.
   @Test
   void theMemoryOfALinkIsThatOfTheProductsRule() throws Exception {
     Map<Figure, Double> figures =
         Map.of(Figure.LINKS, 2_000.0, Figure.PROCESS_MEMORY_EACH, 12_700.0);
-    add(MeasuredRun.RELAY, "waiting", figures);
+    runs.add(Runs.of(MeasuredRun.RELAY, Map.of("load", "waiting"), figures));
     assertThat(report("--waiting=1048576", config("--config", "pipe-budget=64MiB")))
         .containsPattern("relay: memory [^a-z]*yes \\| 5,284 of ");
   }

@@ -2,6 +2,12 @@ package org.beaconrelay.perf.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
+import static org.beaconrelay.perf.plan.Runs.bulk;
+import static org.beaconrelay.perf.plan.Runs.requests;
+import static org.beaconrelay.perf.plan.Runs.with;
+import static org.beaconrelay.perf.results.MeasuredRun.BRIDGE;
+import static org.beaconrelay.perf.results.MeasuredRun.BROKER;
+import static org.beaconrelay.perf.results.MeasuredRun.RELAY;
 
 import java.io.IOException;
 import java.util.List;
@@ -9,72 +15,109 @@ import java.util.Map;
 import org.beaconrelay.perf.results.Figure;
 import org.beaconrelay.perf.results.MeasuredRun;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class CostsTest {
-  private static MeasuredRun messages(String load, double perSecond, double cpuUs) {
-    return new MeasuredRun(
-        load,
-        Map.of("load", load),
-        MeasuredRun.RELAY,
-        Map.of(Figure.PER_SECOND, perSecond, Figure.CPU_EACH, cpuUs));
-  }
-
-  private static MeasuredRun requests(String connections, double perSecond, double cpuUs) {
-    return new MeasuredRun(
-        "requests",
-        Map.of("load", "requests", "connections", connections),
-        MeasuredRun.RELAY,
-        Map.of(Figure.PER_SECOND, perSecond, Figure.CPU_EACH, cpuUs));
-  }
+  private static final Source HOST = Runs.file("host", true, Runs.host());
 
   private static MeasuredRun mixed(int messages, int pairings, Map<Figure, Double> figures) {
-    Map<String, String> settings =
-        Map.of("load", "mixed", "messages", "" + messages, "pairings", "" + pairings);
-    return new MeasuredRun("mixed", settings, MeasuredRun.RELAY, figures);
+    return Runs.of(
+        RELAY,
+        Map.of("load", "mixed", "messages", "" + messages, "pairings", "" + pairings),
+        figures);
   }
 
-  private static Costs of(MeasuredRun... own) throws IOException {
-    return Costs.of(List.of(own), Costs.published().runs());
+  private static Costs of(MeasuredRun... own) {
+    return Costs.of(List.of(Runs.file("own", false, List.of(own))), List.of(HOST));
   }
 
   @Test
-  void theHighestLoadCountsWithItsMedian() throws IOException {
+  void theHighestLoadCountsWithItsMedian() {
     Cost cost =
         of(
-                messages("messages", 1_000, 90),
-                messages("messages", 2_000, 80),
-                messages("saturation", 50_000, 19),
-                messages("saturation", 40_000, 60),
-                messages("saturation", 48_000, 20))
-            .of(Work.MESSAGES);
+                requests(BRIDGE, 1_000, 90),
+                requests(BRIDGE, 2_000, 80),
+                requests(BRIDGE, 50_000, 19),
+                requests(BRIDGE, 40_000, 60),
+                requests(BRIDGE, 48_000, 20))
+            .of(Work.BRIDGE_REQUESTS);
 
-    assertThat(cost).isEqualTo(new Cost(Work.MESSAGES, 20 / 1e6, 48_000, 3, false));
+    assertThat(cost)
+        .extracting(Cost::each, Cost::load, Cost::runs, Cost::isPublished)
+        .containsExactly(20 / 1e6, 48_000.0, 3, false);
   }
 
   @Test
-  void aRunCountsWithTheRateThatItHasReached() throws IOException {
+  void aRequestCostsTheRelayWhatItWasMeasuredToCost() {
+    assertThat(of(requests(RELAY, 1_000, 30)).busyCores(Demand.ofTraffic(RELAY, 10_000, 0)))
+        .isCloseTo(0.3, within(1e-9));
+  }
+
+  @Test
+  void eachCostIsTheHighestOfAnyHost() {
+    Source other = Runs.file("other", true, List.of(bulk(RELAY, 3), bulk(BRIDGE, 1)));
+    Costs costs = Costs.of(List.of(), List.of(HOST, other));
+
+    assertThat(costs.of(Work.BULK).source()).isEqualTo(other);
+    assertThat(costs.of(Work.BRIDGE_BULK).source()).isEqualTo(HOST);
+    assertThat(costs.withHost(other).of(Work.BRIDGE_BULK).source()).isEqualTo(other);
+    assertThat(of(bulk(BRIDGE, 9)).withHost(other).of(Work.BRIDGE_BULK).isPublished()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"load=bulk", "mbit=max", "brokers=2", "streams=4"})
+  void cheapBulkDataCanOnlyRaiseTheCost(String setting) {
+    assertThat(of(bulk(RELAY, 0.1)).of(Work.BULK).isPublished()).isFalse();
+    assertThat(of(with(bulk(RELAY, 0.1), setting)).of(Work.BULK).isPublished()).isTrue();
+    assertThat(of(with(bulk(RELAY, 5), setting)).of(Work.BULK).isPublished()).isFalse();
+    assertThat(of(with(bulk(RELAY, 0.1), setting), bulk(RELAY, 0.5)).of(Work.BULK).traffic())
+        .isEqualTo(Traffic.PACED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"load=saturation", "requests=max", "brokers=2", "connections=kept"})
+  void cheapRequestsDoNotLowerTheCost(String setting) {
+    MeasuredRun run = requests(RELAY, 1_000, 1);
+    assertThat(of(run).of(Work.MESSAGES).isPublished()).isFalse();
+    assertThat(of(with(run, setting)).of(Work.MESSAGES).isPublished()).isTrue();
+  }
+
+  @Test
+  void onlyBrokersInTheirOwnProcessesCount() {
+    MeasuredRun run = with(requests(BROKER, 1_000, 1), "brokers=1 broker-processes=own");
+    assertThat(of(run).of(Work.BROKER_REQUESTS).isPublished()).isFalse();
+    assertThat(of(with(run, "broker-processes=shared")).of(Work.BROKER_REQUESTS).isPublished())
+        .isTrue();
+  }
+
+  @Test
+  void aRunCountsWithTheRateThatItHasReached() {
     Costs costs = of(mixed(0, 100, Map.of(Figure.PER_SECOND, 57.0, Figure.BUSY_CORES, 0.57)));
 
     assertThat(costs.of(Work.PAIRINGS).each()).isCloseTo(0.01, within(1e-9));
   }
 
   @Test
-  void onlyRequestsOnNewConnectionsArePairings() throws IOException {
-    Costs costs = of(requests("new", 200, 4_000), requests("kept", 20_000, 40));
+  void onlyRequestsOnNewConnectionsArePairings() {
+    Costs costs =
+        of(
+            with(Runs.each(RELAY, "requests", 200, 8_000), "connections=new"),
+            with(Runs.each(RELAY, "requests", 20_000, 40), "connections=kept"));
 
-    assertThat(costs.of(Work.PAIRINGS)).isEqualTo(new Cost(Work.PAIRINGS, 0.004, 200, 1, false));
+    assertThat(costs.of(Work.PAIRINGS).each()).isEqualTo(0.008);
   }
 
   @Test
-  void javasCompilerDoesNotCount() throws IOException {
-    Costs costs = of(mixed(0, 100, Map.of(Figure.BUSY_CORES, 0.8, Figure.COMPILER_CORES, 0.3)));
+  void javasCompilerDoesNotCount() {
+    Costs costs = of(mixed(0, 50, Map.of(Figure.BUSY_CORES, 0.8, Figure.COMPILER_CORES, 0.3)));
 
-    assertThat(costs.of(Work.PAIRINGS).each()).isCloseTo(0.005, within(1e-9));
+    assertThat(costs.of(Work.PAIRINGS).each()).isCloseTo(0.01, within(1e-9));
   }
 
   @Test
-  void whatWasNotMeasuredIsPublished() throws IOException {
-    Costs costs = of(messages("messages", 1_000, 90));
+  void whatWasNotMeasuredIsPublished() {
+    Costs costs = of(requests(RELAY, 1_000, 90));
 
     assertThat(costs.all().values())
         .filteredOn(cost -> !cost.isPublished())
@@ -86,11 +129,10 @@ final class CostsTest {
         .isEqualTo(Usage.Basis.PUBLISHED);
   }
 
+  /// As in the calibrations of 0.6.0.
   @Test
-  void theRunsOfABridgeSayNothingAboutARelay() throws IOException {
-    Map<Figure, Double> figures =
-        Map.of(Figure.GIB_PER_SECOND, 1.0, Figure.CPU_PER_GIB, 0.9, Figure.MEMORY, 999.0);
-    Costs costs = of(new MeasuredRun("bulk", Map.of("load", "bulk"), MeasuredRun.BRIDGE, figures));
+  void theRunsOfABridgeSayNothingAboutARelay() {
+    Costs costs = of(with(with(bulk(BRIDGE, 0.9), "load=bulk"), Figure.MEMORY, 999));
 
     assertThat(costs.of(Work.BRIDGE_BULK).isPublished()).isFalse();
     assertThat(costs.of(Work.BULK).isPublished()).isTrue();
@@ -98,7 +140,7 @@ final class CostsTest {
   }
 
   @Test
-  void comparesTheCostsWithOtherLoads() throws IOException {
+  void comparesTheCostsWithOtherLoads() {
     Costs costs =
         of(
             mixed(1_000, 0, Map.of(Figure.BUSY_CORES, 0.1)),
@@ -108,9 +150,17 @@ final class CostsTest {
             mixed(1_000, 10, Map.of(Figure.BUSY_CORES, 0.1)),
             mixed(1_000, 20, Map.of(Figure.BUSY_CORES, 0.6)),
             mixed(1_000, 10, Map.of(Figure.BUSY_CORES, 0.9)),
-            mixed(1_000, 10, Map.of(Figure.BUSY_CORES, 0.2)));
+            mixed(1_000, 10, Map.of(Figure.BUSY_CORES, 0.2)),
+            with(requests(BRIDGE, 5_000, 80), Figure.BUSY_CORES, 0.25));
 
     assertThat(new Checks(others, costs).sections().toString())
-        .contains("beside 2 loads", "1 are within 25 %", "+0 %", "-50 %");
+        .contains("beside 3 loads", "1 are within 25 %", "+0 %", "-50 %", "+100 %");
+  }
+
+  @Test
+  void thePublishedMeasurementsAreUndisturbed() throws IOException {
+    assertThat(Source.published())
+        .hasSizeGreaterThan(1)
+        .allSatisfy(source -> assertThat(Doubt.of(source)).isEmpty());
   }
 }

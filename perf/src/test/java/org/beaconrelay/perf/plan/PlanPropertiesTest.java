@@ -27,7 +27,6 @@ import org.beaconrelay.app.options.OptionSet;
 import org.beaconrelay.app.options.OptionValues;
 import org.beaconrelay.app.options.RelayOptions;
 import org.beaconrelay.perf.plan.CapacityPlan.Question;
-import org.beaconrelay.perf.results.MeasuredRuns;
 import org.beaconrelay.perf.results.Page;
 import org.beaconrelay.perf.results.Section;
 import org.beaconrelay.server.DescriptorPlan;
@@ -44,9 +43,11 @@ final class PlanPropertiesTest {
   private static final int REPORTS = Seeded.cases(80);
 
   private final Evidence evidence;
+  private final Costs costs;
 
   PlanPropertiesTest() throws IOException {
-    evidence = new Evidence(new MeasuredRuns(Map.of(), List.of()), Costs.published());
+    evidence = new Evidence(List.of(), Source.published());
+    costs = evidence.costs();
   }
 
   /// Evenly on a logarithmic scale.
@@ -148,15 +149,18 @@ final class PlanPropertiesTest {
             replicas,
             question.headroom(),
             question.open()),
-        evidence.costs());
+        costs);
   }
 
   private Sizing sizing(Question question) {
-    return new Sizing(question, evidence.costs());
+    return new Sizing(question, costs);
   }
 
   private List<Section> sections(Question question) {
-    return new PlanText(sizing(question), evidence).sections();
+    PlanText text = new PlanText(sizing(question), evidence);
+    List<Section> sections = new ArrayList<>(List.of(text.answer(), text.ceilings()));
+    sections.addAll(new SettingsText(text.plan).sections());
+    return sections;
   }
 
   /// The same question with other requests, and with more load in the terms of a relay.
@@ -204,7 +208,7 @@ final class PlanPropertiesTest {
           new Demand(
               Map.of(
                   Work.BULK, fleet.gbitPerSecond(), Work.MESSAGES, 6 * fleet.requestsPerSecond()));
-      CapacityPlan plan = CapacityPlan.of(asRequests, evidence.costs());
+      CapacityPlan plan = CapacityPlan.of(asRequests, costs);
       CapacityPlan other = plan.withSameReplicas(restated(asRequests, 0, 0, traffic));
 
       for (String name :
@@ -229,7 +233,6 @@ final class PlanPropertiesTest {
     for (int i = 0; i < REPORTS; i++) {
       List<Section> sections = sections(question(random));
       String report = sections.toString();
-      String rows = report.replaceAll(" +", " ");
       String page = Page.of("", sections);
       List<MatchResult> bars = inText.matcher(report).results().toList();
 
@@ -238,7 +241,8 @@ final class PlanPropertiesTest {
         String name = Pattern.quote(bar.group(1));
         String figures = Pattern.quote(bar.group(4));
         String enough =
-            find(rows, "\\| %s \\|[^|]*\\| (yes|no) \\| %s \\|".formatted(name, figures));
+            find(
+                page, "<td>%s</td><td>[^<]*</td><td>(yes|no)</td><td>%s<".formatted(name, figures));
         String width =
             find(
                 page,
@@ -303,7 +307,7 @@ final class PlanPropertiesTest {
       CapacityPlan plan = sizing(question).plan();
       List<Section> sections = sections(question);
       String report = sections.toString();
-      boolean isYes = report.contains("Yes. Deploy");
+      boolean isYes = report.contains("Yes. Deploy") || report.contains("Not proven: ");
 
       assertThat(report.contains("| no  ")).as(report).isEqualTo(!isYes);
       assertThat(report.contains("No, not with")).as(report).isEqualTo(!isYes);

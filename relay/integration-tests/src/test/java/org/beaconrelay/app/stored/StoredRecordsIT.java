@@ -81,7 +81,7 @@ final class StoredRecordsIT {
   @ParameterizedTest
   @MethodSource("results")
   @Tag("slow")
-  void thePlanHasTheMeasuredCost(String name, @TempDir Path folder) throws Exception {
+  void thePlanHasAtLeastTheMeasuredCost(String name, @TempDir Path folder) throws Exception {
     Path result = FIXTURES.resolve(name);
     JsonNode figures = StoredLog.parse(Files.readString(result)).at("/runs/1/figures");
     // The plan leaves out the JIT compiler, if the result has its share.
@@ -102,6 +102,11 @@ final class StoredRecordsIT {
 
     Matcher cost = Pattern.compile("\\| ([\\d.]+) cores for each").matcher(plan);
     assertThat(cost.find()).as(plan).isTrue();
-    assertThat(Double.parseDouble(cost.group(1))).isCloseTo(cores, withinPercentage(1));
+    // These results are from one-way streams, so they count only if they raise the cost.
+    if (plan.replaceAll("\\s+", " ").contains("do not count (relay: Gbit/s)")) {
+      assertThat(Double.parseDouble(cost.group(1))).isGreaterThan(0.99 * cores);
+    } else {
+      assertThat(Double.parseDouble(cost.group(1))).isCloseTo(cores, withinPercentage(1));
+    }
   }
 }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.beaconrelay.app.fixtures.ProjectFiles;
-import org.beaconrelay.perf.results.MeasuredRuns;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -45,8 +45,11 @@ final class CalibrationIT {
       plan.destroyForcibly();
     }
 
-    assertThat(Files.readString(log)).contains("step 1 of 30", "step 30 of 30", "## Ceilings");
-    assertThat(Costs.of(MeasuredRuns.read(result).runs(), Costs.published().runs()).all().values())
-        .noneMatch(Cost::isPublished);
+    assertThat(Files.readString(log))
+        .contains("step 1 of 20", "step 20 of 20", "## Ceilings", "## How well it predicts");
+    assertThat(Costs.of(List.of(Source.read(result)), Source.published()).all().values())
+        .noneMatch(Cost::isPublished)
+        .extracting(Cost::traffic)
+        .containsOnly(Traffic.PACED, Traffic.HANDSHAKES);
   }
 }
