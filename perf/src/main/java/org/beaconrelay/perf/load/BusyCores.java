@@ -19,7 +19,7 @@ record BusyCores(
   /// From this share of its cores on, a process cannot keep up with peaks.
   private static final double SATURATED = 0.8;
 
-  private static final double NOTABLE_STEAL = 0.05;
+  static final double NOTABLE_STEAL = 0.05;
 
   /// Why a load has not reached its rate.
   String limit() {

@@ -33,7 +33,7 @@ record ChainCores(List<Role> roles, double others, double stolenShare) {
                 Comparator.comparingDouble((Role role) -> busyBeside(role) / role.cores().size())
                     .thenComparingDouble(Role::busy))
             .orElseThrow();
-    if (BusyCores.fills(busyBeside(fullest), fullest.cores().size(), stolenShare)) {
+    if (BusyCores.fills(busyBeside(fullest), fullest.cores().size(), 0)) {
       String neighbours =
           beside(fullest).stream()
               .filter(role -> !role.equals(fullest))
@@ -44,7 +44,8 @@ record ChainCores(List<Role> roles, double others, double stolenShare) {
           : "%s, on %s shared with %s"
               .formatted(fullest.name(), count(fullest.cores().size()), neighbours);
     }
-    if (others >= HostTime.NOTABLE_CORES && isFullWithOthers()) {
+    if ((others >= HostTime.NOTABLE_CORES || stolenShare >= BusyCores.NOTABLE_STEAL)
+        && isFullWithOthers()) {
       return "a busy host";
     }
     Role busiest = roles.stream().max(Comparator.comparingDouble(Role::busy)).orElseThrow();
