@@ -1,4 +1,4 @@
-/// Runs many brokers in one process, for `perf/fleet` and the calibration of `beacon plan`.
+/// Bridges, brokers and their test service, for `beacon load chain` and `perf/fleet`.
 @NullMarked
 package org.beaconrelay.perf.fleet;
 

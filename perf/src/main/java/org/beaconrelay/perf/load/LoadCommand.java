@@ -3,6 +3,7 @@ package org.beaconrelay.perf.load;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +27,8 @@ import org.beaconrelay.perf.OwnRelay;
 import org.beaconrelay.perf.Progress;
 import org.beaconrelay.perf.RelayConfiguration;
 import org.beaconrelay.perf.ToolCommand;
+import org.beaconrelay.perf.fleet.Brokers;
+import org.beaconrelay.perf.pairs.Congestion;
 import org.beaconrelay.perf.pairs.ForwardedPairs;
 import org.beaconrelay.perf.pairs.PairSource;
 import org.beaconrelay.perf.results.Baseline;
@@ -181,9 +184,7 @@ public final class LoadCommand extends ToolCommand {
         Timeline timeline = new Timeline(histogramLog)) {
       try {
         if (chain.isDeployed()) {
-          ChainRunner runner = chain.atBrokers(scenario, timeline);
-          settings = runner.settings();
-          runs.addAll(runner.run(timeline));
+          runAtBrokers(scenario, timeline);
         } else if (isChain) {
           runOwnChain(scenario, timeline);
         } else if (relay == null) {
@@ -296,6 +297,16 @@ public final class LoadCommand extends ToolCommand {
       settings = loaded.settings(scenario);
       runs.addAll(loaded.run(scenario, timeline));
     }
+  }
+
+  private void runAtBrokers(Scenario scenario, Timeline timeline)
+      throws IOException, InterruptedException {
+    ChainRunner runner = chain.atBrokers(scenario, timeline);
+    try (SocketChannel caller = Brokers.call(runner.brokers().getFirst())) {
+      facts.put(Congestion.FACT, Congestion.of(caller) + ", at the generator");
+    }
+    settings = runner.settings();
+    runs.addAll(runner.run(timeline));
   }
 
   private void runAt(String text, Scenario scenario, Timeline timeline)

@@ -85,7 +85,7 @@ public final class CommandLines {
         .footer(
             "",
             "'beacon COMMAND --help' explains a command.",
-            "Separate tools: 'beacon load' measures a relay, 'beacon plan' sizes a fleet.",
+            "Separate tools: 'beacon load' runs a load test, 'beacon plan' sizes a fleet.",
             "The installed manual begins at /usr/lib/beacon/manual/README.md.");
     arrange(root);
     boolean isCommand = arguments.length > 0 && COMMANDS.containsKey(arguments[0]);
