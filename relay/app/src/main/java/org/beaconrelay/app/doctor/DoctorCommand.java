@@ -56,6 +56,7 @@ public final class DoctorCommand implements Subcommand {
   @Override
   public int run(ParseResult arguments, Terminal terminal) {
     List<Finding> findings = new ArrayList<>(Diagnosis.ofThisHost().findings());
+    findings.add(CongestionCheck.ofThisHost());
     findings.addAll(ReplicaCheck.of(replicas));
     print(findings, terminal.out(), terminal.colour());
     return findings.stream().anyMatch(finding -> finding.status() == Finding.Status.FAIL)
