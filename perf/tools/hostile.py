@@ -21,7 +21,7 @@ from typing import Callable
 
 from lib import attacks
 from lib.processes import LAUNCHER, PERF, Part, start_open_relay
-from lib.report import table
+from lib.report import say_congestion_control, table
 from lib.usage import Paragraphs
 
 MAX_DESCRIPTORS = 6000
@@ -82,6 +82,7 @@ def main() -> int:
             for attack in [no_attack, *chosen]:
                 print(f"hostile: {attack.__name__}", file=sys.stderr)
                 rows.append([tls, attack.__name__, *measure(attack, relay, options.seconds)])
+    say_congestion_control(True)
     print(table(rows), end="")
     return any(row[2].startswith("FAILED") for row in rows)
 

@@ -26,10 +26,12 @@ import sys
 
 from lib import picture
 from lib.processes import LAUNCHER, PERF
+from lib.report import congestion_control
 from lib.usage import Paragraphs
 
 RESULTS = PERF / "results"
 RELAYS = "--rounds 7 --set duration=2s --contender beacon,haproxy,nginx,c"
+FOUR_TUNNELS = "--set brokers=4 --set streams=4 --set requests=0 --set warmup=60s"
 ON_PATH = "--scenario transfers --rounds 2 --contender chain-beacon"
 # What beacon plan answers from without --calibrate: one file for each kind of host.
 CALIBRATIONS = "perf/src/main/resources/org/beaconrelay/perf/plan/published"
@@ -40,8 +42,7 @@ def host_name() -> str:
     """Processor, kernel and congestion control, such as amd-epyc-linux-7.3-bbr."""
     cpu = re.sub(r"\((r|tm)\)|\b(processor|cpu)\b", "", CPU.lower())
     kernel = ".".join(platform.release().split(".")[:2])
-    congestion = pathlib.Path("/proc/sys/net/ipv4/tcp_congestion_control").read_text()
-    return "-".join(re.findall(r"[a-z0-9.]+", f"{cpu} linux {kernel} {congestion}"))
+    return "-".join(re.findall(r"[a-z0-9.]+", f"{cpu} linux {kernel} {congestion_control()}"))
 
 
 CALIBRATION = f"{CALIBRATIONS}/{host_name()}.json"
@@ -76,6 +77,8 @@ COMMANDS = {
         " --set warmup=1s --set duration=3s",
     ],
     "load": [
+        f"beacon load chain {FOUR_TUNNELS} --set mbit=max",
+        f"beacon load chain {FOUR_TUNNELS} --set mbit=1074",  # 32 MiB/s in each
         "beacon load bulk --set warmup=20s",
         "beacon load pairing --set rate=40 --set warmup=120s --set duration=30s",
         "beacon load waiting-links",
@@ -116,7 +119,8 @@ def heading() -> str:
     if subprocess.run(["git", "diff", "--quiet", "HEAD", "--", ".", *unmeasured]).returncode != 0:
         commit += " with changes"
     return (f"commit   {commit}\ndate     {datetime.date.today()}\n"
-            f"machine  {os.cpu_count()} x {CPU}, Linux {platform.release().partition('-')[0]}\n")  # fmt: skip
+            f"machine  {os.cpu_count()} x {CPU}, Linux {platform.release().partition('-')[0]}\n"
+            f"tcp      congestion control {congestion_control()} on loopback\n")  # fmt: skip
 
 
 def measure(name: str, launcher: str) -> bool:
@@ -129,7 +133,7 @@ def measure(name: str, launcher: str) -> bool:
             arguments += ["--beacon", launcher]
         run = subprocess.run([launcher if program == "beacon" else program, *arguments], stdout=subprocess.PIPE)
         # The heading and the command say that already.
-        output = re.sub(r"(?m)^(command|commit|kernel|cpu|load|cores|path) {2,}.*\n", "", run.stdout.decode())
+        output = re.sub(r"(?m)^(command|commit|date|kernel|cpu|load|cores|path) {2,}.*\n", "", run.stdout.decode())
         text += f"\n$ {command}\n\n{output.strip()}\n"
         if run.returncode != 0 and "| ---" not in output:
             print(f"{text}\nmeasure: exit code {run.returncode}, so {name}.txt stays as it was", file=sys.stderr)

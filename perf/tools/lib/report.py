@@ -1,8 +1,25 @@
 """Figures and tables of the tools."""
 from __future__ import annotations
 
+import functools
+import socket
 import statistics
+import sys
 from collections.abc import Sequence
+
+
+def congestion_control(on_loopback: bool = True) -> str:
+    """Such as cubic. It asks a socket, because a route can select another one than the sysctl."""
+    with socket.create_server(("127.0.0.1", 0)) as listener, socket.socket() as caller:
+        if on_loopback:
+            caller.connect(listener.getsockname())
+        return caller.getsockopt(socket.IPPROTO_TCP, socket.TCP_CONGESTION, 16).rstrip(b"\0").decode()
+
+
+@functools.cache
+def say_congestion_control(on_loopback: bool) -> None:
+    """Once for each run of a tool."""
+    print(f"tcp      congestion control {congestion_control(on_loopback)}", file=sys.stderr)
 
 
 def spread(figures: Sequence[float], digits: int = 0) -> str:

@@ -21,6 +21,7 @@ from collections.abc import Sequence
 from lib.callers import raise_descriptor_limit
 from lib.network import FAR, Network
 from lib.processes import LAUNCHER, NO_ADMIN, NO_LIMITS, Part, make_certificate, make_relay_certificate, with_defaults
+from lib.report import say_congestion_control
 
 LOOPBACK = "127.0.0.1"
 THIS_CHECKOUT = (LAUNCHER,)
@@ -42,6 +43,7 @@ class Site:
         limits: the relays keep their limits for each source address.
         """
         raise_descriptor_limit()
+        say_congestion_control(network is None)
         signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))  # so that the with statement ends
         self.enrols = enrols
         self.bridge_identity = ["--identity", "bridge"]  # or the options of a store

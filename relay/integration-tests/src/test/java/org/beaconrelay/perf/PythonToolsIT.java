@@ -307,7 +307,9 @@ final class PythonToolsIT {
 
     rows(measure, "load", "--beacon=/bin/echo");
     String published = Files.readString(result);
-    assertThat(published).contains("$ beacon load idle-pairs\n\nload idle-pairs\n");
+    assertThat(published)
+        .containsPattern("\ntcp +congestion control \\w+ on loopback\n")
+        .contains("$ beacon load idle-pairs\n\nload idle-pairs\n");
 
     assertThat(failure(Map.of(), measure, "load", "--beacon=/bin/false")).contains("failed: load");
     assertThat(result).hasContent(published);
