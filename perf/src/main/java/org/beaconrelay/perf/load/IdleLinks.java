@@ -34,7 +34,8 @@ final class IdleLinks {
 
   private IdleLinks() {}
 
-  static Map<Figure, Double> measure(int count, Opener<Closeable> opener, MeasuredProcess relay)
+  static Map<Figure, Double> measure(
+      int count, Opener<Closeable> opener, MeasuredProcess relay, Timeline timeline)
       throws IOException, InterruptedException {
     // The first links cost more, because code is compiled and the heap grows.
     for (int i = 0; i < count; i += WARMUP_LINKS) {
@@ -53,16 +54,34 @@ final class IdleLinks {
       putEndpoint(figures, Figure.BRIDGE_MEMORY, relay.memoryBytes("bridge"));
       putEndpoint(figures, Figure.BROKER_MEMORY, relay.memoryBytes("broker"));
       figures.put(Figure.LINKS, (double) count);
-      figures.put(
-          Figure.PROCESS_MEMORY_EACH, (relay.memoryBytes() - processBefore) / (double) count);
+      putEach(
+          figures,
+          Figure.PROCESS_MEMORY_EACH,
+          (relay.memoryBytes() - processBefore) / count,
+          timeline);
       if (!isChain) {
         // Both ends of each connection are on this host, and the relay has one of them.
-        figures.put(Figure.KERNEL_MEMORY_EACH, (kernelMemoryBytes() - kernelBefore) / 2.0 / count);
+        putEach(
+            figures,
+            Figure.KERNEL_MEMORY_EACH,
+            (kernelMemoryBytes() - kernelBefore) / 2.0 / count,
+            timeline);
       }
       figures.put(Figure.MEMORY, processBefore / Figure.BYTES_PER_MIB);
       return figures;
     } finally {
       close(links);
+    }
+  }
+
+  /// Java and the kernel free memory on their own, which can outweigh that of few links.
+  static void putEach(Map<Figure, Double> figures, Figure figure, double bytes, Timeline timeline) {
+    if (bytes > 0) {
+      figures.put(figure, bytes);
+    } else {
+      timeline.say(
+          "The row \"%s\" is missing, because that memory has not grown. Open more links with --set links=."
+              .formatted(figure.label()));
     }
   }
 

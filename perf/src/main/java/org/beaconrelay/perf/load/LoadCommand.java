@@ -318,6 +318,9 @@ public final class LoadCommand extends ToolCommand {
       if (process == null) {
         timeline.say("The relay's process cannot be seen: CPU and memory are not measured.");
       }
+      facts.put(
+          Congestion.FACT,
+          Congestion.of(loaded.pairs()) + (process == null ? ", at the generator" : ""));
       describePath(loaded.pairs().roundTrip(), scenario, timeline);
       run(scenario, loaded, timeline);
     }

@@ -40,8 +40,8 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
       throws IOException, InterruptedException {
     return switch (scenario.load()) {
       case KEEPALIVE -> KeepaliveCadence.measure(scenario, source, relay, timeline);
-      case WAITING -> idleLinks(source::openWaiting);
-      case IDLE -> idleLinks(this::openIdlePair);
+      case WAITING -> idleLinks(source::openWaiting, timeline);
+      case IDLE -> idleLinks(this::openIdlePair, timeline);
       case TRANSFERS -> Transfers.oneAtATime(source, scenario);
       case BUSY -> Transfers.besideOthers(source, scenario);
       case ACCOUNTING ->
@@ -57,14 +57,14 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
     };
   }
 
-  private Map<Figure, Double> idleLinks(IdleLinks.Opener<Closeable> opener)
+  private Map<Figure, Double> idleLinks(IdleLinks.Opener<Closeable> opener, Timeline timeline)
       throws IOException, InterruptedException {
     if (relay == null) {
       throw new IOException(
           "the relay's process cannot be seen, so its memory cannot be measured: run this on the"
               + " relay's host, as its user or as root");
     }
-    return IdleLinks.measure(scenario.number("links", 1, MAX_PAIRS), opener, relay);
+    return IdleLinks.measure(scenario.number("links", 1, MAX_PAIRS), opener, relay, timeline);
   }
 
   private PairSockets openIdlePair() throws IOException {
@@ -262,7 +262,7 @@ public record LoadRunner(Scenario scenario, PairSource source, @Nullable Measure
       Map<Figure, Double> figures, MeasuredProcess relay, long memoryBefore) throws IOException {
     long memory = relay.memoryBytes();
     figures.put(Figure.MEMORY, memory / Figure.BYTES_PER_MIB);
-    figures.put(Figure.MEMORY_GROWTH, (memory - memoryBefore) / Figure.BYTES_PER_MIB);
+    figures.put(Figure.MEMORY_GROWTH, Math.max(0, memory - memoryBefore) / Figure.BYTES_PER_MIB);
     figures.put(Figure.DESCRIPTORS, (double) relay.descriptors());
   }
 

@@ -27,7 +27,7 @@ public record Baseline(MeasuredRuns earlier) {
           Figure.MEMORY);
 
   /// These differ in each run.
-  private static final Set<String> IGNORED_FACTS = Set.of("command", "load");
+  private static final Set<String> IGNORED_FACTS = Set.of("command", "date", "load");
 
   /// @param load the kind that it must have
   /// @throws IllegalArgumentException if it is the result of something else

@@ -109,7 +109,18 @@ final class LoadRunnerIT {
   @ParameterizedTest
   @ValueSource(strings = {"waiting-links", "idle-pairs"})
   void measuresTheMemoryOfIdleLinks(String scenario) throws Exception {
-    assertThat(run(scenario, "links=500")).containsKey(Figure.KERNEL_MEMORY_EACH);
+    Timeline timeline = new Timeline(null);
+    Map<Figure, Double> figures =
+        new LoadRunner(
+                Scenario.read(Path.of(scenario), Map.of("links", "500")),
+                relay.contender().pairs(),
+                relay.process())
+            .run(timeline, null);
+    assertThat(figures).containsEntry(Figure.LINKS, 500.0);
+    assertThat(figures.values()).allMatch(value -> value > 0);
+    // Other programs can free more memory of the kernel than the links take.
+    assertThat(figures.containsKey(Figure.KERNEL_MEMORY_EACH))
+        .isNotEqualTo(timeline.verdict().toString().contains("kernel each"));
   }
 
   @ParameterizedTest
