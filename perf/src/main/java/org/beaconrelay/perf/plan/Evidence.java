@@ -95,7 +95,7 @@ record Evidence(List<Source> own, List<Source> published) {
         .formatted(
             fastest.name(),
             percent,
-            change.isEmpty() ? "That does not change what to buy" : "There, " + change);
+            change.isEmpty() ? "That does not change what to buy" : "On it, " + change);
   }
 
   Section section(CapacityPlan plan) {

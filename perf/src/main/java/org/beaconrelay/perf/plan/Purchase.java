@@ -40,7 +40,7 @@ record Purchase(boolean isEnough, List<Item> items) {
       return isBroker()
           ? "%s with %s together"
               .formatted(Amounts.count(count, part), total().replace(", ", " and "))
-          : "%s with %s, %s and %s"
+          : "%s with %s, %s and %s each"
               .formatted(
                   Amounts.count(count, part),
                   Amounts.count(cores, "core"),

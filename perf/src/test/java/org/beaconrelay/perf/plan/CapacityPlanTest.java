@@ -140,10 +140,12 @@ final class CapacityPlanTest {
 
   @Test
   void answersAtOnceFromThePublishedMeasurements() throws Exception {
-    assertThat(run(List.of("--clusters=2")).replaceAll("\\s+", " "))
+    assertThat(run(List.of("--clusters=2", "--requests-per-second=100")).replaceAll("\\s+", " "))
         .contains("The costs are not from your host", "| published costs |")
         .doesNotContain("measured costs", "(yours)");
-    assertThat(report("--clusters=2")).contains("| measured costs |").doesNotContain("published");
+    assertThat(report("--clusters=2 --requests-per-second=100"))
+        .contains("| measured costs |")
+        .doesNotContain("published");
   }
 
   @Test
@@ -262,8 +264,9 @@ final class CapacityPlanTest {
   void pairsAndPairingsAreTunnelsOfTheBridges() throws Exception {
     assertThat(report("--brokers=1 --pairs=999 --pairings-per-second=200"))
         .containsPattern("its reserve [^a-z]*yes \\| 1,000 of")
-        .containsPattern("bridge: cores [^a-z]*yes \\| 2.05 of 16")
-        .containsPattern("per-broker [^y]*yes \\| 1,000 of");
+        .containsPattern("bridge: cores [^a-z]*yes \\| 2.05 of 16");
+    assertThat(report("--brokers=1 --pairs=999 --json"))
+        .containsPattern("per-broker\", [^}]*\"needed\" : 1000.0,");
     assertThat(report("--bridges=2 --pairings-per-second=300 --round-trip-ms=200"))
         .contains("No,", "(bridge: dials for new pairs)");
   }

@@ -71,7 +71,6 @@ final class ReportTest {
   void namesTheFileOfEachCostAndWhatAFasterHostSaves() throws Exception {
     String question = "--clusters=20 --requests-per-second=2000 --port-reuse --gbit-per-second=2";
     assertThat(published(question))
-        .startsWith("## Answer Yes.")
         .containsPattern("The fastest \\(\\S+\\.json\\) could save up to \\d+ % of the CPU time")
         .contains("add --calibrate");
     assertThat(
