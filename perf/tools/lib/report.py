@@ -7,13 +7,15 @@ import statistics
 import sys
 from collections.abc import Sequence
 
+TCP_CONGESTION = 13  # the type stubs of older versions of mypy lack it
+
 
 def congestion_control(on_loopback: bool = True) -> str:
     """Such as cubic. It asks a socket, because a route can select another one than the sysctl."""
     with socket.create_server(("127.0.0.1", 0)) as listener, socket.socket() as caller:
         if on_loopback:
             caller.connect(listener.getsockname())
-        return caller.getsockopt(socket.IPPROTO_TCP, socket.TCP_CONGESTION, 16).rstrip(b"\0").decode()
+        return caller.getsockopt(socket.IPPROTO_TCP, TCP_CONGESTION, 16).rstrip(b"\0").decode()
 
 
 @functools.cache
