@@ -57,6 +57,10 @@ record ChainRunner(
     if (asked.requests() == ChainSettings.MAX || asked.mbit() == ChainSettings.MAX) {
       timeline.say(used.cores().limit() + ".");
     }
+    if (!processes.isEmpty() && used.cores().others() >= HostTime.NOTABLE_CORES) {
+      timeline.say(
+          "Other programs were busy on this host, which distorts CPU times and latencies.");
+    }
     loads.finish();
     List<MeasuredRun> runs = new ArrayList<>();
     used.figures()
