@@ -130,7 +130,9 @@ final class ChainRequests extends ChainLoad {
   /// It must start no caller after the end.
   private void stopScheduler() {
     stop();
-    Waits.stop(List.of(scheduler));
+    if (scheduler.isAlive()) { // callers without a pause have none
+      Waits.stop(List.of(scheduler));
+    }
   }
 
   @Override
