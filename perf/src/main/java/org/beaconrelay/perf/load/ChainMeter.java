@@ -18,8 +18,9 @@ import org.beaconrelay.perf.results.MeasuredRun;
 final class ChainMeter {
   /// The CPU time of a role so far.
   ///
+  /// @param atNs when it was read. Reading all roles can take a tenth of a second
   /// @param compilers by thread
-  private record Times(Duration all, Map<String, Duration> compilers) {}
+  private record Times(Duration all, long atNs, Map<String, Duration> compilers) {}
 
   /// @param figures by the target of a [MeasuredRun]. Those of [MeasuredRun#CHAIN] come last
   record Result(ChainCores cores, Map<String, Map<Figure, Double>> figures) {}
@@ -49,16 +50,20 @@ final class ChainMeter {
 
   private static Times timesOf(List<MeasuredProcess> role) throws IOException {
     Duration all = Duration.ZERO;
-    Map<String, Duration> compilers = new HashMap<>();
     for (MeasuredProcess process : role) {
       all = all.plus(process.cpuTime());
+    }
+    long atNs = System.nanoTime();
+    Map<String, Duration> compilers = new HashMap<>();
+    for (MeasuredProcess process : role) {
       compilers.putAll(process.compilerTimes());
     }
-    return new Times(all, compilers);
+    return new Times(all, atNs, compilers);
   }
 
   private static Times ownTimes() throws IOException {
-    return new Times(MeasuredProcess.ownCpuTime(), MeasuredProcess.ownCompilerTimes());
+    return new Times(
+        MeasuredProcess.ownCpuTime(), System.nanoTime(), MeasuredProcess.ownCompilerTimes());
   }
 
   private static Map<String, Duration> sharedTimes() throws IOException {
@@ -73,6 +78,7 @@ final class ChainMeter {
     double seconds = (System.nanoTime() - startNs) / 1e9;
     HostTime host = HostTime.read(allCores);
     double shared = MeasuredProcess.secondsBetween(sharedBefore, sharedTimes()) / seconds;
+    ChainCores.Role own = role("the generator", ownCores, ownBefore, ownTimes());
     Map<String, ChainCores.Role> roles = new LinkedHashMap<>();
     for (Map.Entry<String, List<MeasuredProcess>> each : processes.entrySet()) {
       String name = "the " + each.getKey() + (each.getKey().equals(MeasuredRun.BROKER) ? "s" : "");
@@ -84,10 +90,8 @@ final class ChainMeter {
                   name,
                   coresOf(each.getValue()),
                   Objects.requireNonNull(before.get(each.getKey())),
-                  timesOf(each.getValue()),
-                  seconds));
+                  timesOf(each.getValue())));
     }
-    ChainCores.Role own = role("the generator", ownCores, ownBefore, ownTimes(), seconds);
     double generator = processes.containsValue(List.of()) ? own.busy() - shared : own.busy();
     List<ChainCores.Role> all = new ArrayList<>(roles.values());
     all.add(new ChainCores.Role(own.name(), ownCores, Math.max(0, generator), own.compiler()));
@@ -98,8 +102,8 @@ final class ChainMeter {
     return new Result(cores, figures(roles, cores));
   }
 
-  private static ChainCores.Role role(
-      String name, List<Integer> cores, Times before, Times after, double seconds) {
+  private static ChainCores.Role role(String name, List<Integer> cores, Times before, Times after) {
+    double seconds = (after.atNs() - before.atNs()) / 1e9;
     return new ChainCores.Role(
         name,
         cores,
