@@ -160,6 +160,9 @@ final class Assumptions {
     if (plan.question.workload().hasFleet()) {
       fixed.add("All brokers get the same load, and each request opens a connection.");
     }
+    if (asked.gbit > 0) {
+      fixed.add("Your service writes bulk data in pieces of 64 KiB. Smaller ones cost more.");
+    }
     fixed.add("Further cores do as much as the first. A network's driver takes no CPU time.");
     fixed.add("Your service and your load balancer carry the load. The plan does not size them.");
     return fixed;

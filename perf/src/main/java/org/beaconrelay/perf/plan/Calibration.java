@@ -30,11 +30,13 @@ final class Calibration {
   /// The brokers of each pass, and of the warm-up.
   private static final int BROKERS = 250;
 
-  /// Those with traffic. Each also asks for the bridges now and then, which the plan counts
-  /// separately.
-  private static final int FLEET = 64;
+  /// Those with traffic, each with a download. The same bytes cost half as much again as through
+  /// 32. More brokers would ask for the bridges too often, which the plan counts separately.
+  private static final int FLEET = 128;
 
-  private static final int STREAMS = 32;
+  /// Those that find the full speed of bulk data. More are slower together.
+  private static final int FAST_FLEET = 32;
+
   private static final int STREAMS_OF_BROKER = 4;
 
   /// Of a request and of its answer: together the default of `--request-kib`.
@@ -110,7 +112,7 @@ final class Calibration {
         .with(
             Map.of(
                 "brokers", String.valueOf(brokers),
-                "streams", String.valueOf(brokers == 1 ? STREAMS_OF_BROKER : STREAMS),
+                "streams", String.valueOf(Math.max(STREAMS_OF_BROKER, brokers)),
                 "size", String.valueOf(SIZE_BYTES),
                 "connections", "new"));
   }
@@ -138,7 +140,7 @@ final class Calibration {
     // First, because Java compiles parts of the code for requests again when bulk data comes.
     begin("warm-up of bulk data");
     double gib =
-        chain.run(traffic(FLEET, WARM_UP_S, 0, "max")).getLast().figure(Figure.GIB_PER_SECOND);
+        chain.run(traffic(FAST_FLEET, WARM_UP_S, 0, "max")).getLast().figure(Figure.GIB_PER_SECOND);
     double mbit = PACE * gib * Demand.GBIT_PER_GIB * Demand.MBIT_PER_GBIT;
     begin("warm-up of requests");
     double requests =

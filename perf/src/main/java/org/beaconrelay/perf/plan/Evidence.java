@@ -129,11 +129,12 @@ record Evidence(List<Source> own, List<Source> published) {
     }
     blocks.add(
         Block.paragraph(
-            "A relay was measured with %s of memory. The plan adds full pipes, and %d KiB for each link.%s"
+            "A relay was measured with %s of memory. The plan adds full pipes, and %d KiB for each link."
                 .formatted(
-                    Amounts.mib(plan.costs.relayBytes()),
-                    HeapNeeds.MEMORY_PER_LINK_BYTES >> 10,
-                    own.isEmpty() ? "" : " " + measuredRelay())));
+                    Amounts.mib(plan.costs.relayBytes()), HeapNeeds.MEMORY_PER_LINK_BYTES >> 10)));
+    if (!own.isEmpty()) {
+      blocks.add(Block.paragraph(measuredRelay()));
+    }
     blocks.add(Block.list(sources(plan).stream().map(Evidence::describe).toList()));
     return new Section("What the estimate is based on", blocks);
   }

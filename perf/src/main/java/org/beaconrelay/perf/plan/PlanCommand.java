@@ -65,7 +65,7 @@ public final class PlanCommand extends ToolCommand {
   @Option(
       names = "--calibrate",
       description =
-          "Instead of RESULT: measures relay, bridge and broker on this host, for four minutes.")
+          "Instead of RESULT: measures relay, bridge and broker on this host, for three minutes.")
   private boolean calibrate;
 
   @Option(

@@ -143,7 +143,7 @@ final class CapacityPlanTest {
     assertThat(run(List.of("--clusters=2", "--requests-per-second=100")).replaceAll("\\s+", " "))
         .contains("The costs are not from your host", "| published costs |")
         .doesNotContain("measured costs", "(yours)");
-    assertThat(report("--clusters=2 --requests-per-second=100"))
+    assertThat(report("--clusters=2 --requests-per-second=1000 --port-reuse"))
         .contains("| measured costs |")
         .doesNotContain("published");
   }

@@ -211,7 +211,7 @@ final class ReleaseIT {
         .contains("outer TLS on, proofs on")
         .doesNotContain("\033");
     assertThat(run(beacon, "plan", "result.json", "--pairings-per-second=1"))
-        .contains("Deploy 3 replicas", "measured with outer TLS and proofs");
+        .contains("3 replicas, with the", "measured with outer TLS and proofs");
   }
 
   /// The run without a relay comes first. After 30 s of it, the JDK has retired its spare carriers
