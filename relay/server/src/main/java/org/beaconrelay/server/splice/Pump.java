@@ -10,17 +10,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Thread:** data plane, shard-confined. **Owns:** the pipe it leases; not the sockets.
 final class Pump {
-  /// After a fill of at least this size, a bulk flow pauses, so that more bytes gather for the next
-  /// one.
-  private static final int PAUSE_MIN_FILL_BYTES = 32 << 10;
-
-  /// After a larger fill, a bulk flow does not pause: such a fill is efficient anyway.
-  private static final int PAUSE_MAX_FILL_BYTES = 512 << 10;
-
-  /// A flow counts as bulk after this many bytes without traffic in the other direction: then no
-  /// request waits for an answer.
-  private static final int BULK_BYTES = 256 << 10;
-
   /// A sink that accepts this much within [#FAST_NS] may have a long send queue, which means fewer
   /// wake-ups. The value exceeds the initial receive buffer of Linux plus
   /// [org.beaconrelay.server.linux.TcpSockets#UNSENT_BYTES]. A peer with a larger buffer, which it
@@ -50,8 +39,6 @@ final class Pump {
   private int grantedBytes = Integer.MAX_VALUE;
   private @Nullable Pipe pipe;
   private boolean pipesScarce;
-  private long bulkStartBytes;
-  private boolean pauseDue;
   private long speedStartNs;
   private long speedStartBytes;
   private boolean sinkIsFast;
@@ -120,12 +107,6 @@ final class Pump {
     if (splice.holdIfWanted()) {
       return false;
     }
-    if (pauseDue) {
-      pauseDue = false;
-      if (engine.pauses().pauseUnlessAlone(this)) {
-        return false;
-      }
-    }
     boolean hasMoved = flow.deliveredBytes() > deliveredBefore;
     if (hasMoved && engine.runQueue().isRoundFinished()) {
       engine.runQueue().add(this);
@@ -142,16 +123,6 @@ final class Pump {
     engine.counters().increment(Counter.RATE_WAITS);
     offerPipeToNext();
     return false;
-  }
-
-  /// Reports traffic in the other direction: the next bytes may be answers, so this flow must not
-  /// pause.
-  void onReverseTraffic() {
-    bulkStartBytes = flow.deliveredBytes();
-  }
-
-  private boolean isBulk() {
-    return flow.deliveredBytes() - bulkStartBytes >= BULK_BYTES;
   }
 
   private boolean fill(long nowNs) {
@@ -187,11 +158,6 @@ final class Pump {
       if (throttle != null) {
         throttle.taken((int) filled, nowNs);
       }
-      pauseDue =
-          isBulk()
-              && filled >= PAUSE_MIN_FILL_BYTES
-              && filled <= PAUSE_MAX_FILL_BYTES
-              && filled < lengthBytes;
       if (hasDrainedSource(pipe, filled, lengthBytes)) {
         flow.fillBlocked(); // saves the call that would only answer EAGAIN
       }
@@ -208,7 +174,6 @@ final class Pump {
     return engine.syscalls().sendQueueBytes(sink.fd()) < PipePool.MIN_WRITABLE_BYTES;
   }
 
-  /// No event reports that a send queue has become shorter, so the pump checks again after a pause.
   private void pauseForSendQueue() {
     engine.counters().increment(Counter.PIPE_WAITS);
     engine.pauses().add(this);
@@ -298,7 +263,6 @@ final class Pump {
 
   /// Releases the pipe and leaves all queues, in any state of the flow.
   void close() {
-    engine.pauses().forget(this);
     if (queue != null) {
       queue.remove(this);
     }

@@ -21,7 +21,7 @@ public final class ShardSplices {
   /// An unused pipe is destroyed after one to two of these intervals.
   private static final long TRIM_NS = 2_000_000_000L;
 
-  /// How long bulk flows pause, so that the next wake-up moves more bytes.
+  /// See [PauseQueue].
   private static final long PAUSE_NS = 1_000_000;
 
   private final SpliceEngine engine;

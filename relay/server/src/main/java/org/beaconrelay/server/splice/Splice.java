@@ -168,12 +168,6 @@ public final class Splice {
       lastMovedNs = nowNs;
       engine.meter().onMoved(this, movedBytes);
       listener.onMoved(toBrokerBytes, toBridgeBytes, nowNs);
-      if (toBrokerBytes > 0) {
-        toBridge.onReverseTraffic();
-      }
-      if (toBridgeBytes > 0) {
-        toBroker.onReverseTraffic();
-      }
       engine.counters().add(Counter.BYTES_TO_BROKER, toBrokerBytes);
       engine.counters().add(Counter.BYTES_TO_BRIDGE, toBridgeBytes);
       engine.counters().add(Counter.BYTES_TO_OWN_BROKER, broker.isHop() ? 0 : toBrokerBytes);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param pipes buffers between sockets
 /// @param runQueue pumps that yield to others
-/// @param pauses pumps that pause so that more bytes gather
+/// @param pauses pumps that wait for a shorter send queue
 /// @param rates rate limits, or null if there are none
 public record SpliceEngine(
     Syscalls syscalls,

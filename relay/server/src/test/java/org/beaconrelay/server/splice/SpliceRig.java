@@ -106,11 +106,6 @@ final class SpliceRig implements AutoCloseable {
     pauseRequested = true;
   }
 
-  /// Whether a pump is paused. Pauses last until [#endPauses].
-  boolean isAnyPaused() {
-    return pauseRequested;
-  }
-
   void endPauses() {
     pauseRequested = false;
     pauses.resumeAll(runQueue);
