@@ -112,11 +112,13 @@ public final class PeerBudget {
     return isAbove(process.limitBytes / 2);
   }
 
-  /// Whether a fast reader may hold more than its share.
+  /// Whether a fast reader may hold more than its share. That ends well before memory is tight,
+  /// because all readers then get their data in small writes. These cost processor time, and can
+  /// overflow the kernel's buffer of a reader that pauses. TCP then waits for up to two minutes.
   ///
   /// @param isMuch whether it has fallen far behind. Such readers leave a reserve to the others.
   boolean hasSpareMemory(boolean isMuch) {
-    long spareBytes = isMuch ? process.limitBytes / 2 : process.limitBytes / 3 * 2;
+    long spareBytes = isMuch ? process.limitBytes / 2 : process.limitBytes / 16 * 9;
     // Long send queues hold the data of such readers too.
     return !isAbove(spareBytes - process.unsentBytes.get()) && process.unusedBytes() > 0;
   }

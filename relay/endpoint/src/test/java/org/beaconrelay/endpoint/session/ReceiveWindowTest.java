@@ -48,6 +48,22 @@ final class ReceiveWindowTest {
     assertThat(window.admits(5 * MIB, 6 * MIB)).isFalse();
   }
 
+  /// Each has read 3 MiB, and then keeps all that it is allowed to.
+  @Test
+  void hundredsOfFastReadersThatPauseLeaveWindowsOfAWholeSegment() {
+    for (int i = 0; i < 500; i++) {
+      ReceiveBuffer paused = new ReceiveBuffer(peer);
+      ReceiveWindow ofPaused = new ReceiveWindow(peer, paused, 0);
+      paused.holding.onMoved();
+      for (int bytes = 4 << 10;
+          bytes <= 3 * MIB && ofPaused.admits(3 * MIB, 3 * MIB + bytes);
+          bytes += 4 << 10) {
+        paused.holding.set(bytes);
+      }
+    }
+    assertThat(window.advertise(200_000) - 200_000).isGreaterThan(12 << 10);
+  }
+
   @Test
   void afterAPauseAReaderStartsOver() {
     standStill(peer, 40 * MIB);
