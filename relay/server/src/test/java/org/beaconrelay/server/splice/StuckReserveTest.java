@@ -91,6 +91,44 @@ final class StuckReserveTest {
   }
 
   @Test
+  void movesTheOtherDirectionDuringThePause() {
+    Stuck stuck = new Stuck(3);
+    behind.bridgeSendsIfItCan(BYTES.length);
+    rig.work();
+    SpliceRig.send(behind.broker, BYTES);
+    assertThat(rig.receive(behind.bridge, BYTES.length)).isEqualTo(BYTES);
+    assertThat(rig.counters.get(Counter.PIPE_WAITS)).isPositive();
+    stuck.end();
+  }
+
+  @Test
+  void passesOnAFinReceivedDuringThePause() {
+    Stuck stuck = new Stuck(3);
+    long deliveredBytes = behind.splice.toBroker().deliveredBytes();
+    behind.bridgeSendsIfItCan(BYTES.length);
+    rig.work();
+    SpliceRig.sendFin(behind.bridge);
+    rig.work();
+    assertThat(behind.splice.isHalfClosed()).isFalse();
+    assertThat(rig.receiveAll(behind.broker)).hasSize((int) deliveredBytes + BYTES.length);
+    assertThat(behind.splice.isHalfClosed()).isTrue();
+    stuck.end();
+  }
+
+  @Test
+  void endsAtOnceWhenItsSourceIsResetDuringThePause() {
+    Stuck stuck = new Stuck(3);
+    behind.bridgeSendsIfItCan(BYTES.length);
+    rig.work();
+    Loopback.reset(behind.bridge);
+    rig.work();
+    assertThat(behind.endedCount).isOne();
+    rig.endPauses();
+    stuck.end();
+    assertThat(behind.endedCount).isOne();
+  }
+
+  @Test
   void endsThePauseWhenItsPairFails() {
     Stuck stuck = new Stuck(3);
     behind.bridgeSendsIfItCan(BYTES.length);
