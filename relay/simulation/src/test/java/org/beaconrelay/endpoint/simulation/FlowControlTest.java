@@ -161,6 +161,18 @@ final class FlowControlTest {
   }
 
   @Test
+  void aSmallRequestPassesHundredsOfTransfers() {
+    world.settings.socketBytes = 1 << 16;
+    SimBroker broker = start(2, 100);
+    IntStream.range(0, 450).forEach(_ -> transfer(broker, false, 100 * MIB));
+    world.time.run(8_000);
+    for (int i = 0; i < 5; i++) {
+      assertThat(awaitMs(transfer(broker, false, 500))).isLessThan(40);
+      world.time.run(100);
+    }
+  }
+
+  @Test
   void theLimitFollowsALineThatSlowsDown() {
     SimBroker broker = start(40, 100);
     transfer(broker, false, 100 * MIB);
