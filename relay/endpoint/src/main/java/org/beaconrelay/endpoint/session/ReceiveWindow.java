@@ -20,12 +20,15 @@ final class ReceiveWindow {
   private static final int MAX_BYTES = 1 << 24;
 
   /// The window when the pool is empty, unless memory is tight or thousands hold some.
-  private static final int SMALL_BYTES = 1 << 14;
+  static final int SMALL_BYTES = 1 << 14;
 
   private final PeerBudget budget;
   private final ReceiveBuffer buffer;
   private final long firstOffset;
   private long limit;
+
+  /// The size of the window when the peer was sent that limit.
+  private long advertisedBytes = FIRST_BYTES;
 
   private final SlowStart slowStart;
   private boolean hasDropped;
@@ -77,7 +80,8 @@ final class ReceiveWindow {
 
   /// Returns the limit for the peer, and records it as sent.
   long advertise(long taken) {
-    limit = taken + bytes(taken);
+    advertisedBytes = bytes(taken);
+    limit = taken + advertisedBytes;
     return limit;
   }
 
@@ -97,6 +101,8 @@ final class ReceiveWindow {
     wasBlocked = !keepsUp && taken > firstOffset; // before that, it waits for its socket
     long leftBytes = limit - taken;
     long bytes = bytes(taken);
-    return leftBytes < bytes / 4 * 3 || (!keepsUp && leftBytes > 2 * bytes);
+    // The sender does not know that the window has shrunk, and leaves a small rest of it unused.
+    long expectedBytes = Math.max(bytes, Math.min(advertisedBytes, SMALL_BYTES));
+    return 4 * leftBytes < 3 * expectedBytes || (!keepsUp && leftBytes > 2 * bytes);
   }
 }

@@ -8,6 +8,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// In which pieces a connection reads while its window is small.
 final class SendStreamTest {
@@ -60,6 +62,29 @@ final class SendStreamTest {
     send(1);
     assertThat(stream.creditBytes()).isZero();
     assertThat(stream.waitsForCredit()).isTrue();
+  }
+
+  /// With 100 MiB, the window shrinks to 4 KiB. With 700 holders, it is no multiple of four.
+  @ParameterizedTest
+  @CsvSource({"500, 100", "1000, 100", "1000, 60", "700, 60"})
+  void aSenderNeverWaitsForADelayedConfirm(int holders, int heldMibAfterwards)
+      throws ProtocolException {
+    PeerBudget receiver = new PeerBudget(new MemoryBudget(128 << 20), 10);
+    for (int i = 0; i < holders; i++) {
+      Holding holding = receiver.newReceiveHolding();
+      holding.onMoved();
+      holding.set((60 << 20) / holders);
+    }
+    ReceiveWindow window = new ReceiveWindow(receiver, new ReceiveBuffer(receiver), 0);
+    send(200 * KIB);
+    stream.confirm(sentBytes);
+    stream.setLimit(window.advertise(sentBytes), 0);
+    receiver.hold((heldMibAfterwards - 60L) << 20);
+
+    while (!window.resize(sentBytes, true, 0)) {
+      assertThat(stream.creditBytes()).isPositive();
+      send(1);
+    }
   }
 
   @Test
