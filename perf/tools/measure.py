@@ -31,7 +31,7 @@ from lib.usage import Paragraphs
 
 RESULTS = PERF / "results"
 RELAYS = "--rounds 7 --set duration=2s --contender beacon,haproxy,nginx,c"
-FOUR_TUNNELS = "--set brokers=4 --set streams=4 --set requests=0 --set warmup=60s"
+FOUR_TUNNELS = "--set brokers=4 --set streams=4 --set requests=0 --set warmup=20s"
 ON_PATH = "--scenario transfers --rounds 2 --contender chain-beacon"
 # What beacon plan answers from without --calibrate: one file for each kind of host.
 CALIBRATIONS = "perf/src/main/resources/org/beaconrelay/perf/plan/published"
@@ -76,9 +76,11 @@ COMMANDS = {
         "perf/compare --scenario pairing,bulk --contender beacon-replicas,beacon --rounds 3 --preheat 15"
         " --set warmup=1s --set duration=3s",
     ],
-    "load": [
+    "tunnels": [
         f"beacon load chain {FOUR_TUNNELS} --set mbit=max",
         f"beacon load chain {FOUR_TUNNELS} --set mbit=1074",  # 32 MiB/s in each
+    ],
+    "load": [
         "beacon load bulk --set warmup=20s",
         "beacon load pairing --set rate=40 --set warmup=120s --set duration=30s",
         "beacon load waiting-links",
