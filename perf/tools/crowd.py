@@ -53,6 +53,7 @@ SETTLING_S = 3
 # A connection waits for a place for only 30 s.
 MAX_ROUNDS_OF_QUEUE = 3
 TIMEOUT_S = 60
+SO_SNDBUFFORCE = 32
 
 
 def send(connection: socket.socket, count: int) -> None:
@@ -96,6 +97,9 @@ def keep_busy(broker: Address, kind: str, count: int, stands: multiprocessing.Qu
     """Is the crowd, until it is killed."""
     connections = [call(broker) for _ in range(count)]
     for each in connections:
+        if kind == "queue":
+            # Nobody reads the upload yet, and with CUBIC the kernel would not make room for all of it.
+            each.setsockopt(socket.SOL_SOCKET, SO_SNDBUFFORCE, QUEUED_BYTES)
         ask(each, *{"idle": (1, POOLED_BYTES), "trickle": (1, 1), "queue": (QUEUED_BYTES, 1)}[kind])
     if kind != "queue":
         for each in connections:
