@@ -68,7 +68,7 @@ public record InfoHash(long word0, long word1, long word2, long word3) {
   }
 
   /// Hides the value, so that no log line or message contains it by accident. Use [#toHex] to get
-  /// it (docs/evidence.md, rule 5).
+  /// it (relay/CLAIMS.md, rule 5).
   @Override
   public String toString() {
     return "InfoHash[hidden]";

@@ -25,7 +25,7 @@ import org.beaconrelay.watch.Readiness;
 import org.jspecify.annotations.Nullable;
 
 /// Checks at start, with a pair on loopback, that the kernel lets this process use splice(2). A
-/// seccomp profile or a sandbox can forbid it, and then the relay must not start (docs/evidence.md,
+/// seccomp profile or a sandbox can forbid it, and then the relay must not start (relay/CLAIMS.md,
 /// rule 8).
 ///
 /// The test covers cases that fail in incomplete implementations: many small segments, which use up

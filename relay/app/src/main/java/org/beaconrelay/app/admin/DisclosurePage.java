@@ -22,7 +22,7 @@ import org.beaconrelay.server.Relay;
 import org.beaconrelay.server.link.CaPseudonyms;
 import org.beaconrelay.server.link.LinkRecord;
 
-/// `/disclose`: everything that this process knows about its links (docs/evidence.md, rule 6), as
+/// `/disclose`: everything that this process knows about its links (relay/CLAIMS.md, rule 6), as
 /// JSON with one link per line, and the number of connection log records that are not written yet.
 ///
 /// `/pseudonyms`: a line with pseudonym and info_hash for each bridge CA of these links.

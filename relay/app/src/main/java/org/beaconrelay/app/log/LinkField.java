@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 
 /// The fields of a link, in the order in which they are written. Connection log and disclosure
-/// contain these and no others (docs/evidence.md, rules 3 and 6). docs/connection-log.md describes
+/// contain these and no others (relay/CLAIMS.md, rules 3 and 6). docs/connection-log.md describes
 /// each.
 public enum LinkField {
   PAIR_ID,

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.beaconrelay.protocol.InfoHash;
 
-/// Relayed bytes are never in the memory of the relay (docs/evidence.md, rule 7). As a control, the
+/// Relayed bytes are never in the memory of the relay (relay/CLAIMS.md, rule 7). As a control, the
 /// same search must find them in a relay that copies.
 final class MemoryClaim extends Claim {
   private static final Path PTRACE_SCOPE = Path.of("/proc/sys/kernel/yama/ptrace_scope");

@@ -15,7 +15,7 @@ import org.beaconrelay.endpoint.pki.Sha256;
 import org.beaconrelay.protocol.Role;
 
 /// Trusts a counterpart only if the bridge CA has issued its certificate for the expected role. A
-/// relay has no such certificate, so it cannot intercept the connection (docs/evidence.md, rule 9).
+/// relay has no such certificate, so it cannot intercept the connection (relay/CLAIMS.md, rule 9).
 ///
 /// **Thread:** any.
 public final class CounterpartCheck extends X509ExtendedTrustManager {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// docs/evidence.md, rule 7: relayed bytes are never in the relay's memory.
+/// relay/CLAIMS.md, rule 7: relayed bytes are never in the relay's memory.
 ///
 /// As a control, the same search must find them in a relay that copies.
 @Timeout(120)

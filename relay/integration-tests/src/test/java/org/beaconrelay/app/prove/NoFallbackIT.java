@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// docs/evidence.md, rule 8: where splice(2) is forbidden the relay does not quietly copy.
+/// relay/CLAIMS.md, rule 8: where splice(2) is forbidden the relay does not quietly copy.
 @Timeout(120)
 @Needs("python3")
 final class NoFallbackIT {

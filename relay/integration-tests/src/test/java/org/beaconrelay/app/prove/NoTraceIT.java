@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// docs/evidence.md, rules 1, 2 and 5, for the packaged relay with default settings: it writes down
+/// relay/CLAIMS.md, rules 1, 2 and 5, for the packaged relay with default settings: it writes down
 /// nothing about links, and forgets them once they are closed.
 @Timeout(180)
 @Tag("slow")

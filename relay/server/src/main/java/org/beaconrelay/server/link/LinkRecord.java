@@ -5,7 +5,7 @@ import org.beaconrelay.protocol.InfoHash;
 import org.beaconrelay.protocol.Role;
 import org.jspecify.annotations.Nullable;
 
-/// Everything that the relay knows about a link (docs/evidence.md, rules 3 and 6). It is discarded
+/// Everything that the relay knows about a link (relay/CLAIMS.md, rules 3 and 6). It is discarded
 /// when the link closes unless a [LinkObserver] keeps it.
 ///
 /// Times are in milliseconds since 1970.
