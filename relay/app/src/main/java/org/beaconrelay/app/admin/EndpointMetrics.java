@@ -26,19 +26,19 @@ public final class EndpointMetrics {
           gauge(
               "beacon_endpoint_relays",
               "relay, state",
-              "Addresses of each relay, by the result of the latest attempt to connect.",
+              "Addresses of each relay, by the result of the latest attempt.",
               EndpointMetrics::relays),
           gauge(
               "beacon_endpoint_service_reachable",
               "service",
-              "Bridge: 1 if the service can be reached, else 0.",
+              "Bridge: 1 if the service is reachable.",
               status ->
                   targets(status, Role.BRIDGE)
                       .map(service -> new Sample(reachable(service), service.peer().name()))),
           gauge(
               "beacon_endpoint_bridge_reachable",
               "",
-              "Broker: 1 if the latest attempt to reach a bridge has succeeded, else 0.",
+              "Broker: 1 if the latest attempt reached a bridge.",
               status -> targets(status, Role.BROKER).map(bridge -> new Sample(reachable(bridge)))),
           gauge(
               "beacon_endpoint_bridge_connections",
@@ -48,25 +48,22 @@ public final class EndpointMetrics {
           gauge(
               "beacon_endpoint_bridge_service_reachable",
               "bridge, service",
-              "Broker: 1 if new callers can reach a service of --listen through a bridge, else 0.",
+              "Broker: 1 if new callers can reach the service through this bridge.",
               EndpointMetrics::bridgeServices),
           gauge(
               "beacon_endpoint_service_bridges",
               "service",
-              "Broker: bridges through which new callers can reach a service of --listen.",
+              "Broker: bridges through which new callers can reach the service.",
               EndpointMetrics::serviceBridges),
           counter(
               "beacon_endpoint_outages_total",
-              "How often a relay, the bridge or a service was lost, as in the log.",
+              "Logged losses of a relay, the bridge or a service.",
               EndpointStatus::outages),
           gauge(
               "beacon_endpoint_waiting_links",
               "Bridge: links that wait for a broker.",
               EndpointStatus::waitingLinks),
-          gauge(
-              "beacon_endpoint_tunnels",
-              "Tunnels between bridge and broker, used or not.",
-              EndpointStatus::tunnels),
+          gauge("beacon_endpoint_tunnels", "Tunnels, used or not.", EndpointStatus::tunnels),
           gauge(
               "beacon_endpoint_relay_tunnels",
               "relay",
@@ -74,15 +71,15 @@ public final class EndpointMetrics {
               EndpointMetrics::relayTunnels),
           gauge(
               "beacon_endpoint_sessions",
-              "Sessions between bridge and broker. The connections of a session share its tunnels.",
+              "Sessions, whose connections share tunnels.",
               status -> status.sessions().open()),
           counter(
               "beacon_endpoint_connection_moves_total",
-              "How often an open connection has continued in another tunnel.",
+              "Moves of open connections to another tunnel.",
               status -> status.sessions().moves()),
           gauge(
               "beacon_endpoint_longest_pause_seconds",
-              "Longest time that a connection had no tunnel before it continued, since the start.",
+              "Longest pause of a connection between two tunnels, since the start.",
               status -> status.sessions().longestPauseMs() / 1_000.0),
           gauge(
               "beacon_endpoint_connections",
@@ -90,11 +87,11 @@ public final class EndpointMetrics {
               status -> status.connections().open()),
           gauge(
               "beacon_endpoint_connections_limit",
-              "Maximum number of open connections.",
+              "Limit on open connections.",
               status -> status.connections().limit()),
           gauge(
               "beacon_endpoint_connections_waiting",
-              "Broker: connections that wait because the maximum is reached.",
+              "Broker: connections that wait at --max-connections.",
               status -> status.connections().waiting()),
           counter(
               "beacon_endpoint_connections_opened_total",
@@ -103,7 +100,7 @@ public final class EndpointMetrics {
           counter(
               "beacon_endpoint_connections_refused_total",
               "reason",
-              "Connections of callers that did not reach a service.",
+              "Callers that reached no service.",
               status ->
                   status.connections().refused().entrySet().stream()
                       .map(count -> new Sample(count.getValue(), Metric.word(count.getKey())))),
@@ -116,39 +113,38 @@ public final class EndpointMetrics {
                       .map(count -> new Sample(count.getValue(), Metric.word(count.getKey())))),
           gauge(
               "beacon_endpoint_buffer_bytes",
-              "Memory for the data of connections, until the peer has confirmed it or a socket"
-                  + " takes it. It includes enlarged socket buffers in the kernel.",
+              "Memory for data that no peer has confirmed or no socket has taken, including"
+                  + " enlarged kernel buffers.",
               status -> status.sessions().bufferBytes()),
           gauge(
               "beacon_endpoint_buffer_limit_bytes",
-              "The budget for that memory: two thirds of --buffer-memory.",
+              "Budget for data: two thirds of --buffer-memory.",
               status -> status.sessions().bufferLimitBytes()),
           counter(
               "beacon_endpoint_buffer_drops_total",
-              "How often data was dropped for lack of memory. The peer sends it again.",
+              "Drops of data for lack of memory. The peer resends it.",
               status -> status.sessions().drops()),
           counter(
               "beacon_endpoint_credit_wait_seconds_total",
-              "Time for which connections could not send because their reader was slow or memory"
-                  + " was short, added up.",
+              "Time that connections waited to send, for a slow reader or for memory.",
               status -> status.sessions().creditWaitMs() / 1_000.0),
           gauge(
               "beacon_endpoint_round_trip_seconds",
               "relay, tunnel",
-              "Latest round trip of each tunnel, including queues. A bridge has the 16 oldest"
-                  + " through each address.",
+              "Latest round trip, including queues. A bridge shows the 16 oldest tunnels of each"
+                  + " address.",
               EndpointMetrics::roundTrips),
           counter(
               "beacon_endpoint_problems_total",
-              "Everything that has failed, also what the log leaves out because it is repeated.",
+              "All failures, including repeats that the log omits.",
               EndpointStatus::problems),
           gauge(
               "beacon_endpoint_certificate_expiry_timestamp_seconds",
-              "When the certificate or the bridge CA expires, in seconds since 1970.",
+              "Unix time when the certificate or the bridge CA expires.",
               status -> status.certificateExpires().getEpochSecond()),
           gauge(
               "beacon_endpoint_certificate_lifetime_seconds",
-              "For how long that certificate was issued.",
+              "That certificate's whole lifetime.",
               status -> Validity.lifetime(status.expiring()).toSeconds()));
 
   private EndpointMetrics() {}

@@ -27,15 +27,15 @@ public record PartMetrics(Supplier<IdentityStatus> identity, @Nullable AccessLog
           gauge(
               LIST_AGE,
               "",
-              "With --identity or --identity-store: time since the list of brokers was read. Later"
-                  + " revocations may not apply yet.",
+              "With an identity: time since the list of brokers was read. Later revocations may not"
+                  + " apply yet.",
               parts ->
                   Stream.ofNullable(parts.identity.get().list())
                       .map(list -> new Sample(list.age().toMillis() / 1_000.0))),
           gauge(
               "beacon_bridge_broker_list_max_age_seconds",
               "",
-              "With --store-max-age: the age of that list from which the bridge serves no broker.",
+              "--store-max-age: from that age on, the bridge serves no broker.",
               parts ->
                   Stream.ofNullable(parts.identity.get().list())
                       .filter(list -> list.maxAge().isPositive())
@@ -43,27 +43,25 @@ public record PartMetrics(Supplier<IdentityStatus> identity, @Nullable AccessLog
           gauge(
               "beacon_bridge_ca_expiry_timestamp_seconds",
               "",
-              "With --identity or --identity-store: when the bridge CA expires, in seconds since"
-                  + " 1970.",
+              "With an identity: Unix time when the bridge CA expires.",
               parts ->
                   Stream.ofNullable(parts.identity.get().caEnd())
                       .map(end -> new Sample(end.getEpochSecond()))),
           counter(
               "beacon_bridge_access_log_lost_total",
               "",
-              "With --access-log: lines that could not be written, or exceeded the share of a"
-                  + " broker.",
+              "With --access-log: lines that were unwritable, or beyond a broker's share.",
               parts -> Stream.ofNullable(parts.log).map(log -> new Sample(log.dropped()))),
           gauge(
               "beacon_endpoint_invitation_expiry_timestamp_seconds",
               "broker",
-              "When a reusable invitation in use ends, in seconds since 1970. Only a bridge knows"
-                  + " the name of the broker. It has the 100 that need attention first.",
+              "Unix time when a reusable invitation in use ends. Only a bridge names the broker,"
+                  + " and shows the 100 most urgent.",
               parts -> parts.invitations(invitation -> invitation.end().getEpochSecond())),
           gauge(
               "beacon_endpoint_invitation_lifetime_seconds",
               "broker",
-              "Time from the creation of that invitation to its end.",
+              "That invitation's whole lifetime.",
               parts -> parts.invitations(invitation -> invitation.lifetime().toSeconds())));
 
   private Stream<Sample> invitations(ToLongFunction<InvitationEnd> value) {

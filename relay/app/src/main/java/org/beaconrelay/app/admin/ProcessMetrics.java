@@ -23,25 +23,22 @@ public record ProcessMetrics(
           Metric.info(
               "beacon_build_info",
               "version, commit, jdk",
-              "Always 1. The labels show the version, Git commit and JDK.",
+              "Always 1.",
               now ->
                   new Sample(
                       1, now.build.version(), now.build.commit(), Runtime.version().toString())),
-          gauge("beacon_ready", "1 if /readyz answers 200, else 0.", now -> now.isReady ? 1 : 0),
+          gauge("beacon_ready", "1 if /readyz answers 200.", now -> now.isReady ? 1 : 0),
           gauge(
               "beacon_config_applied",
-              "0 if the file of --config differs from the options in use, or a certificate, key or"
-                  + " list cannot be reloaded, else 1.",
+              "0 if --config differs from the options in use, or a certificate, key or list cannot"
+                  + " be reloaded.",
               now -> now.service.notApplied().isEmpty() ? 1 : 0),
           gauge(
               "beacon_restart_pending",
-              "1 if systemd has restarted the service and no new process has taken over, else 0.",
+              "1 if no new process has taken over after a restart by systemd.",
               now -> now.service.isRestartPending() ? 1 : 0),
           gauge("process_open_fds", "Open file descriptors.", now -> now.stats.openFds()),
-          gauge(
-              "process_max_fds",
-              "Maximum number of open file descriptors.",
-              ProcessMetrics::openFiles),
+          gauge("process_max_fds", "Limit on file descriptors.", ProcessMetrics::openFiles),
           counter(
               "process_cpu_seconds_total",
               "User and system CPU time.",
@@ -52,7 +49,7 @@ public record ProcessMetrics(
               now -> now.stats.residentBytes()),
           gauge(
               "process_start_time_seconds",
-              "Start time of the process, in seconds since 1970.",
+              "Unix time of the start.",
               _ -> ProcessStats.started().toEpochMilli() / MS_PER_S),
           gauge(
               "beacon_heap_used_bytes",

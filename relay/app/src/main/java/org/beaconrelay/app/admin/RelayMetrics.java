@@ -27,13 +27,12 @@ public record RelayMetrics(
           counter(
               "beacon_links_closed_total",
               "reason",
-              "Closed links, by close reason.",
+              "Closed links.",
               now -> Sample.each(CloseReason.values(), now.relay::closedCount)),
           counter(
               "beacon_refusals_total",
               "reason",
-              "Rejected links, by reject code, counted when they are closed. They are also in"
-                  + " beacon_links_closed_total.",
+              "Rejected links, counted when closed. Part of beacon_links_closed_total.",
               now ->
                   Sample.each(
                       RejectReason.values(),
@@ -41,17 +40,15 @@ public record RelayMetrics(
           counter(
               "beacon_limited_links_total",
               "limit",
-              "Links that a limit rejected or closed, by the option that sets the limit.",
+              "Links that a limit rejected or closed.",
               now -> Sample.each(Refusal.values(), limit -> now.relay.count(limit.counter()))),
           count(
               "beacon_untold_links_total",
-              "Links that a limit closed without a REJECTED frame, to save the cost of a TLS"
-                  + " handshake.",
+              "Links that a limit closed without REJECTED, to save a TLS handshake.",
               Counter.CLOSED_UNTOLD),
           count(
               "beacon_delayed_links_total",
-              "Links that had to wait for their handshake, because their source address opened"
-                  + " links too fast.",
+              "Links delayed because their source opened links too fast.",
               Counter.LINKS_DELAYED),
           gauge(
               "beacon_links",
@@ -66,21 +63,20 @@ public record RelayMetrics(
                       new Sample(now.census.refusedLinks(), "refused"))),
           gauge(
               "beacon_waiting_brokers",
-              "Broker links that wait because their bridge does not.",
+              "Broker links that wait for a bridge.",
               now -> now.census.waitingBrokers()),
           gauge(
               "beacon_links_limit",
-              "Maximum number of open links.",
+              "Limit on open links.",
               now -> now.facts.settings().limits().maxLinks()),
           gauge(
               "beacon_busiest_source_links",
-              "Open links of the source address that has the most, without paired bridge links.",
+              "Most open links of one source, without paired bridge links.",
               now -> now.relay.mostLinksOfOneSource()),
           gauge(
               "beacon_source_links_limit",
               "",
-              "Maximum number of open links of one source address. Absent with"
-                  + " --max-links-per-address off.",
+              "Value of --max-links-per-address, absent if off.",
               now ->
                   Stream.ofNullable(now.facts.maxLinksPerSource()).map(most -> new Sample(most))),
           count("beacon_pairs_opened_total", "Opened pairs.", Counter.PAIRS_OPENED),
@@ -89,7 +85,7 @@ public record RelayMetrics(
           counter(
               "beacon_bytes_total",
               "direction",
-              "Delivered bytes: those that the kernel accepted for sending.",
+              "Delivered bytes: accepted by the kernel for sending.",
               now ->
                   Stream.of(
                       new Sample(now.relay.count(Counter.BYTES_TO_BRIDGE), "to_bridge"),
@@ -103,11 +99,11 @@ public record RelayMetrics(
           gauge(
               "beacon_ca_bytes_per_second",
               "ca, name, direction",
-              "Their delivered bytes per second in the last 2 to 4 s.",
+              "Their byte rate in the last 2 to 4 s.",
               now -> now.cas().flatMap(RelayMetrics::rates)),
           counter(
               "beacon_spliced_bytes_total",
-              "Bytes moved inside the kernel, which never entered the memory of this process.",
+              "Bytes moved only inside the kernel.",
               now ->
                   Math.max(
                       0,
@@ -116,7 +112,7 @@ public record RelayMetrics(
                           - now.relay.count(Counter.BYTES_COPIED))),
           count(
               "beacon_copied_bytes_total",
-              "Bytes copied through the memory of this process. 0 unless --data-path copy is set.",
+              "Bytes copied through this process, with --data-path copy.",
               Counter.BYTES_COPIED),
           gauge("beacon_pipes", "Open pipes, leased or not.", now -> now.census.held().pipes()),
           gauge(
@@ -129,23 +125,23 @@ public record RelayMetrics(
               now -> now.facts.settings().engine().maxPipes()),
           gauge(
               "beacon_pipe_capacity_bytes",
-              "Total capacity of all pipes, as granted by the kernel.",
+              "Capacity that the kernel has granted all pipes.",
               now -> now.census.held().pipeCapacityBytes()),
           gauge(
               "beacon_pipe_budget_bytes",
-              "Maximum total capacity of all pipes.",
+              "Limit on all pipes' capacity.",
               now -> now.facts.settings().engine().pipeBudgetBytes()),
           count(
               "beacon_pipe_waits_total",
-              "How often a direction of a pair had to wait for a free pipe.",
+              "Waits of pairs for a free pipe, in either direction.",
               Counter.PIPE_WAITS),
           count(
               "beacon_rate_waits_total",
-              "How often a direction of a pair had to wait because of a byte rate limit.",
+              "Waits of pairs for a byte rate limit, in either direction.",
               Counter.RATE_WAITS),
           count(
               "beacon_accept_pauses_total",
-              "How often accepting paused because file descriptors were short.",
+              "Pauses in accepting, for lack of file descriptors.",
               Counter.ACCEPT_PAUSES),
           timing(
               "beacon_handshake_seconds",
@@ -154,12 +150,11 @@ public record RelayMetrics(
           timing("beacon_wait_seconds", "Time from WAITING to PAIRED.", Timing.WAIT),
           timing(
               "beacon_pairing_seconds",
-              "Time from the complete ANNOUNCE of the second link until PAIRED was sent to both.",
+              "Time from the second link's complete ANNOUNCE until both were sent PAIRED.",
               Timing.PAIRING),
           timing(
               "beacon_event_loop_delay_seconds",
-              "Delay until an event loop runs a new task, measured every 5 s and for each request"
-                  + " of /metrics.",
+              "Delay of a new task on an event loop, measured every 5 s and at each scrape.",
               Timing.LOOP_DELAY),
           gauge(
               "beacon_event_loops",
@@ -168,34 +163,33 @@ public record RelayMetrics(
           counter(
               "beacon_event_loop_cpu_seconds_total",
               "loop",
-              "User and system CPU time of each event loop. At a rate of 1, the loop is saturated.",
+              "User and system CPU time. A rate of 1 is saturation.",
               now -> now.eachLoop(loop -> loop.cpuNs() / 1e9)),
           gauge(
               "beacon_event_loop_pairs",
               "loop",
-              "Open pairs on each event loop.",
+              "Open pairs.",
               now -> now.eachLoop(LoopStatus::pairs)),
           counter(
               "beacon_event_loop_bytes_total",
               "loop",
-              "Bytes that each event loop has delivered, in both directions.",
+              "Delivered bytes, in both directions.",
               now -> now.eachLoop(loop -> (double) loop.movedBytes())),
           count(
               "beacon_pair_moves_total",
-              "How often a busy pair has moved to an event loop with less load.",
+              "Moves of busy pairs to a less loaded event loop.",
               Counter.PAIRS_MOVED),
           gauge(
               "beacon_replicas",
-              "Replicas that act as one relay and are connected, this one included. 1 without"
-                  + " --cluster-listen.",
+              "Connected replicas, including this one.",
               now -> 1 + now.facts.members().size()),
           gauge(
               "beacon_replicas_absent",
-              "Replicas of --cluster-peers or --cluster-dns to which there is no connection.",
+              "Replicas of --cluster-peers or --cluster-dns without a connection.",
               now -> now.facts.absentMembers().size()),
           gauge(
               "beacon_replicas_enabled",
-              "1 with --cluster-listen, else 0.",
+              "1 with --cluster-listen.",
               now -> now.facts.cluster() == null ? 0 : 1),
           counter(
               "beacon_replica_changes_total",
@@ -204,8 +198,7 @@ public record RelayMetrics(
           counter(
               "beacon_replica_strangers_total",
               "port",
-              "Connections to the ports for replicas that were closed because the other side did"
-                  + " not authenticate as a replica.",
+              "Connections closed because they did not authenticate as a replica.",
               now ->
                   Stream.of(
                       new Sample(
@@ -214,7 +207,7 @@ public record RelayMetrics(
                       new Sample(now.relay.count(Counter.HOPS_REFUSED), "hops"))),
           gauge(
               "beacon_remote_bridges",
-              "Bridge links that wait at other replicas, as far as this one knows.",
+              "Bridge links known to wait at other replicas.",
               now -> now.census.held().remoteBridges()),
           counter(
               "beacon_hops_total",
@@ -228,20 +221,19 @@ public record RelayMetrics(
                       new Sample(now.relay.count(Counter.HOPS_FAILED), "failed"))),
           timing(
               "beacon_hop_seconds",
-              "Time from the match of a broker with a bridge at another replica until PAIRED was"
-                  + " sent.",
+              "Time from a match with a bridge at another replica to PAIRED.",
               Timing.HOP),
           gauge(
               "beacon_certificate_expiry_timestamp_seconds",
               "",
-              "When the relay's certificate expires, in seconds since 1970. Absent with --tls off.",
+              "Unix time when the relay's certificate expires. Absent with --tls off.",
               now ->
                   Stream.ofNullable(now.facts.certificate().get())
                       .map(own -> new Sample(own.getNotAfter().toInstant().getEpochSecond()))),
           gauge(
               "beacon_certificate_lifetime_seconds",
               "",
-              "For how long that certificate was issued.",
+              "That certificate's whole lifetime.",
               now ->
                   Stream.ofNullable(now.facts.certificate().get())
                       .map(own -> new Sample(Validity.lifetime(own).toSeconds()))),
@@ -251,19 +243,18 @@ public record RelayMetrics(
               now -> now.facts.log().written()),
           counter(
               "beacon_log_records_dropped_total",
-              "Records lost because the connection log was too slow, full or not writable.",
+              "Records lost because the log was slow, full or unwritable.",
               now -> now.facts.log().dropped()),
           gauge(
               "beacon_self_audit_ok",
-              "1 if the counters match the links, pairs and pipes that the relay holds, else 0.",
+              "1 if the counters match the actual links, pairs and pipes.",
               now -> now.audit.isOk() ? 1 : 0),
           counter("beacon_self_audits_total", "Completed self-audits.", now -> now.audit.audits()),
           counter(
               "beacon_self_audit_failures_total",
               "Self-audits that found a difference.",
               now -> now.audit.failures()),
-          count(
-              "beacon_bugs_total", "Links closed because of a defect in the relay.", Counter.BUGS));
+          count("beacon_bugs_total", "Links closed because of a defect.", Counter.BUGS));
 
   private Stream<RelayTraffic.Row> cas() {
     return Stream.concat(traffic.busiest().stream(), Stream.of(traffic.rest()));

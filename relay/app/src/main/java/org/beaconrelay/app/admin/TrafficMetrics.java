@@ -36,7 +36,7 @@ public final class TrafficMetrics {
           counter(
               "beacon_endpoint_service_connections_opened_total",
               "service",
-              "Connections to the service. A broker counts each caller, also one that it refuses.",
+              "Connections to the service. A broker also counts refused callers.",
               byService(row -> row.counts().opened())),
           counter(
               "beacon_endpoint_service_connections_refused_total",
@@ -46,7 +46,7 @@ public final class TrafficMetrics {
           histograms(
               "beacon_bridge_service_connect_seconds",
               "service",
-              "Time to connect to the service, with the lookup of its name.",
+              "Time to connect to the service, including DNS.",
               // Only a bridge connects, and each connection has come from a broker.
               traffic ->
                   traffic.brokers().isEmpty() ? Map.of() : times(traffic, ServiceRow::connect)),
@@ -64,7 +64,7 @@ public final class TrafficMetrics {
           gauge(
               "beacon_endpoint_service_oldest_wait_seconds",
               "service",
-              "How long the first of them has waited.",
+              "Longest current wait for a first byte.",
               byService(row -> row.waits().oldestMs() / 1_000.0)),
           counter(
               "beacon_bridge_broker_bytes_total",

@@ -31,7 +31,7 @@ public final class BridgeOptions {
       ALL.add(CONNECTIONS, "health-check", HealthUrl.TYPE.list().orOff(List.of()), List.of())
           .help(
               "HTTP or HTTPS URL that answers 2xx while a service is healthy. Otherwise brokers"
-                  + " prefer other bridges. With several services, name the one that it checks.");
+                  + " prefer other bridges. With several services, name one.");
 
   public static final Option<List<PerService<Boolean>>> SERVICE_TEST =
       ALL.add(
@@ -40,14 +40,14 @@ public final class BridgeOptions {
               PerService.listOf(ValueType.ON_OFF),
               PerService.all(true))
           .help(
-              "Whether the bridge tests a service with half a TCP handshake while it has no"
-                  + " callers. Without a name, it is for all services.");
+              "Whether to test a service with half a TCP handshake while it has no callers. No name"
+                  + " means all services.");
 
   public static final Option<Integer> POOL =
       ALL.add(CONNECTIONS, "pool", ValueType.count(1, 1_000), 4)
           .help(
-              "Links that wait at each replica of the relay. While brokers queue there, the bridge"
-                  + " opens more by itself, up to 64.");
+              "Links that wait at each replica. While brokers queue there, the bridge opens up to"
+                  + " 64.");
 
   /// The version of the header; 0 for none.
   public static final Option<List<PerService<Integer>>> SEND_PROXY =
@@ -59,9 +59,8 @@ public final class BridgeOptions {
                       List.of(1, 2, 0), version -> version == 0 ? "off" : "v" + version)),
               PerService.all(0))
           .help(
-              "Tells a service the address of each caller, with a header of the PROXY protocol. The"
-                  + " service must expect it. Without a name, it is for all services. Needs"
-                  + " `--caller-addresses`.");
+              "Send each caller's address in a PROXY header, which the service must expect. No name"
+                  + " means all services. Needs `--caller-addresses`.");
 
   public static final Option<List<AddressRange>> CALLER_ADDRESSES =
       ALL.add(
@@ -70,8 +69,8 @@ public final class BridgeOptions {
               AddressRanges.TYPE.list().orOff(List.of()),
               List.of())
           .help(
-              "Networks of the callers, for `--send-proxy`. A broker could claim any address."
-                  + " Others, and those of this host, are not passed on.");
+              "The only networks whose addresses `--send-proxy` passes on, because a broker could"
+                  + " lie. This host's addresses never pass.");
 
   public static final Option<Duration> CERTIFICATE_LIFETIME =
       ALL.add(
@@ -80,8 +79,8 @@ public final class BridgeOptions {
               ValueType.time(Duration.ofSeconds(10), Duration.ofDays(365)),
               Duration.ofDays(7))
           .help(
-              "The lifetime of the certificates that this bridge issues to itself and its"
-                  + " brokers. They are renewed when half of it is over.");
+              "Lifetime of the certificates that this bridge issues to itself and its brokers. They"
+                  + " are renewed halfway.");
 
   public static final Option<Integer> MAX_TUNNELS =
       ALL.addDerived(
@@ -90,8 +89,8 @@ public final class BridgeOptions {
               ValueType.count(16, 200_000),
               "derived from the descriptor limit and the memory")
           .help(
-              "Tunnels of all brokers. The last eighth is reserved for the brokers that are"
-                  + " connected. Others are turned away, and keep trying.");
+              "Tunnels of all brokers. The last eighth is reserved for connected brokers. Others"
+                  + " are turned away, and retry.");
 
   /// The largest value of [#MAX_TUNNELS_PER_BROKER].
   public static final int MOST_TUNNELS_PER_BROKER = 100_000;
@@ -103,8 +102,8 @@ public final class BridgeOptions {
               ValueType.count(4, MOST_TUNNELS_PER_BROKER),
               "half of `--max-tunnels`, or more if that is small")
           .help(
-              "Tunnels of one broker. All processes with the same invitation, or the same subject"
-                  + " in their certificates, count as one broker.");
+              "Tunnels of one broker: all processes with the same invitation or certificate"
+                  + " subject.");
 
   public static final Option<Destination> ACCESS_LOG =
       ALL.add(
@@ -113,18 +112,18 @@ public final class BridgeOptions {
               LogDestinations.OF_BRIDGE,
               new Destination.Off())
           .help(
-              "Write JSON lines about which broker reaches which service, and which is refused: to"
-                  + " standard output or to a file. The bridge creates the file and rotates it.");
+              "Write JSON lines about which broker reaches which service, or is refused. The bridge"
+                  + " creates and rotates the file.");
 
   public static final Option<Privacy> LOG_ADDRESS =
       ALL.add(OptionGroup.ACCESS_LOG, "log-address", LogOptions.PRIVACY, Privacy.FULL)
           .help(
-              "How to log the addresses of callers: `truncated` to the network, as a `pseudonym`"
-                  + " that changes every day, or not at all.");
+              "How to log callers' addresses: `truncated` keeps the network, and a `pseudonym`"
+                  + " changes daily.");
 
   public static final Option<Duration> RETENTION =
       ALL.add(OptionGroup.ACCESS_LOG, "retention", LogOptions.RETENTION, Retention.DEFAULT.atMost())
-          .help("Maximum age of a line in a log file. `0` or `off` keeps lines forever.");
+          .help("Maximum age of lines in a log file. `0` or `off` keeps them forever.");
 
   public static final Option<Integer> MAX_LOG_LINES_PER_BROKER =
       ALL.add(
@@ -133,8 +132,8 @@ public final class BridgeOptions {
               ValueType.count(1, 1_000_000_000).orOff(0),
               0)
           .help(
-              "Lines of one broker in a day; a connection has two. Further ones are only added up,"
-                  + " once a minute. `0` or `off` sets no limit.");
+              "Lines per broker and day; a connection has two. Further ones are added up once a"
+                  + " minute. `0` means `off`.");
 
   private BridgeOptions() {}
 }

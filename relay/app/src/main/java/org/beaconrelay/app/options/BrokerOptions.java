@@ -24,36 +24,34 @@ public final class BrokerOptions {
   public static final Option<List<Listener>> LISTEN =
       ALL.addRequired(CONNECTIONS, "listen", ServiceAddresses.LISTENERS)
           .help(
-              "Address to accept connections on: `HOST:PORT` or `unix:PATH`, and the name of the"
-                  + " service behind it, as in `127.0.0.1:8200=vault`. Anyone who can reach it can"
-                  + " reach the service: bind it to loopback or to a restricted network. Port 0"
-                  + " picks a free port; the `ready` line shows it.");
+              "Address for callers, `HOST:PORT` or `unix:PATH`, and the name of its service, as in"
+                  + " `127.0.0.1:8200=vault`. Anyone who reaches it reaches the service: bind it to"
+                  + " loopback or a restricted network. Port 0 picks a free port; the `ready` line"
+                  + " shows it.");
 
   public static final Option<Set<PosixFilePermission>> SOCKET_MODE =
       ALL.addDerived(CONNECTIONS, "socket-mode", FileModes.TYPE, "umask")
           .help(
-              "Permissions of the Unix sockets of `--listen`, such as `660`. Connecting to a socket"
-                  + " takes the permission to write to it.");
+              "Permissions of Unix sockets in `--listen`, such as `660`. Callers need write"
+                  + " permission.");
 
   public static final Option<String> SOCKET_GROUP =
       ALL.add(CONNECTIONS, "socket-group", ValueType.of("GROUP", text -> text, text -> text))
-          .help(
-              "Group of the Unix sockets of `--listen`, of which the user of the broker must be a"
-                  + " member.");
+          .help("Group of the Unix sockets. The broker's user must be a member.");
 
   public static final Option<String> INVITE =
       ALL.add(IDENTITY, "invite", ValueType.of("TEXT", text -> text, _ -> "(hidden)").secret())
           .help(
-              "Invitation from `beacon invite`, or `@FILE` with one. The text of a reusable one is"
-                  + " refused on the command line, which other users can read. It says where the"
-                  + " relay is, and gets this broker its certificate. Without `--identity`, the"
-                  + " certificate is only in memory, and a restart needs a reusable invitation.");
+              "Invitation from `beacon invite`, or `@FILE`. It provides the relay's address and a"
+                  + " certificate. A reusable one is refused on the command line, which other users"
+                  + " can read. Without `--identity`, the certificate is only in memory, so a"
+                  + " restart needs a reusable invitation.");
 
   public static final Option<Path> TOKEN_FILE =
       ALL.add(IDENTITY, "token-file", StoreOptions.SECRET_FILE)
           .help(
-              "File with the token of this pod or CI job, for an invitation from `beacon invite"
-                  + " --login`. It is read for each certificate. A pipe is read once.");
+              "Token of this pod or CI job, for `beacon invite --login`. A file is read for each"
+                  + " certificate, a pipe only once.");
 
   public static final Option<Duration> WAIT_TIMEOUT =
       ALL.add(

@@ -15,14 +15,12 @@ public final class CheckOptions {
   public static final Option<List<TlsName>> TLS_NAMES =
       ALL.add(CONFIGURATION, "tls-name", TlsName.TYPE.list())
           .help(
-              "Test the TLS certificate of the service too: it must be valid for this name. With"
-                  + " several services, say which, as in `vault=vault.example.com`.");
+              "Also test that the service's TLS certificate is valid for this name. With several"
+                  + " services, write `vault=vault.example.com`.");
 
   public static final Option<Path> TLS_CA =
       ALL.addDerived(CONFIGURATION, "tls-ca", ValueType.FILE, "CA certificates of the host")
-          .help(
-              "CA certificates (PEM) for `--tls-name`. Without this option, an unknown issuer is"
-                  + " only a warning.");
+          .help("CAs (PEM) for `--tls-name`. Without them, an unknown issuer is only a warning.");
 
   public static final Option<String> AS =
       ALL.addDerived(
@@ -38,7 +36,7 @@ public final class CheckOptions {
               "timeout",
               ValueType.time(Duration.ofSeconds(1), Duration.ofHours(1)),
               Duration.ofMinutes(2))
-          .help("Time for the whole check. A hop that has not answered by then fails.");
+          .help("Time for the whole check. Hops without an answer then fail.");
 
   public static final Option<Boolean> JSON =
       ALL.add(CONFIGURATION, "json", ValueType.SWITCH, false).help("Print the result as JSON.");

@@ -18,37 +18,34 @@ public final class ClusterOptions {
   public static final Option<Optional<InetSocketAddress>> LISTEN =
       ALL.add(REPLICAS, "cluster-listen", ListenAddresses.TYPE.optional(), Optional.empty())
           .help(
-              "Address for the other replicas, such as `10.0.0.1:7800`. Uses the next port too."
-                  + " Only replicas should reach these two ports.");
+              "Address for the other replicas, such as `10.0.0.1:7800`. Uses the next port too. Let"
+                  + " only replicas reach them.");
 
   public static final Option<List<MemberName>> PEERS =
       ALL.add(REPLICAS, "cluster-peers", MemberNames.TYPE.list())
           .help(
-              "The other replicas. Without a port, that of `--cluster-listen`. The list may contain"
-                  + " this replica, so that all can have the same one.");
+              "The other replicas, by default at the port of `--cluster-listen`. The list may"
+                  + " include this replica.");
 
   public static final Option<MemberName> DNS =
       ALL.add(REPLICAS, "cluster-dns", MemberNames.TYPE.labelled("NAME"))
           .help(
-              "Instead of `--cluster-peers`: a name that resolves to the addresses of all replicas,"
-                  + " such as that of a headless service in Kubernetes.");
+              "Instead of `--cluster-peers`: a name with the addresses of all replicas, such as a"
+                  + " headless Kubernetes Service.");
 
   public static final Option<Path> CERT =
       ALL.add(REPLICAS, "cluster-cert", ValueType.FILE)
           .help(
-              "Certificate for the other replicas: PEM, for TLS clients and servers. The"
-                  + " certificates of all replicas need a DNS name in common. Reloaded when the"
-                  + " file changes.");
+              "Certificate (PEM) for TLS clients and servers, with a DNS name that all replicas"
+                  + " share. Reloaded when it changes.");
 
   public static final Option<Path> KEY =
       ALL.add(REPLICAS, "cluster-key", ValueType.FILE)
-          .help("Private key of `--cluster-cert`: PEM, unencrypted.");
+          .help("Key of `--cluster-cert`: PEM, unencrypted.");
 
   public static final Option<Path> CA =
       ALL.add(REPLICAS, "cluster-ca", ValueType.FILE)
-          .help(
-              "CA certificates (PEM) that issue the certificates of the replicas. Reloaded when the"
-                  + " file changes.");
+          .help("CAs (PEM) of the replicas' certificates. Reloaded when it changes.");
 
   private ClusterOptions() {}
 }

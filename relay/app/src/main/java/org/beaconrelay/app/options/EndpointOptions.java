@@ -30,71 +30,67 @@ public final class EndpointOptions {
 
   public static final Option<List<HostPort>> RELAYS =
       ALL.addRequired(RELAY, "relay", HostPorts.TYPE.list())
-          .help("Address of the relay. A name with several addresses stands for several replicas.");
+          .help("Address of the relay. A name with several addresses means several replicas.");
 
   public static final Option<List<String>> RELAY_PIN =
       ALL.add(RELAY, "relay-pin", Pins.TYPE.list())
           .help(
-              "Trust only the relay certificate with this SHA-256. The relay's `ready` line shows"
-                  + " it.");
+              "Trust only the relay certificate with this SHA-256, from the relay's `ready` line.");
 
   public static final Option<Path> RELAY_CA =
       ALL.addDerived(RELAY, "relay-ca", ValueType.FILE, "CA certificates of the host")
           .help(
-              "CA certificates (PEM) for the relay's certificate, which must be valid for the host"
-                  + " in `--relay`. Reloaded when the file changes.");
+              "CAs (PEM) for the relay's certificate, which must name the host in `--relay`."
+                  + " Reloaded when it changes.");
 
   public static final Option<Boolean> RELAY_TLS =
       ALL.add(RELAY, "relay-tls", ValueType.ON_OFF, true)
-          .help(
-              "Set to `off` if the relay runs with `--tls off`. Info_hashes are then visible on the"
-                  + " network.");
+          .help("`off` is for a relay with `--tls off`, and shows info_hashes to the network.");
 
   public static final Option<Optional<HttpProxy>> PROXY =
       ALL.addDerived(RELAY, "proxy", HttpProxies.TYPE.optional(), "variable `HTTPS_PROXY`")
           .help(
-              "HTTP proxy on the way to the relay: `http://USER:PASSWORD@HOST:PORT`, or `off`. A"
-                  + " login is refused on the command line, which other users can read. The"
-                  + " default port is 80. The proxy resolves the relay's name. Hosts in the"
-                  + " variable `NO_PROXY` are dialled directly.");
+              "HTTP proxy to the relay: `http://USER:PASSWORD@HOST:PORT` (default port 80), or"
+                  + " `off`. A login is refused on the command line, which other users can read."
+                  + " The proxy resolves the relay's name. Hosts in `NO_PROXY` bypass it.");
 
   public static final Option<Path> KEPT_IDENTITY =
       ALL.add(IDENTITY, "identity", ValueType.FILE.labelled("DIR"))
           .help(
-              "Directory that keeps an identity whose certificates renew themselves. At a bridge,"
-                  + " the first start creates the bridge CA there, and `beacon invite` invites"
-                  + " brokers. At a broker, it keeps the key and the certificate.");
+              "Directory for an identity whose certificates renew themselves: a broker's key and"
+                  + " certificate, or the bridge CA for `beacon invite`, which a bridge's first"
+                  + " start creates.");
 
   public static final Option<List<Path>> CA =
       ALL.add(IDENTITY, "ca", ValueType.FILE.list())
           .help(
               "Instead of `--identity`: certificate of the bridge CA, PEM or DER. Its SHA-256 is"
-                  + " the info_hash. While brokers change to another CA, a bridge serves two: give"
-                  + " it `--ca`, `--cert` and `--key` twice, in the same order.");
+                  + " the info_hash. To serve two CAs, give a bridge `--ca`, `--cert` and `--key`"
+                  + " twice, in the same order.");
 
   public static final Option<List<Path>> CERT =
       ALL.add(IDENTITY, "cert", ValueType.FILE.column())
           .help(
-              "Certificate of this endpoint: PEM, issued by the bridge CA. Its extended key usage"
-                  + " must be serverAuth for a bridge and clientAuth for a broker, never both."
-                  + " Reloaded when the file changes.");
+              "This endpoint's certificate (PEM) from the bridge CA. A bridge needs the extended"
+                  + " key usage serverAuth, a broker clientAuth, and neither both. Reloaded when it"
+                  + " changes.");
 
   public static final Option<List<Path>> KEY =
       ALL.add(IDENTITY, "key", ValueType.FILE.column())
-          .help("Private key of `--cert`: PEM, unencrypted; EC or RSA.");
+          .help("Key of `--cert`: PEM, unencrypted; EC or RSA.");
 
   public static final Option<Boolean> SHOW_NAMES =
       ALL.add(IDENTITY, "show-names", ValueType.ON_OFF, false)
           .help(
-              "Whether the relay may see names in `--cert`: a subjectAltName, or a subject other"
-                  + " than one common name of hexadecimal digits. With `off`, a relay that requires"
-                  + " proof rejects an endpoint whose certificate has names.");
+              "Whether the relay may see names in `--cert`: a subjectAltName, or any subject but"
+                  + " one hexadecimal common name. With `off`, such a certificate fails the relay's"
+                  + " proof.");
 
   public static final Option<Boolean> REQUIRE_POST_QUANTUM =
       ALL.add(IDENTITY, "require-post-quantum", ValueType.ON_OFF.labelled("[on|off]"), false)
           .help(
-              "Whether the other end must agree on keys by X25519MLKEM768. Every Beacon endpoint"
-                  + " does. With `off`, another program may use X25519 or P-256.");
+              "Whether the other end must use X25519MLKEM768, as every Beacon endpoint does. `off`"
+                  + " also allows X25519 and P-256.");
 
   public static final Option<Integer> MAX_CONNECTIONS =
       ALL.add(LIMITS, "max-connections", ValueType.count(1, MAX_CONNECTION_COUNT), 10_000)
@@ -112,8 +108,8 @@ public final class EndpointOptions {
               ValueType.size(MIN_BUFFER_MEMORY_BYTES, 1L << 40),
               "192MiB, or half of a smaller container")
           .help(
-              "Memory for all buffers. Two thirds of it are the budget for the data of connections."
-                  + " When that runs short, connections slow down.");
+              "Memory for all buffers. Two thirds are for the data of connections, which slow down"
+                  + " when that runs short.");
 
   public static final Option<Duration> DRAIN_TIMEOUT =
       ALL.add(
@@ -122,8 +118,8 @@ public final class EndpointOptions {
               ValueType.time(Duration.ZERO, Durations.MAX).orOff(Duration.ZERO),
               Duration.ofSeconds(30))
           .help(
-              "After SIGTERM or SIGINT: how long open connections may continue before they are"
-                  + " reset. A second signal resets them at once.");
+              "How long connections may continue after SIGTERM or SIGINT. Then, or at a second"
+                  + " signal, they are reset.");
 
   public static final Option<Duration> DRAIN_IDLE_TIMEOUT =
       ALL.add(
@@ -132,9 +128,8 @@ public final class EndpointOptions {
               ValueType.time(Duration.ZERO, Durations.MAX).orOff(Duration.ZERO),
               Duration.ZERO)
           .help(
-              "After SIGTERM or SIGINT: resets connections that carry no data for so long. Pools of"
-                  + " idle connections then do not delay the stop, but long polls and open"
-                  + " transactions end too.");
+              "During a drain, reset connections that are idle for so long. Connection pools then"
+                  + " do not delay the stop, but long polls and open transactions end too.");
 
   public static final Option<Duration> FINISH_TIMEOUT =
       ALL.add(
@@ -143,16 +138,15 @@ public final class EndpointOptions {
               ValueType.time(Duration.ZERO, Durations.MAX),
               Duration.ofHours(24))
           .help(
-              "After `systemctl restart` and upgrades: how long open connections may continue in"
-                  + " the old process, while a new one takes further connections.");
+              "How long connections may continue in the old process after `systemctl restart` or an"
+                  + " upgrade.");
 
   public static final Option<Optional<InetSocketAddress>> ADMIN =
       ALL.add(ADMIN_PORT, "admin", ListenAddresses.TYPE.optional(), Optional.empty())
           .help(
-              "Address of the admin port (HTTP), such as `127.0.0.1:9444`: health probes, metrics"
-                  + " and what `beacon status` prints. Other hosts get only probes and"
-                  + " metrics. Port 0 picks a free port; the `ready` line"
-                  + " shows it.");
+              "Admin port (HTTP) for probes, metrics and `beacon status`, such as `127.0.0.1:9444`."
+                  + " Other hosts get only probes and metrics. Port 0 picks a free port; the"
+                  + " `ready` line shows it.");
 
   private EndpointOptions() {}
 

@@ -40,7 +40,7 @@ public final class OptionSet {
               "log-level",
               ValueType.oneOf(List.of(LogLevel.values())),
               LogLevel.INFO)
-          .help("Least severe level of the messages on standard error.");
+          .help("Least severe level to write to standard error.");
 
   /// Where the packages keep the files for [#CONFIG].
   public static final Path PACKAGED_FOLDER = Path.of("/etc/beacon");
@@ -48,7 +48,7 @@ public final class OptionSet {
   public static final Option<Path> CONFIG =
       OF_ALL_SERVICES
           .add(CONFIGURATION, "config", ValueType.FILE)
-          .help("Properties file (UTF-8) with options as keys, such as `drain-timeout=1m`.");
+          .help("Properties file (UTF-8) with options, such as `drain-timeout=1m`.");
 
   public static final Option<Boolean> CHECK_CONFIG =
       OF_ALL_SERVICES

@@ -69,52 +69,49 @@ public final class RelayOptions {
   public static final Option<String> TLS =
       ALL.add(OUTER_TLS, "tls", ValueType.oneOf(List.of("self-signed", "off")), "self-signed")
           .help(
-              "Outer TLS, which hides the announce of each link. `self-signed` makes a new"
-                  + " certificate at each start, unless `--identity` keeps it; the `ready` line"
-                  + " shows its SHA-256. `off` is plain TCP: info_hashes are visible on the"
-                  + " network.");
+              "Outer TLS, which hides announces. `self-signed` makes a new certificate at each"
+                  + " start, unless `--identity` keeps it; the `ready` line shows its SHA-256."
+                  + " `off` shows info_hashes to the network.");
 
   public static final Option<Path> TLS_CERT =
       ALL.add(OUTER_TLS, "tls-cert", ValueType.FILE)
           .help(
-              "Certificate for outer TLS, instead of a self-signed one: PEM, leaf first, then its"
-                  + " issuers. A key usage must include digitalSignature. Reloaded when the file"
-                  + " changes.");
+              "Certificate for outer TLS, instead of a self-signed one: PEM, leaf first. A key"
+                  + " usage must include digitalSignature. Reloaded when it changes.");
 
   public static final Option<Path> TLS_KEY =
       ALL.add(OUTER_TLS, "tls-key", ValueType.FILE)
           .help(
-              "Private key of `--tls-cert`: PEM, unencrypted; EC or RSA. `beacon bridge` and"
-                  + " `beacon broker` do not accept Ed25519.");
+              "Key of `--tls-cert`: PEM, unencrypted; EC or RSA. Endpoints do not accept Ed25519.");
 
   public static final Option<Path> IDENTITY =
       ALL.add(OUTER_TLS, "identity", ValueType.FILE.labelled("DIR"))
           .help(
-              "Keep the self-signed certificate in this directory, so that endpoints that pin it"
-                  + " find the relay again after a restart. Created if it is missing.");
+              "Directory that keeps the self-signed certificate, so that its pin survives a"
+                  + " restart. Created if missing.");
 
   public static final Option<Boolean> REQUIRE_PROOF =
       ALL.add(OUTER_TLS, "require-proof", ValueType.ON_OFF.labelled("[on|off]"), true)
           .help(
-              "Whether an endpoint must prove that the bridge CA has issued it a certificate for"
-                  + " its role. With `off`, anyone who knows an info_hash can wait as its newest"
-                  + " bridge and turn every honest caller away.");
+              "Whether endpoints must prove that the bridge CA has certified them for their role."
+                  + " With `off`, anyone who knows an info_hash can pose as its bridge and turn"
+                  + " every caller away.");
 
   public static final Option<String> TRANSPORT =
       ALL.add(LINKS, "transport", ValueType.TRANSPORT, "auto")
           .help(
-              "Kernel interface of the event loops. `auto` uses `io_uring` if the kernel allows"
-                  + " it, otherwise `epoll`.");
+              "Kernel interface. `auto` uses `io_uring` if the kernel allows it, otherwise"
+                  + " `epoll`.");
 
   public static final Option<DataPath> DATA_PATH =
       ALL.add(BYTES, "data-path", ValueType.oneOf(List.of(DataPath.values())), DataPath.SPLICE)
           .help(
-              "`splice` moves bytes inside the kernel. `copy` moves them through the memory of the"
-                  + " relay, for hosts that forbid splice.");
+              "`splice` moves bytes inside the kernel. `copy` uses the relay's memory, for hosts"
+                  + " that forbid splice.");
 
   public static final Option<Integer> EVENT_LOOPS =
       ALL.addDerived(BYTES, "event-loops", ValueType.count(1, MAX_EVENT_LOOPS), "number of cores")
-          .help("Number of event loops. Each has one thread and its own links.");
+          .help("Event loops, each with one thread and its own links.");
 
   public static final Option<Long> PIPE_SIZE =
       ALL.add(
@@ -122,7 +119,7 @@ public final class RelayOptions {
               "pipe-size",
               ValueType.size(4096, 1 << 30),
               (long) EngineSettings.DEFAULT_PIPE_SIZE_BYTES)
-          .help("Capacity of a kernel pipe between two links. The kernel may grant less.");
+          .help("Capacity of each kernel pipe. The kernel may grant less.");
 
   public static final Option<Long> PIPE_BUDGET =
       ALL.addDerived(
@@ -143,18 +140,16 @@ public final class RelayOptions {
   public static final Option<Duration> IDLE_TIMEOUT =
       ALL.add(TIMES, "idle-timeout", TIMEOUT, TimeoutSettings.DEFAULT.idle())
           .help(
-              "Reset a pair after this time without a byte in either direction. Keep it above"
-                  + " `20s`: bridge and broker send a few bytes through a quiet tunnel.");
+              "Reset a pair that is silent for so long. Keep it above `20s`: quiet tunnels still"
+                  + " send a few bytes.");
 
   public static final Option<Duration> HALF_CLOSE_TIMEOUT =
       ALL.add(TIMES, "half-close-timeout", TIMEOUT, TimeoutSettings.DEFAULT.halfClose())
-          .help("Reset a half-closed pair after this time without a byte.");
+          .help("Reset a half-closed pair that is silent for so long.");
 
   public static final Option<Keepalive> KEEPALIVE =
       ALL.add(TIMES, "keepalive", Keepalives.TYPE, Keepalive.DEFAULT)
-          .help(
-              "TCP keepalive of every link: idle time before the first probe, interval between"
-                  + " probes, number of probes.");
+          .help("TCP keepalive of every link: idle time, interval and number of probes.");
 
   public static final Option<Duration> USER_TIMEOUT =
       ALL.add(
@@ -173,19 +168,19 @@ public final class RelayOptions {
               "max-links",
               ValueType.count(2, Integer.MAX_VALUE),
               "derived from the descriptor limit and the memory")
-          .help("Open links. Further links are rejected with RELAY_FULL.");
+          .help("Open links. Further ones get RELAY_FULL.");
 
   public static final Option<Integer> MAX_LINKS_PER_ADDRESS =
       ALL.add(LIMITS, "max-links-per-address", LIMIT, LimitSettings.DEFAULT_MAX_LINKS_PER_ADDRESS)
           .help(
-              "Open links of one source address, without paired bridge links; an IPv6 /64 network"
-                  + " counts as one address. Further links are rejected with ADDRESS_LIMIT.");
+              "Open links of one source (IPv4 address or IPv6 /64), without paired bridge links."
+                  + " Further ones get ADDRESS_LIMIT.");
 
   public static final Option<Integer> MAX_PENDING =
       ALL.add(LIMITS, "max-pending", LIMIT, LimitSettings.DEFAULT_MAX_PENDING)
           .help(
-              "Links whose announce is not accepted yet. Further links wait while the relay is busy"
-                  + " with these; otherwise they are rejected with RELAY_FULL, or reset.");
+              "Links without an accepted announce. Further ones wait while the relay is busy with"
+                  + " these; otherwise they get RELAY_FULL or a reset.");
 
   public static final Option<Integer> MAX_PENDING_PER_ADDRESS =
       ALL.add(
@@ -194,15 +189,14 @@ public final class RelayOptions {
               LIMIT,
               LimitSettings.DEFAULT_MAX_PENDING_PER_ADDRESS)
           .help(
-              "The same for one source address. Further links are rejected with ADDRESS_LIMIT, or"
-                  + " reset. They are delayed first, unless you set this without"
+              "The same for one source. Further links get ADDRESS_LIMIT or a reset; see"
                   + " `--delay-bursts`.");
 
   public static final Option<Integer> MAX_WAITING_PER_HASH =
       ALL.add(LIMITS, "max-waiting-per-hash", LIMIT, LimitSettings.DEFAULT_MAX_WAITING_PER_HASH)
           .help(
-              "Waiting bridge links of one info_hash. A further link replaces the oldest. If you"
-                  + " set it, it limits waiting broker links too.");
+              "Waiting bridge links of one info_hash. A further one replaces the oldest. If set, it"
+                  + " limits waiting broker links too.");
 
   public static final Option<Integer> ANNOUNCE_RATE_PER_ADDRESS =
       ALL.add(
@@ -211,21 +205,21 @@ public final class RelayOptions {
               Numbers.RATE.orOff(LimitSettings.OFF),
               LimitSettings.DEFAULT_ANNOUNCE_RATE_PER_ADDRESS)
           .help(
-              "New links per second of one source address. Further links are rejected with"
-                  + " RATE_LIMITED, or reset. They are delayed first, unless you set this without"
+              "New links per second of one source. Further ones get RATE_LIMITED or a reset; see"
                   + " `--delay-bursts`.");
 
   public static final Option<Boolean> DELAY_BURSTS =
       ALL.add(LIMITS, "delay-bursts", ValueType.ON_OFF.labelled("[on|off]"), false)
           .help(
-              "With `on`, a `--max-pending-per-address` or `--announce-rate-per-address` that you"
-                  + " set delays links for up to 8 s before it rejects them, as its default does.");
+              "At their defaults, `--max-pending-per-address` and `--announce-rate-per-address`"
+                  + " delay links for up to 8 s before rejecting them. With `on`, values that you"
+                  + " set do so too.");
 
   public static final Option<Long> BYTE_RATE_PER_PAIR =
       ALL.add(LIMITS, "byte-rate-per-pair", BYTE_RATE_LIMIT, 0L)
           .help(
-              "Bytes per second of one pair, in each direction. A pair is a tunnel, which many"
-                  + " connections can share.");
+              "Bytes per second of one pair (a tunnel, which connections share), in each"
+                  + " direction.");
 
   public static final Option<Long> BYTE_RATE =
       ALL.add(LIMITS, "byte-rate", BYTE_RATE_LIMIT, 0L)
@@ -234,33 +228,29 @@ public final class RelayOptions {
   public static final Option<Optional<Path>> ALLOW_HASH_FILE =
       ALL.add(ACCESS, "allow-hash-file", ValueType.FILE.optional(), Optional.empty())
           .help(
-              "Accept only the info_hashes in this file: one per line, `#` starts a comment."
-                  + " Others are rejected with NOT_ALLOWED. Reloaded when the file changes."
-                  + " The links of a removed info_hash end after `--drain-timeout`.");
+              "The only info_hashes to accept, one per line; `#` starts a comment. Others get"
+                  + " NOT_ALLOWED. Reloaded when it changes. Links of a removed info_hash end after"
+                  + " `--drain-timeout`.");
 
   public static final Option<List<AddressRange>> ALLOW_FROM =
       ALL.add(ACCESS, "allow-from", NETWORKS, List.of())
-          .help(
-              "Accept links only from these networks, such as `10.0.0.0/8`. Others are rejected"
-                  + " with NOT_ALLOWED.");
+          .help("The only networks to accept, such as `10.0.0.0/8`. Others get NOT_ALLOWED.");
 
   public static final Option<List<AddressRange>> DENY_FROM =
       ALL.add(ACCESS, "deny-from", NETWORKS, List.of())
-          .help(
-              "Reject links from these networks with NOT_ALLOWED. Takes precedence over"
-                  + " `--allow-from`.");
+          .help("Networks that get NOT_ALLOWED, even within `--allow-from`.");
 
   public static final Option<List<AddressRange>> PROXY_PROTOCOL_FROM =
       ALL.add(ACCESS, "proxy-protocol-from", NETWORKS, List.of())
           .help(
-              "Networks of trusted proxies. Links from there must start with a PROXY header (v1 or"
-                  + " v2), which gives their source address.");
+              "Networks of trusted proxies, whose links must start with a PROXY header (v1 or v2)"
+                  + " with the source address.");
 
   public static final Option<Duration> DRAIN_TIMEOUT =
       ALL.add(TIMES, "drain-timeout", TIMEOUT, TimeoutSettings.DEFAULT.drain())
           .help(
-              "After SIGTERM or SIGINT, or the removal of their info_hash: how long open pairs may"
-                  + " continue before they are reset.");
+              "How long pairs may continue after SIGTERM, SIGINT or the removal of their info_hash."
+                  + " Then they are reset.");
 
   static {
     ALL.include(ClusterOptions.ALL);
@@ -274,30 +264,29 @@ public final class RelayOptions {
               Optional.of(
                   new InetSocketAddress(InetAddress.ofLiteral(ADMIN_HOST), ADMIN_PORT_NUMBER)))
           .help(
-              "Address of the admin port (HTTP), or `off`. Other hosts get only probes and"
-                  + " metrics. Port 0 picks a free port; the `ready` line shows it.");
+              "Admin port (HTTP), or `off`. Other hosts get only probes and metrics. Port 0 picks a"
+                  + " free port; the `ready` line shows it.");
 
   public static final Option<Destination> CONNECTION_LOG =
       ALL.add(LOG, "connection-log", LogDestinations.OF_RELAY, new Destination.Off())
           .help(
-              "Write one JSON line for each closed link, to standard output or to a file. The relay"
-                  + " creates the file and rotates it.");
+              "Write one JSON line for each closed link. The relay creates and rotates the file.");
 
   public static final Option<Privacy> LOG_ADDRESS =
       ALL.add(LOG, "log-address", LogOptions.PRIVACY, Privacy.FULL)
           .help(
-              "How to log addresses: `truncated` to the network (IPv4 /24, IPv6 /48) without the"
-                  + " port, as a `pseudonym` that changes every day, or not at all.");
+              "How to log addresses: `truncated` keeps the network (/24 or /48), and a `pseudonym`"
+                  + " changes daily.");
 
   public static final Option<Privacy> LOG_HASH =
       ALL.add(LOG, "log-hash", LogOptions.PRIVACY, Privacy.FULL)
           .help(
-              "How to log info_hashes: `truncated` to 8 hex digits, as a `pseudonym` that changes"
-                  + " every day, or not at all.");
+              "How to log info_hashes: `truncated` keeps 8 hex digits, and a `pseudonym` changes"
+                  + " daily.");
 
   public static final Option<Duration> RETENTION =
       ALL.add(LOG, "retention", LogOptions.RETENTION, Retention.DEFAULT.atMost())
-          .help("Maximum age of a record in a log file. `0` or `off` keeps records forever.");
+          .help("Maximum age of records in a log file. `0` or `off` keeps them forever.");
 
   private RelayOptions() {}
 }

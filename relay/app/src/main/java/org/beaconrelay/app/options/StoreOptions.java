@@ -25,8 +25,8 @@ public final class StoreOptions {
   public static final Option<URI> ADDRESS =
       ALL.add(STORE, "identity-store", StoreAddresses.URL)
           .help(
-              "Instead of `--identity`: address of the OpenBao or Vault that keeps the bridge CA"
-                  + " and the list of brokers. `beacon store` puts them there.");
+              "Instead of `--identity`: the OpenBao or Vault in which `beacon store` has put the"
+                  + " bridge CA and the list of brokers.");
 
   public static final Option<String> MOUNT =
       ALL.add(STORE, "store-mount", StoreAddresses.PATH, "beacon")
@@ -39,35 +39,34 @@ public final class StoreOptions {
   public static final Option<Path> TOKEN_FILE =
       ALL.add(STORE, "store-token-file", SECRET_FILE)
           .help(
-              "File with a token for the store. A bridge renews it. It is read for each request,"
-                  + " so an agent can replace it. A pipe is read once.");
+              "Token for the store, which a bridge renews. A file is read for each request, so an"
+                  + " agent can replace it. A pipe is read once.");
 
   public static final Option<String> ROLE =
       ALL.add(STORE, "store-role", StoreAddresses.PATH.labelled("NAME"))
-          .help("Instead of a token: role with which to log in. Needs `--store-jwt-file`.");
+          .help("Role to log in with, instead of a token. Needs `--store-jwt-file`.");
 
   public static final Option<Path> JWT_FILE =
       ALL.add(STORE, "store-jwt-file", SECRET_FILE)
-          .help("File with a JWT for that role, such as the token of a pod.");
+          .help("JWT for that role, such as a pod's token.");
 
   public static final Option<String> LOGIN =
       ALL.add(STORE, "store-login", StoreAddresses.PATH, "kubernetes")
-          .help("Mount of the auth method for that role: Kubernetes or JWT.");
+          .help("Mount of that role's auth method: Kubernetes or JWT.");
 
   public static final Option<Path> CA =
       ALL.addDerived(STORE, "store-ca", ValueType.FILE, "CA certificates of the host")
-          .help("CA certificates (PEM) for the store's certificate.");
+          .help("CAs (PEM) for the store's certificate.");
 
   public static final Option<String> SERVER_NAME =
       ALL.add(STORE, "store-server-name", StoreAddresses.PATH.labelled("NAME"))
-          .help("Name in the store's certificate, if that is not the host in `--identity-store`.");
+          .help("Name in the store's certificate, if not the host in `--identity-store`.");
 
   public static final Option<Path> CLIENT_CERT =
       ALL.add(STORE, "store-client-cert", SECRET_FILE)
           .help(
-              "Client certificate (PEM) for the store and for `--health-check`. It is read again"
-                  + " for each connection. Without it, `BAO_CLIENT_CERT` or `VAULT_CLIENT_CERT`"
-                  + " names one.");
+              "Client certificate (PEM) for the store and `--health-check`, read for each"
+                  + " connection. Without it, `BAO_CLIENT_CERT` or `VAULT_CLIENT_CERT` applies.");
 
   public static final Option<Path> CLIENT_KEY =
       ALL.add(STORE, "store-client-key", SECRET_FILE)
@@ -83,8 +82,8 @@ public final class StoreOptions {
               ValueType.time(Duration.ofSeconds(10), Duration.ofDays(365)).orOff(Duration.ZERO),
               Duration.ofHours(1))
           .help(
-              "Ends all connections, and serves no broker, while the list of brokers could not be"
-                  + " read for this long. So no revocation takes longer.");
+              "Serve no broker, and end all connections, while the list of brokers is older than"
+                  + " this. So no revocation takes longer.");
 
   private StoreOptions() {}
 

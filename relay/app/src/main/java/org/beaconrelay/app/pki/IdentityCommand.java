@@ -33,9 +33,7 @@ abstract class IdentityCommand implements Subcommand {
       paramLabel = "DIR",
       defaultValue = "${env:BEACON_IDENTITY:-" + PACKAGED + "}",
       converter = PkiCommand.Directory.class,
-      description =
-          "Identity of the bridge: the value of its own `--identity`. `BEACON_IDENTITY` changes the"
-              + " default, which is that of the packages.")
+      description = "The bridge's `--identity`. `BEACON_IDENTITY` overrides the packages' default.")
   private Path directory;
 
   /// @return an [ExitCode]

@@ -88,16 +88,15 @@ public final class InviteCommand extends IdentityCommand {
       paramLabel = "NAME,…",
       split = ",",
       description =
-          "Names of the services that the broker may use. Without it: those that the bridges offer"
-              + " now. `all` includes those that you add later.")
+          "Services that the broker may use. Without it: those that the bridges offer now. `all`"
+              + " includes later ones.")
   private @Nullable List<String> services;
 
   @Option(
       names = "--again",
       description =
-          "Print a reusable invitation again, with the present address and pin of the relay. With"
-              + " `--valid`, the new one lasts that long. The earlier one stays valid until its"
-              + " end.")
+          "Print a reusable invitation again, with the relay's present address and pin. `--valid`"
+              + " sets the new one's lifetime. The earlier one stays valid.")
   private boolean again;
 
   /// Whether `--valid` was given, and is not just its default.

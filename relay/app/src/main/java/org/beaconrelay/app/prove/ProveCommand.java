@@ -56,7 +56,7 @@ public final class ProveCommand implements Subcommand {
       paramLabel = "on|off",
       defaultValue = "on",
       converter = OnOff.class,
-      description = "Whether to count the relay's system calls as well. Needs strace.")
+      description = "Also count the relay's system calls. Needs strace.")
   private String countReads; // picocli allows only true and false as defaults of a boolean
 
   @Option(
@@ -74,8 +74,8 @@ public final class ProveCommand implements Subcommand {
       paramLabel = "FILE",
       converter = Programs.class,
       description =
-          "Program to test instead of this one, run as `FILE relay …`. It must become the relay by"
-              + " `exec`, not start it as a child.")
+          "Program to test instead, run as `FILE relay …`. It must `exec` the relay, not start a"
+              + " child.")
   private @Nullable Path launcher;
 
   @Option(names = "--json", description = "Print JSON.")
@@ -85,9 +85,7 @@ public final class ProveCommand implements Subcommand {
       names = "--out",
       paramLabel = "FILE",
       converter = NewFile.class,
-      description =
-          "File to write the report to, instead of standard output. An existing file is not"
-              + " overwritten.")
+      description = "New file for the report, instead of standard output. Nothing is overwritten.")
   private @Nullable Path out;
 
   static final class Amounts implements ITypeConverter<Long> {

@@ -18,9 +18,8 @@ final class AdminOption {
       defaultValue = "${env:BEACON_ADMIN:-127.0.0.1:9444}",
       converter = AdminClient.Ports.class,
       description =
-          "Admin port: the value of the process's own `--admin`. The `ready` line shows it."
-              + " `BEACON_ADMIN` changes the default. Without both, a broker at port 9445 or a"
-              + " relay at 9443 answers if there is no bridge.")
+          "The process's `--admin`, as in its `ready` line. `BEACON_ADMIN` changes the default."
+              + " Without both, ports 9445 (broker) and 9443 (relay) are tried too.")
   private HostPort admin;
 
   HostPort port(ParseResult arguments, Terminal terminal) {

@@ -35,8 +35,7 @@ public final class DiscloseCommand implements Subcommand {
       defaultValue = "${env:BEACON_ADMIN:-" + RelayOptions.DEFAULT_ADMIN + "}",
       converter = AdminClient.Ports.class,
       description =
-          "Admin port of the relay: the value of its own `--admin`. The `ready` line shows it."
-              + " `BEACON_ADMIN` changes the default.")
+          "The relay's `--admin`, as in its `ready` line. `BEACON_ADMIN` changes the default.")
   private HostPort admin;
 
   @Option(names = "--json", description = "Print JSON, one link per line.")
@@ -45,15 +44,15 @@ public final class DiscloseCommand implements Subcommand {
   @Option(
       names = "--explain",
       description =
-          "Print what this relay sees, keeps, logs and never sees with its configuration, and how"
-              + " to check it. Markdown, for a data-protection impact assessment.")
+          "Print what this relay sees, keeps, logs and never sees, and how to check it: Markdown"
+              + " for a data-protection impact assessment.")
   private boolean explain;
 
   @Option(
       names = "--pseudonyms",
       description =
-          "Print the info_hash for each pseudonym of a bridge CA in status and metrics, if it has"
-              + " an open link.")
+          "Print the info_hash behind each pseudonym in status and metrics, if it has an open"
+              + " link.")
   private boolean pseudonyms;
 
   @Override

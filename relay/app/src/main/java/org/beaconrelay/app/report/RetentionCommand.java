@@ -40,7 +40,7 @@ public final class RetentionCommand implements Subcommand {
       paramLabel = "FILE",
       required = true,
       converter = LogFiles.class,
-      description = "Log file: the value of the relay's own `--connection-log`.")
+      description = "The relay's `--connection-log`.")
   private Path file;
 
   @Option(
@@ -48,9 +48,7 @@ public final class RetentionCommand implements Subcommand {
       paramLabel = "TIME",
       defaultValue = "7d",
       converter = Retentions.class,
-      description =
-          "Retention time: the value of the relay's own `--retention`. `0` or `off` keeps records"
-              + " forever.")
+      description = "The relay's `--retention`. `0` or `off` keeps records forever.")
   private Retention retention;
 
   static final class LogFiles implements ITypeConverter<Path> {

@@ -64,9 +64,8 @@ public final class TopCommand implements Subcommand {
       defaultValue = "bytes",
       converter = Orders.class,
       description =
-          "What comes first: the most `bytes`, the most `open`, `new` or `refused` connections,"
-              + " or the longest `delay` (round trip or wait). Connections sort by `bytes`,"
-              + " `delay` or `age`, and a relay only by `bytes`.")
+          "Sort by `bytes`, by `open`, `new` or `refused` connections, or by `delay` (round trip or"
+              + " wait). Connections sort by `bytes`, `delay` or `age`, a relay only by `bytes`.")
   private Order order;
 
   @Option(
@@ -80,8 +79,7 @@ public final class TopCommand implements Subcommand {
       paramLabel = "N",
       converter = Rows.class,
       description =
-          "The most rows, up to 1000. Without it, as many as fit on the screen, or 100. A further"
-              + " row stands for the rest.")
+          "Rows to show, up to 1000. Without it: one screen, or 100. A further row has the rest.")
   private @Nullable Integer rows;
 
   @Option(names = "--connections", description = "List the open connections of a bridge or broker.")
